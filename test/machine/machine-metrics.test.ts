@@ -158,41 +158,46 @@ async function compare(telemetry: Telemetry): Promise<readonly Comparison[]> {
   });
 }
 
-function expectBetween(id: string, value: number, bounds: readonly number[], share: number, allowed: number): void {
-  const [low, high] = [Math.min(...bounds), Math.max(...bounds)];
-  expect(value, `${id}, at least`).toBeGreaterThanOrEqual(low * (1 - share) - allowed);
-  expect(value, `${id}, at most`).toBeLessThanOrEqual(high * (1 + share) + allowed);
+function isBetween(value: number, bounds: readonly number[], share: number, allowed: number): boolean {
+  return value >= Math.min(...bounds) * (1 - share) - allowed && value <= Math.max(...bounds) * (1 + share) + allowed;
 }
 
-// Other processes of the machine may start or end between the readings, hence the retries.
-it.skipIf(skipReason !== '')(
-  `each metric agrees with the tools of a busy machine${skipReason}`,
-  { retry: 2 },
-  async () => {
-    const telemetry = openTelemetry();
-    const available = memory(6);
-    const first = await compare(telemetry);
-    const cpu = openTelemetry();
-    const [busy, idle] = [cpuSeconds(0, 1, 2, 5, 6, 7), cpuSeconds(3, 4)];
-    const args = ['--cpu', '1', '--vm', '1', '--vm-bytes', '256M', '--vm-keep', '--hdd', '1', '--hdd-bytes', '32M'];
-    const load = spawn('stress-ng', [...args, '--timeout', '5', '--temp-path', '/tmp'], { stdio: 'ignore' });
-    const ended = new Promise((resolve) => load.once('exit', resolve));
-    await eventually('the load takes memory', () => memory(6) < available - 100e6);
-    for (const { id, value, before, after, allowed } of await compare(openTelemetry()))
-      expectBetween(id, value, [before, after], 0.02, allowed);
-    await ended;
-    const busySeconds = cpuSeconds(0, 1, 2, 5, 6, 7) - busy;
-    const utilization = cpu.read().find(({ metric }) => metric.name === 'system.cpu.utilization')?.value;
-    expect(utilization).toBeCloseTo(busySeconds / (busySeconds + cpuSeconds(3, 4) - idle), 1);
-    const last = await compare(telemetry);
-    for (const { id, type, value, before, after, allowed } of last) {
-      const start = first.find((comparison) => comparison.id === id);
-      if (type !== 'counter' || start === undefined) continue;
-      // The reference follows the busiest disk since boot, which need not be the busiest one now.
-      if (id === 'system.disk.io_time' && devices('/sys/block').length > 1) continue;
-      // The time between the references is a little longer, or shorter, than that between the values.
-      const bounds = [before - start.after, after - start.before];
-      expectBetween(`the increase of ${id}`, value - start.value, bounds, 0.05, allowed);
-    }
-  },
-);
+/** The available memory does not show this reliably: it excludes the free pages in the kernel's per-CPU lists. */
+function residentBytesOfLoad(): number {
+  const processes = [...run('ps', '-eo', 'rss,comm').matchAll(/(\d+) stress-ng/g)];
+  return sum(processes.map(([, kibibytes]) => Number(kibibytes))) * 1_024;
+}
+
+it.skipIf(skipReason !== '')(`each metric agrees with the tools of a busy machine${skipReason}`, async () => {
+  const telemetry = openTelemetry();
+  const first = await compare(telemetry);
+  const cpu = openTelemetry();
+  const [busy, idle] = [cpuSeconds(0, 1, 2, 5, 6, 7), cpuSeconds(3, 4)];
+  const args = ['--cpu', '1', '--vm', '1', '--vm-bytes', '256M', '--vm-keep', '--hdd', '1', '--hdd-bytes', '32M'];
+  const load = spawn('stress-ng', [...args, '--timeout', '5', '--temp-path', '/tmp'], { stdio: 'ignore' });
+  const ended = new Promise((resolve) => load.once('exit', resolve));
+  await eventually('the load takes memory', () => residentBytesOfLoad() > 200e6);
+  const rounds: Comparison[] = [];
+  for (let round = 0; round < 5; round++) rounds.push(...(await compare(openTelemetry())));
+  const outliers = rounds.filter(
+    ({ value, before, after, allowed }) => !isBetween(value, [before, after], 0.02, allowed),
+  );
+  // A gauge, such as the used memory, may rise and fall between its two references, so the majority of the rounds decides.
+  expect(outliers.filter(({ id }) => outliers.filter((other) => other.id === id).length >= 3)).toEqual([]);
+  await ended;
+  const busySeconds = cpuSeconds(0, 1, 2, 5, 6, 7) - busy;
+  const utilization = cpu.read().find(({ metric }) => metric.name === 'system.cpu.utilization')?.value;
+  expect(utilization).toBeCloseTo(busySeconds / (busySeconds + cpuSeconds(3, 4) - idle), 1);
+  const last = await compare(telemetry);
+  for (const { id, type, value, before, after, allowed } of last) {
+    const start = first.find((comparison) => comparison.id === id);
+    if (type !== 'counter' || start === undefined) continue;
+    // The reference follows the busiest disk since boot, which need not be the busiest one now.
+    if (id === 'system.disk.io_time' && devices('/sys/block').length > 1) continue;
+    // The time between the references is a little longer, or shorter, than that between the values.
+    const bounds = [before - start.after, after - start.before];
+    const increase = value - start.value;
+    const message = `${id} increased by ${increase}, its reference by ${bounds.join(' to ')}`;
+    expect(isBetween(increase, bounds, 0.05, allowed), message).toBe(true);
+  }
+});
