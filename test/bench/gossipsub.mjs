@@ -60,7 +60,7 @@ export async function measure({ quick }) {
 /** Returns why the packages are not there, or null. npm writes the file that is checked when it has installed everything. */
 function install(timeout) {
   if (existsSync(`${folder}node_modules/.package-lock.json`)) return null;
-  const { status, error, stderr } = spawnSync('npm', ['ci', '--no-audit', '--no-fund'], {
+  const { status, error, stderr } = spawnSync('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
     cwd: folder,
     encoding: 'utf8',
     timeout,

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parts } from '../bench/parts.mjs';
 
-it.each(parts)('the part %s of the benchmark runs and returns figures', (part) => {
+it.for(parts)('the part %s of the benchmark runs and returns figures', (part, { skip }) => {
   const folder = mkdtempSync(join(tmpdir(), 'starling-bench-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'figures.json');
@@ -17,8 +17,8 @@ it.each(parts)('the part %s of the benchmark runs and returns figures', (part) =
   expect(run.status, run.stderr).toBe(0);
   const { figures } = JSON.parse(readFileSync(file, 'utf8')) as { figures: { part: string; value: number }[] };
   // Its packages may be out of reach; the output then has the reason.
-  const skipped = /skipped: its packages .*/.exec(run.stdout)?.[0];
-  if (skipped !== undefined) return void process.stderr.write(`${part} ${skipped}\n`);
+  const skipReason = /skipped: (its packages .*)/.exec(run.stdout)?.[1];
+  skip(skipReason !== undefined, skipReason);
   expect(new Set(figures.map((figure) => figure.part))).toEqual(new Set([part]));
   // Differences of memory may be negative after so short a time.
   expect(figures.filter(({ value }) => !Number.isFinite(value) || value === 0)).toEqual([]);
