@@ -1,4 +1,7 @@
-/** The metrics of the machine that change each second. Names, units and attributes follow the semantic conventions of OpenTelemetry. */
+/**
+ * The metrics of the machine that change each second. Names, units and attributes follow the semantic conventions of
+ * OpenTelemetry. To publish a new metric, return it from a collector; `openTelemetry` has the list of collectors.
+ */
 import type { MetricDefinition } from '@starling/gossip';
 import type { CgroupUsage } from './cgroup.js';
 import { DeviceTotal, Increase, maximum, sum, Total } from './counters.js';
