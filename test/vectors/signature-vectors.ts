@@ -45,14 +45,14 @@ function messageWith(r: Uint8Array, a: Uint8Array, fits: (k: bigint) => boolean)
 
 function ordinary(): Case[] {
   const [key, other] = [keyOf('first'), keyOf('second')];
-  const cases = ['', 'a', 'what was said '.repeat(100)].map((content) => ({
+  const cases = ['', 'a', 'a test string '.repeat(100)].map((content) => ({
     name: `ordinary, over ${content.length} bytes`,
     publicKey: key.publicKey,
     message: text(content),
     signature: signWith(key, text(content)),
     valid: true,
   }));
-  const message = text('what was said');
+  const message = text('a test string');
   const signature = signWith(key, message);
   const bad = (name: string, changes: Partial<Case>): Case => ({
     name,
@@ -66,7 +66,7 @@ function ordinary(): Case[] {
   const s = BigInt(`0x${toHex(signature.slice(32).reverse())}`);
   return [
     ...cases,
-    bad('over another message', { message: text('what was not') }),
+    bad('over another message', { message: text('another string') }),
     bad('by another key', { publicKey: other.publicKey }),
     bad('with another R', { signature: flip(0) }),
     bad('with another S', { signature: flip(33) }),

@@ -2,7 +2,7 @@ import { Point, etc, getPublicKeyAsync, signAsync, utils, verifyAsync } from '@n
 import { expect, it } from 'vitest';
 import { isNodeSignature } from './node-signature.js';
 
-const message = new TextEncoder().encode('what was said');
+const message = new TextEncoder().encode('a test string');
 
 it('accepts a valid signature and no other', async () => {
   const secret = utils.randomSecretKey();
