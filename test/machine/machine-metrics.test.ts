@@ -8,7 +8,7 @@ import { openTelemetry } from '../../services/node/src/telemetry/telemetry.js';
 import { eventually } from '../support/eventually.js';
 
 const run = (command: string, ...args: string[]) => execFileSync(command, args, { encoding: 'utf8', timeout: 10_000 });
-/** Empty if the kernel lacks the file, as some do /proc/pressure. */
+/** Empty if the file does not exist. Some kernels have no /proc/pressure. */
 const read = (path: string) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
 /** The number after the text. */
 const after = (text: string, start: string) =>
