@@ -9,6 +9,7 @@ import { availableParallelism, constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { requireBuild, requirePackages, requireNode, root, step } from '../services/cli/setup.mjs';
+import { isInstalled } from './support/installed.mjs';
 import { findBrowser } from './ui/browser-path.mjs';
 
 /**
@@ -128,8 +129,7 @@ async function finished(child) {
 
 /** Takes the name of a program for each package. Returns the packages whose program is not installed. */
 function missingPackages(programs) {
-  const folders = ['/usr/bin', '/usr/sbin', '/usr/local/bin', '/bin', '/sbin'];
-  return Object.keys(programs).filter((name) => !folders.some((folder) => existsSync(join(folder, programs[name]))));
+  return Object.keys(programs).filter((name) => !isInstalled(programs[name]));
 }
 
 /** Installs the programs that tests need. Without apt or root, those tests are skipped and say so. */

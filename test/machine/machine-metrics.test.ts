@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import type { Reading } from '../../services/node/src/telemetry/reading.js';
 import { openTelemetry } from '../../services/node/src/telemetry/telemetry.js';
 import { eventually } from '../support/eventually.js';
+import { isInstalled } from '../support/installed.mjs';
 
 const run = (command: string, ...args: string[]) => execFileSync(command, args, { encoding: 'utf8', timeout: 10_000 });
 /** Empty if the file does not exist. Some kernels have no /proc/pressure. */
@@ -16,9 +17,7 @@ const after = (text: string, start: string) =>
 const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
 const devices = (folder: string) => readdirSync(folder).filter((name) => existsSync(`${folder}/${name}/device`));
 
-const missing = ['stress-ng', 'ps', 'free', 'df', 'ip'].filter(
-  (tool) => !['/usr/bin', '/usr/sbin', '/bin', '/sbin'].some((folder) => existsSync(`${folder}/${tool}`)),
-);
+const missing = ['stress-ng', 'ps', 'free', 'df', 'ip'].filter((tool) => !isInstalled(tool));
 const skipReason =
   process.platform !== 'linux'
     ? ' (skipped: needs Linux)'
