@@ -3,6 +3,7 @@ import { compareNames, groupByCause, listOf } from './finding-text.js';
 import { formatCount } from './quantities.js';
 import { printable } from './printable.js';
 import type { Finding, NodeStatus } from './types.js';
+import { withPlainZoneLabel } from './zones.js';
 
 type Subject = Pick<Finding, 'node' | 'name' | 'phrase' | 'pluralPhrase'>;
 type DescribedNode = Pick<
@@ -128,14 +129,15 @@ function traitPhrase(trait: string): string {
  * that the fewest others have come first.
  */
 export function traitsOf(nodes: readonly DescribedNode[], ids: ReadonlySet<string>): string[] {
-  const affected = nodes.filter(({ id }) => ids.has(id));
-  const others = nodes.filter(({ id }) => !ids.has(id));
+  if (ids.size < minAlike) return [];
+  const described = nodes.map(({ id, labels, version }) => ({ id, version, labels: withPlainZoneLabel(labels) }));
+  const affected = described.filter(({ id }) => ids.has(id));
+  const others = described.filter(({ id }) => !ids.has(id));
   const [first] = affected;
   if (first === undefined || affected.length < minAlike) return [];
-  const traits = (node: DescribedNode) => Object.entries({ ...node.labels, version: node.version });
-  return traits(first)
+  return Object.entries({ ...first.labels, version: first.version })
     .flatMap(([key, value]) => {
-      const hasTrait = (node: DescribedNode) => (key === 'version' ? node.version : node.labels[key]) === value;
+      const hasTrait = (node: typeof first) => (key === 'version' ? node.version : node.labels[key]) === value;
       const shared = others.filter(hasTrait).length;
       const isTelling = value !== '' && affected.every(hasTrait) && shared <= others.length / 2 && others.length > 0;
       return isTelling ? [{ name: printable(`${key} ${value}`), shared }] : [];

@@ -11,6 +11,7 @@ export * from './printable.js';
 export * from './problems.js';
 export * from './quantities.js';
 export * from './tcp-reasons.js';
+export * from './zones.js';
 export { differenceTexts, disagreementText, fallbackText } from './viewpoints.js';
 export { compileValidator } from './schema-validator.js';
 export type * from './types.js';

@@ -1,5 +1,5 @@
 /** What the graph draws: the connections that the targets of the gateway report, between nodes in zones and islands. */
-import { compareNames, type ConnectionsResponse, printable } from '@starling/contract';
+import { compareNames, type ConnectionsResponse, printable, zoneOf as zoneOfLabels } from '@starling/contract';
 import { formatCount, formatQuantity, formatRoundTrip } from './format.js';
 import type { NetworkView, ShownNode } from './network-view.js';
 import { isDown } from './node-state.js';
@@ -168,8 +168,8 @@ function islandsOf(view: NetworkView, links: readonly Link[]): Map<string, numbe
 
 function zonesOf({ view, opened }: MeshInput, islands: ReadonlyMap<string, number>): MeshZone[] {
   const nodes = [...view.nodes.values()].map(({ node }) => node).sort(compareNames);
-  const hasFewZones = new Set(nodes.map(({ labels }) => labels['zone'])).size <= maxZones;
-  const zoneOf = ({ labels }: ShownNode): string => (hasFewZones ? (labels['zone'] ?? '') : '');
+  const hasFewZones = new Set(nodes.map(({ labels }) => zoneOfLabels(labels))).size <= maxZones;
+  const zoneOf = ({ labels }: ShownNode): string => (hasFewZones ? (zoneOfLabels(labels) ?? '') : '');
   // The gateway asks only some nodes. Others of a zone that is lost as a whole are on the same island as those.
   const islandOfZone = new Map(
     nodes.flatMap((node) => (islands.has(node.id) ? [[zoneOf(node), islands.get(node.id)]] : [])),

@@ -1,5 +1,5 @@
 /** Groups the nodes by a label, for the map and for the columns of the table. */
-import { printable } from '@starling/contract';
+import { printable, withPlainZoneLabel, zoneOf } from '@starling/contract';
 import type { NetworkView, ShownNode } from './network-view.js';
 
 /** A label with more values than this divides the nodes into too many groups. */
@@ -16,6 +16,7 @@ export interface NodeGroup {
 
 /** A label of the node; `version` is that of Starling. */
 export function labelOf({ labels, version }: Pick<ShownNode, 'labels' | 'version'>, label: string): string {
+  if (label === 'zone') return zoneOf(labels) ?? '';
   return label === 'version' ? version : (labels[label] ?? '');
 }
 
@@ -29,7 +30,7 @@ const minImprovement = 1.5;
 export function usefulLabels({ nodes }: NetworkView, needy: ReadonlySet<string>, present?: string): string[] {
   const counts = new Map<string, Map<string, { all: number; needy: number }>>();
   for (const { node } of nodes.values())
-    for (const [label, value] of Object.entries({ ...node.labels, version: node.version })) {
+    for (const [label, value] of Object.entries({ ...withPlainZoneLabel(node.labels), version: node.version })) {
       const values = counts.get(label) ?? new Map<string, { all: number; needy: number }>();
       const count = values.get(value) ?? { all: 0, needy: 0 };
       counts.set(label, values.set(value, count));

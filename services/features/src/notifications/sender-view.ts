@@ -1,5 +1,5 @@
 /** What a sender needs to know of the network, besides its findings. */
-import type { NodeStatus } from '@starling/contract';
+import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { KnownNetwork } from '../feature.js';
 import type { SubjectNode } from './notification-plan.js';
@@ -38,5 +38,5 @@ export function senderViewOf(self: NodeId, network: Pick<KnownNetwork, 'statuses
 /** While the conditions of a node cannot be read, they are as unknown as those of a silent node, and must not end. */
 function subjectNodeOf({ state, unreadable, incarnation, labels }: NodeStatus): SubjectNode {
   const isUnreadable = state === 'alive' && unreadable?.includes('conditions') === true;
-  return { state: isUnreadable ? 'suspect' : state, incarnation, zone: labels['zone'] };
+  return { state: isUnreadable ? 'suspect' : state, incarnation, zone: zoneOf(labels) ?? undefined };
 }
