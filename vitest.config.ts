@@ -1,4 +1,7 @@
 import { defineConfig } from 'vitest/config';
+import { testPath } from './test/support/installed.mjs';
+
+process.env['PATH'] = testPath;
 
 /**
  * One project for each kind of test; docs/testing.md says what belongs where. `nodes` marks tests that start the program of

@@ -8,9 +8,8 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { requireBuild, requirePackages, requireNode, root, step } from '../services/cli/setup.mjs';
-import { isInstalled } from './support/installed.mjs';
-import { findBrowser } from './ui/browser-path.mjs';
+import { requireBuild, requirePackages, requireNode, root } from '../services/cli/setup.mjs';
+import { describeMissingTool, missingTools } from './support/tools.mjs';
 
 /**
  * Groups of projects that run at the same time. The first starts real processes and mostly waits for them, so several of its
@@ -33,9 +32,16 @@ const { values } = parseArgs({ options: { only: { type: 'string' } } });
 const chosen = values.only?.split(',');
 
 requireNode();
+const projects = chosen ?? [...Object.values(groups).flatMap((group) => group.projects), 'machine'];
+// The installation of the tools mostly waits for the network, so it runs beside the build.
+const toolScript = join(root, 'test', 'support', 'tools.mjs');
+const installation = once(
+  spawn(process.execPath, [toolScript, ...missingTools(projects)], { stdio: 'inherit' }),
+  'close',
+);
 requirePackages();
-installSystemPackages();
 requireBuild();
+await installation;
 // The gate runs these two projects after `npm test`, which has made the checks.
 const checks = ['package', 'incidents'].includes(values.only) ? 0 : runChecks();
 
@@ -62,7 +68,6 @@ for (const { title, code, report } of reports) {
     }
     for (const test of file.assertionResults) {
       if (test.status === 'failed') process.stdout.write(`failed: ${test.fullName}: ${firstLineOf(test)}\n`);
-      if (test.status === 'pending' || test.status === 'skipped') process.stdout.write(`skipped: ${test.fullName}\n`);
     }
   }
   if (code !== 0 && counts.failed === failedBefore) {
@@ -70,6 +75,7 @@ for (const { title, code, report } of reports) {
     counts.failed += 1;
   }
 }
+for (const name of missingTools(projects)) process.stdout.write(`${describeMissingTool(name)}\n`);
 process.stdout.write(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`);
 process.exit(counts.failed === 0 && (counts.passed > 0 || (values.only === 'incidents' && counts.skipped > 0)) ? 0 : 1);
 
@@ -131,57 +137,4 @@ async function finished(child) {
   for (const stream of [child.stdout, child.stderr]) stream?.on('data', (text) => output.push(text));
   const [code] = await once(child, 'close');
   return { code, output: Buffer.concat(output).toString() };
-}
-
-/** Takes the name of a program for each package. Returns the packages whose program is not installed. */
-function missingPackages(programs) {
-  return Object.keys(programs).filter((name) => !isInstalled(programs[name]));
-}
-
-/** Installs the programs that tests need. Without apt or root, those tests are skipped and say so. */
-function installSystemPackages() {
-  const tools = missingPackages({
-    iproute2: 'ip',
-    procps: 'ps',
-    'stress-ng': 'stress-ng',
-    ...(chosen?.includes('incidents') && {
-      nftables: 'nft',
-      e2fsprogs: 'mkfs.ext4',
-      'vde-switch': 'vde_switch',
-      'vde-wirefilter': 'wirefilter',
-    }),
-  });
-  const services = missingPackages({ prometheus: 'promtool', 'prometheus-alertmanager': 'amtool' });
-  const lacksBrowser = findBrowser() === undefined;
-  const lacking = [...(lacksBrowser ? ['chromium'] : []), ...tools, ...services];
-  if (lacking.length === 0) return;
-  if (process.getuid?.() !== 0 || !existsSync('/usr/bin/apt-get')) {
-    process.stdout.write(
-      `Some tests will be skipped. To run them, install as root: apt-get install ${lacking.join(' ')}\n`,
-    );
-    return;
-  }
-  process.env.DEBIAN_FRONTEND = 'noninteractive';
-  step('Reading the package lists', 'apt-get', ['update', '-qq']);
-  const hasShell = spawnSync('apt-cache', ['show', 'chromium-headless-shell']).status === 0;
-  const browser = [hasShell ? 'chromium-headless-shell' : 'chromium', 'fonts-dejavu-core'];
-  const packages = [...(lacksBrowser ? browser : []), ...tools];
-  if (packages.length > 0)
-    step(`Installing ${packages.join(', ')}`, 'apt-get', [
-      'install',
-      '-y',
-      '-qq',
-      '--no-install-recommends',
-      ...packages,
-    ]);
-  // Installed as packages, they would run as services.
-  const unpack = `
-    cd "$(mktemp -d)" &&
-    apt-get download -qq -o APT::Sandbox::User=root ${services.join(' ')} &&
-    for package in *.deb; do
-      dpkg-deb --fsys-tarfile "$package" | tar -x -C / ./usr/bin ./usr/share || exit 1
-    done &&
-    rm -r "$PWD" ||
-    echo 'Could not download or unpack the packages. Tests that need them will be skipped.'`;
-  if (services.length > 0) step(`Unpacking ${services.join(', ')}`, 'sh', ['-c', unpack]);
 }

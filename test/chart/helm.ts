@@ -1,9 +1,10 @@
 /** Renders the chart with helm. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
+import { isInstalled } from '../support/installed.mjs';
 
 export const root = join(import.meta.dirname, '..', '..');
 export const chart = join(root, 'charts', 'starling');
@@ -15,13 +16,6 @@ export const variants = readdirSync(join(chart, 'ci')).map((file) => ({
 /** Options for a cluster that has everything that the chart can use. */
 export const everyApi = ['cert-manager.io/v1', 'monitoring.coreos.com/v1'].flatMap((api) => ['--api-versions', api]);
 
-/** The programs of the test cluster. */
-const cluster = join(
-  process.env['CLUSTER_CACHE'] ?? join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'starling-cluster'),
-  'bin',
-);
-const environment = { ...process.env, PATH: `${process.env['PATH'] ?? ''}${delimiter}${cluster}` };
-
 export interface ProcessResult {
   readonly status: number | null;
   readonly stdout: string;
@@ -31,7 +25,6 @@ export interface ProcessResult {
 export function run(program: string, args: readonly string[], input = ''): ProcessResult {
   return spawnSync(program, args, {
     encoding: 'utf8',
-    env: environment,
     cwd: root,
     input,
     maxBuffer: 32 * 1024 * 1024,
@@ -39,7 +32,7 @@ export function run(program: string, args: readonly string[], input = ''): Proce
 }
 
 export function has(program: 'helm' | 'promtool'): boolean {
-  return run(program, [program === 'helm' ? 'version' : '--version']).status === 0;
+  return isInstalled(program);
 }
 
 /** Suffix for titles of tests that need helm. */

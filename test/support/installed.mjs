@@ -1,9 +1,27 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { homedir } from 'node:os';
+import { delimiter, join } from 'node:path';
 
-const folders = ['/usr/bin', '/usr/sbin', '/usr/local/bin', '/bin', '/sbin'];
+/** The folder for programs that tools.mjs fetches without installing them in the system. */
+export const toolCache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'starling-tools');
+
+/** The PATH of all tests. The PATH of a user who is not root often lacks the `sbin` folders. */
+export const testPath = [
+  ...new Set([...(process.env['PATH'] ?? '').split(delimiter), '/usr/sbin', '/sbin', toolCache]),
+].join(delimiter);
+
+/**
+ * Returns the absolute path of a program, or undefined if the program is not installed.
+ * @param {string} program
+ */
+export function findProgram(program) {
+  return testPath
+    .split(delimiter)
+    .map((folder) => join(folder, program))
+    .find((path) => existsSync(path));
+}
 
 /** @param {string} program */
 export function isInstalled(program) {
-  return folders.some((folder) => existsSync(join(folder, program)));
+  return findProgram(program) !== undefined;
 }

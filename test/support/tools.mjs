@@ -1,0 +1,142 @@
+/**
+ * The programs that tests need, and where they come from. `npm test` installs the missing programs by running this file. To
+ * install some programs by name: `node test/support/tools.mjs nginx helm`.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { findBrowser } from '../ui/browser-path.mjs';
+import { isInstalled, toolCache } from './installed.mjs';
+
+/**
+ * @typedef {object} Tool
+ * @property {string[]} projects The projects of vitest.config.ts whose tests need the program.
+ * @property {string} [apt] The Debian package to install.
+ * @property {string} [unpack] The Debian package of a server. It is only unpacked, because apt would start it as a service.
+ * @property {string} [conda] The package and version from conda-forge, for a program that Debian lacks.
+ */
+
+/**
+ * The key is the name of the program. Its tests are skipped unless `isInstalled(name)`.
+ * @type {Record<string, Tool>}
+ */
+const tools = {
+  actionlint: { projects: ['chart'], conda: 'actionlint=1.7.12' },
+  amtool: { projects: ['integration', 'chart'], unpack: 'prometheus-alertmanager' },
+  caddy: { projects: ['integration', 'ui'], unpack: 'caddy' },
+  chromium: { projects: ['ui', 'integration', 'package', 'incidents'], apt: 'chromium' },
+  helm: { projects: ['chart'], conda: 'kubernetes-helm=3.19.0' },
+  ip: { projects: ['integration', 'machine', 'package', 'incidents'], apt: 'iproute2' },
+  'mkfs.ext4': { projects: ['incidents'], apt: 'e2fsprogs' },
+  nft: { projects: ['incidents'], apt: 'nftables' },
+  nginx: { projects: ['integration', 'ui', 'incidents'], unpack: 'nginx' },
+  promtool: { projects: ['integration', 'chart'], unpack: 'prometheus' },
+  ps: { projects: ['integration', 'machine', 'package', 'incidents'], apt: 'procps' },
+  'stress-ng': { projects: ['machine', 'incidents'], apt: 'stress-ng' },
+  vde_switch: { projects: ['incidents'], apt: 'vde-switch' },
+  wirefilter: { projects: ['incidents'], apt: 'vde-wirefilter' },
+};
+
+/**
+ * Returns the names of the programs that the projects need and this machine lacks.
+ * @param {readonly string[]} projects
+ */
+export function missingTools(projects) {
+  return Object.keys(tools).filter(
+    (name) => tools[name].projects.some((project) => projects.includes(project)) && isMissing(name),
+  );
+}
+
+/** @param {string} name */
+export function describeMissingTool(name) {
+  const { apt, unpack, conda } = tools[name];
+  const remedy = conda === undefined ? `apt-get install ${apt ?? unpack}` : `put ${name} or micromamba on the PATH`;
+  return `${name} is missing, so its tests were skipped. To run them: ${remedy}`;
+}
+
+/** @param {string} name */
+function isMissing(name) {
+  return name === 'chromium' ? findBrowser() === undefined : !isInstalled(name);
+}
+
+/**
+ * Installs the programs as far as this machine allows. A failure is printed, and only leads to skipped tests.
+ * @param {readonly string[]} names
+ */
+function installTools(names) {
+  for (const name of names) if (tools[name].conda !== undefined) fetchFromCondaForge(name, tools[name].conda);
+
+  const installed = names.flatMap((name) => tools[name].apt ?? []);
+  const unpacked = names.flatMap((name) => tools[name].unpack ?? []);
+  if (installed.length + unpacked.length === 0 || process.getuid?.() !== 0 || !existsSync('/usr/bin/apt-get')) return;
+  run('Reading the package lists', 'apt-get', ['update', '-qq']);
+  if (installed.length > 0) installDebianPackages(installed);
+  for (const name of unpacked) unpackDebianPackage(name);
+}
+
+/** @param {readonly string[]} names */
+function installDebianPackages(names) {
+  const hasShell = spawnSync('apt-cache', ['show', 'chromium-headless-shell']).status === 0;
+  const browser = [hasShell ? 'chromium-headless-shell' : 'chromium', 'fonts-dejavu-core'];
+  const packages = names.flatMap((name) => (name === 'chromium' ? browser : name));
+  const options = ['-y', '-qq', '--no-install-recommends', '-o', 'DPkg::Lock::Timeout=120'];
+  run(`Installing ${packages.join(', ')}`, 'apt-get', ['install', ...options, ...packages]);
+}
+
+/**
+ * Unpacks the programs and the shared files of a package, without its units and its configuration.
+ * @param {string} name
+ */
+function unpackDebianPackage(name) {
+  const folder = mkdtempSync(join(tmpdir(), 'starling-package-'));
+  const script = `apt-get download -qq -o APT::Sandbox::User=root "$1" &&
+    dpkg-deb --fsys-tarfile ./*.deb | tar -x -C / --wildcards './usr/*bin/*' './usr/share/*'`;
+  run(`Unpacking ${name}`, 'sh', ['-c', script, 'sh', name], folder);
+  rmSync(folder, { recursive: true });
+}
+
+/**
+ * Puts a statically linked program into the cache.
+ * @param {string} name
+ * @param {string} specification
+ */
+function fetchFromCondaForge(name, specification) {
+  const manager = ['micromamba', 'mamba', 'conda'].find(isInstalled);
+  if (manager === undefined) return;
+  mkdirSync(toolCache, { recursive: true });
+  const folder = mkdtempSync(`${toolCache}-partial-`);
+  const prefix = join(folder, 'environment');
+  const options = ['--quiet', '--yes', '--no-deps', '--override-channels', '--channel=conda-forge'];
+  if (run(`Fetching ${name}`, manager, ['create', ...options, `--prefix=${prefix}`, specification]))
+    renameSync(join(prefix, 'bin', name), join(toolCache, name));
+  rmSync(folder, { recursive: true });
+}
+
+/**
+ * Runs a command, and prints its output only if it fails. Returns whether it succeeded.
+ * @param {string} title
+ * @param {string} command
+ * @param {readonly string[]} args
+ * @param {string} [cwd]
+ */
+function run(title, command, args, cwd) {
+  const startMs = Date.now();
+  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
+  const { status, stdout, stderr, error } = spawnSync(command, args, { cwd, env, encoding: 'utf8', timeout: 600_000 });
+  const seconds = ((Date.now() - startMs) / 1000).toFixed(1);
+  const outcome = status === 0 ? `done in ${seconds} s` : `failed\n${error?.message ?? stdout + stderr}`;
+  process.stdout.write(`${title}: ${outcome}\n`);
+  return status === 0;
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const names = process.argv.slice(2);
+  const unknown = names.find((name) => !Object.hasOwn(tools, name));
+  if (unknown !== undefined) {
+    process.stderr.write(`${unknown} is not in the table of test/support/tools.mjs. Add it there.\n`);
+    process.exit(1);
+  }
+  installTools(names.filter(isMissing));
+}
