@@ -46,7 +46,7 @@ function startNode(name: string): void {
   const { gossip, api } = ports.get(name)!;
   start(
     name,
-    `node --dir ${name} --listen 127.0.0.1:${gossip} --api-listen 127.0.0.1:${api} --metrics-listen 127.0.0.1:0`,
+    `node --dir ${name} --listen 127.0.0.1:${gossip} --api-listen 127.0.0.1:${api} --metrics-listen 127.0.0.1:0 --probes false`,
   );
 }
 
@@ -140,7 +140,9 @@ describe('Invited hosts', () => {
   });
 
   it('still find the node of a folder after a second start in it has failed', async () => {
-    const { code } = await starling(`node --dir web-2 --api-listen 127.0.0.1:${ports.get('web-1')!.api}`);
+    const { code } = await starling(
+      `node --dir web-2 --probes false --api-listen 127.0.0.1:${ports.get('web-1')!.api}`,
+    );
     expect(code).toBe(69);
     expect((await starling('status --dir web-2')).stdout).toContain('As seen by web-2');
   });

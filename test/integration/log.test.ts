@@ -35,7 +35,7 @@ function startUnread({ folder, settings }: Program): Unread {
   execFileSync('mkfifo', [pipe]);
   const [end, start] = [openSync(pipe, constants.O_RDONLY | constants.O_NONBLOCK), openSync(pipe, constants.O_WRONLY)];
   const child = spawn(process.execPath, [nodeProgram], {
-    env: { PATH: process.env['PATH'] ?? '', ...settings, ...longSettings },
+    env: { PATH: process.env['PATH'] ?? '', STARLING_PROBES: 'false', ...settings, ...longSettings },
     stdio: ['ignore', start, 'pipe'],
   });
   closeSync(start);

@@ -9,5 +9,6 @@ export const nodeFeatures: ReadonlyMap<string, Feature> = new Map(
 
 export * from './feature.js';
 export type * from './machines/cluster.js';
+export { probeSettings } from './probes/settings.js';
 export { isEntrySignature } from './replicated/node.js';
 export type * from './mesh/links.js';

@@ -4,7 +4,7 @@
  */
 import { isIP } from 'node:net';
 import { hostname } from 'node:os';
-import { nodeFeatures, type SettingTable } from '@starling/features/node';
+import { nodeFeatures, probeSettings, type SettingTable } from '@starling/features/node';
 import { type Address, type Result, truncateText } from '@starling/gossip';
 import { hostName, isLoopbackName } from '@starling/contract';
 import {
@@ -249,7 +249,7 @@ const ownSettings = {
 } as const;
 
 const featureSettings: SettingTable = Object.fromEntries(
-  [...nodeFeatures.values()].flatMap(({ settings = {} }) => Object.entries(settings)),
+  [...nodeFeatures.values(), { settings: probeSettings }].flatMap(({ settings = {} }) => Object.entries(settings)),
 );
 
 /** In the order of the reference. */

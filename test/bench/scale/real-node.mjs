@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
 import { root } from '../../../services/cli/setup.mjs';
+import { probesOff } from '../../support/probes-off.mjs';
 import { cluster } from '../bench-node.mjs';
 
 /** USER_HZ of proc(5). */
@@ -82,7 +83,7 @@ export class RealNode {
   constructor(options) {
     this.#options = options;
     this.#process = spawn(process.execPath, [...imageFlags(), options.program], {
-      env: { ...process.env, ...imageEnvironment(), ...options.settings },
+      env: { ...process.env, ...imageEnvironment(), ...probesOff(options.program), ...options.settings },
       stdio: 'ignore',
     });
   }

@@ -175,6 +175,7 @@ export class LocalCluster {
       STARLING_SEEDS: this.#seedsFor(name, index),
       STARLING_CONNECTION_RATIO: String(this.options.ratio),
       STARLING_SAMPLE_INTERVAL: this.options.sampleInterval,
+      STARLING_PROBES: 'false',
       STARLING_NOTIFY: this.options.notify,
       ...(this.options.rules !== null && { STARLING_RULES: this.options.rules }),
     });

@@ -1,0 +1,46 @@
+import { Resolver } from 'node:dns/promises';
+
+export interface DnsQuery {
+  /** A full name. No search domain is appended, and the hosts file is not read. */
+  readonly name: string;
+  /** Addresses, each with an optional port. By default, the name servers that /etc/resolv.conf lists at this moment. */
+  readonly servers?: readonly string[];
+}
+
+/** `isAnswered` is true if a server has stated that the name has no address: such a server works. */
+export type DnsResult =
+  { readonly ok: true } | { readonly ok: false; readonly isAnswered: boolean; readonly reason: string };
+
+const timeoutMs = 2_000;
+
+const reasons: Readonly<Record<string, string>> = {
+  ENOTFOUND: 'the name does not exist',
+  ENODATA: 'the name has no address',
+  ETIMEOUT: 'no answer',
+  ECONNREFUSED: 'connection refused or no route',
+  ESERVFAIL: 'server failure (SERVFAIL)',
+  EREFUSED: 'query refused (REFUSED)',
+};
+
+/**
+ * Asks the servers for the IPv4 address of a name, and for its IPv6 address if the name has no IPv4 address. Each server
+ * gets two tries. The query does not use the thread pool, which a dead resolver would block. The promise never rejects.
+ */
+export async function queryDns({ name, servers }: DnsQuery): Promise<DnsResult> {
+  try {
+    const resolver = new Resolver({ timeout: timeoutMs, tries: 2 });
+    if (servers !== undefined) resolver.setServers(servers);
+    await resolver.resolve4(name).catch((error: unknown) => {
+      if (codeOf(error) !== 'ENODATA') throw error;
+      return resolver.resolve6(name);
+    });
+    return { ok: true };
+  } catch (error) {
+    const code = codeOf(error);
+    return { ok: false, isAnswered: code === 'ENOTFOUND' || code === 'ENODATA', reason: reasons[code] ?? code };
+  }
+}
+
+function codeOf(error: unknown): string {
+  return (error as NodeJS.ErrnoException).code ?? 'unknown error';
+}
