@@ -2,6 +2,7 @@ export * as schemas from './schemas.js';
 export { paths } from './paths.js';
 export { queries } from './queries.js';
 export * from './routes.js';
+export type * from './feature-routes.js';
 export * from './finding-text.js';
 export { catchingUpHeader, healthCheckHeader } from './headers.js';
 export { mainMetrics } from './main-metrics.js';

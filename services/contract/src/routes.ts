@@ -1,22 +1,12 @@
 /** The routes of a node. The node serves them, the gateway forwards them, and the OpenAPI document describes them. */
-import type { FromSchema, JSONSchema } from 'json-schema-to-ts';
+import type { FromSchema } from 'json-schema-to-ts';
+import type { ApiRoute } from './api-route.js';
+import * as featureRoutes from './feature-routes.js';
 import { paths } from './paths.js';
 import { queries } from './queries.js';
 import * as schemas from './schemas.js';
 
-/** Every parameter is a string. */
-type RouteParameters = Readonly<Record<string, { readonly type: 'string'; readonly description: string }>>;
-
-export interface ApiRoute {
-  /** GET reads and POST acts. No request has a body. */
-  readonly method: 'GET' | 'POST';
-  /** With `:name` for each of `params`. */
-  readonly path: string;
-  readonly summary: string;
-  readonly params?: RouteParameters;
-  readonly query?: RouteParameters;
-  readonly response: JSONSchema;
-}
+export type { ApiRoute };
 
 const nodeParameter = { id: { type: 'string', description: 'Id or name of the node' } } as const;
 
@@ -117,12 +107,6 @@ export const apiRoutes = {
     params: { id: { type: 'string', description: 'Id of the silence' } },
     response: schemas.silencesResponse,
   },
-  listPeers: {
-    method: 'GET',
-    path: paths.peers,
-    summary: 'Live connections of this node',
-    response: schemas.peersResponse,
-  },
   listRevocations: {
     method: 'GET',
     path: paths.revocations,
@@ -164,6 +148,7 @@ export const apiRoutes = {
     query: queries.events,
     response: schemas.eventsResponse,
   },
+  ...featureRoutes,
 } as const satisfies Readonly<Record<string, ApiRoute>>;
 
 type Routes = typeof apiRoutes;

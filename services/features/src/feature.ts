@@ -125,11 +125,25 @@ export interface Reading {
   readonly isUnmeasurable?: boolean;
 }
 
+/**
+ * The `review` hooks run in this order. Hooks of one stage must not depend on each other.
+ * 1. `filter` drops findings that are expected or cannot be trusted.
+ * 2. `merge` replaces several findings by their common cause. The node then applies `replaces` of the table of causes.
+ * 3. `annotate` adds facts to the remaining findings.
+ * 4. `policy` changes the severity of findings, or makes them non-alerting.
+ * 5. `silence` marks the silenced findings.
+ */
+export const reviewStages = ['filter', 'merge', 'annotate', 'policy', 'silence'] as const;
+
+export type ReviewStage = (typeof reviewStages)[number];
+
 /** Every part is optional. An error in one, except in `stop` and `handlers`, is logged and becomes a finding; the node continues. */
 export interface RunningFeature {
   readonly findings?: Finder;
   /** Changes the findings of all features, for example to replace several by their common cause. A pure function. */
   readonly review?: (findings: readonly Finding[], view: FinderView) => readonly Finding[];
+  /** When `review` runs; by default `merge`. */
+  readonly reviewStage?: ReviewStage;
   /** The routes of `apiRoutes` that this feature serves. */
   readonly handlers?: Partial<RouteHandlers>;
   /** Called with each measurement of this machine. `isComplete`: the readings include the slow metrics. */

@@ -1,6 +1,8 @@
 /** From what a node knows to what is wrong. Each feature words its own findings; this file completes and orders them. */
 import { type AsOf, distinctName, type Finding, type NodeStatus, printable, sortFindings } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import type { Phrases } from './cause.js';
+import { causeOf } from './causes.js';
 import type { RecordKind } from './record-kind.js';
 
 /** The network at one moment, as one node sees it. */
@@ -16,13 +18,13 @@ export interface FinderView extends Required<NetworkSnapshot> {
   readonly nameOf: (node: NodeId) => string;
 }
 
-/** What one subject does, and what several do: `['has a full disk', 'have full disks']`. */
-export type Phrases = readonly [one: string, several: string];
+export type { Phrases };
 
 export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text'> {
   /** The id of one node, or a subject with its name for people. */
   readonly subject: NodeId | (Finding['subject'] & { readonly name: string });
-  readonly phrases: Phrases;
+  /** By default the phrases in the table of causes. */
+  readonly phrases?: Phrases;
   /** By default the cause. It must differ between the findings of one node, and between all that are not about one node. */
   readonly id?: string;
   /** ISO 8601, by the clock of the node whose view it is. */
@@ -52,7 +54,7 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
   const {
     cause,
     severity,
-    phrases,
+    phrases = causeOf(cause).phrases,
     id = cause,
     since = null,
     evidence = {},

@@ -5,6 +5,8 @@ import * as listedKinds from './record-kinds.js';
 export const recordKinds: readonly RecordKind[] = Object.values(listedKinds);
 
 export type { RecordKind } from './record-kind.js';
+export type { Cause, CauseClass, Causes } from './cause.js';
+export * from './causes.js';
 export * from './conditions/record.js';
 export { continueRecap, type Increment, incrementKind } from './history/increment.js';
 export { pastFindings } from './history/past-findings.js';

@@ -1,8 +1,9 @@
 /** The findings that follow from the status of the nodes alone, without any other record. */
 import type { Finding } from '@starling/contract';
-import { conditionFindings, conditionPhrases } from './conditions/findings.js';
+import { causeOf } from './causes.js';
+import { conditionFindings } from './conditions/findings.js';
 import { type Finder, finderViewOf, type NetworkSnapshot, type Phrases, runFinders } from './finder.js';
-import { membershipFindings, membershipPhrases } from './membership/findings.js';
+import { membershipFindings } from './membership/findings.js';
 
 export const statusFinders: readonly Finder[] = [membershipFindings, conditionFindings];
 
@@ -13,5 +14,5 @@ export function findingsOf(snapshot: NetworkSnapshot): Finding[] {
 
 /** The wording of a cause that is known only from an event of the timeline. */
 export function phrasesOfCause(cause: string): Phrases {
-  return new Map<string, Phrases>(Object.entries(membershipPhrases)).get(cause) ?? conditionPhrases(cause);
+  return causeOf(cause).phrases;
 }

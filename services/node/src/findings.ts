@@ -1,12 +1,14 @@
 /** The one place in which a node decides what is wrong: it runs the finders of all features over its view. */
 import { type Finding, sortFindings } from '@starling/contract';
-import { finderViewOf, runFinders } from '@starling/features';
-import type { RunningFeature } from '@starling/features/node';
+import { finderViewOf, runFinders, withoutReplaced } from '@starling/features';
+import { reviewStages, type RunningFeature } from '@starling/features/node';
 import type { FindingsReader, NetworkReader } from './network-reader.js';
+
+type FindingSource = Pick<RunningFeature, 'findings' | 'review' | 'reviewStage'>;
 
 export class Findings implements FindingsReader {
   readonly #view: Pick<NetworkReader, 'asOf' | 'statuses' | 'record'>;
-  readonly #features: Pick<RunningFeature, 'findings' | 'review'>[] = [];
+  readonly #features: FindingSource[] = [];
   /** Null until somebody asks after a change, so that a node that nobody reads computes nothing. */
   #current: readonly Finding[] | null = null;
 
@@ -22,7 +24,7 @@ export class Findings implements FindingsReader {
     });
   }
 
-  add(feature: Pick<RunningFeature, 'findings' | 'review'>): void {
+  add(feature: FindingSource): void {
     this.#features.push(feature);
     this.invalidate();
   }
@@ -48,7 +50,11 @@ export class Findings implements FindingsReader {
       view,
     );
     let findings: readonly Finding[] = found;
-    for (const { review } of this.#features) findings = review?.(findings, view) ?? findings;
+    for (const stage of reviewStages) {
+      for (const { review, reviewStage = 'merge' } of this.#features)
+        if (reviewStage === stage) findings = review?.(findings, view) ?? findings;
+      if (stage === 'merge') findings = withoutReplaced(findings);
+    }
     return findings === found ? found : sortFindings(findings);
   }
 }

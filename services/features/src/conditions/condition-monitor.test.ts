@@ -2,7 +2,6 @@ import { type MetricDefinition, type Now, seededRandom } from '@starling/gossip'
 import { expect, it } from 'vitest';
 import { ConditionMonitor } from './condition-monitor.js';
 import type { Reading } from '../feature.js';
-import { conditionPhrases } from './findings.js';
 import { readRules } from './rules-file.js';
 import { defaultRules, type Rules } from './rules.js';
 
@@ -50,10 +49,6 @@ class Rig {
   }
   #count = 0;
 }
-
-it.each(Object.keys(defaultRules))('has a phrase for the headline about %s', (rule) =>
-  expect(conditionPhrases(rule)[0]).not.toContain(rule),
-);
 
 it('judges the slow readings of a large network, which are up to 100 s apart', () => {
   const rig = new Rig();

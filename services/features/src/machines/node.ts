@@ -23,7 +23,7 @@ export const machinesFeature: Feature<typeof settings> = {
   settings,
   start: (context) => {
     const { daemonSet, machineGrace } = context.settings;
-    const presenting = { findings: machineFindings, review: reviewAbsences };
+    const presenting = { findings: machineFindings, review: reviewAbsences, reviewStage: 'filter' } as const;
     if (daemonSet === null) return presenting;
     const cluster = context.machine.cluster(daemonSet);
     if (cluster === null) throw new FeatureStartError('STARLING_DAEMON_SET needs STARLING_MACHINE');

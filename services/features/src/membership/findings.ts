@@ -1,17 +1,6 @@
 /** What one node notices of the others: that they are absent, have a wrong clock, share a key or cannot be read. */
 import { formatSpan, listOf, type NodeStatus } from '@starling/contract';
-import type { FinderView, FindingDraft, Phrases } from '../finder.js';
-
-export const membershipPhrases = {
-  missing: ['is missing', 'are missing'],
-  'shut-down': ['has shut down', 'have shut down'],
-  'certificate-expired': ['has an expired certificate', 'have expired certificates'],
-  silent: ['is silent', 'are silent'],
-  'cut-off': ['is cut off', 'are cut off'],
-  'key-shared': ['shares its key with another process', 'share their keys with other processes'],
-  clock: ['has a wrong clock', 'have wrong clocks'],
-  unreadable: ['has an unknown state', 'have unknown states'],
-} as const satisfies Readonly<Record<string, Phrases>>;
+import type { FinderView, FindingDraft } from '../finder.js';
 
 type Details = Pick<FindingDraft, 'severity' | 'text' | 'id' | 'since' | 'evidence' | 'isQuiet'>;
 
@@ -39,8 +28,8 @@ export function membershipFindings(view: FinderView, shutdownGraceMs = defaultSh
   return findings;
 }
 
-function draftOf(node: string, cause: keyof typeof membershipPhrases, details: Details): FindingDraft {
-  return { subject: node, cause, phrases: membershipPhrases[cause], ...details };
+function draftOf(node: string, cause: string, details: Details): FindingDraft {
+  return { subject: node, cause, ...details };
 }
 
 function shutdownFinding(node: NodeStatus, graceMs: number): FindingDraft | null {
@@ -58,8 +47,7 @@ function shutdownFinding(node: NodeStatus, graceMs: number): FindingDraft | null
 function findingsOfNode(node: NodeStatus, missingText: string, { asOf, nameOf }: FinderView): FindingDraft[] {
   const { id, state, ageSeconds, missingSince, clockOffsetSeconds = 0, isKeyShared = false, unreadable = [] } = node;
   const findings: FindingDraft[] = [];
-  const add = (cause: keyof typeof membershipPhrases, details: Details): void =>
-    void findings.push(draftOf(id, cause, details));
+  const add = (cause: string, details: Details): void => void findings.push(draftOf(id, cause, details));
   const lastRecord = { incarnation: node.incarnation, sequence: node.sequence };
   // Whatever the reason, the key is the same, so that nodes which know different reasons agree on one message.
   const missing = { id: 'missing', severity: 'critical', since: missingSince, evidence: lastRecord } as const;

@@ -35,6 +35,7 @@ export const membershipFeature: Feature<typeof settings> = {
         ...rejectionFindings(self.id, [...rejections.values()].filter(isRecent)),
       ],
       review: withoutAbsencesWhileCatchingUp,
+      reviewStage: 'filter',
       onEvent: (event, now) => {
         if (event.type !== 'bundle-rejected') return;
         const { reason } = event;

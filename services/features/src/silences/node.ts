@@ -15,6 +15,7 @@ export const silencesFeature: Feature = {
     const replica = await openReplica(context);
     return {
       review: (findings, { nodes }) => attachSilences(findings, silencesOf(replica.entries()), nodes),
+      reviewStage: 'silence',
       withSilences: (findings) => attachSilences(findings, silencesOf(replica.entries()), context.network.statuses()),
       handlers: silenceHandlers(context, replica),
       stop: () => replica.stop(),

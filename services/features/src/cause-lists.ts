@@ -1,0 +1,11 @@
+/** The causes of all features, one line for each file that declares some. */
+export { conditionCauses } from './conditions/causes.js';
+export { machineRuleCauses } from './conditions/machine-rules.js';
+export { consumerCauses } from './consumers/causes.js';
+export { kubernetesMachineCauses } from './machines/causes.js';
+export { membershipCauses } from './membership/causes.js';
+export { meshCauses } from './mesh/causes.js';
+export { nodeCauses } from './node-causes.js';
+export { notificationCauses } from './notifications/causes.js';
+export { restartCauses } from './restarts/causes.js';
+export { revocationCauses } from './revocations/causes.js';

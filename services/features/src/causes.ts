@@ -1,0 +1,41 @@
+/** The table of causes, which joins the declarations of all features. Default rules and reference pages derive from it. */
+import type { Finding } from '@starling/contract';
+import * as causeLists from './cause-lists.js';
+import type { Cause, Causes } from './cause.js';
+
+export const causes: ReadonlyMap<string, Cause> = new Map(
+  Object.values<Causes>(causeLists).flatMap((list) => Object.entries(list)),
+);
+
+/** Returns the entry of a cause. A user's rule, or a cause of a newer release, gets a general entry. */
+export function causeOf(name: string): Cause {
+  return (
+    causes.get(name) ?? {
+      class: 'machine',
+      phrases: [`reports ${name}`, `report ${name}`],
+      meaning: 'A rule of your own has fired, or a newer release of Starling reports this cause.',
+      advice: '`starling rules` shows the rule and the values that it evaluates.',
+    }
+  );
+}
+
+/** Returns true if the finding says that a node or a zone does not report. */
+export function isAbsence({ cause }: Pick<Finding, 'cause'>): boolean {
+  return causes.get(cause)?.class === 'absence';
+}
+
+/** Removes the findings that another finding replaces. A non-alerting finding never hides an alerting finding. */
+export function withoutReplaced(findings: readonly Finding[]): readonly Finding[] {
+  const isReplacerAlerting = new Map<string, boolean>();
+  for (const { cause, subject, isQuiet } of findings)
+    for (const replaced of causes.get(cause)?.replaces ?? [])
+      for (const node of subject.nodes) {
+        const key = `${node}/${replaced}`;
+        isReplacerAlerting.set(key, isReplacerAlerting.get(key) === true || isQuiet !== true);
+      }
+  if (isReplacerAlerting.size === 0) return findings;
+  return findings.filter(({ node, cause, isQuiet }) => {
+    const isAlerting = isReplacerAlerting.get(`${node}/${cause}`);
+    return isAlerting === undefined || (!isAlerting && isQuiet !== true);
+  });
+}

@@ -1,0 +1,28 @@
+/** The default rules about the workloads of a machine. */
+import type { Causes } from '../cause.js';
+
+export const consumerCauses: Causes = {
+  'memory-limit': {
+    class: 'machine',
+    phrases: ['runs a workload that exceeds its memory limit', 'run workloads that exceed their memory limits'],
+    meaning: 'The kernel killed processes of a container or service that reached its own memory limit.',
+    advice: 'Raise the memory limit of the workload, or find out why the workload grows.',
+    rule: {
+      metric: 'starling.memory.limit_kills',
+      above: 0,
+      text: '{consumer} {reason} (kills: {value})',
+    },
+  },
+  'unit-failed': {
+    class: 'machine',
+    phrases: ['has a failed systemd unit', 'have failed systemd units'],
+    meaning: 'A systemd unit has failed.',
+    advice:
+      'Read `systemctl status <unit>`. Restart the unit, or clear the failure with `systemctl reset-failed <unit>`.',
+    rule: {
+      metric: 'starling.systemd.unit_failed',
+      above: 0,
+      text: 'Failed systemd unit: {unit}',
+    },
+  },
+};

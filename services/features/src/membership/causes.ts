@@ -1,0 +1,68 @@
+/** The causes that one node notices about other nodes, and about its own place in the network. */
+import type { Causes } from '../cause.js';
+
+export const membershipCauses: Causes = {
+  missing: {
+    class: 'absence',
+    phrases: ['is missing', 'are missing'],
+    meaning:
+      'A node stopped reporting without a clean shutdown. The node or its machine is down, or has lost its network.',
+    advice:
+      'Check whether the machine runs, then read the log of its node. If the machine is gone for good, run `starling forget <node>`.',
+  },
+  'shut-down': {
+    class: 'absence',
+    phrases: ['has shut down', 'have shut down'],
+    meaning: 'A node was stopped cleanly, and has stayed away for longer than `STARLING_SHUTDOWN_GRACE`.',
+    advice: 'Start the machine or its node. If the machine is gone for good, run `starling forget <node>`.',
+  },
+  'certificate-expired': {
+    class: 'absence',
+    phrases: ['has an expired certificate', 'have expired certificates'],
+    meaning: 'The certificate of a node has expired, so the other nodes reject its records.',
+    advice: 'Give the node a new certificate, and find out why the renewal failed.',
+  },
+  silent: {
+    class: 'absence',
+    phrases: ['is silent', 'are silent'],
+    meaning: 'The records of a node are late. This finding sends no notification.',
+    advice: 'Wait a few seconds: the node either returns or is reported as missing.',
+  },
+  'cut-off': {
+    class: 'network',
+    phrases: ['is cut off', 'are cut off'],
+    meaning:
+      'A node has no connection to any other node. Either the node has lost its network, or all other nodes are down.',
+    advice: 'Read the log of the node for failed dials. Check the firewall for the gossip port, for both UDP and TCP.',
+  },
+  'key-shared': {
+    class: 'monitoring',
+    phrases: ['shares its key with another process', 'share their keys with other processes'],
+    meaning: 'Two processes sign records with the key of one node, usually because a data directory was copied.',
+    advice: 'Stop one process, and give it an empty data directory. If nobody made a copy, treat the key as stolen.',
+  },
+  clock: {
+    class: 'machine',
+    phrases: ['has a wrong clock', 'have wrong clocks'],
+    meaning: 'The clock of a machine differs from the clocks of the other machines by several seconds.',
+    advice: 'Check the time synchronization of the machine with `timedatectl` or `chronyc tracking`.',
+  },
+  unreadable: {
+    class: 'monitoring',
+    phrases: ['has an unknown state', 'have unknown states'],
+    meaning: 'A node publishes records that the answering node cannot decode, so its state is unknown.',
+    advice: 'Run the same version of Starling on both nodes.',
+  },
+  'catching-up': {
+    class: 'monitoring',
+    phrases: ['is catching up', 'are catching up'],
+    meaning: 'A node has just started and is still fetching a large network. This finding sends no notification.',
+    advice: 'Wait, or ask another node.',
+  },
+  'records-rejected': {
+    class: 'monitoring',
+    phrases: ['rejects records', 'reject records'],
+    meaning: 'A node rejects records for a reason that never occurs in a healthy network.',
+    advice: 'The finding gives the reason and the next step. The log of the node names the sender.',
+  },
+};

@@ -1,0 +1,11 @@
+/** The causes that the node process reports itself, outside of any feature. */
+import type { Causes } from './cause.js';
+
+export const nodeCauses: Causes = {
+  'feature-failed': {
+    class: 'monitoring',
+    phrases: ['has an internal error', 'have internal errors'],
+    meaning: 'A part of Starling threw an error. The node keeps running, but findings of that part may be missing.',
+    advice: 'The log of the node has the stack trace. Please report the error as a bug.',
+  },
+};

@@ -1,0 +1,13 @@
+/** The cause that follows from the restarts of a node. */
+import type { Causes } from '../cause.js';
+
+export const restartCauses: Causes = {
+  'crash-loop': {
+    class: 'absence',
+    phrases: ['keeps crashing', 'keep crashing'],
+    meaning: 'The Starling process or its machine has crashed several times within minutes.',
+    advice:
+      'Read the end of the log before the last crash. Check the memory limit of the process, and the power of the machine.',
+    replaces: ['missing', 'silent', 'shut-down', 'certificate-expired'],
+  },
+};

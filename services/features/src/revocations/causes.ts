@@ -1,0 +1,11 @@
+/** The cause that a revoked node reports about itself. */
+import type { Causes } from '../cause.js';
+
+export const revocationCauses: Causes = {
+  revoked: {
+    class: 'monitoring',
+    phrases: ['is revoked', 'are revoked'],
+    meaning: 'An operator has revoked this node, so no other node accepts it.',
+    advice: 'To let the machine return, run `starling leave` on it and join with a new invitation.',
+  },
+};
