@@ -19,5 +19,6 @@ export {
   suggestName,
   variableOf,
 } from './settings.js';
-export { decodeText, readTextFile, TextStreamDecoder } from './text-file.js';
+export { decodeText, loadTextFile, readTextFile, TextStreamDecoder } from './text-file.js';
 export { chunksInSlices, flatMapInSlices, forEachInSlices } from './time-slices.js';
+export * from './units.js';

@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { type Result, isClusterName } from '@starling/gossip/format';
 import { canonicalIp, type HostPort } from './host-port.js';
+import { readDuration } from './units.js';
 
 const valid = <T>(value: T): Result<T> => ({ ok: true, value });
 const invalid = (reason: string): Result<never> => ({ ok: false, reason });
@@ -22,24 +23,6 @@ export function readIps(text: string): Result<readonly string[]> {
   const ips = text.split(',').map((part) => part.trim());
   const malformed = ips.find((ip) => isIP(ip) === 0);
   return malformed === undefined ? valid(ips) : invalid(`"${malformed}" is not an IP address`);
-}
-
-const unitsMs = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
-
-/** `500ms`, `1s`, `15m`, `1h30m` or `7d`, converted to milliseconds. */
-export function readDuration(minMs: number, maxMs: number): (text: string) => Result<number> {
-  return (text) => {
-    const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(ms|s|m|h|d)/g)];
-    if (parts.length === 0 || parts.map(([whole]) => whole).join('') !== text)
-      return invalid(`"${text}" is not a duration, such as 500ms, 1s or 2h`);
-    const total = parts.reduce(
-      (sum, [, number, unit]) => sum + Number(number) * unitsMs[unit as keyof typeof unitsMs],
-      0,
-    );
-    return total < minMs || total > maxMs
-      ? invalid(`${text} is not between ${minMs / 1_000} s and ${maxMs / 1_000} s`)
-      : valid(total);
-  };
 }
 
 export const readSampleInterval = readDuration(200, 60_000);

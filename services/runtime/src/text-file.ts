@@ -1,6 +1,12 @@
 /** Reads text as editors and shells save it: UTF-8 or UTF-16, with or without a byte order mark, with any line ending. */
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { TextDecoder } from 'node:util';
+import { formatSize } from './units.js';
+
+/** Size limit of a file that a user names, unless its reader states another. A system's bundle of root certificates fits. */
+const defaultMaxBytes = 2 ** 20;
+const chunkBytes = 16_384;
 
 /** Decodes a text that arrives in parts. Every line of the result ends with a line feed; invalid bytes become U+FFFD. */
 export class TextStreamDecoder {
@@ -36,7 +42,45 @@ export function decodeText(bytes: Uint8Array): string {
   return new TextStreamDecoder().decode(bytes, true);
 }
 
-/** @throws the error of `readFileSync` */
-export function readTextFile(path: string): string {
-  return decodeText(readFileSync(path));
+/**
+ * Reads a whole file. The limit counts the bytes that are read, since a pipe or a device does not state its size.
+ * @throws an error of the file system, with the code EFBIG if the file is larger than `maxBytes`
+ */
+export function readTextFile(path: string, maxBytes: number = defaultMaxBytes): string {
+  const descriptor = openSync(path, 'r');
+  try {
+    const chunks: Uint8Array[] = [];
+    for (let size = 0; size <= maxBytes;) {
+      const chunk = Buffer.allocUnsafe(chunkBytes);
+      const bytesRead = readSync(descriptor, chunk);
+      if (bytesRead === 0) return decodeText(Buffer.concat(chunks));
+      chunks.push(chunk.subarray(0, bytesRead));
+      size += bytesRead;
+    }
+    throw tooLargeError(path, maxBytes);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** The asynchronous form of `readTextFile`, for files that are polled. */
+export async function loadTextFile(path: string, maxBytes: number = defaultMaxBytes): Promise<string> {
+  const file = await open(path, 'r');
+  try {
+    const chunks: Uint8Array[] = [];
+    for (let size = 0; size <= maxBytes;) {
+      const { buffer, bytesRead } = await file.read(Buffer.allocUnsafe(chunkBytes));
+      if (bytesRead === 0) return decodeText(Buffer.concat(chunks));
+      chunks.push(buffer.subarray(0, bytesRead));
+      size += bytesRead;
+    }
+    throw tooLargeError(path, maxBytes);
+  } finally {
+    await file.close();
+  }
+}
+
+function tooLargeError(path: string, maxBytes: number): NodeJS.ErrnoException {
+  const error = new Error(`${path} is larger than the limit of ${formatSize(maxBytes)}. Is it the right file?`);
+  return Object.assign(error, { code: 'EFBIG', syscall: 'read', path });
 }

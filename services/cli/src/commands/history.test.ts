@@ -39,8 +39,9 @@ it.each([
   ['1h 30 mins', '1h30m'],
   ['-45s', '45s'],
   ['1w', '7d'],
-  ['2026-12-22T14:00:00+01:00', '2026-12-22T14:00:00+01:00'],
-])('reads --since %s as %s', (text, sent) => expect(readSince(text, 7)).toBe(sent));
+  ['2026-12-22T14:00:00+01:00', '2026-12-22T13:00:00.000Z'],
+  ['05:30 UTC', '2026-12-22T05:30:00.000Z'],
+])('reads --since %s as %s', (text, sent) => expect(readSince(text, 7, Date.parse(answer.asOf.time))).toBe(sent));
 
 it.each(['10', '1M', 'yesterday', '2026-12-22 14:00', '0s', '2d'])(
   'rejects --since %s by the name of the flag',

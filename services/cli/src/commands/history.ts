@@ -10,7 +10,7 @@ import {
   schemas,
   timeOf,
 } from '@starling/contract';
-import { readDuration } from '@starling/runtime';
+import { formatDuration, parseTimeAgo, readTime } from '@starling/runtime';
 import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
 import { commandExitCodes, UsageError } from '../usage.js';
@@ -33,7 +33,10 @@ export const history = defineCommand({
   flags: {
     ...queryFlags,
     metric: { value: 'id', help: `only this metric; without a node, ${defaultMetric} by default` },
-    since: { value: 'duration', help: 'how far back to look; for metrics, 1h by default and at most 24h' },
+    since: {
+      value: 'duration',
+      help: 'how far back to look, or a time such as "05:30 UTC"; for metrics, 1h by default and at most 24h',
+    },
     events: { help: 'list what happened: problems, restarts, and nodes that were missing' },
     json: { help: 'print JSON' },
     csv: { help: 'print CSV' },
@@ -58,32 +61,19 @@ export const history = defineCommand({
   },
 });
 
-/** The spellings of units that other tools accept, by the one that a node accepts. */
-const unitSpellings = {
-  s: /^sec(?:ond)?s?$/,
-  m: /^min(?:ute)?s?$/,
-  h: /^(?:hr|hour)s?$/,
-  d: /^days?$/,
-} as const;
-
 /** Returns the start of the period as nodes of every release read it. @throws UsageError */
-export function readSince(text: string, maxDays: number): string {
-  if (/^\d{4}-\d\d-\d\d[T ].*(?:Z|[+-]\d\d:?\d\d)$/.test(text) && !Number.isNaN(Date.parse(text)))
-    return text.replace(/(?<=^.{10}) /, 'T');
-  // A capital M stands for months in some tools.
-  const words = text.replace(/^-|\s+ago$/i, '').replaceAll(/[a-z]{2,}|[SHDW]/gi, (word) => word.toLowerCase());
-  const duration = words
-    .replaceAll(/[a-z]+/g, (word) => Object.entries(unitSpellings).find(([, form]) => form.test(word))?.[0] ?? word)
-    .replaceAll(/(?<=\d)\s+(?=[a-z])|(?<=[a-z])\s+/g, '')
-    .replace(/^(\d+)(?:w|weeks?)$/, (_, weeks: string) => `${7 * Number(weeks)}d`);
-  const read = readDuration(0, Number.POSITIVE_INFINITY)(duration);
-  if (text !== '' && !read.ok)
-    throw new UsageError(
-      `--since takes a duration, such as 10m or 2h, or a time, such as 2026-12-22T14:00:00Z, not "${printable(text)}".`,
-    );
-  if (read.ok && (read.value === 0 || read.value > maxDays * 86_400_000))
+export function readSince(text: string, maxDays: number, nowMs: number = Date.now()): string {
+  if (text === '') return '';
+  const agoMs = parseTimeAgo(text);
+  if (agoMs === null) {
+    const time = readTime(text, nowMs);
+    if (!time.ok) throw new UsageError(`--since ${printable(time.reason)}.`);
+    return new Date(time.value).toISOString();
+  }
+  if (agoMs === 0 || agoMs > maxDays * 86_400_000)
     throw new UsageError(`--since must be above 0 and at most ${maxDays === 1 ? '24h' : `${maxDays}d`}, not ${text}.`);
-  return duration;
+  // A duration is sent as a duration, so that the clock of this machine does not matter.
+  return formatDuration(agoMs);
 }
 
 /** One line for each node, or for each metric of one node. */

@@ -15,9 +15,9 @@ describe('a time in a query', () => {
   });
 
   it.each([
-    ['2026-12-22T10:00:00', 'expected a time such as'],
-    ['2026-13-22T10:00:00Z', 'expected a time such as'],
-    ['-2h', 'expected a time such as'],
+    ['2026-12-22T10:00:00', 'must end with a time zone'],
+    ['2026-13-22T10:00:00Z', 'does not exist'],
+    ['soon', 'neither a time'],
     ['2026-12-22T13:00:00Z', 'in the future'],
     ['2d', 'choose at most 24h'],
   ])('refuses %s and says what to do', (text, reason) => {

@@ -1,9 +1,8 @@
 /** Reads the times in queries, such as `?from=2h&to=2026-12-22T14:00:00Z&step=5m`. */
 import { ProblemError } from '@starling/contract';
-import { readDuration } from '@starling/runtime';
+import { parseDuration, readTime as readAnyTime } from '@starling/runtime';
 import type { TimeRange } from '../network-reader.js';
 
-const readSpan = readDuration(0, Number.POSITIVE_INFINITY);
 const [minuteMs, hourMs] = [60_000, 3_600_000];
 export const dayMs = 24 * hourMs;
 /** Steps that are chosen if the client names none. */
@@ -16,11 +15,9 @@ const maxSteps = 100_000;
 /** Unix time, in the past. @throws ProblemError */
 export function readTime(name: string, text: string, { nowMs, maxAgeMs }: { nowMs: number; maxAgeMs: number }): number {
   // In a query, an unescaped "+" is a space.
-  const iso = text.replace(/ (?=\d\d:?\d\d$)/, '+');
-  const hasZone = /^\d{4}-\d\d-\d\dT.*(?:Z|[+-]\d\d:?\d\d)$/.test(iso);
-  const atMs = hasZone ? Date.parse(iso) : nowMs - spanOf(text);
-  if (Number.isNaN(atMs))
-    refuse(`${name}=${text}: expected a time such as 2026-12-22T14:00:00Z, or how long ago, such as 2h.`);
+  const time = readAnyTime(text.replace(/(?<=\d\d:\d\d[\d:.]*) +(?=\d\d:?\d\d$)/, '+'), nowMs);
+  if (!time.ok) refuse(`${name}: ${time.reason}.`);
+  const atMs = time.value;
   // The clock of the client may be ahead.
   if (atMs > nowMs + minuteMs)
     refuse(`${name}=${text} is in the future. The clock of this node says ${new Date(nowMs).toISOString()}.`);
@@ -44,7 +41,7 @@ export function readRange(
   const minStepMs = spanMs / Math.min(usualSteps, maxSteps / series);
   const finestMs = 1_000 * (nowMs - fromMs <= 15 * minuteMs ? 1 : nowMs - fromMs <= hourMs ? 30 : 300);
   const usualMs = usualStepsMs.find((one) => one >= minStepMs && one >= finestMs) ?? dayMs;
-  const stepMs = step === undefined ? usualMs : spanOf(step);
+  const stepMs = step === undefined ? usualMs : (parseDuration(step) ?? 0);
   if (!(stepMs > 0)) refuse(`step=${step}: expected a duration such as 30s or 5m.`);
   if ((spanMs / stepMs) * series > maxSteps)
     refuse(
@@ -52,12 +49,6 @@ export function readRange(
     );
   const startMs = Math.floor(fromMs / stepMs) * stepMs;
   return { fromMs: startMs, stepMs, steps: Math.ceil((toMs - startMs) / stepMs) };
-}
-
-/** NaN if malformed. */
-function spanOf(text: string): number {
-  const span = readSpan(text);
-  return span.ok ? span.value : Number.NaN;
 }
 
 function refuse(detail: string): never {
