@@ -35,45 +35,76 @@ const fields: ReadonlyMap<string, FieldReader> = new Map([
   ['text', field('text', readWords, 'a text')],
 ]);
 
-/**
- * Changes the default rules as a JSON object says: by the name of a rule, `false` to switch it off, or an object with the
- * fields to change. A new name adds a rule. Comments and trailing commas are allowed. Reports all errors at once.
- */
-export function readRules(text: string): Result<RuleSet> {
-  const lineAt = (offset: number): number => text.slice(0, offset).split('\n').length;
+export const defaultRuleSet: RuleSet = { rules: defaultRules, doubts: new Map() };
+
+/** Returns the number of the line that contains an offset of a text. */
+export type LineAt = (offset: number) => number;
+
+export function lineFinderOf(text: string): LineAt {
+  return (offset) => text.slice(0, offset).split('\n').length;
+}
+
+/** Parses JSON with comments and trailing commas. The value is undefined for a text that contains nothing else. */
+export function parseJsonTree(text: string): Result<JsonNode | undefined> {
   const syntaxErrors: ParseError[] = [];
   const root = parseTree(withPlainSpaces(text), syntaxErrors, { allowTrailingComma: true });
   const [syntaxError] = syntaxErrors;
-  if (root !== undefined && syntaxError !== undefined)
-    return { ok: false, reason: `line ${lineAt(syntaxError.offset)}: ${describeSyntaxError(syntaxError, text)}` };
+  if (root === undefined || syntaxError === undefined) return { ok: true, value: root };
+  const line = lineFinderOf(text)(syntaxError.offset);
+  return { ok: false, reason: `line ${line}: ${describeSyntaxError(syntaxError, text)}` };
+}
+
+/**
+ * Changes the rules of `base` as a JSON object says: by the name of a rule, `false` to switch it off, or an object with the
+ * fields to change. A new name adds a rule. Comments and trailing commas are allowed. Reports all errors at once.
+ */
+export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<RuleSet> {
+  const lineAt = lineFinderOf(text);
+  const tree = parseJsonTree(text);
+  if (!tree.ok) return tree;
+  const root = tree.value;
   if (root?.type !== 'object') return { ok: false, reason: 'it must be a JSON object with a rule under each name' };
-  const rules = new Map(defaults);
-  const doubts = new Map<string, readonly string[]>();
+  let ruleSet = base;
   const errors: string[] = [];
   for (const [name, { node, earlier }] of propertiesOf(root)) {
-    const read = readRule(name, node, lineAt);
-    if (!read.ok) {
-      errors.push(read.reason);
-      continue;
-    }
-    if (read.value === null) rules.delete(name);
-    else rules.set(name, read.value.rule);
-    const found = [...describeRepeat('it', node, earlier, lineAt), ...(read.value?.doubts ?? [])];
-    if (found.length > 0) doubts.set(name, found);
+    const changed = changeRule(ruleSet, name, node, lineAt, describeRepeat('it', node, earlier, lineAt));
+    if (changed.ok) ruleSet = changed.value;
+    else errors.push(changed.reason);
   }
-  if (errors.length > 0) return { ok: false, reason: errors.join('; ') };
+  return errors.length > 0 ? { ok: false, reason: errors.join('; ') } : { ok: true, value: ruleSet };
+}
+
+/** Returns `base` with one rule changed, added or switched off. The entries of rules files and of the policy pass through here. */
+export function changeRule(
+  base: RuleSet,
+  name: string,
+  node: JsonNode,
+  lineAt: LineAt,
+  knownDoubts: readonly string[] = [],
+): Result<RuleSet> {
+  const rules = new Map(Object.entries(base.rules));
+  const read = readRule(name, node, lineAt, rules.get(name) ?? defaults.get(name));
+  if (!read.ok) return read;
+  if (read.value === null) rules.delete(name);
+  else rules.set(name, read.value.rule);
+  const doubts = new Map(base.doubts);
+  const found = [...knownDoubts, ...(read.value?.doubts ?? [])];
+  if (found.length > 0) doubts.set(name, found);
+  else doubts.delete(name);
   return { ok: true, value: { rules: Object.fromEntries(rules), doubts } };
 }
 
-type LineAt = (offset: number) => number;
-
-/** Null for a rule that is switched off. */
-function readRule(name: string, node: JsonNode, lineAt: LineAt): Result<CheckedRule | null> {
+/** Null for a rule that is switched off. `original` is the rule that the entry changes. */
+function readRule(
+  name: string,
+  node: JsonNode,
+  lineAt: LineAt,
+  original: Rule | undefined,
+): Result<CheckedRule | null> {
   const invalid = (reason: string, { offset } = node): Result<never> => ({
     ok: false,
     reason: `${name}: ${reason} (line ${lineAt(offset)})`,
   });
-  const original = defaults.get(name);
   const suggestion = suggestName(name.toLowerCase(), defaults.keys());
   if (node.value === false)
     return original === undefined
@@ -106,19 +137,21 @@ function merge({ isOptional, ...given }: Change, original: Rule | undefined): Ru
   const isReversed = hasThreshold && (given.above === undefined) !== (above === undefined);
   const hasNewMetric = given.metric !== undefined && given.metric !== base.metric;
   const isSpecific = hasNewMetric || given.where !== undefined;
+  const usuallyExpectsValues = isSpecific
+    ? !faultMetrics.has(given.metric ?? base.metric)
+    : base.expectsValues === true;
   return {
     ...kept,
     ...(!hasThreshold && { above, below }),
     ...(!isReversed && critical !== undefined && { critical }),
     ...given,
     ...(hasNewMetric && original !== undefined && { fallback: original }),
-    expectsValues:
-      isOptional === undefined ? isSpecific && !faultMetrics.has(given.metric ?? base.metric) : !isOptional,
+    expectsValues: isOptional === undefined ? usuallyExpectsValues : !isOptional,
   };
 }
 
 /** As with `JSON.parse`, the last of several properties with one name counts. */
-function propertiesOf(object: JsonNode): Map<string, { node: JsonNode; earlier: JsonNode | undefined }> {
+export function propertiesOf(object: JsonNode): Map<string, { node: JsonNode; earlier: JsonNode | undefined }> {
   const properties: ReturnType<typeof propertiesOf> = new Map();
   for (const { children: [key, node] = [] } of object.children ?? []) {
     const name = String(key?.value);
