@@ -31,6 +31,10 @@ interface Card {
 }
 
 interface Body {
+  readonly [field: string]: unknown;
+  readonly message?: string;
+  readonly title?: string;
+  readonly payload?: Readonly<Record<string, string | undefined>>;
   readonly text?: string;
   readonly content?: string;
   readonly allowed_mentions?: { readonly parse: string[] };
@@ -64,6 +68,33 @@ const jsonServices: Readonly<Record<string, (body: Body, bytes: number) => Outco
     !shown || Object.keys(unknown).length > 0 || bytes > 32_000
       ? { status: 400 }
       : { status: 200, shown, hasMarkup: /<.*>/.test(shown) },
+  telegram: ({ text: shown, chat_id: chat, parse_mode: mode }) =>
+    !shown || shown.length > 4_096 || chat !== '-100'
+      ? { status: 400 }
+      : { status: 200, shown, hasMarkup: mode !== undefined || /@\w/.test(shown) },
+  pushover: ({ token, user, message, title = '', url = '', priority, html }) => {
+    const fits = Array.from(message ?? '').length <= 1_024 && title.length <= 250 && String(url).length <= 512;
+    // Priority 2 would need the fields `retry` and `expire`.
+    const isValid = token === 'app' && user === 'ops' && [-2, -1, 0, 1].includes(Number(priority));
+    if (!message || !fits || !isValid) return { status: 400 };
+    return { status: 200, shown: `${message}\n${String(url)}`, hasMarkup: html !== undefined };
+  },
+  gotify: ({ message, priority, extras }) =>
+    !message || !Number.isInteger(priority)
+      ? { status: 400 }
+      : {
+          status: 200,
+          shown: `${message}\n${JSON.stringify(extras)}`,
+          hasMarkup: /markdown/.test(JSON.stringify(extras)),
+        },
+  pagerduty: ({ routing_key: key, event_action: action, dedup_key: alert, payload = {}, links }, bytes) => {
+    if (String(key).length !== 32 || String(alert).length > 255 || bytes > 512_000) return { status: 400 };
+    if (action === 'resolve') return { status: 202 };
+    const { summary, source, severity = '' } = payload;
+    const isValid = action === 'trigger' && source && ['critical', 'error', 'warning', 'info'].includes(severity);
+    if (!isValid || !summary || Array.from(summary).length > 1_024) return { status: 400 };
+    return { status: 202, shown: `${summary}\n${JSON.stringify(links)}` };
+  },
   // A workflow answers before it runs, so its failure shows nowhere.
   teams: ({ attachments: [attachment] = [] }, bytes) => {
     const isCard = attachment?.contentType === 'application/vnd.microsoft.card.adaptive';
@@ -74,6 +105,14 @@ const jsonServices: Readonly<Record<string, (body: Body, bytes: number) => Outco
     const hasLink = body.some((block) => block.type === 'TextBlock' && markdownLink.test(block.text ?? ''));
     return { status: 202, shown, hasMarkup: hasLink || shown.includes('{{DATE') };
   },
+};
+
+/** What follows the type in the address of an imitation. */
+const addressEndings: Readonly<Record<string, string>> = {
+  telegram: '/bot1:token?chat_id=-100',
+  pushover: '?token=app&user=ops',
+  gotify: '?token=app',
+  pagerduty: `?routing_key=${'k'.repeat(32)}`,
 };
 
 export const imitatedTypes = [...Object.keys(jsonServices), 'ntfy'];
@@ -104,7 +143,7 @@ export async function imitateReceivers(): Promise<{
     });
   });
   return {
-    addressOf: (type) => `${type === 'hanging' ? '' : `${type}:`}${origin}/${type}`,
+    addressOf: (type) => `${type === 'hanging' ? '' : `${type}:`}${origin}/${type}${addressEndings[type] ?? ''}`,
     outcomes: (type) => received.filter((outcome) => outcome.type === type),
   };
 }

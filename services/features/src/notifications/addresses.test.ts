@@ -20,6 +20,13 @@ it.each([
   ['https://a1.02.environment.api.powerplatform.com:443/powerautomate/automations/direct/workflows/1', 'teams'],
   ['https://team.cloud.mattermost.com/hooks/x', 'mattermost'],
   ['https://ntfy.sh/topic', 'ntfy'],
+  ['https://api.telegram.org/bot1:x/sendMessage?chat_id=1', 'telegram'],
+  ['https://api.telegram.org/bot1:x/sendMessage?chat_id=1&parse_mode=HTML', 'webhook'],
+  ['https://push.example/message?token=AbCd.fGh-jKlMn0', 'gotify'],
+  ['https://push.example/message?token=1', 'webhook'],
+  ['smtps://ops@example.org:secret@mail.example?to=ops@example.org', 'mail'],
+  ['https://a.webhook.office.com:443/webhookb2/1@2/IncomingWebhook/3', 'teams'],
+  ['http://relay:8080/send?to=ops@example.org', 'webhook'],
 ])('%s is of the type %s', (address, type) => {
   expect(sinksOf(address)[0]?.receiver.type).toBe(type);
 });
@@ -30,6 +37,9 @@ it.each([
   ['alertmanager:http://a.example/prefix/', 'http://a.example/prefix/api/v2/alerts'],
   ['alertmanager:http://a.example/api/v2/alerts', 'http://a.example/api/v2/alerts'],
   ['ntfy:https://tk_1@a.example/topic', 'https://:tk_1@a.example/topic'],
+  ['https://discord.com/api/webhooks/1/x', 'https://discord.com/api/v10/webhooks/1/x?wait=true'],
+  ['https://api.telegram.org/bot1:x?chat_id=1', 'https://api.telegram.org/bot1:x/sendMessage?chat_id=1'],
+  ['gotify:https://a.example/gotify/?token=1', 'https://a.example/gotify/message?token=1'],
   ['discord:https://a.example/x?thread_id=1', 'https://a.example/x?thread_id=1&wait=true'],
 ])('%s is sent to %s', (address, url) => {
   expect(sinksOf(address)[0]?.url().href).toBe(url);
@@ -42,7 +52,7 @@ it('a list is split only before the next address, and its names differ and hold 
   expect(JSON.stringify(sinks)).not.toContain('secret');
 });
 
-it.each([' ', '\n', ';', '; ', ' , '])('addresses that are separated by %j stay apart', (separator) => {
+it.each([' ', '\n', '\r\n', ';', '; ', ' , '])('addresses that are separated by %j stay apart', (separator) => {
   const sinks = sinksOf(`https://a.example/hook?a=1;b=2${separator}ntfy:https://b.example/secret`);
   expect(sinks.map(({ url }) => url().href)).toEqual(['https://a.example/hook?a=1;b=2', 'https://b.example/secret']);
 });
@@ -53,6 +63,22 @@ it.each(['ntfy:secret', 'htps://a.example/secret', 'slak:https://a.example/secre
     expect(() => sinksOf(`http://a.example,${address}`)).toThrow(/^item 2: (?!.*secret)/);
   },
 );
+
+it.each([
+  ['https://secret:2024#Pw@a.example/x', '%23'],
+  ['https://secret:2024/Pw=@a.example/x', '%2F'],
+  ['smtp://secret@example.org:12?Pw@a.example?to=a@b.example', '%3F'],
+  ['https://api.telegram.org/botsecret/sendMessage', 'chat_id'],
+  ['https://api.pushover.net/1/messages.json?token=secret', 'USER_KEY'],
+  ['pagerduty:https://events.pagerduty.com/v2/enqueue?routing_key=secret', '32 characters'],
+  ['smtp://ops:secret@a.example', 'recipients'],
+  ['smtp://a.example?to=a@b.example%0D%0ABcc:secret@c.example', 'recipients'],
+  ['smtp://a.example?to=a@b.example&secret=1', 'only the parameters'],
+  ['smtp://a.example?to=a@b.example&from=secret@b.example&from=c@b.example', 'more than once'],
+  ['smtps://ops:secret@a.example?to=a@b.example&tls=off', 'does not apply'],
+])('%s is rejected with what it lacks, and without its secret', (address, advice) => {
+  expect(() => sinksOf(address)).toThrow(new RegExp(`^(?!.*secret).*${advice}`));
+});
 
 describe('a headers file', () => {
   const sinks = sinksOf('alertmanager:https://a.example,http://b.example:8080/x');

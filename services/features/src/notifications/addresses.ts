@@ -1,5 +1,6 @@
 /** Reads the addresses of the settings. They often contain secrets, so no error repeats one. */
 import type { Result } from '@starling/gossip';
+import { isMailUrl } from './mail-address.js';
 import type { Receiver } from './receiver.js';
 import * as listedReceivers from './receivers/index.js';
 
@@ -17,10 +18,11 @@ export interface Sink extends NamedAddress {
   readonly receiver: Receiver;
 }
 
-const types = receivers.map(({ type }) => type);
+/** Mail needs no prefix, since its scheme tells it from all other receivers. */
+const types = receivers.filter((receiver) => receiver !== listedReceivers.mail).map(({ type }) => type);
 const nextAddress = `(?:${types.join('|')}):|(?:[\\w-]+:)+/`;
 /** Any other comma belongs to an address, as in `?tags=a,b`. Without a split at a space or `;`, one server would get the next secret. */
-const separator = new RegExp(`,(?=\\s|,|$|${nextAddress})|[\\s;](?=(?:[\\w-]+:)?https?://)`);
+const separator = new RegExp(`,(?=\\s|,|$|${nextAddress})|\\n|[\\s;](?=(?:[\\w-]+:)?(?:http|smtp)s?://)`);
 
 export function readSinks(text: string): Result<readonly Sink[]> {
   const sinks: Sink[] = [];
@@ -37,20 +39,41 @@ export function readSinks(text: string): Result<readonly Sink[]> {
 
 /** The type stands in front, as in `ntfy:https://ntfy.sh/my-topic`. Without one, the host decides, or it is a webhook. */
 export function readSink(text: string): Result<Sink> {
-  const [, type, address = ''] = /^(?:([a-z]+):)?(https?:\/\/.*)$/s.exec(text) ?? [];
-  const url = parseUrl(address);
-  const named = receivers.find((receiver) => receiver.type === type);
-  if (url === null || (type !== undefined && named === undefined))
+  const [, type, address = text] = /^([a-z]+):(https?:\/\/.*)$/s.exec(text) ?? [];
+  if (hasUnescapedPassword(address)) return { ok: false, reason: unescapedPasswordReason };
+  const url = /^(?:http|smtp)s?:\/\//.test(address) && URL.canParse(address) ? new URL(address) : null;
+  if (url === null || (type !== undefined && !types.includes(type)))
     return {
       ok: false,
-      reason: `it is not an http:// or https:// address, alone or after one of ${types.join(':, ')}:`,
+      reason: `it is not an smtp:// or smtps:// address, nor an http:// or https:// address, alone or after one of ${types.join(':, ')}:`,
     };
-  const receiver = named ?? receivers.find(({ recognizes }) => recognizes?.(url)) ?? listedReceivers.webhook;
+  const receiver = receivers.find((named) => named.type === type) ?? recognizeReceiver(url);
   receiver.completeUrl?.(url);
+  const reason = receiver.addressError?.(url) ?? null;
+  if (reason !== null) return { ok: false, reason };
   return { ok: true, value: { name: `${receiver.type} ${url.host}`, receiver, url: () => new URL(url) } };
 }
 
+function recognizeReceiver(url: URL): Receiver {
+  if (isMailUrl(url)) return listedReceivers.mail;
+  return receivers.find(({ recognizes }) => recognizes?.(url)) ?? listedReceivers.webhook;
+}
+
+const unescapedPasswordReason =
+  'it has "@" after its host. Write "/", "?" and "#" in a password as %2F, %3F and %23, and "@" in a path as %40';
+
+/**
+ * In `https://user:2024#Pw@host/x`, a URL parser takes `user` for the host and 2024 for the port, and both would be
+ * published as the receiver's name. An "@" in a query value, or after an IP address or a standard port, is ordinary.
+ */
+function hasUnescapedPassword(address: string): boolean {
+  const [, host = '', port, rest = ''] = /^\w+:\/\/(?:[^/?#]*@)?([^/?#:[]*):([^/?#]*)([/?#].*)$/s.exec(address) ?? [];
+  if (port === '443' || port === '80' || host === 'localhost' || /^[\d.]+$/.test(host)) return false;
+  return rest.replace(/\?[\w.-]+=[^#]*/, '').includes('@');
+}
+
 export function readHeartbeatAddress(text: string): Result<NamedAddress> {
+  if (hasUnescapedPassword(text)) return { ok: false, reason: unescapedPasswordReason };
   const url = parseUrl(text);
   if (url === null) return { ok: false, reason: 'it is not an http:// or https:// address' };
   return { ok: true, value: { name: `heartbeat ${url.host}`, url: () => new URL(url) } };

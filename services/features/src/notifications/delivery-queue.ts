@@ -3,7 +3,7 @@ import { compareFindings } from '@starling/contract';
 import type { Notification, MessageItem } from './message.js';
 import type { Announcement } from './notification-plan.js';
 import type { Receiver } from './receiver.js';
-import { problemIdOf } from './told-counts.js';
+import { keysOf, problemIdOf } from './told-counts.js';
 
 export class DeliveryError extends Error {
   override readonly name = 'DeliveryError';
@@ -35,6 +35,8 @@ export interface Delivery {
   readonly announcements: readonly Announcement[];
 }
 
+type ReceiverLimits = Pick<Receiver, 'paceMs' | 'hasOneStatus' | 'hasOneProblem'>;
+
 interface Failure {
   readonly error: DeliveryError;
   readonly count: number;
@@ -49,12 +51,12 @@ export const queueLimits = {
   retryMs: [30_000, 120_000],
   lastingRetryMs: [120_000, 900_000],
   maxRetryAfterMs: 3_600_000,
-  /** A failure that may pass is reported when it has repeated and lasted this long. */
+  /** A failure that may pass is reported when it has repeated and lasted this long, or asks for a longer pause. */
   reportAfterMs: 60_000,
 } as const;
 
 export class DeliveryQueue {
-  readonly #receiver: Pick<Receiver, 'paceMs' | 'hasOneStatus'>;
+  readonly #receiver: ReceiverLimits;
   /** By `problemIdOf`: later news of a problem replaces the earlier. */
   readonly #items = new Map<string, QueuedItem>();
   #reminder: Notification | null = null;
@@ -64,7 +66,7 @@ export class DeliveryQueue {
   /** Number of items for which there was no room. */
   dropped = 0;
 
-  constructor(receiver: Pick<Receiver, 'paceMs' | 'hasOneStatus'>, stored: readonly QueuedItem[] = []) {
+  constructor(receiver: ReceiverLimits, stored: readonly QueuedItem[] = []) {
     this.#receiver = receiver;
     for (const item of stored) this.#items.set(problemIdOf(item.announcement.finding), item);
   }
@@ -91,6 +93,9 @@ export class DeliveryQueue {
   failureReason(nowMs: number): string | null {
     if (this.#failure === null) return null;
     const { error, count, sinceMs } = this.#failure;
+    const pauseMs = Math.min(error.retryAfterMs ?? 0, queueLimits.maxRetryAfterMs);
+    if (pauseMs > queueLimits.reportAfterMs)
+      return `it asks for a pause of ${Math.ceil(pauseMs / 60_000)} minutes; ${error.message}`;
     return error.isLasting || (count > 1 && nowMs - sinceMs >= queueLimits.reportAfterMs) ? error.message : null;
   }
 
@@ -180,7 +185,8 @@ export class DeliveryQueue {
       announcement.status === status && announcement.finding.cause === finding.cause;
     const fitsSummary = ({ announcement, isMissed }: QueuedItem): boolean =>
       this.#receiver.hasOneStatus !== true || announcement.status === status || isMissed;
-    const rest = others.filter(this.#failure !== null ? fitsSummary : isAlike);
+    const rest =
+      this.#receiver.hasOneProblem === true ? [] : others.filter(this.#failure !== null ? fitsSummary : isAlike);
     const chosen = [first, ...rest];
     const isSummary = this.#failure !== null && chosen.some((item) => item.isMissed || !isAlike(item));
     const sinceMs = chosen.reduce((earliest, { queuedAtMs }) => Math.min(earliest, queuedAtMs), first.queuedAtMs);
@@ -202,6 +208,9 @@ function compareItems({ announcement: a }: QueuedItem, { announcement: b }: Queu
   return Number(a.status === 'ended') - Number(b.status === 'ended') || compareFindings(a.finding, b.finding);
 }
 
-function messageItemOf({ announcement: { finding, status, zone, note }, isMissed }: QueuedItem): MessageItem {
-  return { finding, status, zone, note: isMissed ? 'missed' : note };
+function messageItemOf({ announcement, isMissed }: QueuedItem): MessageItem {
+  const { counts, ...item } = announcement;
+  // The count of a problem is odd once it has fired, and even once it has resolved.
+  const occurrence = Math.ceil((counts[keysOf(item.finding).begun] ?? 0) / 2);
+  return { ...item, occurrence, note: isMissed ? 'missed' : item.note };
 }

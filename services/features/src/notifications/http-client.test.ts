@@ -45,6 +45,20 @@ it.each([301, 307, 308])('follows a redirect %d within one server with the same 
   expect(received).toEqual(['POST /old text', 'POST /new text']);
 });
 
+it.each([
+  ['ok', false, true],
+  ['<!DOCTYPE html><title>Portal</title>', false, false],
+  ['<html><body>Thank you</body></html>', true, true],
+  [`\n<html><head>${'<link>'.repeat(2_000)}</head><input type="password">`, true, false],
+  ['<!doctype html><title>Sign in</title>', true, false],
+])('status 200 counts as a delivery unless it is an unexpected page (%#)', async (page, mayAnswerWithPage, arrives) => {
+  const origin = await serveForTest((_, response) => response.setHeader('content-type', 'text/html').end(page));
+  const client = new HttpClient({ environment: {}, userAgent: 'test' });
+  onTestFinished(() => client.close());
+  const sent = client.send({ url: new URL(origin), body: 'text', mayAnswerWithPage });
+  await (arrives ? expect(sent).resolves.toBeUndefined() : expect(sent).rejects.toThrow(/web page, such as a login/));
+});
+
 describe('an error', () => {
   const answer =
     (status: number, headers = {}, body = ''): RequestListener =>
@@ -62,6 +76,11 @@ describe('an error', () => {
     ['it redirects more than 3 times', true, answer(301, { location: '/again' })],
   ])('says: %s', async (message, isLasting, listener) => {
     expect(await send(`${await serveForTest(listener)}/hook`)).toMatchObject({ message, isLasting });
+  });
+
+  it('keeps a word that is a fixed part of the path of a service', async () => {
+    const origin = await serveForTest(answer(400, {}, "Field 'message' is required"));
+    expect((await send(`${origin}/message?token=hidden`))?.message).toContain("Field 'message' is required");
   });
 
   it('says that there was no answer', async () => {

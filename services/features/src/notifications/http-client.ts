@@ -1,19 +1,15 @@
 /** Requests to receivers. Only these obey the proxy variables and trust the authorities of the system. */
-import { readFileSync } from 'node:fs';
 import { unescape } from 'node:querystring';
-import { createSecureContext, rootCertificates } from 'node:tls';
-import { printable } from '@starling/contract';
 import { readTextFile } from '@starling/runtime';
 import type { Dispatcher } from 'undici';
 import { DeliveryError } from './delivery-queue.js';
+import { excerptWithout } from './excerpt.js';
+import { addressTimeoutMs, type TrustOptions, trustedContext, untrustedAdvice } from './trusted-context.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 type Headers = Readonly<Record<string, string>>;
 
-export interface HttpClientOptions {
-  readonly environment: Environment;
-  /** Further authorities, as PEM. */
-  readonly authorities?: string | undefined;
+export interface HttpClientOptions extends TrustOptions {
   readonly userAgent: string;
   readonly timeoutMs?: number;
 }
@@ -25,21 +21,16 @@ export interface HttpRequest {
   readonly secretHeaders?: Headers | undefined;
   /** Without a body, the method is GET. */
   readonly body?: string;
+  /** Whether a page of HTML may confirm the request. A login page never does. */
+  readonly mayAnswerWithPage?: boolean | undefined;
 }
 
 const defaultTimeoutMs = 10_000;
-/** By default, Node.js gives each address of a name 250 ms, which is too short for a distant host. */
-const addressTimeoutMs = 3_000;
 const maxRedirects = 3;
-const maxReadBytes = 4_096;
-const maxExcerptLength = 120;
-/** Debian and Alpine, Red Hat, SUSE, macOS. */
-const systemBundles = [
-  '/etc/ssl/certs/ca-certificates.crt',
-  '/etc/pki/tls/certs/ca-bundle.crt',
-  '/etc/ssl/ca-bundle.pem',
-  '/etc/ssl/cert.pem',
-];
+/** The form of a login page may follow a long head. */
+const maxReadBytes = 65_536;
+/** The last path segments that services prescribe. They are no secret, and error texts use them as words. */
+const publicSegments = new Set(['alerts', 'enqueue', 'message', 'messages', 'messages.json', 'sendMessage']);
 
 export class HttpClient {
   readonly #options: HttpClientOptions;
@@ -96,6 +87,10 @@ export class HttpClient {
       const answer = await dispatcher.request({ origin: url.origin, path, method, headers, body, signal, reset: true });
       const { statusCode: status, headers: given } = answer;
       const text = await readStart(answer.body);
+      if (status < 300 && isUnexpectedPage(text, request))
+        throw new DeliveryError('it answers with a web page, such as a login, and has not taken the message', {
+          isLasting: true,
+        });
       if (status < 300 && !(isDiverted && String(given['content-type']).includes('html'))) return;
       if (status < 300 || status === 302 || status === 303)
         throw new DeliveryError('it redirects to another page, such as a login', { isLasting: true });
@@ -113,11 +108,8 @@ export class HttpClient {
 
   async #createDispatcher(): Promise<Dispatcher> {
     const { EnvHttpProxyAgent } = await import('undici');
-    const { environment, authorities = [] } = this.#options;
-    const system = firstReadable([environment['SSL_CERT_FILE'], ...systemBundles]);
-    const ca = [rootCertificates, system, firstReadable([environment['NODE_EXTRA_CA_CERTS']]), authorities].flat();
     const tls = {
-      secureContext: createSecureContext({ ca }),
+      secureContext: trustedContext(this.#options),
       autoSelectFamily: true,
       autoSelectFamilyAttemptTimeout: addressTimeoutMs,
     };
@@ -147,15 +139,10 @@ function proxyOf(environment: Environment, variable: string): string {
   throw new Error(`${variable} is not the address of an HTTP proxy, such as http://proxy.example.org:3128`);
 }
 
-function firstReadable(paths: readonly (string | undefined)[]): string[] {
-  for (const path of paths) {
-    try {
-      if (path) return [readFileSync(path, 'utf8')];
-    } catch {
-      // Each system has only one of these files.
-    }
-  }
-  return [];
+/** The content type does not tell: Slack and many small programs send a plain `ok` as text/html. */
+function isUnexpectedPage(text: string, { mayAnswerWithPage = false }: HttpRequest): boolean {
+  if (!/^\s*</.test(text) || !/<(?:!doctype html|html|head|body|form|title)[\s>]/i.test(text)) return false;
+  return !mayAnswerWithPage || /password|\b(?:log|sign)[ _-]?(?:in|on)\b|authenticat|\bsso\b|saml/i.test(text);
 }
 
 /** `unescape` keeps a percent sign that begins no escape. */
@@ -187,20 +174,22 @@ function errorOfAnswer(status: number, retryAfter: string, excerpt: string): Del
 function excerptOf(text: string, { url, secretHeaders }: HttpRequest): string {
   const segments = url.pathname.split('/').filter((segment) => segment !== '');
   const headerWords = Object.values({ ...authorizationOf(url), ...secretHeaders }).flatMap((value) => value.split(' '));
-  const secrets = [
-    ...[url.pathname, url.username, url.password, ...url.search.split(/[?&]/).map((pair) => pair.replace(/^.*?=/, ''))],
-    ...[...segments.filter((segment) => segment.length >= 8), ...segments.slice(-1), ...headerWords],
-  ].flatMap((secret) => (secret.length < 4 ? [] : [secret, unescape(secret)]));
-  const hidden = secrets.sort((a, b) => b.length - a.length).reduce((rest, one) => rest.replaceAll(one, '...'), text);
-  const words = hidden.replaceAll(/<[^<>]*>/g, ' ').replaceAll(/\s+/g, ' ');
-  return printable(words.trim().slice(0, maxExcerptLength));
+  const secretSegments = [...segments.filter((segment) => segment.length >= 8), ...segments.slice(-1)];
+  const queryValues = url.search.split(/[?&]/).map((pair) => pair.replace(/^.*?=/, ''));
+  return excerptWithout(text, [
+    url.pathname,
+    url.username,
+    url.password,
+    ...queryValues,
+    ...secretSegments.filter((segment) => !publicSegments.has(segment)),
+    ...headerWords,
+  ]);
 }
 
 function reasonOf(error: NodeJS.ErrnoException, request: HttpRequest): string {
   const { code = '' } = error;
   if (error.name === 'TimeoutError' || code === 'UND_ERR_CONNECT_TIMEOUT') return 'no answer in time';
-  if (/^UNABLE_TO_|SELF_SIGNED/.test(code))
-    return `${code}: add the authority of its certificate to the system, or to STARLING_NOTIFY_CA_FILE`;
+  if (/^UNABLE_TO_|SELF_SIGNED/.test(code)) return `${code}: ${untrustedAdvice}`;
   // The codes of the library say little; its message has, for example, the answer of a proxy.
   return code === '' || code.startsWith('UND_') ? excerptOf(error.message, request) : code;
 }

@@ -8,6 +8,10 @@ export interface MessageItem {
   readonly zone?: string | undefined;
   /** `missed`: it ended before this receiver got its beginning. */
   readonly note?: 'flapping' | 'silence-ended' | 'silenced' | 'removed' | 'missed' | 'test' | undefined;
+  /** Counts how often the problem has been announced as new. All senders agree on the number. */
+  readonly occurrence?: number | undefined;
+  /** Whether an earlier message has announced this occurrence, as when a warning becomes critical. */
+  readonly isUpdate?: boolean | undefined;
   /** Only in a reminder: the labels of its alert, which may no longer be those that the finding would get. */
   readonly labels?: Readonly<Record<string, string>>;
 }
@@ -32,6 +36,8 @@ export interface MessageContext {
 export interface TextFormat {
   /** Of all lines together, in UTF-8, after escaping. */
   readonly maxBytes: number;
+  /** A further limit, for services that count characters. */
+  readonly maxCharacters?: number;
   /** Makes one line plain text for the receiver. */
   readonly escape?: (line: string) => string;
   /** By default, the line of a problem that lasts begins with its severity. */
@@ -68,14 +74,15 @@ export function sentenceOf({ finding, status, zone, note }: MessageItem, now: Da
 
 /** One escaped line for each problem, as many as fit, and then the number of the others. */
 export function linesOf({ items, missedSince }: Notification, now: Date, format: TextFormat): string[] {
-  const { maxBytes, escape = (line: string): string => line, omitsSeverity = false } = format;
+  const { maxBytes, maxCharacters = maxBytes, escape = (line: string): string => line, omitsSeverity = false } = format;
   const lines =
     missedSince === undefined ? [] : [`Messages have not arrived since ${timeOf(missedSince, now.toISOString())}:`];
   let named = 0;
   for (const item of items.slice(0, maxNamedProblems)) {
     const severity = omitsSeverity || item.status === 'ended' ? '' : `${severityWords[item.finding.severity]}: `;
     const line = escape(shorten(`${severity}${sentenceOf(item, now)}`));
-    if (Buffer.byteLength([...lines, line].join('\n')) + restBytes > maxBytes) break;
+    const text = [...lines, line].join('\n');
+    if (Buffer.byteLength(text) + restBytes > maxBytes || text.length + restBytes > maxCharacters) break;
     lines.push(line);
     named++;
   }

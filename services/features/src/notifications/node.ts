@@ -1,12 +1,11 @@
-import { readText, readTextFile, setting, type ValidSettingValues } from '@starling/runtime';
+import { readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
-import { type Feature, type FeatureContext, FeatureStartError, type Reading, type RunningFeature } from '../feature.js';
-import { type NamedAddress, readHeartbeatAddress, readPageUrl, readSinks } from './addresses.js';
+import { type Feature, type FeatureContext, type Reading, type RunningFeature } from '../feature.js';
+import { readHeartbeatAddress, readPageUrl, readSinks } from './addresses.js';
 import { senderFindings } from './findings.js';
-import { type HeadersByName, parseHeaders } from './headers-file.js';
 import { Heartbeat } from './heartbeat.js';
-import { HttpClient, type HttpRequest, readAuthorities } from './http-client.js';
 import { Notifier, type SinkStatus } from './notifier.js';
+import { ReceiverClient } from './receiver-client.js';
 import { emptyState, parseState, stateFile } from './stored-state.js';
 
 const path = readText(/^[^\0]+$/, 'a path');
@@ -16,7 +15,7 @@ const settings = {
     'NOTIFY',
     '',
     readSinks,
-    'Addresses to which this node sends notifications, separated by commas: `https://...` (a webhook, or a service that its host names), or such an address after `slack:`, `mattermost:`, `teams:`, `discord:`, `googlechat:`, `ntfy:` or `alertmanager:`.',
+    'Addresses to which this node sends notifications, separated by commas: `smtp://...` or `smtps://...` for mail, `https://...` (a webhook, or a service that its host names), or such an address after `slack:`, `mattermost:`, `teams:`, `discord:`, `googlechat:`, `telegram:`, `ntfy:`, `gotify:`, `pushover:`, `pagerduty:` or `alertmanager:`.',
   ),
   notifyHeadersFile: setting(
     'NOTIFY_HEADERS_FILE',
@@ -58,22 +57,27 @@ export const notificationsFeature: Feature<typeof settings> = {
 async function startSender(context: Context): Promise<RunningFeature> {
   const { self, clock, network, registry } = context;
   const { notify: sinks, notifyHeartbeat: heartbeatAddress, notifyPageUrl: pageUrl } = context.settings;
-  const client = openClient(context);
+  const client = new ReceiverClient(context);
   const heartbeat =
-    heartbeatAddress && new Heartbeat(self.id, () => client.send(heartbeatAddress, {}), clock.now().monotonicMs);
+    heartbeatAddress && new Heartbeat(self.id, () => client.call(heartbeatAddress), clock.now().monotonicMs);
   const file = context.storage(stateFile);
   let writing = Promise.resolve();
   const notifier = new Notifier({
     ...{ ...context, sinks, heartbeat, pageUrl },
     ruleWindowMs: (rule) => (context.rule(rule)?.overSeconds ?? 0) * 1_000,
-    send: (sink, message, messageContext) => client.send(sink, sink.receiver.request(message, messageContext)),
+    send: (sink, message, messageContext) =>
+      client.send(sink, sink.receiver.request(message, messageContext, sink.url())),
     stored: (await file.read(parseState)) ?? emptyState,
     store: (state) => void (writing = file.write(`${JSON.stringify(state)}\n`)),
   });
   const statuses = (): SinkStatus[] => {
-    if (heartbeat === null || heartbeatAddress === null) return notifier.statuses;
+    const receivers = notifier.statuses.map((status) => ({
+      ...status,
+      failureReason: status.failureReason ?? client.partialFailure(status.name),
+    }));
+    if (heartbeat === null || heartbeatAddress === null) return receivers;
     const { failures, failureReason } = heartbeat;
-    return [...notifier.statuses, { name: heartbeatAddress.name, failures, failureReason, dropped: 0 }];
+    return [...receivers, { name: heartbeatAddress.name, failures, failureReason, dropped: 0 }];
   };
   addNotificationMetrics(registry, statuses);
   const tick = (): void => {
@@ -86,7 +90,13 @@ async function startSender(context: Context): Promise<RunningFeature> {
     readings: () => statuses().map(readingOfSink),
     // All nodes measure at the same moment. What is due waits for the timer, so that two senders do not send at once.
     onEvent: (event) => (event.type === 'views-compared' && !notifier.isWaiting ? notifier.update() : undefined),
-    handlers: { testNotifications: async () => ({ asOf: network.asOf(), sinks: await notifier.test() }) },
+    handlers: {
+      testNotifications: async () => {
+        const results = await notifier.test();
+        const sinks = results.map(({ name, error }) => ({ name, error: error ?? client.partialFailure(name) }));
+        return { asOf: network.asOf(), sinks };
+      },
+    },
     stop: async () => {
       clearInterval(timer);
       await client.close();
@@ -116,45 +126,4 @@ export function readingOfSink({ name, failureReason }: Pick<SinkStatus, 'name' |
     value: Number(failureReason !== null),
     ...(failureReason !== null && { reason: failureReason }),
   };
-}
-
-interface Client {
-  send(address: NamedAddress, request: Pick<HttpRequest, 'headers' | 'body'>): Promise<void>;
-  prepare(): void;
-  close(): Promise<void>;
-}
-
-/** @throws FeatureStartError */
-function openClient({ self, log, settings: given }: Context): Client {
-  const { notify, notifyHeartbeat, notifyCaFile, notifyHeadersFile } = given;
-  const addresses = [...notify, ...(notifyHeartbeat === null ? [] : [notifyHeartbeat])];
-  const readHeaders = (): HeadersByName =>
-    parseHeaders(notifyHeadersFile === null ? '' : readTextFile(notifyHeadersFile), addresses);
-  let headers = atStart(`STARLING_NOTIFY_HEADERS_FILE, ${notifyHeadersFile ?? ''}`, readHeaders);
-  const authorities =
-    notifyCaFile === null
-      ? undefined
-      : atStart(`STARLING_NOTIFY_CA_FILE, ${notifyCaFile}`, () => readAuthorities(notifyCaFile));
-  const options = { environment: process.env, authorities, userAgent: `Starling/${self.version}` };
-  const client = atStart('Notifications', () => new HttpClient(options));
-  return {
-    send: ({ name, url }, request) => {
-      try {
-        headers = readHeaders();
-      } catch (error) {
-        log.warn({ reason: (error as Error).message }, 'Headers file unusable; the previous headers stay in use');
-      }
-      return client.send({ ...request, url: url(), secretHeaders: headers.get(name) });
-    },
-    prepare: () => client.prepare(),
-    close: () => client.close(),
-  };
-}
-
-function atStart<T>(subject: string, read: () => T): T {
-  try {
-    return read();
-  } catch (error) {
-    throw new FeatureStartError(`${subject}: ${(error as Error).message}`);
-  }
 }

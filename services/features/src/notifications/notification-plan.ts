@@ -240,7 +240,8 @@ export class NotificationPlan {
     const isUnsilenced = wanted.has(keys.unsilenced) && !this.#counts.isTold(keys.unsilenced);
     const flaps = !problem.wasTold && problem.toldAtMs.length === flapCount - 1;
     const note = isUnsilenced ? 'silence-ended' : flaps ? 'flapping' : undefined;
-    return { finding, zone, note, status: 'begun', counts: this.#counts.queue([...wanted.keys()], 'begun') };
+    const counts = this.#counts.queue([...wanted.keys()], 'begun');
+    return { finding, zone, note, status: 'begun', counts, ...(problem.wasTold && { isUpdate: true }) };
   }
 }
 

@@ -86,6 +86,21 @@ describe('a queue', () => {
     expect([network.told, gapsOf(network.receivers.chat)]).toEqual([['begun a missing'], [45]]);
   });
 
+  it('reports a pause of more than a minute at once', async () => {
+    const network = await SenderNetwork.start(1);
+    network.receivers.chat.fail({ retryAfterMs: 1_500_000 });
+    network.findings = [findingOf('a', 'missing')];
+    await network.run(5);
+    expect(reasonsOf(network)).toEqual(['it asks for a pause of 25 minutes; down']);
+  });
+
+  it('for PagerDuty sends each problem alone, and other senders repeat none', async () => {
+    const network = await SenderNetwork.start(3, `pagerduty:http://chat?routing_key=${'k'.repeat(32)}`);
+    network.findings = ['a', 'b', 'c'].map((node) => findingOf(node, 'missing'));
+    await network.run(40);
+    expect(network.told).toEqual(['begun a missing', 'begun b missing', 'begun c missing']);
+  });
+
   it('reports a lasting rejection at once, retries it rarely, and goes on after a test', async () => {
     const network = await SenderNetwork.start(1);
     network.receivers.chat.fail({ isLasting: true });

@@ -4,6 +4,8 @@ import type { Notification, MessageContext } from './message.js';
 export interface ReceiverRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
+  /** A further request that belongs to the same message. */
+  readonly next?: ReceiverRequest;
 }
 
 export interface Receiver {
@@ -17,10 +19,16 @@ export interface Receiver {
   readonly needsReminders?: boolean;
   /** Whether a message cannot hold both beginnings and the ends of problems that were announced. */
   readonly hasOneStatus?: boolean;
+  /** Whether a message can hold only one problem. */
+  readonly hasOneProblem?: boolean;
+  /** Whether the service may confirm a message with a page of HTML. Otherwise such a page comes from a proxy's login. */
+  readonly mayAnswerWithPage?: boolean;
   /** Completes the address that the user gave. */
   readonly completeUrl?: (url: URL) => void;
+  /** Returns what the completed address lacks, or null. The text must not repeat any part of the address. */
+  readonly addressError?: (url: URL) => string | null;
   /** A pure function. It escapes all text, and stays within the size that the service takes. */
-  readonly request: (message: Notification, context: MessageContext) => ReceiverRequest;
+  readonly request: (message: Notification, context: MessageContext, url?: URL) => ReceiverRequest;
 }
 
 export function jsonRequest(body: unknown): ReceiverRequest {

@@ -10,8 +10,12 @@ export const discord: Receiver = {
   recognizes: ({ hostname, pathname }) =>
     /(^|\.)discord(app)?\.com$/.test(hostname) && /^\/api\/(v\d+\/)?webhooks\/[^/]+\/[^/]+\/?$/.test(pathname),
   paceMs: 2_000,
-  // Otherwise Discord reports success before it has saved the message.
-  completeUrl: (url) => url.searchParams.set('wait', 'true'),
+  completeUrl: (url) => {
+    // Without a version in the path, Discord gives `Retry-After` in milliseconds instead of seconds.
+    url.pathname = url.pathname.replace(/^\/api\/(v[1-7]\/)?webhooks\//, '/api/v10/webhooks/');
+    // Otherwise Discord reports success before it has saved the message.
+    url.searchParams.set('wait', 'true');
+  },
   request: (message, context) =>
     jsonRequest({
       content: chatTextOf(message, context, { maxBytes: 2_000, escape }),

@@ -2,6 +2,14 @@
 import { levelOf, linesOf, linkOf } from '../message.js';
 import type { Receiver } from '../receiver.js';
 
+/** The query parameters that have the effect of each header. A header would override them. */
+const parametersByHeader: Readonly<Record<string, readonly string[]>> = {
+  title: ['x-title', 'title', 't'],
+  priority: ['x-priority', 'priority', 'prio', 'p'],
+  tags: ['x-tags', 'tags', 'tag', 'ta'],
+  click: ['x-click', 'click'],
+};
+
 export const ntfy: Receiver = {
   type: 'ntfy',
   recognizes: ({ hostname }) => hostname === 'ntfy.sh',
@@ -10,17 +18,20 @@ export const ntfy: Receiver = {
   completeUrl: (url) => {
     if (url.username.startsWith('tk_') && url.password === '') [url.username, url.password] = ['', url.username];
   },
-  request: (message, context) => {
+  request: (message, context, url) => {
     const level = levelOf(message);
     const link = linkOf(message, context);
+    const headers = {
+      'content-type': 'text/plain; charset=utf-8',
+      title: `Starling: ${context.cluster}`,
+      priority: level === 'critical' ? 'high' : 'default',
+      tags: level === 'resolved' ? 'white_check_mark' : 'warning',
+      ...(link !== null && { click: link }),
+    };
+    const isSetByAddress = (header: string): boolean =>
+      parametersByHeader[header]?.some((parameter) => url?.searchParams.has(parameter)) === true;
     return {
-      headers: {
-        'content-type': 'text/plain; charset=utf-8',
-        title: `Starling: ${context.cluster}`,
-        priority: level === 'critical' ? 'high' : 'default',
-        tags: level === 'resolved' ? 'white_check_mark' : 'warning',
-        ...(link !== null && { click: link }),
-      },
+      headers: Object.fromEntries(Object.entries(headers).filter(([header]) => !isSetByAddress(header))),
       body: linesOf(message, context.now, { maxBytes: 4_000 }).join('\n'),
     };
   },

@@ -20,18 +20,30 @@ function item(text: string, fields: Partial<MessageItem> = {}): MessageItem {
   };
 }
 
-it('every receiver but Alertmanager, of which the real one is tested, has an imitation', () => {
-  expect(receivers.map(({ type }) => type).sort()).toEqual([...imitatedTypes, 'alertmanager'].sort());
+it('every receiver but Alertmanager and mail, whose real servers are tested, has an imitation', () => {
+  expect(receivers.map(({ type }) => type).sort()).toEqual([...imitatedTypes, 'alertmanager', 'mail'].sort());
 });
 
-describe.each(imitatedTypes)('%s', (type) => {
-  async function send(items: Notification['items']) {
-    const imitations = await imitateReceivers();
-    const sink = readSink(imitations.addressOf(type));
-    if (!sink.ok) throw new Error(sink.reason);
-    await client.send({ url: sink.value.url(), ...sink.value.receiver.request({ items }, context) });
-    return imitations.outcomes(type)[0];
-  }
+async function sendTo(type: string, items: Notification['items']) {
+  const imitations = await imitateReceivers();
+  const address = imitations.addressOf(type);
+  await client.send({ url: sinkOf(address).url(), ...requestTo(address, ...items) });
+  return imitations.outcomes(type)[0];
+}
+
+function sinkOf(address: string) {
+  const sink = readSink(address);
+  if (!sink.ok) throw new Error(sink.reason);
+  return sink.value;
+}
+
+function requestTo(address: string, ...items: Notification['items']) {
+  const { receiver, url } = sinkOf(address);
+  return receiver.request({ items }, context, url());
+}
+
+describe.each(imitatedTypes.filter((type) => type !== 'pagerduty'))('%s', (type) => {
+  const send = (items: Notification['items']) => sendTo(type, items);
 
   it('shows both full disks of one machine, with severity, zone and link', async () => {
     const outcome = await send([item('/data is 97.1 % full', { zone: 'b' }), item('/var_log is 95 % full')]);
@@ -97,4 +109,47 @@ it('Alertmanager keeps the labels of the first release, gets no empty one, and e
     ...{ ...labels, cause: 'loss', problem: 'loss:a', name: 'zone a', subject: 'zone' },
   });
   expect(alertOf(item('test', { note: 'test' }))).toHaveProperty('endsAt', '2026-12-18T15:01:00.000Z');
+});
+
+it('a priority, title or tag in the address wins over the default', () => {
+  const full = item('full');
+  const { headers } = requestTo('https://ntfy.sh/topic?priority=max&t=Lab', full);
+  expect(Object.keys(headers)).toEqual(['content-type', 'tags', 'click']);
+  const bodyOf = (address: string): unknown => JSON.parse(requestTo(address, full).body);
+  expect(bodyOf('https://api.pushover.net?token=a&user=b')).toMatchObject({ priority: 1 });
+  expect(bodyOf('https://api.pushover.net?token=a&user=b&priority=0')).toMatchObject({ priority: '0' });
+  expect(bodyOf('gotify:https://a.example?token=a&priority=3')).toMatchObject({ priority: 3 });
+});
+
+describe('PagerDuty', () => {
+  function eventsOf(severity: 'warning' | 'critical', fields: Partial<MessageItem> = {}, id = 'filesystem-full:/data') {
+    const finding = findingOf(node, id, { severity });
+    const address = `https://events.eu.pagerduty.com?routing_key=${'k'.repeat(32)}`;
+    const { body, next } = requestTo(address, { finding, status: 'begun', ...fields });
+    const bodies = next === undefined ? [body] : [body, next.body];
+    return bodies.map((text) => JSON.parse(text) as { event_action: string; dedup_key: string });
+  }
+
+  it('gets a valid event with the sentence and the link, also for a very long text', async () => {
+    const outcome = await sendTo('pagerduty', [item('/data is 97.1 % full', { zone: 'b' })]);
+    expect(outcome?.shown).toContain('node-4: /data is 97.1 % full, since 14:20 UTC (zone b)');
+    expect(outcome?.shown).toContain('https://page.example/');
+    expect(await sendTo('pagerduty', [item('😀'.repeat(2_000))])).toMatchObject({ status: 202 });
+  });
+
+  it('has one open alert for each problem, gets a new alert when a warning becomes critical, and resolves all', () => {
+    const open = new Set<string>();
+    const apply = (events: ReturnType<typeof eventsOf>) => {
+      for (const { event_action: action, dedup_key: key } of events) open[action === 'trigger' ? 'add' : 'delete'](key);
+      return [...open];
+    };
+    const [warning] = apply(eventsOf('warning'));
+    const afterUpdate = apply(eventsOf('critical', { isUpdate: true }));
+    expect(afterUpdate).toHaveLength(1);
+    expect(afterUpdate).not.toContain(warning);
+    expect(apply(eventsOf('critical', {}, 'filesystem-full:/var'))).toHaveLength(2);
+    // The first problem has fallen back to a warning before it resolves.
+    expect(apply(eventsOf('warning', { status: 'ended' }))).toHaveLength(1);
+    expect(apply(eventsOf('critical', { status: 'ended' }, 'filesystem-full:/var'))).toEqual([]);
+  });
 });

@@ -8,6 +8,7 @@ export const webhook: Receiver = {
   type: 'webhook',
   paceMs: 1_000,
   hasOneStatus: true,
+  mayAnswerWithPage: true,
   request: (message, context) => {
     const { items } = message;
     const [{ status, finding }] = items;

@@ -1,0 +1,15 @@
+/** Shortens a receiver's answer for a finding. Every node sees the finding, so the excerpt must contain no secret. */
+import { unescape } from 'node:querystring';
+import { printable } from '@starling/contract';
+
+const maxExcerptLength = 120;
+/** Hiding shorter values would garble ordinary words. */
+const minSecretLength = 4;
+
+export function excerptWithout(text: string, secrets: readonly string[]): string {
+  const spellings = secrets.flatMap((secret) => (secret.length < minSecretLength ? [] : [secret, unescape(secret)]));
+  const longestFirst = spellings.sort((a, b) => b.length - a.length);
+  const hidden = longestFirst.reduce((rest, secret) => rest.replaceAll(secret, '...'), text);
+  const words = hidden.replaceAll(/<[^<>]*>/g, ' ').replaceAll(/\s+/g, ' ');
+  return printable(words.trim().slice(0, maxExcerptLength));
+}

@@ -1,0 +1,122 @@
+/** Delivers a mail over SMTP. The library is loaded at the first mail, because it takes 13 MiB. */
+import { connect, type Socket } from 'node:net';
+import type { SecureContext } from 'node:tls';
+import { DeliveryError } from './delivery-queue.js';
+import { excerptWithout } from './excerpt.js';
+import type { MailAddress } from './mail-address.js';
+import type { ReceiverRequest } from './receiver.js';
+import { addressTimeoutMs, type TrustOptions, trustedContext, untrustedAdvice } from './trusted-context.js';
+
+export interface MailClientOptions extends TrustOptions {
+  readonly timeoutMs?: number;
+}
+
+/** The fields that nodemailer adds to its errors. */
+interface SmtpError extends Error {
+  readonly code?: string;
+  readonly command?: string;
+  readonly response?: string;
+  readonly responseCode?: number;
+}
+
+/** Mail servers may delay their greeting on purpose, and scan a mail before they accept it. */
+const defaultTimeoutMs = 30_000;
+
+export class MailClient {
+  readonly #options: MailClientOptions;
+  readonly #sockets = new Set<Socket>();
+  #secureContext: SecureContext | undefined;
+
+  constructor(options: MailClientOptions) {
+    this.#options = options;
+  }
+
+  /** Loads the library now, so that loading does not use up the turn of a sender. */
+  prepare(): void {
+    import('nodemailer').catch(() => undefined);
+  }
+
+  /**
+   * Returns null if all recipients were accepted, and otherwise why some were rejected. A mail that reached one
+   * recipient counts as delivered, since a retry would send that recipient a copy.
+   * @throws DeliveryError, which contains no password and no mailbox
+   */
+  async send(address: MailAddress, mail: ReceiverRequest): Promise<string | null> {
+    const { createTransport } = await import('nodemailer');
+    const { host, port, tls, login, from, to, greeting } = address;
+    // Our own socket resolves the name as every other program does, and can be destroyed at the deadline.
+    const socket = connect({ host, port, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: addressTimeoutMs });
+    this.#sockets.add(socket.on('error', () => undefined));
+    const deliver = async (): Promise<string | null> => {
+      await new Promise((resolve, reject) => socket.once('connect', resolve).once('error', reject));
+      const transport = createTransport({
+        host,
+        port,
+        connection: socket,
+        secure: tls === 'implicit',
+        requireTLS: tls === 'required',
+        ignoreTLS: tls === 'off',
+        tls: { secureContext: (this.#secureContext ??= trustedContext(this.#options)) },
+        ...(login !== null && { auth: { user: login.user, pass: login.password } }),
+        ...(greeting !== null && { name: greeting }),
+      });
+      const { subject = '', 'message-id': messageId, ...headers } = mail.headers;
+      const { rejected, rejectedErrors } = await transport.sendMail({
+        from: { name: 'Starling', address: from },
+        to: to.map((recipient) => ({ name: '', address: recipient })),
+        subject,
+        ...(messageId !== undefined && { messageId }),
+        headers,
+        text: mail.body,
+      });
+      if (rejected.length === 0) return null;
+      const answer = excerptOf(rejectedErrors?.[0]?.response ?? '', address);
+      return `the server rejects ${rejected.length} of ${to.length} recipients: ${answer}`;
+    };
+    const deadline = AbortSignal.timeout(this.#options.timeoutMs ?? defaultTimeoutMs);
+    const timeout = new Promise<never>((_, reject) =>
+      deadline.addEventListener('abort', () => reject(new DeliveryError('no answer in time'))),
+    );
+    try {
+      return await Promise.race([deliver(), timeout]);
+    } catch (error) {
+      throw error instanceof DeliveryError ? error : toDeliveryError(error as SmtpError, address);
+    } finally {
+      this.#sockets.delete(socket);
+      socket.destroy();
+    }
+  }
+
+  close(): void {
+    for (const socket of this.#sockets) socket.destroy();
+  }
+}
+
+/** Reply codes from 500 on are permanent, and codes from 400 on are temporary, as with greylisting (RFC 5321, 4.2.1). */
+function toDeliveryError(error: SmtpError, address: MailAddress): DeliveryError {
+  const { code = '', command, response, responseCode, message } = error;
+  if (command === 'STARTTLS' && responseCode !== undefined)
+    return new DeliveryError(
+      'the server does not offer STARTTLS: use smtps://, or add &tls=off to send in clear text',
+      {
+        isLasting: responseCode >= 500,
+      },
+    );
+  if (responseCode !== undefined)
+    return new DeliveryError(
+      `the server rejects the ${code === 'EAUTH' ? 'login' : 'mail'}: ${excerptOf(response ?? '', address)}`,
+      { isLasting: responseCode >= 500 },
+    );
+  if (/self.signed|unable to (verify|get)/i.test(message))
+    return new DeliveryError(
+      `its certificate is not trusted: ${untrustedAdvice}${address.tls === 'offered' ? ', or add &tls=off' : ''}`,
+    );
+  if (/wrong version number/i.test(message))
+    return new DeliveryError('this port does not begin with TLS: use smtp:// instead of smtps://', { isLasting: true });
+  return new DeliveryError('syscall' in error || message === '' ? code : excerptOf(message, address));
+}
+
+/** Servers repeat mailboxes in their replies, and every node will see the excerpt. */
+function excerptOf(text: string, { login, from, to }: MailAddress): string {
+  return excerptWithout(text, [from, ...to, login?.user ?? '', login?.password ?? '']);
+}

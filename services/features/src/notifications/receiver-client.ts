@@ -1,0 +1,101 @@
+/** Delivers a request to a receiver over HTTP or SMTP, with the headers and authorities of the settings. */
+import { readTextFile } from '@starling/runtime';
+import { type FeatureContext, FeatureStartError } from '../feature.js';
+import type { NamedAddress, Sink } from './addresses.js';
+import { DeliveryError } from './delivery-queue.js';
+import { type HeadersByName, parseHeaders } from './headers-file.js';
+import { HttpClient, readAuthorities } from './http-client.js';
+import { isMailUrl, readMailAddress } from './mail-address.js';
+import { MailClient } from './mail-client.js';
+import type { ReceiverRequest } from './receiver.js';
+
+interface ClientSettings {
+  readonly notify: readonly Sink[];
+  readonly notifyHeartbeat: NamedAddress | null;
+  readonly notifyCaFile: string | null;
+  readonly notifyHeadersFile: string | null;
+}
+
+type Context = Pick<FeatureContext<ClientSettings>, 'self' | 'log' | 'settings'>;
+
+export class ReceiverClient {
+  readonly #context: Context;
+  readonly #addresses: readonly NamedAddress[];
+  readonly #http: HttpClient;
+  readonly #mail: MailClient;
+  readonly #partialFailures = new Map<string, string | null>();
+  #headers: HeadersByName;
+
+  /** @throws FeatureStartError */
+  constructor(context: Context) {
+    const { notify, notifyHeartbeat, notifyCaFile, notifyHeadersFile } = context.settings;
+    this.#context = context;
+    this.#addresses = [...notify, ...(notifyHeartbeat === null ? [] : [notifyHeartbeat])];
+    this.#headers = atStart(`STARLING_NOTIFY_HEADERS_FILE, ${notifyHeadersFile ?? ''}`, () => this.#readHeaders());
+    const authorities =
+      notifyCaFile === null
+        ? undefined
+        : atStart(`STARLING_NOTIFY_CA_FILE, ${notifyCaFile}`, () => readAuthorities(notifyCaFile));
+    const options = { environment: process.env, authorities, userAgent: `Starling/${context.self.version}` };
+    this.#http = atStart('Notifications', () => new HttpClient(options));
+    this.#mail = new MailClient(options);
+  }
+
+  /** @throws DeliveryError */
+  async send(sink: Sink, request: ReceiverRequest): Promise<void> {
+    const url = sink.url();
+    const secretHeaders = this.#headersOf(sink);
+    if (isMailUrl(url)) {
+      const address = readMailAddress(url);
+      if (!address.ok) throw new DeliveryError(address.reason);
+      const mail = { ...request, headers: { ...request.headers, ...secretHeaders } };
+      this.#partialFailures.set(sink.name, await this.#mail.send(address.value, mail));
+      return;
+    }
+    await this.#http.send({ ...request, url, secretHeaders, mayAnswerWithPage: sink.receiver.mayAnswerWithPage });
+    if (request.next !== undefined) await this.send(sink, request.next);
+  }
+
+  /** Requests the address with GET. @throws DeliveryError */
+  call(address: NamedAddress): Promise<void> {
+    return this.#http.send({ url: address.url(), secretHeaders: this.#headersOf(address), mayAnswerWithPage: true });
+  }
+
+  /** Returns why the last mail to this receiver reached only some of its recipients, or null. */
+  partialFailure(name: string): string | null {
+    return this.#partialFailures.get(name) ?? null;
+  }
+
+  /** Loads the libraries that the addresses need. */
+  prepare(): void {
+    for (const { url } of this.#addresses) (isMailUrl(url()) ? this.#mail : this.#http).prepare();
+  }
+
+  async close(): Promise<void> {
+    this.#mail.close();
+    await this.#http.close();
+  }
+
+  #headersOf({ name }: NamedAddress): Readonly<Record<string, string>> | undefined {
+    try {
+      this.#headers = this.#readHeaders();
+    } catch (error) {
+      const reason = (error as Error).message;
+      this.#context.log.warn({ reason }, 'Headers file unusable; the previous headers stay in use');
+    }
+    return this.#headers.get(name);
+  }
+
+  #readHeaders(): HeadersByName {
+    const { notifyHeadersFile } = this.#context.settings;
+    return parseHeaders(notifyHeadersFile === null ? '' : readTextFile(notifyHeadersFile), this.#addresses);
+  }
+}
+
+function atStart<T>(subject: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    throw new FeatureStartError(`${subject}: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,28 @@
+/** An application of a Gotify server. Its clients show plain text unless a message asks for Markdown. */
+import { levelOf, linesOf, linkOf } from '../message.js';
+import { jsonRequest, type Receiver } from '../receiver.js';
+
+/** The Android app makes a sound from priority 4 on, and interrupts from priority 8 on. */
+const priorities = { critical: 8, warning: 5, resolved: 2 } as const;
+
+export const gotify: Receiver = {
+  type: 'gotify',
+  // Gotify has no host of its own, but its application tokens have a fixed form.
+  recognizes: ({ pathname, searchParams }) =>
+    pathname.endsWith('/message') && /^A[\w.-]{14}([\w.-]{8})?$/.test(searchParams.get('token') ?? ''),
+  paceMs: 1_000,
+  completeUrl: (url) => {
+    url.pathname = url.pathname.replace(/(\/message)?\/?$/, '/message');
+  },
+  addressError: ({ searchParams }) =>
+    /^\d{1,2}$/.test(searchParams.get('priority') ?? '0') ? null : 'the priority for Gotify is a number, such as 8',
+  request: (message, context, url) => {
+    const link = linkOf(message, context);
+    return jsonRequest({
+      title: url?.searchParams.get('title') ?? `Starling: ${context.cluster}`,
+      message: linesOf(message, context.now, { maxBytes: 4_000 }).join('\n'),
+      priority: Number(url?.searchParams.get('priority') ?? priorities[levelOf(message)]),
+      ...(link !== null && { extras: { 'client::notification': { click: { url: link } } } }),
+    });
+  },
+};

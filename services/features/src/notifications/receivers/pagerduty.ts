@@ -1,0 +1,57 @@
+/**
+ * The Events API v2 of PagerDuty. An event describes one alert, which its `dedup_key` identifies. PagerDuty does not
+ * notify again when an open alert gets a higher severity, so a warning that becomes critical is replaced by a new alert.
+ */
+import { linkOf, type MessageContext, type MessageItem, sentenceOf } from '../message.js';
+import { jsonRequest, type Receiver, type ReceiverRequest } from '../receiver.js';
+import { keysOf } from '../told-counts.js';
+
+const maxSummaryCharacters = 1_024;
+
+export const pagerDuty: Receiver = {
+  type: 'pagerduty',
+  recognizes: ({ hostname, searchParams }) =>
+    /^events(\.eu)?\.pagerduty\.com$/.test(hostname) && searchParams.has('routing_key'),
+  paceMs: 1_000,
+  hasOneProblem: true,
+  completeUrl: (url) => {
+    if (url.pathname === '/') url.pathname = '/v2/enqueue';
+  },
+  addressError: ({ searchParams }) =>
+    searchParams.get('routing_key')?.length === 32 && searchParams.size === 1
+      ? null
+      : 'PagerDuty needs an address of the form events.pagerduty.com/v2/enqueue?routing_key=KEY, with a key of 32 characters',
+  request: ({ items: [item] }, context, url) => {
+    const { finding, status, note, isUpdate = false } = item;
+    const eventOf = (action: 'trigger' | 'resolve', severity: string, fields: object = {}): ReceiverRequest =>
+      jsonRequest({
+        routing_key: url?.searchParams.get('routing_key'),
+        event_action: action,
+        dedup_key: `starling/${context.cluster}/${keysOf(finding).begun}/${severity}`,
+        ...fields,
+      });
+    // PagerDuty drops a resolve event for which no alert is open.
+    const resolveOther = eventOf('resolve', finding.severity === 'critical' ? 'warning' : 'critical');
+    if (status === 'ended') return { ...eventOf('resolve', finding.severity), next: resolveOther };
+    const key = note === 'test' ? `test-${context.now.getTime()}` : finding.severity;
+    return { ...eventOf('trigger', key, alertOf(item, context)), ...(isUpdate && { next: resolveOther }) };
+  },
+};
+
+function alertOf(item: MessageItem, context: MessageContext): object {
+  const { finding, zone } = item;
+  const link = linkOf({ items: [item] }, context);
+  return {
+    payload: {
+      summary: Array.from(sentenceOf(item, context.now)).slice(0, maxSummaryCharacters).join(''),
+      source: finding.name,
+      severity: finding.severity,
+      class: finding.cause,
+      group: context.cluster,
+      ...(finding.since !== null && { timestamp: finding.since }),
+      custom_details: { ...finding.evidence, problem: finding.id, zone },
+    },
+    client: 'Starling',
+    ...(link !== null && { client_url: link, links: [{ href: link, text: 'Open in Starling' }] }),
+  };
+}

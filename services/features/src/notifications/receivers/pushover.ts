@@ -1,0 +1,29 @@
+/** The Message API of Pushover. It takes 1,024 characters, and asks its clients to wait 5 s before a retry. */
+import { levelOf, linesOf, linkOf } from '../message.js';
+import { jsonRequest, type Receiver } from '../receiver.js';
+
+/** Priority 1 passes the user's quiet hours, and -1 makes no sound. */
+const priorities = { critical: 1, warning: 0, resolved: -1 } as const;
+
+export const pushover: Receiver = {
+  type: 'pushover',
+  recognizes: ({ hostname }) => hostname === 'api.pushover.net',
+  paceMs: 5_000,
+  completeUrl: (url) => {
+    if (url.pathname === '/') url.pathname = '/1/messages.json';
+  },
+  addressError: ({ searchParams }) =>
+    searchParams.get('token') && searchParams.get('user')
+      ? null
+      : 'Pushover needs an address of the form api.pushover.net/1/messages.json?token=APP_TOKEN&user=USER_KEY',
+  request: (message, context, url) => {
+    const link = linkOf(message, context);
+    return jsonRequest({
+      title: `Starling: ${context.cluster}`,
+      priority: priorities[levelOf(message)],
+      ...(link !== null && { url: link }),
+      ...Object.fromEntries(url?.searchParams ?? []),
+      message: linesOf(message, context.now, { maxBytes: 4_096, maxCharacters: 1_024 }).join('\n'),
+    });
+  },
+};

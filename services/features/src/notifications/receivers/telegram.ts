@@ -1,0 +1,30 @@
+/** The method `sendMessage` of Telegram's Bot API. It takes 4,096 characters, and 20 messages a minute in a group. */
+import { chatTextOf } from '../message.js';
+import { jsonRequest, type Receiver } from '../receiver.js';
+
+export const telegram: Receiver = {
+  type: 'telegram',
+  // An address with `parse_mode` stays a plain webhook, whose text is escaped as HTML.
+  recognizes: ({ hostname, searchParams }) => hostname === 'api.telegram.org' && !searchParams.has('parse_mode'),
+  paceMs: 3_000,
+  completeUrl: (url) => {
+    url.pathname = url.pathname.replace(/(\/sendMessage)?\/?$/i, '/sendMessage');
+  },
+  addressError: ({ pathname, searchParams }) => {
+    if (!/\/bot[^/]+\/sendMessage$/.test(pathname) || !searchParams.get('chat_id'))
+      return 'Telegram needs an address of the form api.telegram.org/botTOKEN/sendMessage?chat_id=ID';
+    return searchParams.has('parse_mode') ? 'remove parse_mode: Telegram gets plain text' : null;
+  },
+  // Without `parse_mode`, Telegram reads no markup, and so cannot reject a message for broken markup.
+  request: (message, context, url) =>
+    jsonRequest({
+      text: chatTextOf(message, context, { maxBytes: 4_096, escape }),
+      link_preview_options: { is_disabled: true },
+      ...Object.fromEntries(url?.searchParams ?? []),
+    }),
+};
+
+/** Telegram finds mentions in plain text too. */
+function escape(line: string): string {
+  return line.replaceAll('@', '@\u200b');
+}

@@ -1,0 +1,39 @@
+/** What connections to receivers have in common, over HTTP and over SMTP. */
+import { readFileSync } from 'node:fs';
+import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
+
+export interface TrustOptions {
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Further certificate authorities, as PEM. */
+  readonly authorities?: string | undefined;
+}
+
+/** By default, Node.js gives each address of a name 250 ms, which is too short for a distant host. */
+export const addressTimeoutMs = 3_000;
+export const untrustedAdvice = 'add the authority of its certificate to the system, or to STARLING_NOTIFY_CA_FILE';
+
+/** The system's bundle on Debian and Alpine, Red Hat, SUSE and macOS. */
+const systemBundles = [
+  '/etc/ssl/certs/ca-certificates.crt',
+  '/etc/pki/tls/certs/ca-bundle.crt',
+  '/etc/ssl/ca-bundle.pem',
+  '/etc/ssl/cert.pem',
+];
+
+/** Returns a TLS context that trusts the authorities of Node.js, of the system and of the options. */
+export function trustedContext({ environment, authorities }: TrustOptions): SecureContext {
+  const system = firstReadable([environment['SSL_CERT_FILE'], ...systemBundles]);
+  const extra = firstReadable([environment['NODE_EXTRA_CA_CERTS']]);
+  return createSecureContext({ ca: [rootCertificates, system, extra, authorities ?? []].flat() });
+}
+
+function firstReadable(paths: readonly (string | undefined)[]): string[] {
+  for (const path of paths) {
+    try {
+      if (path) return [readFileSync(path, 'utf8')];
+    } catch {
+      // Each system has only one of these files.
+    }
+  }
+  return [];
+}
