@@ -23,8 +23,10 @@ export interface Argument {
 
 export interface Flag {
   readonly help: string;
-  /** What the help calls the value, such as `file`. A flag without it is a switch. */
+  /** What the help calls the value, such as `file`. A flag without it is a switch. A `text` may contain quotes. */
   readonly value?: string;
+  /** The flag may be repeated, and its values are joined with commas. Any other flag takes only one value. */
+  readonly list?: true;
   readonly default?: string;
 }
 

@@ -11,6 +11,7 @@ const add = defineCommand({
   flags: {
     'valid-for': { value: 'duration', default: '1h', help: '' },
     text: { value: 'text', help: '' },
+    labels: { value: 'labels', list: true, help: '' },
     json: { help: '' },
   },
   run: received,
@@ -23,6 +24,10 @@ it.each([
   ['note add a', { node: 'a', 'valid-for': '1h', text: undefined, json: false }],
   ['note add --json --valid-for 2h a --text=--json', { node: 'a', 'valid-for': '2h', text: '--json', json: true }],
   ['server --name a --version b', ['--name', 'a', '--version', 'b']],
+  ['note add a --labels a=1 --labels b=2', expect.objectContaining({ labels: 'a=1,b=2' })],
+  ['note add a --valid-for 2h --valid-for 2h', expect.objectContaining({ 'valid-for': '2h' })],
+  ['note add a --text "OPS-12",\'x\'', expect.objectContaining({ text: '"OPS-12",\'x\'' })],
+  ['note add disk.io{direction="read"}', expect.objectContaining({ node: 'disk.io{direction="read"}' })],
   ['help server', ['--help']],
   ['server -h', ['--help']],
 ])('passes the values of "%s" to the command, and returns its exit code', async (line, values) => {
@@ -34,6 +39,8 @@ it.each([
   ['note ad', 'Unknown command: ad\n(Did you mean add?)'],
   ['note add', 'add needs the name of one node.'],
   ['note add a --text --json', '--text needs a value.'],
+  ['note add a --valid-for 2h --valid-for 3h', '--valid-for is given 2 times, but takes only one value.'],
+  ['note add a --labels zone="a"', '--labels: the quotes in zone="a" would be part of the value. Remove them.'],
   ['note add a --webhook=https://example.com/secret', "Unknown option '--webhook'"],
 ])('rejects "%s"', async (line, message) => {
   await expect(run(line)).rejects.toMatchObject({ name: 'UsageError', message });

@@ -90,8 +90,9 @@ function parseArguments(parser: Parser, command: Command, run: NonNullable<Comma
   }
   const options = Object.entries(command.flags ?? {}).map(([name, flag]) => {
     const option = new Option(flagSyntax(name, flag), flag.help).default(flag.default, flag.default);
-    parser.addOption(option);
-    return [name, option] as const;
+    const given: string[] = [];
+    parser.addOption(option).on(`option:${option.name()}`, (value: string) => given.push(value));
+    return { name, flag, option, given };
   });
   parser.action(async () => {
     const values: Record<string, unknown> = {};
@@ -100,15 +101,26 @@ function parseArguments(parser: Parser, command: Command, run: NonNullable<Comma
       if (required && value === '') throw new UsageError(`${command.name} needs ${help}.`);
       values[name] = checked(command.name, value);
     }
-    for (const [name, option] of options) {
-      const value = parser.getOptionValue(option.attributeName()) as string | undefined;
-      // Commander takes the next word as the value, even if it is a flag.
-      if (option.required && value?.startsWith('--') && !call.args.includes(`--${name}=${value}`))
-        throw new UsageError(`--${name} needs a value.`);
-      values[name] = option.required ? checked(`--${name}`, value) : value !== undefined;
-    }
+    for (const { name, flag, option, given } of options)
+      values[name] = option.required ? flagValue(name, flag, given, call) : given.length > 0;
     call.exitCode = await run(values as Parameters<typeof run>[0]);
   });
+}
+
+/** Returns the value of a flag that was given any number of times. @throws UsageError */
+function flagValue(name: string, flag: Flag, given: readonly string[], { args }: Call): string | undefined {
+  // Commander takes the next word as the value, even if it is a flag.
+  if (given.some((value) => value.startsWith('--') && !args.includes(`--${name}=${value}`)))
+    throw new UsageError(`--${name} needs a value.`);
+  const values = [...new Set(given)];
+  if (values.length > 1 && flag.list !== true)
+    throw new UsageError(`--${name} is given ${given.length} times, but takes only one value.`);
+  if (values.length === 0) return flag.default;
+  if (flag.value !== 'text') return checked(`--${name}`, values.join(','));
+  const text = values.join(',').trim();
+  // Of the stray characters, only the invisible ones are a mistake in free text.
+  if (/\p{Cc}/u.test(text)) checked(`--${name}`, text);
+  return text;
 }
 
 function checked(subject: string, value: string | undefined): string | undefined {

@@ -1,7 +1,15 @@
 /** Runs the gateway until a signal or a fatal error stops it. */
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
-import { type Log, LogOutput, createLog, ignoreSignals, settingsHelp, skippedSignals } from '@starling/runtime';
+import {
+  type Log,
+  LogOutput,
+  createLog,
+  describeIgnoredSettings,
+  ignoreSignals,
+  settingsHelp,
+  skippedSignals,
+} from '@starling/runtime';
 import { CertificateError } from '@starling/runtime/certificates';
 import { openMetricsPort } from '@starling/runtime/http';
 import closeWithGrace from 'close-with-grace';
@@ -26,6 +34,8 @@ async function run(): Promise<void> {
   const settings = readGatewaySettings(process.env, process.argv.slice(2));
   const output = new LogOutput(process.stdout);
   const log = createLog(settings.log, output);
+  for (const warning of describeIgnoredSettings(gatewaySettingDefinitions, process.env, process.argv.slice(2)))
+    log.warn(warning);
   ignoreSignals(log);
   const page = await stat(path.join(pageDir, 'index.html')).catch(() => null);
   if (page === null) throw new SettingsError([`There is no page at ${pageDir}. Build it: npm run build -w ui`]);

@@ -74,12 +74,15 @@ export const gatewaySettingDefinitions = {
     readHosts,
     'Host names under which browsers may open the page, separated by commas; `*.example.com` allows every name below example.com. IP addresses and `localhost` are always allowed.',
   ),
-  hint: setting(
-    'GATEWAY_HINT',
-    null,
-    readText(/^.{1,300}$/, 'one line of at most 300 characters'),
-    'A line that the page shows while nothing is wrong. Text between backticks appears as a command.',
-  ),
+  hint: {
+    ...setting(
+      'GATEWAY_HINT',
+      null,
+      readText(/^.{1,300}$/, 'one line of at most 300 characters'),
+      'A line that the page shows while nothing is wrong. Text between backticks appears as a command.',
+    ),
+    isText: true,
+  },
   tokenFile: setting(
     'GATEWAY_TOKEN_FILE',
     null,

@@ -71,7 +71,7 @@ describe('readSettings', () => {
     for (const part of [
       'STARLING_LISTEN: "here"',
       'STARLING_CONNECTION_RATIO: "3"',
-      'STARLING_SAMPLE_INTERVAL: "1 hour"',
+      'STARLING_SAMPLE_INTERVAL: 1 hour is not between 200ms and 1m',
       'STARLING_LOG_LEVEL: "loud"',
       'STARLING_SEDS is not a setting; did you mean STARLING_SEEDS?',
       '--lables is not a flag; did you mean --labels?',

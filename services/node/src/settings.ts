@@ -9,6 +9,7 @@ import { type Address, type Result, truncateText } from '@starling/gossip';
 import { hostName, isLoopbackName } from '@starling/contract';
 import {
   canonicalIp,
+  describeIgnoredSettings,
   formatHostPort,
   type HostPort,
   readBoolean,
@@ -346,7 +347,7 @@ export function readSettings(
     );
   const certificates = readCertificates(values, errors);
   const kubernetes = readKubernetes(values, errors);
-  const warnings: string[] = [];
+  const warnings = describeIgnoredSettings(settingDefinitions, environment, args);
   const advertise = readAdvertise(withoutUndialable(values, warnings), errors);
   checkExporters(values, errors);
   if (certificates === null || errors.length > 0) throw new StartError(settingsMessage(errors));

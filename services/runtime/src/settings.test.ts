@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { readBoolean, readHostPort } from './setting-readers.js';
-import { requiredSetting, readTable, setting, settingsHelp } from './settings.js';
+import { readBoolean, readHostPort, readLabels } from './setting-readers.js';
+import { describeIgnoredSettings, requiredSetting, readTable, setting, settingsHelp } from './settings.js';
 
 const table = {
   listen: setting('GATEWAY_LISTEN', '127.0.0.1:1', readHostPort, 'Where.'),
@@ -120,3 +120,26 @@ it.each(['"', "'", ' ', '\r', '\ufeff'])(
     }
   },
 );
+
+it('joins the values of a repeated list, and warns of any other repeated flag', () => {
+  const withList = { ...table, labels: setting('LABELS', null, readLabels, 'Which.') };
+  const args = ['--labels=a=1', '--labels=b=2', '--target=127.0.0.1:4', '--target=127.0.0.1:5'];
+  expect(readTable(withList, {}, args, /^$/).values.labels).toEqual({ a: '1', b: '2' });
+  expect(describeIgnoredSettings(withList, {}, args)).toEqual([expect.stringMatching(/^--target is given more than/)]);
+});
+
+it.each(['TARGET', 'starling_target', 'STARLNG_TARGET', 'LISTEN'])(
+  'names the variable %s, but not its value',
+  (name) => {
+    const warnings = describeIgnoredSettings(table, { [name]: 'secret', HTTPS_PROXY: 'x', BUILD_TARGET: 'x' }, []);
+    expect(warnings).toEqual([expect.stringMatching(`^The variable ${name} has no effect.* name it STARLING_\\w+$`)]);
+  },
+);
+
+it('reads a list with one item on each line, and rejects several lines elsewhere', () => {
+  const withList = { ...table, labels: setting('LABELS', null, readLabels, 'Which.') };
+  const environment = { STARLING_LABELS: 'a=1,\r\n\nb=2\n', STARLING_TARGET: '127.0.0.1:4\n127.0.0.1:5' };
+  const { values, errors } = readTable(withList, environment, [], /^$/);
+  expect(values.labels).toEqual({ a: '1', b: '2' });
+  expect(errors).toEqual([expect.stringContaining('STARLING_TARGET: it has several lines')]);
+});

@@ -12,6 +12,8 @@ export interface SettingDefinition<T> {
   readonly fallback: string | null;
   readonly isRequired: boolean;
   readonly read: (text: string) => Result<T>;
+  /** The value is free text, which may contain quotes. */
+  readonly isText?: true;
   /** Description for docs/reference/settings.md. */
   readonly meaning: string;
 }
@@ -64,17 +66,19 @@ export function flagOf(name: string): string {
  */
 export function strayCharacterError(text: string): string | null {
   const shown = withoutUrls(text);
+  if (/\S\s*\n\s*\S/.test(text)) return 'it has several lines. Write one line, with commas between the items of a list';
   if (/[\p{Cc}\u200b\u2060\ufeff]/u.test(text))
     return `"${escapeInvisible(shown)}" contains invisible characters (\\u000d is a Windows line ending). Remove them`;
   if (text !== text.trim()) return `"${shown}" begins or ends with a space. Remove it`;
-  if (/(?:^|[,=])\s*["'`\u2018-\u201f]|["'`\u2018-\u201f]\s*(?:,|$)/.test(text))
+  // The id of a metric has quotes inside its braces.
+  if (/(?:^|[,=])\s*["'`\u2018-\u201f]|["'`\u2018-\u201f]\s*(?:,|$)/.test(text.replaceAll(/\{[^{}]*\}/g, '{}')))
     return `the quotes in ${shown} would be part of the value. Remove them`;
   return null;
 }
 
 /** Errors are logged, and a URL may contain a secret. Removes everything after the scheme, since its end is unclear. */
 function withoutUrls(text: string): string {
-  return text.replace(/(https?:).*/is, '$1...');
+  return text.replace(/((?:http|smtp)s?:).*/is, '$1...');
 }
 
 function escapeInvisible(text: string): string {
@@ -119,13 +123,55 @@ export function readTable<T extends Table>(
   return { values: values as SettingValues<T>, errors };
 }
 
+/** Describes input that is valid but has no effect: a variable without the prefix, or the earlier values of a repeated flag. */
+export function describeIgnoredSettings(table: Table, environment: Environment, args: readonly string[]): string[] {
+  const definitions = Object.values(table);
+  const flags = readFlags(table, args, []);
+  const warnings = definitions
+    .filter(({ name, read }) => new Set(flags.get(name)).size > 1 && joinList(flags.get(name) ?? [], read) === null)
+    .map(({ name }) => `${flagOf(name)} is given more than once, but takes only one value. The last one counts`);
+  for (const [variable, value] of Object.entries(environment)) {
+    if (variable.startsWith(prefix) || !value) continue;
+    const written = variable.toUpperCase();
+    const meant = definitions.find(
+      ({ name }) =>
+        [name, name.replace(/^GATEWAY_/, '')].includes(written) ||
+        (written.endsWith(name) && editDistance(written, variableOf(name)) <= 2),
+    );
+    if (meant !== undefined && environment[variableOf(meant.name)] !== value)
+      warnings.push(
+        `The variable ${variable} has no effect. If it is meant for Starling, name it ${variableOf(meant.name)}`,
+      );
+  }
+  return warnings;
+}
+
+/** Joins the values of a repeated flag with commas. Returns null unless the setting reads the result as a list or a map. */
+function joinList(values: readonly string[], read: SettingDefinition<unknown>['read']): string | null {
+  const joined = [...new Set(values)].join(',');
+  const result = read(joined);
+  return result.ok && typeof result.value === 'object' ? joined : null;
+}
+
+/** A list may have one item on each line, as in a Secret that was made from a file. Any other text is returned unchanged. */
+function joinLines(text: string, read: SettingDefinition<unknown>['read']): string {
+  if (!text.includes('\n')) return text;
+  const lines = text
+    .split('\n')
+    .map((line) => line.trim().replace(/,$/, ''))
+    .filter((line) => line !== '');
+  const first = read(lines[0] ?? '');
+  return first.ok && Array.isArray(first.value) ? lines.join(',') : (joinList(lines, read) ?? text);
+}
+
 function readOne(
-  { name, fallback, isRequired, read, meaning }: SettingDefinition<unknown>,
-  flags: ReadonlyMap<string, string>,
+  { name, fallback, isRequired, isText, read, meaning }: SettingDefinition<unknown>,
+  flags: ReadonlyMap<string, readonly string[]>,
   environment: Environment,
   errors: string[],
 ): unknown {
-  const flag = flags.get(name);
+  const given = flags.get(name) ?? [];
+  const flag = (given.length > 1 ? joinList(given, read) : null) ?? given.at(-1);
   const variable = readVariable(environment[variableOf(name)] ?? '');
   if (flag === undefined && !variable.ok) {
     errors.push(`${variableOf(name)}: ${variable.reason}`);
@@ -137,8 +183,9 @@ function readOne(
     if (isRequired) errors.push(`${variableOf(name)} must be set. ${meaning}`);
     return null;
   }
-  const strayCharacter = strayCharacterError(text);
-  const result = strayCharacter === null ? read(text) : { ok: false as const, reason: strayCharacter };
+  const oneLine = joinLines(text, read);
+  const strayCharacter = isText && !/\p{Cc}/u.test(oneLine) ? null : strayCharacterError(oneLine);
+  const result = strayCharacter === null ? read(oneLine) : { ok: false as const, reason: strayCharacter };
   if (result.ok) return result.value;
   errors.push(`${flag === undefined ? variableOf(name) : flagOf(name)}: ${result.reason}`);
   return null;
@@ -165,13 +212,13 @@ export function readVariable(raw: string): Result<string> {
   return { ok: true, value: text.slice(0, commentAt).trim() };
 }
 
-/** Returns the flags by the name of their setting. If a flag is repeated, the last one counts. */
-function readFlags(table: Table, args: readonly string[], errors: string[]): Map<string, string> {
+/** Returns all values of each flag, by the name of its setting. */
+function readFlags(table: Table, args: readonly string[], errors: string[]): Map<string, string[]> {
   const names = new Map(Object.values(table).map(({ name }) => [flagOf(name), name]));
   const options = Object.fromEntries(
     [...names.keys()].map((flag) => [flag.slice('--'.length), { type: 'string' as const }]),
   );
-  const given = new Map<string, string>();
+  const given = new Map<string, string[]>();
   // Strict parsing would stop at the first error.
   const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
   let afterUnknown = -1;
@@ -187,7 +234,7 @@ function readFlags(table: Table, args: readonly string[], errors: string[]): Map
       // The next argument is probably its value.
       if (token.value === undefined) afterUnknown = token.index + 1;
     } else if (token.value === undefined) errors.push(`${token.rawName} needs a value`);
-    else given.set(name, token.value);
+    else given.set(name, [...(given.get(name) ?? []), token.value]);
   }
   return given;
 }

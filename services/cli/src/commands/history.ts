@@ -44,6 +44,7 @@ export const history = defineCommand({
   async run({ node, url, dir, from, metric, since: sinceText, events, json, csv }): Promise<number> {
     const since = sinceText === undefined ? undefined : readSince(sinceText, events ? 7 : 1);
     if (events && metric !== undefined) throw new UsageError('--events lists what happened, and takes no --metric.');
+    if (json && csv) throw new UsageError('Choose either --json or --csv.');
     const base = await gatewayUrl(url, dir);
     if (events) {
       const query = queryFor(from, { ...(node && { node }), ...(since && { from: since }) });

@@ -14,6 +14,7 @@ export const init = defineCommand({
   flags: {
     seeds: {
       value: 'addresses',
+      list: true,
       help: 'two or three hosts that are usually up, separated by commas; port 9740 by default',
     },
     cluster: { value: 'name', help: 'the name of the network; by default starling' },

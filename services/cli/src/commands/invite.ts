@@ -21,7 +21,7 @@ export const invite = defineCommand({
   flags: {
     ssh: { value: 'destination', help: 'join the host through ssh, such as root@web-1 or ssh://admin@web-1:2222' },
     page: { help: 'also run the gateway, which serves the page, on this host' },
-    labels: { value: 'labels', help: 'labels of the host, such as zone=a,rack=7' },
+    labels: { value: 'labels', list: true, help: 'labels of the host, such as zone=a,rack=7' },
     days: { value: 'number', help: 'the lifetime of the certificates; by default that of the root' },
     ...operatorFlags,
   },

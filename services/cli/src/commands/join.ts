@@ -20,7 +20,7 @@ export const joinCommand = defineCommand({
   examples: ['join web-3.invitation --labels zone=a', 'join - --dir ./web-3'],
   arguments: { file: { help: 'the file with the invitation, or "-" for standard input' } },
   flags: {
-    labels: { value: 'labels', help: 'labels of this host, such as zone=a,rack=7' },
+    labels: { value: 'labels', list: true, help: 'labels of this host, such as zone=a,rack=7' },
     dir: { value: 'folder', help: 'only write the files, into this folder; needs neither root nor systemd' },
     'make-keys': { value: 'programs', help: 'only make the keys of node or node,gateway, as "invite --ssh" requests' },
   },

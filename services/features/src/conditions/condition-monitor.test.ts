@@ -191,7 +191,7 @@ it.each([
   ['{"a": {"above": 1}}', /^a: "metric" is missing/],
   ['{"a": {"metric": "m"}}', /^a: it needs either "above" or "below"/],
   ['{"a": {"metric": "m", "above": "1"}}', /^a: "above" must be a number/],
-  ['{"a": {"metric": "m", "over": "5 minutes", "above": 1}}', /^a: "over" must be a duration/],
+  ['{"a": {"metric": "m", "over": "5 months", "above": 1}}', /^a: "over" must be a duration/],
   [
     '{"cpu-busy": {"abvoe": 1}, "b": 3, "c": false}',
     /^cpu-busy: "abvoe" is not one of .*; b: .*; c: it is not a default rule/,

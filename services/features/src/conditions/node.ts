@@ -77,7 +77,9 @@ class OwnConditions {
     this.#source = source;
     this.#file = file;
     this.#monitor = new ConditionMonitor(source.ruleSet.rules, { saved, explain: context.explanations });
-    this.#monitor.setNotices(source.notices);
+    // Some doubts need complete readings. Until the first of them, the doubts from before a restart stay.
+    const savedDoubts = saved?.current.filter(({ id }) => id.startsWith('rule-doubtful:')) ?? [];
+    this.#monitor.setNotices([...savedDoubts, ...source.notices]);
     this.#savedKey = keyOf(saved ?? { rules: [], current: [] });
     // Otherwise other nodes would see this one without its conditions for a moment, and report them as resolved.
     if (saved === null) return;
@@ -90,6 +92,10 @@ class OwnConditions {
     const now = clock.now();
     guard(() => this.#reload(now));
     const all = [...readings, certificateReading(self.certificate(), now)];
+    if (isComplete) {
+      this.#metrics = all.map(({ metric }) => metric);
+      this.#updateNotices();
+    }
     const changes = this.#monitor.update(all, isComplete, now);
     if (changes !== null) {
       this.#log(changes);
@@ -97,9 +103,7 @@ class OwnConditions {
       publish(conditionsKind, changes.current, { isUrgent: !changes.isOnlyText });
     }
     if (changes !== null || isComplete) this.#save();
-    if (!isComplete) return;
-    this.#metrics = all.map(({ metric }) => metric);
-    this.#summarize(now);
+    if (isComplete) this.#summarize(now);
   }
 
   /** @throws ProblemError */
@@ -109,7 +113,7 @@ class OwnConditions {
     const errors = conditions.filter((one) => one.id === 'rules-invalid').map(({ text }) => text);
     const about = { asOf: network.asOf(), node: id, name, isAlive: state === 'alive', error: errors[0] ?? null };
     if (id === self.id) {
-      const rules = reportOwnRules(this.#monitor.rules, this.#source.ruleSet.doubts, this.#metrics);
+      const rules = reportOwnRules(this.#monitor.rules, this.#source.doubts, this.#metrics);
       return { ...about, detail: 'series', rules, omitted: 0 };
     }
     const summaries = network.record(rulesKind, id);
@@ -120,6 +124,11 @@ class OwnConditions {
   async #reload({ monotonicMs }: Now): Promise<void> {
     if (!(await this.#source.poll(monotonicMs))) return;
     this.#monitor.setRules(this.#source.ruleSet.rules);
+    this.#updateNotices();
+  }
+
+  #updateNotices(): void {
+    this.#source.compareWith(this.#metrics);
     this.#monitor.setNotices(this.#source.notices);
   }
 
@@ -143,9 +152,12 @@ class OwnConditions {
     const outline = ({ rules }: RuleSummaries): object => rules.map((one) => ({ ...one, series: one.series > 0 }));
     const isDue = monotonicMs - this.#summarizedAtMs >= countIntervalMs;
     if (isDue ? isDeepStrictEqual(summaries, before) : isDeepStrictEqual(outline(summaries), outline(before))) return;
-    for (const { name, mismatch } of summaries.rules)
+    for (const { name, mismatch, series } of summaries.rules)
       if (mismatch !== '' && !before.rules.some((one) => one.name === name && one.mismatch === mismatch))
-        this.#context.log.warn({ rule: name }, `The rule ${name} matches nothing on this node: ${mismatch}`);
+        this.#context.log.warn(
+          { rule: name },
+          `${series > 0 ? 'A part of the' : 'The'} rule ${name} matches nothing on this node: ${mismatch}`,
+        );
     this.#summaries = summaries;
     this.#summarizedAtMs = monotonicMs;
     this.#context.publish(rulesKind, summaries);

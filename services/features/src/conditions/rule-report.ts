@@ -3,7 +3,7 @@ import { type NodeStatus, type RuleInfo } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
 import { ruleOf } from './overflow.js';
-import type { RuleSummaries } from './rules-record.js';
+import { mismatchSeparator, type RuleSummaries } from './rules-record.js';
 import { type AttributeFilter, defaultRules, type Rule, type Rules } from './rules.js';
 import { attributeOf } from './selection.js';
 import type { WatchedSeries, WatchedRule } from './watched-rule.js';
@@ -51,6 +51,10 @@ export function describeMismatch({ metric: name, where = {} }: Rule, metrics: re
   return `there is no metric ${name}${twin === undefined ? suggestName(name, names) : `; did you mean ${twin}?`}`;
 }
 
+function describeUnusedPatterns(patterns: readonly string[]): string[] {
+  return patterns.map((pattern) => `no series has ${pattern}`);
+}
+
 /** The same for a name and its spelling in Prometheus, which has underscores and ends with the unit. */
 function stemOf(name: string): string {
   const words = name
@@ -62,11 +66,13 @@ function stemOf(name: string): string {
 
 /** Rules without a match come first, then the others of the file: the record may not hold all. */
 export function summarizeRules(rules: readonly WatchedRule[], metrics: readonly MetricDefinition[]): RuleSummaries {
-  const summaries = rules.map(({ name, rule, series, isUnmatched }) => ({
+  const summaries = rules.map(({ name, rule, series, isUnmatched, unusedPatterns }) => ({
     name,
     definition: rule === defaults.get(name) ? '' : describeRule(rule),
     series: series.filter(({ judgement }) => judgement.rule !== rule.fallback).length,
-    mismatch: isUnmatched ? describeMismatch(rule, metrics) : '',
+    mismatch: isUnmatched
+      ? describeUnusedPatterns(unusedPatterns).join(mismatchSeparator) || describeMismatch(rule, metrics)
+      : '',
   }));
   summaries.sort(
     (a, b) =>
@@ -82,7 +88,7 @@ export function reportOwnRules(
   doubts: ReadonlyMap<string, readonly string[]>,
   metrics: readonly MetricDefinition[],
 ): RuleInfo[] {
-  return rules.map(({ name, rule, series }) => {
+  return rules.map(({ name, rule, series, unusedPatterns }) => {
     const hasOwnSeries = series.some(({ judgement }) => judgement.rule !== rule.fallback);
     const mismatch = rule.expectsValues === true && !hasOwnSeries ? [describeMismatch(rule, metrics)] : [];
     const rank = ({ state }: Match): number => ['critical', 'warning', 'no-value', 'pending', 'ok'].indexOf(state);
@@ -91,7 +97,7 @@ export function reportOwnRules(
       definition: describeRule(rule),
       isDefault: rule === defaults.get(name),
       series: series.length,
-      doubts: [...(doubts.get(name) ?? []), ...mismatch],
+      doubts: [...(doubts.get(name) ?? []), ...mismatch, ...describeUnusedPatterns(unusedPatterns)],
       matches: series
         .map(matchOf)
         .sort((a, b) => rank(a) - rank(b))

@@ -28,7 +28,10 @@ describe('a file as people save it', () => {
     ["{\n'cpu-busy': false }", 'Use plain double quotes'],
     ['{\n# ours\n}', 'line 2: invalid JSON: invalid symbol at #. A comment begins with //'],
     ['{\n"cpu-busy": {\n"Above": 1 } }', 'cpu-busy: "Above" is not one of metric, measure, above'],
-    ['{\n"cpu-busy": {\n"above": "80%" } }', 'such as 0.8 for 80 %, or a duration, such as "25h" (line 3)'],
+    [
+      '{\n"cpu-busy": {\n"above": "80%" } }',
+      'such as 0.8 for 80 %, a size, such as "10GB", or a duration, such as "25h" (line 3)',
+    ],
     ['{ "Filesystem_Full": { "above": 0.8 } }', '"metric" is missing; did you mean filesystem-full?'],
     ['{ "cpu-busy": { "constructor": 1 } }', '"constructor" is not one of'],
     ['{ "cpu-busy": { "except": {} } }', '"except" must be an object'],

@@ -4,6 +4,7 @@ import { readDuration, suggestName } from '@starling/runtime';
 import { getNodeValue, type Node as JsonNode, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 import { checkRule, type CheckedRule } from './rule-doubts.js';
 import { type AttributeFilter, defaultRules, faultMetrics, measures, type Rule, type Rules } from './rules.js';
+import { readThreshold } from './thresholds.js';
 
 export interface RuleSet {
   readonly rules: Rules;
@@ -11,22 +12,28 @@ export interface RuleSet {
   readonly doubts: ReadonlyMap<string, readonly string[]>;
 }
 
+const thresholdFields = ['above', 'below', 'critical'] as const;
+type ThresholdField = (typeof thresholdFields)[number];
+
 type Change = Partial<Rule> & { readonly isOptional?: boolean };
+/** A change as the file has it. A threshold with a unit stays a text until the metric of the rule is known. */
+type WrittenChange = Omit<Change, ThresholdField> & { readonly [Field in ThresholdField]?: number | string };
 /** Returns null for a value that does not fit. */
-type FieldReader = readonly [read: (value: unknown) => Change | null, expected: string];
+type FieldReader = readonly [read: (value: unknown) => WrittenChange | null, expected: string];
 
 const defaults: ReadonlyMap<string, Rule> = new Map(Object.entries(defaultRules));
 const dayMs = 86_400_000;
-const aThreshold = 'a number without quotes, such as 0.8 for 80 %, or a duration, such as "25h"';
+const aThreshold =
+  'a number without quotes, such as 0.8 for 80 %, a size, such as "10GB", or a duration, such as "25h"';
 const aDuration = 'a duration of at most a day, such as "5m"';
 const aFilter = 'an object with a text or a list of texts for each attribute, such as { "mountpoint": "/mnt/*" }';
 
 const fields: ReadonlyMap<string, FieldReader> = new Map([
   ['metric', field('metric', readWords, 'the name of a metric')],
   ['measure', field('measure', (value) => measures.find((one) => one === value), `one of ${measures.join(', ')}`)],
-  ['above', field('above', readThreshold, aThreshold)],
-  ['below', field('below', readThreshold, aThreshold)],
-  ['critical', field('critical', readThreshold, aThreshold)],
+  ['above', field('above', readWrittenThreshold, aThreshold)],
+  ['below', field('below', readWrittenThreshold, aThreshold)],
+  ['critical', field('critical', readWrittenThreshold, aThreshold)],
   ['over', field('overSeconds', (value) => readSeconds(value, dayMs), aDuration)],
   ['keep', field('keepSeconds', (value) => readSeconds(value, dayMs), aDuration)],
   ['where', field('where', readFilter, aFilter)],
@@ -111,21 +118,36 @@ function readRule(
       ? invalid(`it is not a default rule${suggestion || ` (${[...defaults.keys()].join(', ')})`}`)
       : { ok: true, value: null };
   if (node.type !== 'object') return invalid('it must be an object, or false to switch it off');
-  let given: Change = {};
+  let written: WrittenChange = {};
   const repeats: string[] = [];
   for (const [key, { node: value, earlier }] of propertiesOf(node)) {
     const [read, expected] = fields.get(key) ?? [];
     if (read === undefined) return invalid(`"${key}" is not one of ${[...fields.keys()].join(', ')}`, value);
     const change = read(getNodeValue(value));
     if (change === null) return invalid(`"${key}" must be ${expected}`, value);
-    given = { ...given, ...change };
+    written = { ...written, ...change };
     repeats.push(...describeRepeat(`"${key}"`, value, earlier, lineAt));
   }
+  const { given, doubts: unitDoubts } = convertThresholds(written, original);
   const rule = merge(given, original);
   if (rule.metric === '') return invalid(`"metric" is missing${suggestion}`);
   if ((rule.above === undefined) === (rule.below === undefined)) return invalid('it needs either "above" or "below"');
   const checked = checkRule(rule, given, original);
-  return { ok: true, value: { ...checked, doubts: [...repeats, ...checked.doubts] } };
+  return { ok: true, value: { ...checked, doubts: [...repeats, ...unitDoubts, ...checked.doubts] } };
+}
+
+function convertThresholds(written: WrittenChange, original: Rule | undefined): { given: Change; doubts: string[] } {
+  const subject = { metric: written.metric ?? original?.metric ?? '', measure: written.measure ?? original?.measure };
+  const converted: Partial<Record<ThresholdField, number>> = {};
+  const doubts: string[] = [];
+  for (const key of thresholdFields) {
+    const text = written[key];
+    const threshold = typeof text === 'string' ? readThreshold(text, subject) : null;
+    if (threshold === null) continue;
+    converted[key] = threshold.value;
+    if (threshold.doubt !== undefined) doubts.push(`"${key}": "${text}" ${threshold.doubt}`);
+  }
+  return { given: { ...written, ...converted } as Change, doubts };
 }
 
 function merge({ isOptional, ...given }: Change, original: Rule | undefined): Rule {
@@ -183,12 +205,12 @@ function withPlainSpaces(text: string): string {
   return text.replaceAll(/"(?:[^"\\\n]|\\.)*"|[\u00a0\u200b\u202f]/g, (token) => (token.length === 1 ? ' ' : token));
 }
 
-function field<Key extends keyof Change>(
+function field<Key extends keyof WrittenChange>(
   key: Key,
-  read: (value: unknown) => Change[Key] | undefined,
+  read: (value: unknown) => WrittenChange[Key] | undefined,
   expected: string,
 ): FieldReader {
-  const readChange = (value: unknown): Change | null => {
+  const readChange = (value: unknown): WrittenChange | null => {
     const result = read(value);
     return result === undefined ? null : { [key]: result };
   };
@@ -204,10 +226,9 @@ function readSeconds(value: unknown, maxMs: number): number | undefined {
   return duration?.ok === true ? duration.value / 1_000 : undefined;
 }
 
-function readThreshold(value: unknown): number | undefined {
+function readWrittenThreshold(value: unknown): number | string | undefined {
   if (typeof value !== 'string') return Number.isFinite(value) ? (value as number) : undefined;
-  const seconds = readSeconds(value.replace(/^-/, ''), Number.MAX_SAFE_INTEGER);
-  return seconds !== undefined && value.startsWith('-') ? -seconds : seconds;
+  return readThreshold(value, { metric: '' }) === null ? undefined : value;
 }
 
 /** A number stands for its digits, as in `{ "code": 500 }`. */

@@ -7,7 +7,7 @@ export interface RuleSummary {
   /** What it compares, for people. Empty for a default rule that the file does not change. */
   readonly definition: string;
   readonly series: number;
-  /** Why a rule that should have series has none; otherwise empty. */
+  /** Why a rule that should have series has none. For a rule with series, a list of the patterns that match nothing. */
   readonly mismatch: string;
 }
 
@@ -16,6 +16,9 @@ export interface RuleSummaries {
   /** The number of further rules, which did not fit. */
   readonly omitted: number;
 }
+
+/** Separates the patterns in the `mismatch` of a rule that has series. */
+export const mismatchSeparator = '; ';
 
 const max = { recordBytes: 4_096, nameBytes: 64, textBytes: 160, count: 1_000_000 } as const;
 

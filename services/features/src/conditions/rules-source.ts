@@ -1,10 +1,11 @@
 /** The rules that are in force. Follows the changes of the rules file. */
-import { readFile } from 'node:fs/promises';
-import { decodeText, type Log, readTextFile } from '@starling/runtime';
+import type { MetricDefinition } from '@starling/gossip';
+import { loadTextFile, type Log, readTextFile } from '@starling/runtime';
 import { FeatureStartError } from '../feature.js';
 import type { Notice } from './condition-monitor.js';
 import { readRules, type RuleSet } from './rules-file.js';
 import { defaultRules } from './rules.js';
+import { findSeriesDoubts } from './series-doubts.js';
 
 /** Polling also notices a replaced link, as in a volume of Kubernetes. */
 const pollMs = 1_000;
@@ -15,6 +16,7 @@ export class RulesSource {
   #ruleSet: RuleSet = { rules: defaultRules, doubts: new Map() };
   /** Why the present content of the file is not in force. */
   #error: string | null = null;
+  #seriesDoubts: RuleSet['doubts'] = new Map();
   /** The content, or the error of reading it: as last applied, and as last seen. */
   #applied = '';
   #seen = '';
@@ -39,8 +41,22 @@ export class RulesSource {
     return this.#ruleSet;
   }
 
+  /** By the name of a rule: the doubts about the file, and the doubts that `compareWith` has found. */
+  get doubts(): RuleSet['doubts'] {
+    const doubts = new Map(this.#ruleSet.doubts);
+    for (const [name, reasons] of this.#seriesDoubts) doubts.set(name, [...(doubts.get(name) ?? []), ...reasons]);
+    return doubts;
+  }
+
+  /** Checks the rules that the file changes against all metrics of this machine. */
+  compareWith(metrics: readonly MetricDefinition[]): void {
+    const defaults = new Set<unknown>(Object.values(defaultRules));
+    const changed = Object.entries(this.#ruleSet.rules).filter(([, rule]) => !defaults.has(rule));
+    this.#seriesDoubts = findSeriesDoubts(Object.fromEntries(changed), metrics);
+  }
+
   get notices(): Notice[] {
-    const doubts = [...this.#ruleSet.doubts].map(([name, reasons]) => ({
+    const doubts = [...this.doubts].map(([name, reasons]) => ({
       id: `rule-doubtful:${name}`,
       text: `The rule ${name} is doubtful: ${reasons.join('; ')}`,
     }));
@@ -53,9 +69,12 @@ export class RulesSource {
     if (this.#path === null || nowMs < this.#nextPollAtMs) return false;
     // A file system that hangs must not collect reads.
     this.#nextPollAtMs = Number.POSITIVE_INFINITY;
-    const content = await readFile(this.#path).then(decodeText, (error: NodeJS.ErrnoException) => error);
+    const content = await loadTextFile(this.#path).catch((error: NodeJS.ErrnoException) => error);
     this.#nextPollAtMs = nowMs + pollMs;
-    const text = typeof content === 'string' ? content : `it cannot be read (${content.code ?? content.message})`;
+    const text =
+      typeof content === 'string'
+        ? content
+        : `it cannot be read (${content.code === 'EFBIG' ? content.message : (content.code ?? content.message)})`;
     const isSteady = text === this.#seen;
     this.#seen = text;
     if (!isSteady || text === this.#applied) return false;

@@ -15,11 +15,26 @@ export function attributeOf(attributes: Attributes, key: string): string | undef
   return Object.entries(attributes).find(([name]) => isMeant(name))?.[1];
 }
 
+/** Returns the patterns of `where`, as `key=pattern`, that fit none of these series. */
+export function findUnusedPatterns({ where = {} }: Rule, series: readonly MetricDefinition[]): string[] {
+  return Object.entries(where).flatMap(([key, patterns]) =>
+    patterns
+      .filter((pattern) => !series.some(({ attributes }) => fits({ [key]: [pattern] }, attributes)))
+      .map((pattern) => `${key}=${pattern}`),
+  );
+}
+
 /** Only an empty pattern fits an attribute that a series lacks: a mistyped name with `*` must not exclude everything. */
 function fits(filter: AttributeFilter, attributes: Attributes): boolean {
   return Object.entries(filter).every(([key, patterns]) => {
     const value = attributeOf(attributes, key);
-    return patterns.some((pattern) => (value === undefined ? pattern === '' : fitsPattern(pattern, value)));
+    if (value === undefined) return patterns.includes('');
+    // The completion of a shell ends a folder with a slash, and the kernel names a mount point without one.
+    const isFolder = key.endsWith('mountpoint');
+    return patterns.some(
+      (pattern) =>
+        fitsPattern(pattern, value) || (isFolder && fitsPattern(pattern, `${value}/`) && pattern.endsWith('/')),
+    );
   });
 }
 

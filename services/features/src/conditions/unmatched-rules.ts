@@ -1,7 +1,7 @@
 /** Rules that match nothing. One file often serves machines of several kinds, so a match on any node is enough. */
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView, FindingDraft } from '../finder.js';
-import { type RuleSummary, rulesKind } from './rules-record.js';
+import { mismatchSeparator, type RuleSummary, rulesKind } from './rules-record.js';
 
 export function unmatchedRuleFindings({ nodes, record }: FinderView): FindingDraft[] {
   const keyOf = ({ name, definition }: RuleSummary): string => `${name} ${definition.split(/ (?:above|below) /)[0]}`;
@@ -11,18 +11,35 @@ export function unmatchedRuleFindings({ nodes, record }: FinderView): FindingDra
     for (const rule of record(rulesKind, id)?.rules ?? []) {
       // A rule is not wrong just because the only machine with its metric is down.
       if (rule.definition !== '' && rule.series > 0) matching.add(rule);
-      else if (rule.mismatch !== '' && state === 'alive') unmatched.push({ node: id, rule });
+      if (rule.mismatch !== '' && state === 'alive') unmatched.push({ node: id, rule });
     }
   if (unmatched.length === 0) return [];
-  const matched = new Set([...matching].map(keyOf));
-  return unmatched
-    .filter(({ rule }) => !matched.has(keyOf(rule)))
-    .map(({ node, rule }) => ({
-      subject: node,
-      id: `rule-unmatched:${rule.name}`,
-      cause: 'rule-unmatched',
-      severity: 'warning',
-      text: `The rule ${rule.name} matches nothing: ${rule.mismatch}`,
-      phrases: ['has a rule that matches nothing', 'have rules that match nothing'],
-    }));
+  // For each rule that matches somewhere, this map keeps the patterns that match on no node.
+  const unusedEverywhere = new Map<string, readonly string[]>();
+  for (const rule of matching) {
+    const unusedHere = rule.mismatch === '' ? [] : rule.mismatch.split(mismatchSeparator);
+    const unusedSoFar = unusedEverywhere.get(keyOf(rule)) ?? unusedHere;
+    unusedEverywhere.set(
+      keyOf(rule),
+      unusedSoFar.filter((pattern) => unusedHere.includes(pattern)),
+    );
+  }
+  return unmatched.flatMap(({ node, rule }): FindingDraft[] => {
+    const unused = unusedEverywhere.get(keyOf(rule));
+    if (unused !== undefined && (unused.length === 0 || rule.series === 0)) return [];
+    const text =
+      unused === undefined
+        ? `The rule ${rule.name} matches nothing: ${rule.mismatch}`
+        : `A part of the rule ${rule.name} matches nothing: ${unused.join(mismatchSeparator)}`;
+    return [
+      {
+        subject: node,
+        id: `rule-unmatched:${rule.name}`,
+        cause: 'rule-unmatched',
+        severity: 'warning',
+        text,
+        phrases: ['has a rule that matches nothing', 'have rules that match nothing'],
+      },
+    ];
+  });
 }

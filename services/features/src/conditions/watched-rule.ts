@@ -5,7 +5,7 @@ import type { Reading } from '../feature.js';
 import { Judgement, type JudgementState } from './judgement.js';
 import type { Condition } from './record.js';
 import type { Rule } from './rules.js';
-import { selects } from './selection.js';
+import { findUnusedPatterns, selects } from './selection.js';
 
 export interface SavedSeries extends JudgementState {
   readonly metric: MetricDefinition;
@@ -73,9 +73,19 @@ export class WatchedRule {
     return [...this.#series.values()];
   }
 
-  /** Whether the rule should have a series by now, and has none. */
+  /** Whether the rule, or one pattern of its `where`, should have a series by now, and has none. */
   get isUnmatched(): boolean {
-    return (this.#isSettled || this.#wasUnmatched) && this.#rule.expectsValues === true && !this.#hasOwnSeries;
+    if (!(this.#isSettled || this.#wasUnmatched) || this.#rule.expectsValues !== true) return false;
+    return !this.#hasOwnSeries || this.unusedPatterns.length > 0;
+  }
+
+  /** The patterns of `where` that match nothing, although other patterns of the rule match. */
+  get unusedPatterns(): string[] {
+    if (this.#rule.where === undefined || !this.#hasOwnSeries) return [];
+    return findUnusedPatterns(
+      this.#rule,
+      this.series.map(({ judgement }) => judgement.metric),
+    );
   }
 
   get #hasOwnSeries(): boolean {

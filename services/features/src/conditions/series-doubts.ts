@@ -1,0 +1,41 @@
+/** Finds the mistakes in a rule that show only beside the series of its metric. */
+import type { MetricDefinition } from '@starling/gossip';
+import { suggestName } from '@starling/runtime';
+import type { Rule, Rules } from './rules.js';
+import { attributeOf } from './selection.js';
+
+/** The placeholders that the text of every rule can use. Any other placeholder is the name of an attribute. */
+const commonPlaceholders: readonly string[] = ['value', 'over', 'metric', 'time', 'reason'];
+
+/** Returns the doubts by the name of the rule. A rule whose metric has no series raises no doubt. */
+export function findSeriesDoubts(rules: Rules, metrics: readonly MetricDefinition[]): Map<string, string[]> {
+  const doubtsByRule = new Map<string, string[]>();
+  for (const [name, rule] of Object.entries(rules)) {
+    const series = metrics.filter((metric) => metric.name === rule.metric);
+    const doubts = series.length === 0 ? [] : describeUnknownAttributes(rule, series);
+    if (doubts.length > 0) doubtsByRule.set(name, doubts);
+  }
+  return doubtsByRule;
+}
+
+function describeUnknownAttributes({ text, except = {} }: Rule, series: readonly MetricDefinition[]): string[] {
+  const isAttribute = (key: string): boolean =>
+    series.some(({ attributes }) => attributeOf(attributes, key) !== undefined);
+  const attributeNames = Object.keys(series[0]?.attributes ?? {}).map((name) => name.replace(/.*\./, ''));
+  const doubts: string[] = [];
+  // The pattern also finds the placeholders of other programs: {{ $value }} and ${value}.
+  for (const [written, key = ''] of text.matchAll(/\$?\{+\s*\$?\.?([a-z_][\w.]*)\s*\}+/gi)) {
+    if (written === `{${key}}` && (commonPlaceholders.includes(key) || isAttribute(key))) continue;
+    // In "${value}", the dollar sign can be a currency.
+    if (written === `\${${key}}` && key === 'value') continue;
+    const known = [...commonPlaceholders, ...attributeNames].map((name) => `{${name}}`);
+    const advice = suggestName(`{${key.toLowerCase()}}`, known) || `; use ${known.join(', ')}`;
+    doubts.push(`${written} in its text is no placeholder${advice}`);
+  }
+  for (const [key, patterns] of Object.entries(except)) {
+    const suggestion = isAttribute(key) || patterns.includes('') ? '' : suggestName(key.toLowerCase(), attributeNames);
+    // Machines can have different attributes, so only a near miss is reported.
+    if (suggestion !== '') doubts.push(`"except" has no effect, since there is no attribute ${key}${suggestion}`);
+  }
+  return [...new Set(doubts)];
+}
