@@ -28,11 +28,13 @@ import { type Relay, relayPair, type RelayPair } from './relay.js';
 import type { GatewaySettings } from './settings.js';
 import type { TargetSettings } from './target-list.js';
 import type { Target } from './target.js';
-import { Targets } from './targets.js';
+import { Targets, type TargetsOptions } from './targets.js';
 
 export interface GatewayOptions {
   readonly settings: Pick<GatewaySettings, 'cluster' | 'listen' | 'targets' | 'allowedHosts' | 'hint'>;
   readonly certificates: Certificates;
+  /** Resolves the host names of the targets; by default the operating system does. */
+  readonly lookup?: TargetsOptions['lookup'];
   /** Undefined without a token. */
   readonly access?: Access | undefined;
   /** Directory of the built page. */
@@ -78,9 +80,9 @@ const pathsWithFrom: ReadonlySet<string> = new Set([
 
 /** Rejects if it cannot listen on the address, or if the page does not exist. */
 export async function openGateway(options: GatewayOptions): Promise<Gateway> {
-  const { settings, log } = options;
+  const { settings, log, lookup } = options;
   let { certificates } = options;
-  const targets = new Targets({ configured: settings.targets, cluster: settings.cluster, certificates });
+  const targets = new Targets({ configured: settings.targets, cluster: settings.cluster, certificates, lookup });
   /** For the pages that selected a target. */
   const relays = new Map<Target, RelayPair>();
   /** Oldest first. */

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import https from 'node:https';
+import type { LookupFunction } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
 import {
   catchingUpHeader,
@@ -32,6 +33,7 @@ export class Target {
   readonly name: string;
   readonly url: URL;
   readonly #cluster: string;
+  readonly #lookup: LookupFunction | undefined;
   #requestAgent: https.Agent;
   #streamAgent: https.Agent;
   #upstream: UpstreamStatus = { state: 'connecting', since: new Date().toISOString(), detail: null };
@@ -40,7 +42,8 @@ export class Target {
   /** Whether its view was still incomplete at the last `check`. */
   isCatchingUp = false;
 
-  constructor({ name, url }: TargetSettings, cluster: string, certificates: Certificates) {
+  constructor({ name, url }: TargetSettings, cluster: string, certificates: Certificates, lookup?: LookupFunction) {
+    this.#lookup = lookup;
     this.name = name;
     this.url = url;
     this.#cluster = cluster;
@@ -182,6 +185,7 @@ export class Target {
       cert: chainPem,
       key: keyPem,
       ca: rootsPem,
+      lookup: this.#lookup,
       minVersion: 'TLSv1.3',
       checkServerIdentity: (_host: string, certificate: PeerCertificate) =>
         nodeIdentityError(certificate, this.#cluster),

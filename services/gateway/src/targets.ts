@@ -1,3 +1,4 @@
+import type { LookupFunction } from 'node:net';
 import { ProblemError } from '@starling/contract';
 import type { Certificates } from '@starling/runtime/certificates';
 import type { TargetSettings } from './target-list.js';
@@ -8,6 +9,8 @@ export interface TargetsOptions {
   readonly configured: readonly [TargetSettings, ...TargetSettings[]];
   readonly cluster: string;
   readonly certificates: Certificates;
+  /** Resolves the host names of the targets. */
+  readonly lookup?: LookupFunction | undefined;
 }
 
 /** The nodes that can be shown: those of the settings, and those of the targets file, which may change at any time. */
@@ -15,11 +18,13 @@ export class Targets {
   /** Shown unless a request selects another one, and while it answers. */
   readonly designated: Target;
   readonly #cluster: string;
+  readonly #lookup: LookupFunction | undefined;
   readonly #configured: readonly Target[];
   #additional: readonly Target[] = [];
   #certificates: Certificates;
 
-  constructor({ configured: [first, ...others], cluster, certificates }: TargetsOptions) {
+  constructor({ configured: [first, ...others], cluster, certificates, lookup }: TargetsOptions) {
+    this.#lookup = lookup;
     this.#cluster = cluster;
     this.#certificates = certificates;
     this.designated = this.#create(first);
@@ -74,6 +79,6 @@ export class Targets {
   }
 
   #create(settings: TargetSettings): Target {
-    return new Target(settings, this.#cluster, this.#certificates);
+    return new Target(settings, this.#cluster, this.#certificates, this.#lookup);
   }
 }

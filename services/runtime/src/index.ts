@@ -1,3 +1,4 @@
+export * from './address-memory.js';
 export { canonicalIp, formatHostPort, type HostPort } from './host-port.js';
 export { createLog, type Level, type Log, type LogOptions } from './log.js';
 export { LogOutput } from './log-output.js';

@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { openDiscovery } from './discovery.js';
-import { parseSeed, type Seed } from '@starling/runtime';
+import { AddressMemory, parseSeed, type Seed } from '@starling/runtime';
 
 const aRecord = 1;
 let server: Socket | null = null;
@@ -189,5 +189,25 @@ describe('openDiscovery', () => {
       ],
       ['b.example:5', null],
     ]);
+  });
+});
+
+describe('while DNS fails', () => {
+  /** Returns the addresses that a restarted node finds. Before the restart, DNS worked and the node had one peer. */
+  async function discoverAfterRestart(code: string): Promise<readonly string[]> {
+    const options = { memory: new AddressMemory(), servers: [await nameServer({})], onErrorChanged: () => undefined };
+    const before = openDiscovery(seeds('pods.example:9740'), { ...options, lookup: async () => ['10.0.0.1'] });
+    await before.discover();
+    before.onPeerUp('[fd00::7]:51234');
+    const failing = () => Promise.reject(Object.assign(new Error(code), { code }));
+    return openDiscovery(seeds('pods.example:9740'), { ...options, lookup: failing }).discover();
+  }
+
+  it('a seed stands for the recent peers and for its last good addresses', async () => {
+    expect(await discoverAfterRestart('EAI_AGAIN')).toEqual(['[fd00::7]:9740', '10.0.0.1:9740']);
+  });
+
+  it('a seed whose name was deleted has no addresses', async () => {
+    expect(await discoverAfterRestart('ENOTFOUND')).toEqual([]);
   });
 });

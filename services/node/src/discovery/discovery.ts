@@ -1,10 +1,10 @@
 /**
- * Resolves the seeds into addresses. Every call asks DNS again, because its answers change. The last answer of a seed is used
- * only until the next one arrives.
+ * Resolves the seeds into addresses. Every call asks DNS again, because its answers change. While DNS fails, a seed stands
+ * for its last good addresses and for those of the most recent peers, which are newer after a rollout (PROTOCOL 6.2).
  */
 import { lookup as lookupAddresses, Resolver } from 'node:dns/promises';
-import type { Address } from '@starling/gossip';
-import { formatHostPort, type Seed } from '@starling/runtime';
+import { type Address, limits } from '@starling/gossip';
+import { AddressMemory, addressMemoryLimits, formatHostPort, isUnknownHostError, type Seed } from '@starling/runtime';
 
 /** Returns the IP literals of a name. Rejects when there are none. */
 type Lookup = (name: string) => Promise<readonly string[]>;
@@ -14,6 +14,8 @@ export interface DiscoveryOptions {
   readonly onErrorChanged: (seed: string, error: string | null) => void;
   /** Addresses that are already known from another source, such as EndpointSlices. */
   readonly additionalAddresses?: () => readonly Address[];
+  /** Keeps the last good addresses across a restart. */
+  readonly memory?: AddressMemory;
   /** The name servers and the look-up of the operating system, except in tests. */
   readonly servers?: readonly string[];
   readonly lookup?: Lookup;
@@ -22,10 +24,21 @@ export interface DiscoveryOptions {
 export interface Discovery {
   /**
    * Passes all known addresses to `onFound`: at once, and again whenever a seed was resolved, so that a slow one does not
-   * delay the others. Resolves with the last of them. Never rejects: a seed that fails has no addresses.
+   * delay the others. Resolves with the last of them. Never rejects: a seed that does not exist has no addresses.
    */
   discover(onFound?: (addresses: readonly Address[]) => void): Promise<readonly Address[]>;
+  /** Remembers the address of a peer, to be dialled while DNS fails. */
+  onPeerUp(address: Address): void;
 }
+
+export const seedAddressesFile = {
+  name: 'seed-addresses.json',
+  maxBytes: addressMemoryLimits.fileBytes,
+  content: 'addresses of the seeds',
+} as const;
+
+/** The entry of the memory that holds the recent peers. No host name contains a space. */
+const recentPeers = 'recent peers';
 
 /** Timeout of a look-up by the operating system, milliseconds. */
 const lookupMs = 2_000;
@@ -41,6 +54,7 @@ export function openDiscovery(seeds: readonly Seed[], options: DiscoveryOptions)
     else errors.set(seed, error);
     options.onErrorChanged(seed, error);
   };
+  const { memory = new AddressMemory() } = options;
   const boundedLookup = withTimeout(options.lookup ?? systemLookup);
   const answers = new Map(seeds.map((seed) => [seed, seed.type === 'address' ? [seed.address] : []]));
   // All of them, so that the engine can choose at random: the system sorts them, and would give every node the same few.
@@ -54,42 +68,56 @@ export function openDiscovery(seeds: readonly Seed[], options: DiscoveryOptions)
         seeds.map(async (seed) => {
           if (seed.type === 'address') return;
           const text = `${seed.name}:${seed.port}`;
+          let hosts: readonly string[];
           try {
-            const addresses = await resolveName(seed.name, seed.port, resolver, boundedLookup);
-            answers.set(seed, addresses);
-            report(text, addresses.length === 0 ? 'it has no addresses' : null);
+            hosts = await resolveName(seed.name, resolver, boundedLookup).finally(() => memory.loaded);
+            memory.remember(seed.name, hosts);
+            report(text, hosts.length === 0 ? 'it has no addresses' : null);
           } catch (error) {
-            answers.set(seed, []);
-            report(text, explain(error));
+            const isDnsDown = !isUnknownHostError((error as Error).cause);
+            hosts = isDnsDown ? [...memory.recall(recentPeers), ...memory.recall(seed.name)] : [];
+            report(text, `${explain(error)}${hosts.length === 0 ? '' : '; the last good addresses are used'}`);
           }
+          answers.set(
+            seed,
+            hosts.map((host) => formatHostPort({ host, port: seed.port })),
+          );
           onFound(known());
         }),
       );
       return known();
     },
+    onPeerUp(address) {
+      if (seeds.every(({ type }) => type === 'address')) return;
+      // The port is that of the seed, because a peer that dials over TCP has a random source port.
+      const host = address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
+      const hosts = new Set([host, ...memory.recall(recentPeers)]);
+      memory.remember(recentPeers, [...hosts].slice(0, limits.maxLearnedAddresses));
+    },
   };
 }
 
 /** Asks the operating system, like other programs, and if that fails the name servers. */
-async function resolveName(name: string, port: number, resolver: Resolver, lookup: Lookup): Promise<Address[]> {
+async function resolveName(name: string, resolver: Resolver, lookup: Lookup): Promise<readonly string[]> {
   try {
-    return (await lookup(name)).map((host) => formatHostPort({ host, port }));
+    return await lookup(name);
   } catch (local) {
-    return queryAddresses(resolver, name, port).catch((remote: unknown) => {
+    return queryAddresses(resolver, name).catch((remote: unknown) => {
       throw new Error(
         `the look-up by the operating system, which includes /etc/hosts, failed (${explain(local)}), and so did the query to the name servers (${explain(remote)})`,
+        { cause: local },
       );
     });
   }
 }
 
 /** Queries the name servers for IPv4 and IPv6 addresses. Rejects when both queries fail. */
-async function queryAddresses(resolver: Resolver, name: string, port: number): Promise<Address[]> {
+async function queryAddresses(resolver: Resolver, name: string): Promise<string[]> {
   const answers = await Promise.allSettled([resolver.resolve4(absolute(name)), resolver.resolve6(absolute(name))]);
   const found = answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
   const [first] = answers;
   if (found.length === 0 && first.status === 'rejected') throw first.reason;
-  return found.map((host) => formatHostPort({ host, port }));
+  return found;
 }
 
 /** The trailing dot keeps the resolver from trying the search list. */

@@ -1,10 +1,10 @@
 /** The engine, the driver that runs it, and the view that its events build. */
 import { recordKinds } from '@starling/features';
 import { createEngine, descriptorError, type Engine, type EngineEvent, kinds, type Now } from '@starling/gossip';
-import type { Seed } from '@starling/runtime';
+import { AddressMemory, type Seed } from '@starling/runtime';
 import { type CertificateSource, clusterTagOf, verifyCredential } from '../certificates/certificates.js';
 import { RevocationFilter } from '../certificates/revoked.js';
-import { openDiscovery } from '../discovery/discovery.js';
+import { openDiscovery, seedAddressesFile } from '../discovery/discovery.js';
 import { Driver, type DriverOptions } from '../driver/driver.js';
 import { StartError, withListenErrors } from '../errors.js';
 import { createSignatureVerifier } from '../identity/verify-signature.js';
@@ -78,6 +78,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
   });
   const isolationLog = new IsolationLog(log, () => view.asOf().cutOffSince ?? null);
   const discovery = openDiscovery(options.seeds, {
+    memory: new AddressMemory({ file: new StateFile({ ...seedAddressesFile, dataDir: settings.dataDir, log }) }),
     additionalAddresses: () => kubernetes?.addresses() ?? [],
     onErrorChanged: (seed, error) =>
       error === null
@@ -96,6 +97,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     onEvent: (event, now) => {
       view.onEvent(event, now);
       memory.onEvent(event);
+      if (event.type === 'peer-up') discovery.onPeerUp(event.address);
       eventLog.onEvent(event, now);
       isolationLog.onEvent(event, now);
       options.onEvent(event, now);
