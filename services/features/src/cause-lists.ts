@@ -1,4 +1,5 @@
 /** The causes of all features, one line for each file that declares some. */
+export { clusterHealthCauses } from './cluster-health/causes.js';
 export { conditionCauses } from './conditions/causes.js';
 export { machineRuleCauses } from './conditions/machine-rules.js';
 export { consumerCauses } from './consumers/causes.js';

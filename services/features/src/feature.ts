@@ -3,6 +3,7 @@ import type { AsOf, Finding, NodeStatus, RouteHandlers, TimelineEvent } from '@s
 import type { EngineEvent, MetricDefinition, NodeId, Now, Random, RevokedIds } from '@starling/gossip';
 import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runtime';
 import type { Registry } from '@starling/runtime/http';
+import type { ApiServerProbe } from './cluster-health/api-server.js';
 import type { Rule } from './conditions/rules.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from './history/record.js';
@@ -78,6 +79,8 @@ export interface OwnMachine {
   readonly root: string;
   /** Access to the Kubernetes API for the DaemonSet `namespace/name`. Null outside Kubernetes. */
   readonly cluster: (daemonSet: string) => Cluster | null;
+  /** Absent for a node that does not use the Kubernetes API. */
+  readonly apiServer?: ApiServerProbe | undefined;
 }
 
 /** The network as this node sees it. This node is one of the nodes. */

@@ -8,6 +8,7 @@ export const nodeFeatures: ReadonlyMap<string, Feature> = new Map(
 );
 
 export * from './feature.js';
+export type * from './cluster-health/api-server.js';
 export type * from './machines/cluster.js';
 export { probeSettings } from './probes/settings.js';
 export { isEntrySignature } from './replicated/node.js';

@@ -1,4 +1,5 @@
 /** The list of record kinds, one line each. */
+export { clusterHealthKind } from './cluster-health/record.js';
 export { conditionsKind } from './conditions/record.js';
 export { rulesKind } from './conditions/rules-record.js';
 export { consumersKind } from './consumers/record.js';

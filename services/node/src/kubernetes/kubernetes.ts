@@ -2,6 +2,7 @@
 import type { Address, Now, Random } from '@starling/gossip';
 import { AbsenceTracker, type PodAbsence, podFacts, statefulSetFacts } from './absence-reason.js';
 import { anchorReplacer } from './anchor.js';
+import { apiServerProbe } from './api-server-probe.js';
 import { certificateRequests } from './certificate-requests.js';
 import { type KubernetesClient, openClient } from './client.js';
 import { type DaemonSetOptions, openCluster } from './cluster.js';
@@ -46,6 +47,7 @@ export type KubernetesApi = ReturnType<typeof connectToKubernetes>;
 
 export function connectToKubernetes(client = openClient()) {
   return {
+    apiServerProbe: () => apiServerProbe(client.config),
     certificateRequests: (namespace: string) => certificateRequests(client, namespace),
     anchorReplacer: (names: Parameters<typeof anchorReplacer>[1]) => anchorReplacer(client, names),
     readMachineLabels: (options: LabelOptions) => readMachineLabelsPatiently(client, options),

@@ -87,7 +87,11 @@ function featureContext(
       sign: identity.sign,
       certificate: certificates.current,
     },
-    machine: { root: settings.telemetry.hostRoot, cluster: (daemonSet) => clusterOf(base, daemonSet) },
+    machine: {
+      root: settings.telemetry.hostRoot,
+      cluster: (daemonSet) => clusterOf(base, daemonSet),
+      apiServer: base.kubernetesApi?.apiServerProbe(),
+    },
     network: view,
     isWatched: () => engine.isWatched(),
     isQuiet: () => engine.isQuiet(),

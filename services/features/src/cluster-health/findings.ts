@@ -1,0 +1,144 @@
+/** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
+import type { Finding, NodeStatus } from '@starling/contract';
+import { completeFinding, type FinderView, type FindingDraft } from '../finder.js';
+import { machinesKind } from '../machines/record.js';
+import { clusterHealthKind, type ClusterPart, clusterParts, type PartHealth } from './record.js';
+
+interface Observation extends PartHealth {
+  readonly node: NodeStatus;
+  readonly windowMs: number;
+}
+
+interface Wording {
+  readonly cause: string;
+  /** The id of the finding about one machine. */
+  readonly id: string;
+  readonly onMachine: string;
+  /** Follows `onMachine` if the part works on all other machines. */
+  readonly elsewhere: string;
+  readonly subject: string;
+  /** Follows `subject`, and precedes the number of machines. */
+  readonly verb: string;
+}
+
+const notReady = 'machine-not-ready';
+
+const wordings: Readonly<Record<ClusterPart, Wording>> = {
+  dns: {
+    cause: 'cluster-dns',
+    id: 'cluster-dns',
+    onMachine: 'pods cannot resolve names',
+    elsewhere: 'the other machines can',
+    subject: 'cluster DNS',
+    verb: 'fails on',
+  },
+  services: {
+    cause: 'cluster-services',
+    id: 'cluster-services',
+    onMachine: 'Service addresses do not work',
+    elsewhere: 'they work on the other machines',
+    subject: 'Service addresses',
+    verb: 'do not work on',
+  },
+  'api-server': {
+    cause: 'cluster-api-server',
+    // A machine without the API server soon becomes NotReady. With the same id, both findings are one incident.
+    id: notReady,
+    onMachine: 'cannot reach the API server',
+    elsewhere: 'the other machines can',
+    subject: 'the API server',
+    verb: 'is unavailable to',
+  },
+};
+
+export function clusterHealthFindings(view: FinderView): FindingDraft[] {
+  const byScope = new Map<string, Observation[]>();
+  for (const node of view.nodes) {
+    const record = node.state === 'alive' ? view.record(clusterHealthKind, node.id) : undefined;
+    if (record === undefined) continue;
+    // One Starling network may span several Kubernetes clusters.
+    const scope = view.record(machinesKind, node.id)?.scope ?? '';
+    const observations = byScope.get(scope) ?? [];
+    byScope.set(scope, observations);
+    for (const health of record.parts) observations.push({ ...health, node, windowMs: record.windowMs });
+  }
+  return [...byScope].flatMap(([scope, observations]) =>
+    clusterParts.flatMap((part) => {
+      const ofPart = observations.filter((observation) => observation.part === part);
+      return findingsOfPart(wordings[part], ofPart, scope, Date.parse(view.asOf.time));
+    }),
+  );
+}
+
+/**
+ * The machines probe at different moments, so they notice the start and the end of a common fault one after the other. The
+ * states `failing` and `recovered` bridge that time: no machine gets a notification of its own for a common fault.
+ */
+function findingsOfPart(wording: Wording, all: readonly Observation[], scope: string, nowMs: number): FindingDraft[] {
+  const failed = all.filter(({ state }) => state === 'failed');
+  if (failed.length === 0) return [];
+  const isMajority = (count: number): boolean => count >= 2 && count > all.length / 2;
+  const affected = all.filter(({ state }) => state !== 'working');
+  const confirmed = affected.filter(({ state }) => state !== 'failing');
+  if (isMajority(confirmed.length)) {
+    const machines = affected.length === all.length ? 'all machines' : `${affected.length} of ${all.length} machines`;
+    // The median ignores a machine that had the fault before the others, or that states a false time.
+    const middle = [...confirmed].sort((a, b) => startOf(a) - startOf(b))[confirmed.length >> 1];
+    const { cause, subject, verb } = wording;
+    return [
+      {
+        subject: { type: 'network', nodes: [], name: subject },
+        cause,
+        id: `${cause}:${scope}`,
+        severity: 'critical',
+        text: `${subject} ${verb} ${machines}`,
+        phrases: [`${verb} ${machines}`, `${verb} ${machines}`],
+        since: middle && isoTime(startOf(middle), nowMs),
+        evidence: { reason: middle?.reason ?? '', affected: affected.length, machines: all.length },
+      },
+    ];
+  }
+  const isAlone = affected.length === 1 && all.length > 1;
+  return failed.map((observation) => ({
+    subject: observation.node.id,
+    cause: wording.cause,
+    id: wording.id,
+    severity: 'critical',
+    text: isAlone ? `${wording.onMachine}; ${wording.elsewhere}` : wording.onMachine,
+    since: isoTime(startOf(observation), nowMs),
+    evidence: { reason: observation.reason },
+    isQuiet: isMajority(affected.length) && nowMs - startOf(observation) < 2 * observation.windowMs,
+  }));
+}
+
+/** Returns when the failure began, by the clock of the network. */
+function startOf({ sinceMs, node }: Observation): number {
+  return sinceMs - 1_000 * (node.clockOffsetSeconds ?? 0);
+}
+
+function isoTime(timeMs: number, nowMs: number): string {
+  return new Date(Math.min(timeMs, nowMs)).toISOString();
+}
+
+/** Joins the findings "NotReady" and "cannot reach the API server" of one machine, since the second causes the first. */
+export function explainNotReady(findings: readonly Finding[], view: FinderView): readonly Finding[] {
+  const { cause: apiCause } = wordings['api-server'];
+  const nodesWith = (cause: string): ReadonlySet<string> =>
+    new Set(findings.filter((finding) => finding.cause === cause).map(({ node }) => node));
+  const withoutApi = nodesWith(apiCause);
+  if (withoutApi.size === 0) return findings;
+  const notReadyNodes = nodesWith(notReady);
+  const hasFailed = (node: string): boolean =>
+    view
+      .record(clusterHealthKind, node)
+      ?.parts.some(({ part, state }) => part === 'api-server' && state === 'failed') === true;
+  return findings.flatMap((finding) => {
+    const { node, cause, severity, since, evidence } = finding;
+    if (cause === apiCause && node !== '' && notReadyNodes.has(node)) return [];
+    if (cause !== notReady) return finding;
+    // The finding about the whole cluster has the empty node, and already covers this machine.
+    if (!withoutApi.has(node)) return withoutApi.has('') && hasFailed(node) ? [] : finding;
+    const text = 'runs, but Kubernetes reports NotReady: it cannot reach the API server';
+    return completeFinding({ subject: node, cause, severity, since, evidence, text }, view);
+  });
+}

@@ -1,0 +1,79 @@
+/**
+ * Finds faults of cluster DNS, of Service addresses and of the API server in Kubernetes (docs/kubernetes-health.md).
+ *
+ * Such a fault looks the same to a pod whether it affects one machine or all, but the remedy differs. Every node therefore
+ * probes from its own pod: one DNS query, and one request to the API server through its Service. If the request cannot
+ * connect, the node tries the API server's own address, which tells a broken Service path from a dead API server.
+ * Each node publishes the state of the three parts, and every node compares these records:
+ *
+ *     node-2: pods cannot resolve names; the other machines can
+ *     cluster DNS fails on all machines
+ *
+ * A record is used instead of a rule, because the comparison also needs the failures that are too young for a finding.
+ */
+import { readDuration, readText, setting } from '@starling/runtime';
+import type { Feature } from '../feature.js';
+import { queryDns } from '../probes/dns.js';
+import { probeSettings } from '../probes/settings.js';
+import { clusterHealthFindings, explainNotReady } from './findings.js';
+import { ClusterProber } from './prober.js';
+import { healthFile, nothingSaved, parseSavedHealth } from './saved-health.js';
+
+const settings = {
+  ...probeSettings,
+  kubernetesDomain: setting(
+    'KUBERNETES_DOMAIN',
+    null,
+    readText(/^[\w-]{1,63}(?:\.[\w-]{1,63}){0,8}\.?$/, 'a DNS domain, such as cluster.local'),
+    'DNS domain of the Kubernetes cluster in which this node runs. The node then probes cluster DNS and, if it uses the Kubernetes API, Service addresses and the API server.',
+  ),
+  kubernetesProbeWindow: setting(
+    'KUBERNETES_PROBE_WINDOW',
+    '1m',
+    readDuration(6_000, 3_600_000),
+    'With `KUBERNETES_DOMAIN`: how long the probes must fail before that is a finding. A node probes twice in this time, and six times while a probe fails.',
+  ),
+} as const;
+
+export const clusterHealthFeature: Feature<typeof settings> = {
+  settings,
+  start: async (context) => {
+    const { probes, kubernetesDomain, kubernetesProbeWindow: windowMs } = context.settings;
+    const presenting = { findings: clusterHealthFindings, review: explainNotReady };
+    if (!probes || kubernetesDomain === null) return presenting;
+    const file = context.storage(healthFile);
+    const prober = new ClusterProber({
+      ...context,
+      probes: {
+        queryDns: () => queryDns({ name: `kubernetes.default.svc.${kubernetesDomain}` }),
+        apiServer: context.machine.apiServer ?? null,
+      },
+      windowMs,
+      file,
+      saved: (await file.read(parseSavedHealth)) ?? nothingSaved,
+    });
+    let timer: NodeJS.Timeout | undefined;
+    let isStopped = false;
+    const schedule = (delayMs: number): void => {
+      if (!isStopped) timer = setTimeout(() => context.guard(probe), delayMs).unref();
+    };
+    const probe = async (): Promise<void> => {
+      let delayMs = windowMs;
+      try {
+        delayMs = await prober.runRound();
+      } finally {
+        schedule(delayMs);
+      }
+    };
+    // The pods of a rollout start together, so the first round has a random delay.
+    schedule((windowMs / 12) * (1 + context.random()));
+    return {
+      ...presenting,
+      readings: () => prober.readings(),
+      stop: () => {
+        isStopped = true;
+        clearTimeout(timer);
+      },
+    };
+  },
+};

@@ -1,0 +1,74 @@
+/** Runs the probe rounds of this pod, and publishes and saves the state of each part when that state changes. */
+import { isDeepStrictEqual } from 'node:util';
+import type { FeatureContext, Reading, StoredFile } from '../feature.js';
+import { PartTracker } from './part-tracker.js';
+import { type ProbeKnowledge, type Probes, runProbeRound } from './probe-round.js';
+import { type ClusterHealth, clusterHealthKind, type PartHealth } from './record.js';
+import type { SavedHealth } from './saved-health.js';
+
+export interface ProberOptions extends Pick<FeatureContext, 'publish' | 'clock' | 'random'> {
+  readonly network: Pick<FeatureContext['network'], 'nodeCount'> & { asOf(): { readonly cutOffSince?: string } };
+  readonly probes: Probes;
+  readonly windowMs: number;
+  readonly file: Pick<StoredFile, 'write'>;
+  readonly saved: SavedHealth;
+}
+
+/** All nodes together start at most this many rounds per second, on average. */
+export const maxRoundsPerSecond = 50;
+const roundsPerWindow = { working: 2, failing: 6 } as const;
+
+export class ClusterProber {
+  readonly #options: ProberOptions;
+  readonly #tracker: PartTracker;
+  #known: ProbeKnowledge;
+  #saved: SavedHealth;
+  #published: ClusterHealth | null = null;
+
+  constructor(options: ProberOptions) {
+    const { failed, ...known } = options.saved;
+    this.#options = options;
+    this.#tracker = new PartTracker(failed);
+    this.#known = known;
+    this.#saved = options.saved;
+    if (failed.length > 0) this.#publish(options.windowMs);
+  }
+
+  /** Runs one round, and returns the milliseconds until the next round. */
+  async runRound(): Promise<number> {
+    const { probes, network, clock, random, file } = this.#options;
+    const { result, known } = await runProbeRound(probes, this.#known);
+    const minIntervalMs = (1_000 * network.nodeCount()) / maxRoundsPerSecond;
+    // Every node must probe once within the window, or a common fault would look like the fault of a few machines.
+    const windowMs = Math.max(this.#options.windowMs, 60_000 * Math.floor(minIntervalMs / 20_000));
+    this.#known = known;
+    this.#tracker.update(result, clock.now(), windowMs, network.asOf().cutOffSince !== undefined);
+    this.#publish(windowMs);
+    const { parts } = this.#tracker;
+    const saved = { ...known, failed: parts.filter(isFailed) };
+    if (!isDeepStrictEqual(saved, this.#saved)) await file.write(`${JSON.stringify(saved)}\n`);
+    this.#saved = saved;
+    const rounds = roundsPerWindow[parts.every(({ state }) => state === 'working') ? 'working' : 'failing'];
+    return Math.max(minIntervalMs, windowMs / rounds) * (1 + 0.1 * random());
+  }
+
+  readings(): Reading[] {
+    return this.#tracker.parts.map(({ part, state }) => ({
+      metric: { name: 'starling.kubernetes.probe.failing', attributes: { part }, unit: '', type: 'gauge', exponent: 0 },
+      value: Number(state === 'failing' || state === 'failed'),
+    }));
+  }
+
+  #publish(windowMs: number): void {
+    const health = { windowMs, parts: this.#tracker.parts };
+    if (isDeepStrictEqual(health, this.#published)) return;
+    // A single lost probe must not wake an idle network, so only the start and the end of a finding are urgent.
+    const isUrgent = !isDeepStrictEqual(health.parts.filter(isFailed), this.#published?.parts.filter(isFailed) ?? []);
+    this.#published = health;
+    this.#options.publish(clusterHealthKind, health, { isUrgent });
+  }
+}
+
+function isFailed({ state }: PartHealth): boolean {
+  return state === 'failed';
+}

@@ -1,0 +1,76 @@
+/** Cluster health records (kind 32): whether the pod of a node can use DNS, Services and the API server (PROTOCOL 4.17). */
+import { Reader, truncateText, Writer } from '@starling/gossip/format';
+import type { RecordKind } from '../record-kind.js';
+
+export const clusterParts = ['dns', 'services', 'api-server'] as const;
+
+export type ClusterPart = (typeof clusterParts)[number];
+
+/**
+ * - `failing`: the probes fail, but not yet for a whole window.
+ * - `failed`: the probes have failed for a whole window.
+ * - `recovered`: the part had failed, and has worked for less than half a window.
+ */
+const partStates = ['working', 'failing', 'failed', 'recovered'] as const;
+
+export interface PartHealth {
+  readonly part: ClusterPart;
+  readonly state: (typeof partStates)[number];
+  /** Unix time of the first failed probe; 0 while the part works. */
+  readonly sinceMs: number;
+  /** Why the probe failed; empty while the part works. */
+  readonly reason: string;
+}
+
+export interface ClusterHealth {
+  /** How long probes must fail before that is a finding. */
+  readonly windowMs: number;
+  /** A part that the node cannot probe at present is absent. */
+  readonly parts: readonly PartHealth[];
+}
+
+const max = { reasonBytes: 120, timeMs: 8.64e15, parts: 8 } as const;
+
+function encode({ windowMs, parts }: ClusterHealth): Uint8Array {
+  const writer = new Writer().varint(windowMs).u8(parts.length);
+  for (const { part, state, sinceMs, reason } of parts) {
+    writer.u8(clusterParts.indexOf(part)).u8(partStates.indexOf(state));
+    writer.varint(sinceMs).text(truncateText(reason, max.reasonBytes));
+  }
+  return writer.finish();
+}
+
+function decode(payload: Uint8Array): ClusterHealth | null {
+  const reader = new Reader(payload);
+  const windowMs = reader.varintUpTo(max.timeMs);
+  const count = reader.u8();
+  if (count > max.parts) return null;
+  const parts: PartHealth[] = [];
+  for (let i = 0; i < count && !reader.failed; i++) {
+    const part = clusterParts[reader.u8()];
+    const state = partStates[reader.u8()];
+    const sinceMs = reader.varintUpTo(max.timeMs);
+    const reason = reader.text(max.reasonBytes);
+    if (part !== undefined && state !== undefined) parts.push({ part, state, sinceMs, reason });
+  }
+  return reader.failed ? null : { windowMs, parts };
+}
+
+export const clusterHealthKind: RecordKind<ClusterHealth> = {
+  name: 'cluster-health',
+  number: 32,
+  summary: 'Whether the pod of the node can use the DNS, the Services and the API server of its Kubernetes cluster.',
+  maxBytes: 9 + max.parts * (11 + max.reasonBytes),
+  examples: [
+    { windowMs: 60_000, parts: [] },
+    {
+      windowMs: 60_000,
+      parts: [
+        { part: 'dns', state: 'failed', sinceMs: 1_795_521_600_000, reason: 'no answer' },
+        { part: 'api-server', state: 'working', sinceMs: 0, reason: '' },
+      ],
+    },
+  ],
+  encode,
+  decode,
+};
