@@ -21,13 +21,44 @@ describe('ClockOffsets', () => {
     expect(reportsOf(offsets)).toEqual(expected);
   });
 
-  it('does not count a comparison of many clocks before a tenth of them were measured again', () => {
+  it('does not compare many clocks before a tenth of them were measured again', () => {
     const clocks = new ClockOffsets();
-    const measure = (count: number) => {
-      for (let i = 0; i < count; i++) clocks.measure(String(i), i === 0 ? 90_000 : 0);
-      return clocks.compare(() => true, 0).map(({ id }) => id);
+    for (let i = 0; i < 100; i++) clocks.measure(String(i), 0);
+    let sorts = 0;
+    const compareAfter = (count: number) => {
+      for (let i = 0; i < count; i++) clocks.measure(String(i), 0);
+      clocks.compare((id) => (sorts += Number(id === '0')) >= 0, 0);
+      return sorts;
     };
-    expect([100, 10, 4, 4, 2].map(measure)).toEqual([[], [], [], [], ['0']]);
+    expect([0, 10, 4, 4, 2].map(compareAfter)).toEqual([1, 2, 2, 2, 3]);
+  });
+
+  /** Compares once a second. `offsetOf` returns null if no record of the clock arrives. Returns the reports with their second. */
+  function simulate(count: number, seconds: number, offsetOf: (clock: number, second: number) => number | null) {
+    const clocks = new ClockOffsets();
+    return Array.from({ length: seconds }, (_, second) => {
+      for (let i = 0; i < count; i++) {
+        const offsetMs = i === 0 ? 0 : offsetOf(i, second);
+        if (offsetMs !== null) clocks.measure(String(i), offsetMs);
+      }
+      return clocks.compare(() => true, 1_000 * second).map(({ id }) => ({ id, second }));
+    }).flat();
+  }
+
+  it('does not take the delays of overloaded machines for clock skew', () => {
+    // The backlog of each node rises and falls between 5 and 11 s, for an hour.
+    const delayMs = (clock: number, second: number) => 8_000 + 3_000 * Math.sin(clock + second / (5 + clock));
+    expect(simulate(24, 3_600, (clock, second) => -delayMs(clock, second))).toEqual([]);
+    expect(simulate(24, 3_600, (clock, second) => (clock < 6 ? -delayMs(clock, second) : 0))).toEqual([]);
+  });
+
+  it('does not report the own clock because the last records of the others waited during a suspend', () => {
+    expect(simulate(4, 120, (_, second) => (second === 0 ? -600_000 : null))).toEqual([]);
+  });
+
+  it('reports a steady offset of six seconds after a minute', () => {
+    const offsetOf = (clock: number, second: number) => (clock === 2 ? -6_000 : 0) - 100 * (second % 3);
+    expect(simulate(4, 300, offsetOf)).toEqual([{ id: '2', second: 60 }]);
   });
 
   it('reports a change once, and again when the clock is right', () => {
@@ -44,7 +75,7 @@ describe('ClockOffsets', () => {
     clocks.measure('1', -9_000);
     expect(clocks.compare(() => true, 0)).toEqual([]);
     expect(reportsOf([0, 0, 0], clocks)).toEqual([]);
-    expect(reportsOf([0, 0, 50_000], clocks)).toHaveLength(1);
-    expect(reportsOf([0, 0, -50_000], clocks, clockLimits.reportIntervalMs - 1)).toEqual([]);
+    expect(reportsOf([0, 0, 90_000], clocks)).toHaveLength(1);
+    expect(reportsOf([0, 0, -90_000], clocks, clockLimits.reportIntervalMs - 1)).toEqual([]);
   });
 });

@@ -5,8 +5,14 @@ export const clockLimits = {
   reportedOffsetMs: 5_000,
   /** Below this, a reported clock is correct again. */
   rightOffsetMs: 3_000,
-  /** Comparisons in a row that must agree, since a delayed record looks like a clock that is behind. */
+  /** Comparisons in a row that must agree, each of new records, since a delayed record looks like a clock that is behind. */
   comparisons: 3,
+  /** An overloaded machine can delay records by up to this time, so a smaller change of an offset must last `steadyMs`. */
+  maxDelayMs: 60_000,
+  steadyMs: 60_000,
+  /** Delays vary and the offset of a clock does not. Comparisons agree if they differ by at most this time plus `driftShare`. */
+  jitterMs: 500,
+  driftShare: 0.05,
   /** Between two reports about one node, so that nobody can flood the log by changing timestamps. */
   reportIntervalMs: 60_000,
   /** A comparison sorts all clocks, so it waits for one new measurement for each this many of them. */
@@ -20,8 +26,21 @@ interface Clock {
   /** How far ahead of the median of all others, as reported; 0 for a right clock. */
   reportedMs: number;
   reportedAtMs: number;
-  /** Comparisons in a row that contradict what was reported. */
-  contradictions: number;
+  /** The number of the last measurement of this clock, among the measurements of all clocks. */
+  measurement: number;
+  doubt: Doubt | null;
+}
+
+/** Comparisons in a row that contradict the reported offset and agree with each other. */
+interface Doubt {
+  /** The clock that was the median at the start. The median itself changes too smoothly to show that delays vary. */
+  readonly reference: Clock;
+  /** How far the clock was ahead of the reference at the start. */
+  readonly offsetMs: number;
+  readonly sinceMs: number;
+  comparisons: number;
+  /** The newest measurement that the last counted comparison used. */
+  measurement: number;
 }
 
 export interface ClockChange {
@@ -33,20 +52,22 @@ export interface ClockChange {
 /** Which wall clocks are wrong, from the timestamps and the measured ages of records. Nothing but display depends on it. */
 export class ClockOffsets {
   readonly #clocks = new Map<NodeId, Clock>();
-  #newMeasurements = 0;
+  #measurements = 0;
+  #comparedMeasurements = 0;
 
   /** `offsetMs`: how far the clock of the node is ahead of that of this node. */
   measure(id: NodeId, offsetMs: number): void {
-    this.#newMeasurements += 1;
+    const measurement = ++this.#measurements;
     const clock = this.#clocks.get(id);
-    if (clock !== undefined) clock.measuredMs = offsetMs;
+    if (clock !== undefined) Object.assign(clock, { measuredMs: offsetMs, measurement });
     else
       this.#clocks.set(id, {
         id,
         measuredMs: offsetMs,
         reportedMs: 0,
         reportedAtMs: Number.NEGATIVE_INFINITY,
-        contradictions: 0,
+        measurement,
+        doubt: null,
       });
   }
 
@@ -61,33 +82,59 @@ export class ClockOffsets {
 
   /** Compares the clocks of all nodes alive. Returns those whose offset has to be reported anew. */
   compare(isAlive: (id: NodeId) => boolean, nowMs: number): ClockChange[] {
-    if (this.#newMeasurements < Math.floor(this.#clocks.size / clockLimits.clocksPerMeasurement)) return [];
-    this.#newMeasurements = 0;
+    const newMeasurements = this.#measurements - this.#comparedMeasurements;
+    if (newMeasurements < Math.floor(this.#clocks.size / clockLimits.clocksPerMeasurement)) return [];
+    this.#comparedMeasurements = this.#measurements;
     const sorted = [...this.#clocks.values()].filter(({ id }) => isAlive(id));
+    for (const clock of sorted) if (clock.doubt !== null && !isAlive(clock.doubt.reference.id)) clock.doubt = null;
     sorted.sort((a, b) => a.measuredMs - b.measuredMs);
     return sorted
-      .filter((clock, i) => update(clock, clock.measuredMs - medianOfOthers(sorted, i), nowMs))
+      .filter((clock, i) => update(clock, medianOfOthers(sorted, i), nowMs))
       .map(({ id, reportedMs }) => ({ id, offsetMs: reportedMs }));
   }
 }
 
 /** If the number of others is even, any value between the two middle ones is a median: takes the one closest to this clock. */
-function medianOfOthers(sorted: readonly Clock[], self: number): number {
-  const own = (sorted[self] as Clock).measuredMs;
-  const other = (i: number) => sorted[i < self ? i : i + 1]?.measuredMs ?? own;
+function medianOfOthers(sorted: readonly Clock[], self: number): Clock {
+  const own = sorted[self] as Clock;
+  const other = (i: number): Clock => sorted[i < self ? i : i + 1] ?? own;
   const count = sorted.length - 1;
-  return Math.min(Math.max(own, other(Math.floor((count - 1) / 2))), other(Math.floor(count / 2)));
+  const lower = other(Math.floor((count - 1) / 2));
+  const upper = other(Math.floor(count / 2));
+  if (own.measuredMs < lower.measuredMs) return lower;
+  return own.measuredMs > upper.measuredMs ? upper : own;
 }
 
-/** Returns whether the reported offset changed. */
-function update(clock: Clock, offsetMs: number, nowMs: number): boolean {
+/** Compares a clock with the median clock. Returns whether the reported offset changed. */
+function update(clock: Clock, median: Clock, nowMs: number): boolean {
+  const offsetMs = clock.measuredMs - median.measuredMs;
+  const changeMs = Math.abs(offsetMs - clock.reportedMs);
   const isRight = Math.abs(offsetMs) < clockLimits.rightOffsetMs;
-  const hasChanged = Math.abs(offsetMs - clock.reportedMs) >= clockLimits.reportedOffsetMs;
-  clock.contradictions = hasChanged || (isRight && clock.reportedMs !== 0) ? clock.contradictions + 1 : 0;
-  if (clock.contradictions < clockLimits.comparisons) return false;
+  const isContradicted = changeMs >= clockLimits.reportedOffsetMs || (isRight && clock.reportedMs !== 0);
+  const doubt = (clock.doubt = isContradicted ? continuedDoubt(clock, median, changeMs, nowMs) : null);
+  if (doubt === null) return false;
+  // One late record must not count several times, whether it is a record of this clock or of the reference.
+  if (Math.min(clock.measurement, doubt.reference.measurement) <= doubt.measurement) return false;
+  doubt.measurement = Math.max(clock.measurement, doubt.reference.measurement);
+  doubt.comparisons += 1;
+  if (doubt.comparisons < clockLimits.comparisons) return false;
+  if (changeMs < clockLimits.maxDelayMs && nowMs - doubt.sinceMs < clockLimits.steadyMs) return false;
   if (nowMs - clock.reportedAtMs < clockLimits.reportIntervalMs) return false;
   clock.reportedMs = isRight ? 0 : offsetMs;
   clock.reportedAtMs = nowMs;
-  clock.contradictions = 0;
+  clock.doubt = null;
   return true;
+}
+
+/** Returns the doubt of the clock if the offset agrees with it, and otherwise a new doubt. */
+function continuedDoubt({ doubt, measuredMs }: Clock, median: Clock, changeMs: number, nowMs: number): Doubt {
+  const toleranceMs = clockLimits.jitterMs + clockLimits.driftShare * changeMs;
+  if (doubt !== null && Math.abs(measuredMs - doubt.reference.measuredMs - doubt.offsetMs) <= toleranceMs) return doubt;
+  return {
+    reference: median,
+    offsetMs: measuredMs - median.measuredMs,
+    sinceMs: nowMs,
+    comparisons: 0,
+    measurement: 0,
+  };
 }

@@ -53,8 +53,15 @@ beforeEach(() => {
 it('names a wrong clock, in the timeline and at the node (PROTOCOL 5.12)', () => {
   // Bundles of this core are dated one millisecond after the start of 1970.
   now.wallMs = 90_000;
-  apply(merged({ origin: self, sequence: 1, descriptor }), merged({ sequence: 1, descriptor }));
-  for (let i = 0; i < clockLimits.comparisons; i++) apply({ type: 'views-compared', agreeing: 2, total: 2, views: 1 });
+  let sequence = 0;
+  const compareClocks = (time: { timeMs?: number }) => {
+    for (let i = 0; i < clockLimits.comparisons; i++) {
+      const records = { sequence: ++sequence, descriptor, ...time };
+      apply(merged({ origin: self, ...records }), merged(records));
+      apply({ type: 'views-compared', agreeing: 2, total: 2, views: 1 });
+    }
+  };
+  compareClocks({});
   expect(view.node(other)?.clockOffsetSeconds).toBe(-90);
   expect(view.self().clockOffsetSeconds).toBe(90);
   expect(view.timeline().map(({ type, text }) => `${type}: ${text}`)).toEqual([
@@ -62,9 +69,7 @@ it('names a wrong clock, in the timeline and at the node (PROTOCOL 5.12)', () =>
     'clock: The clock of plover is 90 s ahead of the others.',
   ]);
   now.monotonicMs += clockLimits.reportIntervalMs;
-  const timeMs = now.wallMs;
-  apply(merged({ origin: self, sequence: 2, timeMs, descriptor }), merged({ sequence: 2, timeMs, descriptor }));
-  for (let i = 0; i < clockLimits.comparisons; i++) apply({ type: 'views-compared', agreeing: 2, total: 2, views: 1 });
+  compareClocks({ timeMs: now.wallMs });
   expect(view.timeline().at(-1)).toMatchObject({ type: 'recovered', conditions: ['clock'] });
 });
 
