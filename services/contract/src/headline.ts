@@ -17,8 +17,8 @@ const incidentMs = 10 * 60_000;
 /** From this number on, it is worth saying what the nodes have in common. */
 const minAlike = 3;
 const maxTraits = 2;
-/** Up to this number, nodes that need attention are named instead of counted. */
-const maxNames = 3;
+/** At most this many nodes that need attention are named, each once, and at most this many causes. */
+const maxNames = 4;
 
 /** Such as `48 nodes wait for their disks`, or `node-7 is missing`. All findings have the same cause. */
 export function titleOf(findings: readonly [Subject, ...Subject[]]): string {
@@ -30,8 +30,8 @@ export function titleOf(findings: readonly [Subject, ...Subject[]]): string {
 }
 
 /**
- * Such as `All 300 nodes report.`, or `67 of 1,000 nodes need attention (since 14:22 UTC): 9 are missing, 10 are silent and
- * 48 wait for their disks. All are in zone eu-west-1b and run version 0.2.0.` `findings` are those of `nodes`.
+ * Such as `All 300 nodes report.`, or `50 of 1,000 nodes need attention (since 14:22 UTC): db-1 and db-2 are missing and 48
+ * wait for their disks. All are in zone eu-west-1b and run version 0.2.0.` `findings` are the sorted findings of `nodes`.
  * @param formatTime for a time in ISO 8601
  */
 export function headlineOf(
@@ -98,11 +98,7 @@ function nodesSentence(
   formatTime: (iso: string) => string,
 ): string {
   const needy = nodesOf(findings);
-  const isNamed = needy.size <= maxNames;
-  const causes = groupByCause(findings).map((group) => {
-    const names = [...new Map(group.map(({ node, name }) => [node, name])).values()];
-    return { names, phrase: names.length === 1 ? group[0].phrase : group[0].pluralPhrase };
-  });
+  const groups = groupByCause(worstOfEachNode(findings));
   const since = sinceText(findings, formatTime);
   const subject = [
     needy.size > 1 && needy.size === members.length ? 'All ' : `${formatCount(needy.size)} of `,
@@ -110,10 +106,40 @@ function nodesSentence(
   ].join('');
   const traits = traitsOf(members, needy);
   const common = traits.length === 0 ? '' : ` All ${traits.map(traitPhrase).join(' and ')}.`;
-  const [first, ...others] = causes;
-  if (first !== undefined && others.length === 0 && !isNamed) return `${subject} ${first.phrase}${since}.${common}`;
-  const list = causes.map(({ names, phrase }) => `${isNamed ? listOf(names) : formatCount(names.length)} ${phrase}`);
-  return `${subject} ${needy.size === 1 ? 'needs' : 'need'} attention${since}: ${sentenceList(list)}.${common}`;
+  const [first, ...others] = groups;
+  if (first !== undefined && others.length === 0 && needy.size >= maxNames)
+    return `${subject} ${first[0].pluralPhrase}${since}: ${namesOf(first)}.${common}`;
+  const clauses = sentenceList(clausesOf(groups, findings));
+  return `${subject} ${needy.size === 1 ? 'needs' : 'need'} attention${since}: ${clauses}.${common}`;
+}
+
+/** Returns the first finding of each node. The findings are sorted, so that is the worst finding. */
+function worstOfEachNode(findings: readonly Finding[]): Finding[] {
+  const worst = new Map<string, Finding>();
+  for (const finding of findings) if (!worst.has(finding.node)) worst.set(finding.node, finding);
+  return [...worst.values()];
+}
+
+/** Names the nodes of the worst causes, and counts the other nodes. Each group has one finding for each of its nodes. */
+function clausesOf(groups: readonly (readonly [Finding, ...Finding[]])[], all: readonly Finding[]): string[] {
+  let nodesSoFar = 0;
+  const clauses = groups.slice(0, maxNames).map((group, i) => {
+    const [{ node, phrase, pluralPhrase }] = group;
+    nodesSoFar += group.length;
+    const isNamed = i === 0 || nodesSoFar <= maxNames;
+    if (!isNamed) return `${formatCount(group.length)} ${group.length === 1 ? phrase : pluralPhrase}`;
+    if (group.length > 1) return `${namesOf(group)} ${pluralPhrase}`;
+    const more = all.filter((finding) => finding.node === node).length - 1;
+    return `${namesOf(group)} ${phrase}${more === 0 ? '' : ` (and ${more} more ${more === 1 ? 'problem' : 'problems'})`}`;
+  });
+  const rest = groups.slice(maxNames).flat().length;
+  if (rest > 0) clauses.push(rest === 1 ? '1 has another problem' : `${formatCount(rest)} have other problems`);
+  return clauses;
+}
+
+function namesOf(findings: readonly Finding[]): string {
+  const names = findings.map(({ name }) => name);
+  return names.length <= maxNames ? sentenceList(names) : listOf(names);
 }
 
 /** `zone eu-1` becomes `are in zone eu-1`, and `zone zone-b` becomes `are in zone-b`. */

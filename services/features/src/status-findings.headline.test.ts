@@ -38,7 +38,7 @@ it.each([
   ],
   ['All 2 nodes need attention (since 14:25): node-0 and node-1 wait for their disks.', [waiting, waiting]],
   [
-    '9 of 29 nodes need attention (since 14:22): 4 are missing and 5 wait for their disks. All are in zone b and run version 2.',
+    '9 of 29 nodes need attention (since 14:22): node-0, node-1, node-2 and node-3 are missing and 5 wait for their disks. All are in zone b and run version 2.',
     [
       ...repeat(4, { ...failed, ...inZone('b', '2') }),
       ...repeat(5, { ...waiting, ...inZone('b', '2') }),
@@ -47,7 +47,8 @@ it.each([
       ...repeat(9, inZone('a', '1')),
     ],
   ],
-  ['4 of 5 nodes wait for their disks (since 14:25).', [{}, ...repeat(4, waiting)]],
+  ['4 of 5 nodes wait for their disks (since 14:25): node-1, node-2, node-3 and node-4.', [{}, ...repeat(4, waiting)]],
+  ['All 9 nodes wait for their disks (since 14:25): node-0, node-1, node-2 and 6 more.', repeat(9, waiting)],
   [
     '1 of 1 node needs attention: node-0 reports queue-long.',
     [{ conditions: [{ ...waiting.conditions[0], id: 'queue-long', since: '?' }] }],
@@ -55,6 +56,22 @@ it.each([
 ])('answers: %s', (sentence, nodes) => {
   const shown = view([...nodes, { state: 'left' }]);
   expect(headlineOf(shown.nodes, findingsOf(shown), (iso) => iso.slice(11, 16))).toBe(sentence);
+});
+
+it('names the worst hosts, each once with its worst problem', () => {
+  const having = (severity: string, ...ids: string[]) => ids.map((id) => ({ ...waiting.conditions[0], id, severity }));
+  const hosts = [
+    { conditions: having('warning', 'memory-used') },
+    { conditions: [...having('warning', 'io-pressure', 'cpu-busy'), ...having('critical', 'raid-degraded')] },
+    { conditions: having('critical', 'temperature') },
+    { conditions: having('warning', 'cpu-busy') },
+  ];
+  const headline = (nodes: readonly object[]) => headlineOf(view(nodes).nodes, findingsOf(view(nodes)), () => 'noon');
+  const named = 'node-1 has a failed disk (and 2 more problems), node-2 is too hot, node-0 is short of memory';
+  expect(headline([...hosts, {}])).toBe(`4 of 5 nodes need attention (since noon): ${named} and node-3 has busy CPUs.`);
+  expect(headline([...hosts, waiting, waiting])).toBe(
+    `All 6 nodes need attention (since noon): ${named}, node-3 has busy CPUs and 2 have other problems.`,
+  );
 });
 
 it('omits the time of findings that have nothing to do with each other', () => {
