@@ -13,6 +13,7 @@ export { pastFindings } from './history/past-findings.js';
 export * from './history/record.js';
 export * from './notifications/record.js';
 export * from './finder.js';
+export { describeRefusal } from './membership/refusals.js';
 export { rejectionAdvice } from './membership/rejections.js';
 export { describeRestart } from './restarts/findings.js';
 export * from './restarts/record.js';

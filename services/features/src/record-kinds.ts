@@ -11,3 +11,4 @@ export { notificationsKind, senderKind } from './notifications/record.js';
 export { restartsKind } from './restarts/record.js';
 export { silencesKind } from './silences/record.js';
 export { revocationsAppliedKind, revocationsKind } from './revocations/record.js';
+export { outagesKind } from './membership/flapping.js';

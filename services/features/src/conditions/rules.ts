@@ -44,6 +44,7 @@ export type Rules = Readonly<Record<string, Rule>>;
 export const faultMetrics: ReadonlySet<string> = new Set([
   'starling.systemd.unit_failed',
   'starling.memory.limit_kills',
+  'starling.name.shared',
   'starling.source.failed',
   'starling.source.unmeasured',
   'starling.series.omitted',

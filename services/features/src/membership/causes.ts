@@ -35,6 +35,28 @@ export const membershipCauses: Causes = {
       'A node has no connection to any other node. Either the node has lost its network, or all other nodes are down.',
     advice: 'Read the log of the node for failed dials. Check the firewall for the gossip port, for both UDP and TCP.',
   },
+  'connection-flapping': {
+    class: 'network',
+    phrases: ['has a flapping connection', 'have flapping connections'],
+    meaning:
+      'A node that keeps running has lost all its peers at least twice within minutes. The finding resolves after five minutes without an outage.',
+    advice:
+      'Check whether another device uses the IP address of the machine (`arping -D`). Then check its cable, switch port or wireless link.',
+    replaces: ['missing', 'silent', 'cut-off', 'network-cut', 'network-loss', 'network-delay', 'network-mtu'],
+  },
+  'name-shared': {
+    class: 'monitoring',
+    phrases: ['shares its name with another machine', 'share a name with other machines'],
+    meaning: 'Several nodes that run have the same name, so messages, silences and commands cannot tell them apart.',
+    advice: 'Give each machine its own host name, or set `STARLING_NAME`.',
+    rule: {
+      metric: 'starling.name.shared',
+      above: 0,
+      // A successor may run beside its predecessor for a short time, as in a rolling update.
+      overSeconds: 180,
+      text: 'another machine that runs has the same name: set STARLING_NAME on one of them',
+    },
+  },
   'key-shared': {
     class: 'monitoring',
     phrases: ['shares its key with another process', 'share their keys with other processes'],

@@ -11,7 +11,12 @@ const lostTogetherMs = 10_000;
 /** Longer than a reboot. */
 export const defaultShutdownGraceMs = 300_000;
 
-export function membershipFindings(view: FinderView, shutdownGraceMs = defaultShutdownGraceMs): FindingDraft[] {
+/** @param refusal why the last connections of this node were rejected; null if they were not */
+export function membershipFindings(
+  view: FinderView,
+  shutdownGraceMs = defaultShutdownGraceMs,
+  refusal: string | null = null,
+): FindingDraft[] {
   const { asOf, nodes, nameOf } = view;
   const lostTogether = findLostTogether(nodes);
   const reachable = nodes.filter(({ id, state }) => id !== asOf.node && state === 'alive').length;
@@ -23,7 +28,11 @@ export function membershipFindings(view: FinderView, shutdownGraceMs = defaultSh
   findings.push(...nodes.flatMap((node) => shutdownFinding(node, shutdownGraceMs) ?? []));
   if (asOf.cutOffSince !== undefined)
     findings.push(
-      draftOf(asOf.node, 'cut-off', { severity: 'critical', text: cutOffText(view), since: asOf.cutOffSince }),
+      draftOf(asOf.node, 'cut-off', {
+        severity: 'critical',
+        text: refusal === null ? cutOffText(view) : `cut off: ${refusal}`,
+        since: asOf.cutOffSince,
+      }),
     );
   return findings;
 }

@@ -1,9 +1,21 @@
+/**
+ * Reports what a node notices about the presence of nodes, including its own.
+ *
+ * The failure detector of the gossip core marks each node as alive, suspect, failed or left. This feature turns these states
+ * into findings, such as "web-1: missing because it stopped answering". For the node itself, the feature also follows the
+ * connections: it says why the peers reject the node, counts how often the node loses all its peers, and measures whether
+ * another node has the same name.
+ */
 import type { RejectionReason } from '@starling/gossip';
 import { readBoolean, readDuration, setting } from '@starling/runtime';
 import type { Feature } from '../feature.js';
 import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.js';
 import { defaultShutdownGraceMs, membershipFindings } from './findings.js';
+import { flappingFindings, outagesKind, withoutFlappingSymptoms } from './flapping.js';
+import { OutageCounter } from './outage-counter.js';
+import { describeRefusal } from './refusals.js';
 import { rejectionFindings, rejectionMemoryMs, type RejectionSeries } from './rejections.js';
+import { sharedNameReadings } from './shared-name.js';
 
 const settings = {
   shutdownGraceMs: setting(
@@ -22,21 +34,33 @@ const settings = {
 
 export const membershipFeature: Feature<typeof settings> = {
   settings,
-  start: ({ settings: { shutdownGraceMs, isEphemeral }, self, clock, retireSelf }) => {
+  start: ({ settings: { shutdownGraceMs, isEphemeral }, self, clock, network, publish, retireSelf }) => {
     if (isEphemeral) retireSelf();
     /** `lastMs` is on the monotonic clock. */
     const rejections = new Map<RejectionReason, RejectionSeries & { readonly lastMs: number }>();
     const isRecent = ({ lastMs }: { readonly lastMs: number }): boolean =>
       clock.now().monotonicMs - lastMs < rejectionMemoryMs;
+    const outageCounter = new OutageCounter(
+      (ids) => new Map(network.statuses().flatMap(({ id, incarnation }) => (ids.has(id) ? [[id, incarnation]] : []))),
+    );
+    /** Why a connection of this node was last rejected. A record from a peer clears the reason. */
+    let refusal: string | null = null;
     return {
       findings: (view) => [
-        ...membershipFindings(view, shutdownGraceMs),
+        ...membershipFindings(view, shutdownGraceMs, refusal),
+        ...flappingFindings(view),
         ...catchingUpFindings(view),
         ...rejectionFindings(self.id, [...rejections.values()].filter(isRecent)),
       ],
-      review: withoutAbsencesWhileCatchingUp,
+      review: (findings, view) => withoutFlappingSymptoms(withoutAbsencesWhileCatchingUp(findings, view)),
       reviewStage: 'filter',
+      readings: () => sharedNameReadings(self, network.statuses()),
       onEvent: (event, now) => {
+        const outages = outageCounter.onEvent(event, now);
+        if (outages !== null) publish(outagesKind, outages, { isUrgent: true });
+        if (event.type === 'dial-failed' || event.type === 'peer-down')
+          refusal = describeRefusal(event.reason) ?? refusal;
+        if (event.type === 'bundle-merged' && event.via !== null) refusal = null;
         if (event.type !== 'bundle-rejected') return;
         const { reason } = event;
         const known = rejections.get(reason);

@@ -19,6 +19,7 @@ import { randomBytes } from '../state/random.js';
 export const peerCloseCodes = { refused: 2, surplus: 3, replaced: 4, late: 5 } as const;
 
 const nonceBytes = 32;
+const ownIdentity = 'own identity';
 
 export interface ConnectionManagerListener {
   /** Nothing is verified yet. */
@@ -98,7 +99,7 @@ export class ConnectionManager {
     if (!equalBytes(hello.clusterTag, config.clusterTag)) return this.refuse(peer, 'wrong cluster');
     if (equalBytes(hello.nodeId, selfBytes)) {
       if (peer.direction === 'dialled') this.#listener.onDialledSelf(peer.address);
-      return this.refuse(peer, 'own identity');
+      return this.refuse(peer, ownIdentity);
     }
     const id = toHex(hello.nodeId);
     this.#listener.onHello(peer.address, id, hello.incarnation);
@@ -210,9 +211,15 @@ export class ConnectionManager {
     this.#context.peers.remove(peer);
     this.#outbox.forget(peer);
     if (peer.credentialFacts !== null) this.#listener.onDisconnected(peer.credentialFacts);
-    if (!wasConnected) return;
+    if (!wasConnected) return this.#reportFailedHandshake(peer, reason);
     this.#context.emit({ type: 'peer-down', connection: peer.connection, peer: peer.id ?? '', reason });
     this.#listener.onPeerDown(peer, isLost);
+  }
+
+  /** A node without peers must be able to say why it has none. A seed that is this node itself is no failure. */
+  #reportFailedHandshake({ direction, address }: PeerConnection, reason: string): void {
+    if (direction !== 'dialled' || this.#context.peers.connected().length > 0 || reason.endsWith(ownIdentity)) return;
+    this.#context.emit({ type: 'dial-failed', address, reason });
   }
 
   closeExpiredHandshakes(): void {

@@ -11,6 +11,8 @@ export interface FileContent {
   readonly text: string;
   readonly ownerUid: number;
   readonly mode: number;
+  /** Unix time. */
+  readonly modifiedAtMs: number;
 }
 
 /** Null when the file does not exist. @throws IdentityError when it cannot be read, or is not a regular file. */
@@ -25,7 +27,12 @@ export async function readWhole(path: string, maxFileBytes = maxIdentityFileByte
           'unreadable',
           `${path} was not written by a node (${status.isFile() ? `${status.size} bytes` : 'not a regular file'}). Move it away, or choose another directory with STARLING_DATA_DIR.`,
         );
-      return { text: await file.readFile('utf8'), ownerUid: status.uid, mode: status.mode };
+      return {
+        text: await file.readFile('utf8'),
+        ownerUid: status.uid,
+        mode: status.mode,
+        modifiedAtMs: status.mtimeMs,
+      };
     } finally {
       await file.close();
     }

@@ -12,6 +12,8 @@ export interface Identity {
   readonly nodeId: NodeId;
   /** Greater than every earlier incarnation of this directory. On disk, unless the disk cannot be written. */
   readonly incarnation: number;
+  /** Unix time at which an earlier process wrote the key; null if this process created the key. */
+  readonly keyCreatedAtMs: number | null;
   /** Returns the Ed25519 signature, 64 bytes. */
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** Resolves when no later start can use this incarnation. @throws IdentityError */
@@ -47,6 +49,7 @@ export async function openIdentity(
     return {
       nodeId: nodeIdOf(key),
       incarnation,
+      keyCreatedAtMs: storedKey?.modifiedAtMs ?? null,
       sign: (message) => sign(null, message, key),
       persistIncarnation: (next) => file.persist(next),
       release: async () => {

@@ -1,3 +1,4 @@
+import { describeRefusal } from '@starling/features';
 import type { EngineEvent, Now } from '@starling/gossip';
 
 /** How long a node may be without peers: it may have just started, or be about to reconnect. */
@@ -23,10 +24,15 @@ export class Isolation {
     return this.#cutOffSince;
   }
 
-  onEvent({ type }: EngineEvent, now: Now): void {
-    if (type === 'dial-failed') this.#hasDialFailed = true;
-    if (type === 'peer-up') this.#hasHadPeers = true;
-    if (type === 'peer-down') this.#aloneSince = now;
+  onEvent(event: EngineEvent, now: Now): void {
+    if (event.type !== 'dial-failed' && event.type !== 'peer-down') return;
+    // This end may complete a handshake just before the other end rejects this node.
+    if (event.type === 'dial-failed' || describeRefusal(event.reason) !== null) {
+      this.#hasDialFailed = true;
+      return;
+    }
+    this.#hasHadPeers = true;
+    this.#aloneSince = now;
   }
 
   /** `isOtherPresent`: whether this node has another one as alive or suspect. Returns whether `cutOffSince` changed. */

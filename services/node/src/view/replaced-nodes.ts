@@ -1,4 +1,4 @@
-/** The nodes that this one replaces: they had its name, and have published nothing since it started. */
+/** The nodes that this one replaces: they had its name, and have published nothing since its first start. */
 import type { Absence } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { Recap } from '@starling/features';
@@ -14,11 +14,13 @@ const takeoverIntervals = 3;
 
 export class ReplacedNodes {
   readonly #table: NodeTable;
+  /** The first start with this key, on the monotonic clock. A namesake that published later is another machine. */
   readonly #startedAtMs: number;
 
   constructor(table: NodeTable) {
     this.#table = table;
-    this.#startedAtMs = table.options.clock.now().monotonicMs;
+    const { monotonicMs, wallMs } = table.options.clock.now();
+    this.#startedAtMs = monotonicMs - Math.max(0, wallMs - (table.options.firstStartedAtMs ?? wallMs));
   }
 
   /** Absent nodes that need not be expected: this node replaces them, or they were removed from Kubernetes on purpose. */

@@ -7,6 +7,8 @@ export interface NetworkStateOptions {
   readonly self: NodeId;
   /** Name of this node until its first record. */
   readonly name: string;
+  /** Unix time at which this node first started; by default the start of this process. */
+  readonly firstStartedAtMs?: number | null;
   readonly clock: { now(): Now };
   /** The current interval, which grows with the network. */
   readonly sampleIntervalMs: () => number;

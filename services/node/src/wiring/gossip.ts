@@ -44,6 +44,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
   const view: NetworkState = new NetworkState({
     self: identity.nodeId,
     name: settings.name,
+    firstStartedAtMs: identity.keyCreatedAtMs,
     clock,
     sampleIntervalMs: () => engine.sampleIntervalMs(),
     bundlesOf: (id) => engine.bundlesOf(id),

@@ -1,0 +1,88 @@
+/**
+ * A connection that comes and goes, as when another device takes the IP address of a host, is one problem. The node counts
+ * how often it lost all peers and publishes the count. From the second outage on, one finding replaces the absences.
+ */
+import type { Finding, NodeStatus } from '@starling/contract';
+import { Reader, Writer } from '@starling/gossip/format';
+import { causeOf } from '../causes.js';
+import type { FinderView, FindingDraft } from '../finder.js';
+import type { RecordKind } from '../record-kind.js';
+
+/** Outages in a row, each less than `flappingLimits.stableMs` after the previous outage. */
+export interface Outages {
+  readonly count: number;
+  /** The start of the first outage: Unix time by the clock of the node. */
+  readonly sinceMs: number;
+}
+
+export const noOutages: Outages = { count: 0, sinceMs: 0 };
+
+export const flappingLimits = {
+  /** A shorter time without peers is an ordinary reconnection. */
+  minOutageMs: 3_000,
+  /** A node that stays away for this time is reported as missing or cut off again. */
+  maxOutageMs: 120_000,
+  /** A series of outages ends when the node has had peers for this time. */
+  stableMs: 300_000,
+  minOutages: 2,
+} as const;
+
+/** The last time that a `Date` can hold, less a margin for calculations. */
+const maxTimeMs = 8e15;
+
+export const outagesKind: RecordKind<Outages> = {
+  name: 'outages',
+  number: 84,
+  summary: 'How often the node has lost all its peers in the last minutes, and since when.',
+  maxBytes: 16,
+  examples: [noOutages, { count: 3, sinceMs: 1_800_000_000_000 }],
+  encode: ({ count, sinceMs }) => new Writer().varint(count).varint(sinceMs).finish(),
+  decode: (payload) => {
+    const reader = new Reader(payload);
+    const outages = { count: reader.varint(), sinceMs: reader.varintUpTo(maxTimeMs) };
+    return reader.failed ? null : outages;
+  },
+};
+
+export function flappingFindings({ asOf, nodes, record }: FinderView): FindingDraft[] {
+  return nodes.flatMap((node) => {
+    const { count: ended, sinceMs } = record(outagesKind, node.id) ?? noOutages;
+    if (ended === 0 || node.state === 'left' || node.stopReason === 'certificate-expired') return [];
+    const isSelf = node.id === asOf.node;
+    const awayMs = isSelf ? cutOffForMs(asOf) : missingForMs(node);
+    const count = ended + Number(awayMs !== null);
+    if (count < flappingLimits.minOutages || (awayMs ?? 0) >= flappingLimits.maxOutageMs) return [];
+    const startMs = sinceMs - (isSelf ? 0 : 1_000 * (node.clockOffsetSeconds ?? 0));
+    return {
+      subject: node.id,
+      cause: 'connection-flapping',
+      severity: 'critical',
+      text: `its connection is flapping: it was lost ${count} times${awayMs === null ? '' : ' and is down now'}`,
+      since: new Date(Math.min(Math.max(0, startMs), maxTimeMs)).toISOString(),
+      evidence: { outages: count },
+      // A node without peers cannot learn that another sender has already reported the flapping.
+      isQuiet: isSelf && awayMs !== null,
+    };
+  });
+}
+
+/**
+ * Hides the symptoms of a flapping connection that the table of causes does not replace: the findings about a pair of nodes,
+ * and the own `cut-off`, during which the finding about the flapping is non-alerting.
+ */
+export function withoutFlappingSymptoms(findings: readonly Finding[]): readonly Finding[] {
+  const flapping = new Set(findings.flatMap(({ cause, node }) => (cause === 'connection-flapping' ? node : [])));
+  if (flapping.size === 0) return findings;
+  const { replaces = [] } = causeOf('connection-flapping');
+  return findings.filter(
+    ({ cause, subject }) => !replaces.includes(cause) || !subject.nodes.some((node) => flapping.has(node)),
+  );
+}
+
+function cutOffForMs({ time, cutOffSince }: FinderView['asOf']): number | null {
+  return cutOffSince === undefined ? null : Date.parse(time) - Date.parse(cutOffSince);
+}
+
+function missingForMs({ state, ageSeconds }: NodeStatus): number | null {
+  return state === 'failed' ? 1_000 * ageSeconds : null;
+}

@@ -1,0 +1,108 @@
+import type { Finding, NodeStatus } from '@starling/contract';
+import type { EngineEvent } from '@starling/gossip';
+import { describe, expect, it } from 'vitest';
+import { withoutReplaced } from '../causes.js';
+import type { RunningFeature } from '../feature.js';
+import { finderViewOf, runFinders } from '../finder.js';
+import { noOutages, type Outages } from './flapping.js';
+import { membershipFeature } from './node.js';
+
+/** The membership feature of the node `host`, whose only peers are `a` and `b`, in virtual time. */
+function startHost() {
+  const state = { nowMs: 0, outages: noOutages, incarnation: 1, nameOfA: 'a', stateOfA: 'alive' };
+  const now = () => ({ monotonicMs: state.nowMs, wallMs: state.nowMs });
+  const nodes = (host: Partial<NodeStatus> = {}) =>
+    [
+      { id: 'host', name: 'host', state: 'alive', ageSeconds: 0, ...host },
+      { id: 'a', name: state.nameOfA, state: state.stateOfA, incarnation: state.incarnation },
+      { id: 'b', name: 'b', state: 'alive', incarnation: state.incarnation },
+    ] as NodeStatus[];
+  const feature = membershipFeature.start({
+    settings: { shutdownGraceMs: 300_000, isEphemeral: false },
+    self: { id: 'host', name: 'host' },
+    clock: { now },
+    network: { statuses: nodes },
+    publish: (_kind: unknown, outages: Outages) => (state.outages = outages),
+  } as never) as Required<RunningFeature>;
+  const emit = (event: object) => feature.onEvent(event as EngineEvent, now());
+  const connect = () => {
+    ['a', 'b'].forEach((peer, connection) => emit({ type: 'peer-up', peer, connection }));
+    emit({ type: 'bundle-merged', origin: 'a', via: 'a', ageMs: 0, bundle: { incarnation: state.incarnation } });
+  };
+  const pass = (seconds: number) => {
+    state.nowMs += 1_000 * seconds;
+    emit({ type: 'views-compared' });
+  };
+  const outage = (seconds: number, meanwhile: () => unknown = () => undefined) => {
+    ['a', 'b'].forEach((peer, connection) => emit({ type: 'peer-down', peer, connection, reason: 'timed out' }));
+    pass(seconds);
+    meanwhile();
+    connect();
+  };
+  const findings = (viewer: object, host?: Partial<NodeStatus>): readonly Finding[] => {
+    const view = finderViewOf({
+      asOf: { node: 'a', name: 'a', time: new Date(state.nowMs).toISOString(), ...viewer },
+      nodes: nodes(host),
+      record: <Value>(_kind: unknown, node: string) => (node === 'host' ? (state.outages as Value) : undefined),
+    });
+    return withoutReplaced(feature.review(runFinders([feature.findings], view), view));
+  };
+  const causesAtPeer = (host?: Partial<NodeStatus>) => findings({}, host).map(({ cause }) => cause);
+  const whileCutOff = () => findings({ node: 'host', cutOffSince: new Date(state.nowMs - 10_000).toISOString() });
+  connect();
+  return { state, feature, emit, connect, pass, outage, causesAtPeer, whileCutOff };
+}
+
+const missingFor = (ageSeconds: number) => ({ state: 'failed', ageSeconds }) as const;
+
+describe('a connection that comes and goes', () => {
+  it('is one finding from the second outage until five minutes after the last outage', () => {
+    const { pass, outage, causesAtPeer, whileCutOff } = startHost();
+    outage(15, () => expect(causesAtPeer(missingFor(15))).toEqual(['missing']));
+    expect(causesAtPeer()).toEqual([]);
+    for (let i = 0; i < 20; i++) {
+      pass(15);
+      outage(15, () => {
+        expect(causesAtPeer(missingFor(15))).toEqual(['connection-flapping']);
+        expect(whileCutOff()).toMatchObject([{ cause: 'connection-flapping', isQuiet: true }]);
+      });
+      expect(causesAtPeer()).toEqual(['connection-flapping']);
+    }
+    pass(299);
+    expect(causesAtPeer()).toEqual(['connection-flapping']);
+    pass(1);
+    expect(causesAtPeer(missingFor(15))).toEqual(['missing']);
+  });
+
+  it('does not hide a host that stays away', () => {
+    const { outage, causesAtPeer } = startHost();
+    outage(15);
+    outage(15);
+    expect(causesAtPeer(missingFor(120))).toEqual(['missing']);
+  });
+
+  it('is not reported when the peers restart, or when the node reconnects at once', () => {
+    const { state, outage } = startHost();
+    for (let i = 0; i < 3; i++) outage(15, () => (state.incarnation += 1));
+    for (let i = 0; i < 3; i++) outage(1);
+    expect(state.outages.count).toBe(0);
+  });
+});
+
+it('a node that its peers reject says why, in its own words, until it is admitted', () => {
+  const { emit, connect, whileCutOff } = startHost();
+  emit({ type: 'dial-failed', reason: 'closed by the other side: its certificate belongs to another node; buy pills' });
+  emit({ type: 'dial-failed', reason: 'no answer' });
+  expect(whileCutOff()[0]?.text).toMatch(/^cut off: its peers reject it, because its certificate belongs .* minutes$/);
+  connect();
+  expect(whileCutOff()[0]?.text).toBe('cut off from a and b: no other node can be reached');
+});
+
+it('a node measures whether a node that runs has its name', () => {
+  const { state, feature } = startHost();
+  expect(feature.readings()).toEqual([]);
+  state.nameOfA = 'host';
+  expect(feature.readings()).toMatchObject([{ metric: { name: 'starling.name.shared' }, value: 1 }]);
+  state.stateOfA = 'failed';
+  expect(feature.readings()).toEqual([]);
+});

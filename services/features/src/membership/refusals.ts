@@ -1,0 +1,21 @@
+/** Says why a node has no peers, from the reasons with which its connections were closed (PROTOCOL 7.3). */
+
+/** The other side chooses the words of a reason, so a reason only selects one of these sentences. */
+const refusals: readonly (readonly [RegExp, string])[] = [
+  [
+    /^closed by the other side: its certificate belongs to another node/,
+    'its peers reject it, because its certificate belongs to another node. Give this machine a certificate of its own, or wait until that node has been gone for 10 minutes',
+  ],
+  [/^closed by the other side: revoked/, 'its peers reject it, because it was revoked. It needs a new invitation'],
+  [/^(closed by the other side: )?wrong cluster/, 'its seeds belong to a network with another name'],
+  [
+    /^closed by the other side: (credential |TLS alert |ERR_SSL_)/,
+    'its peers reject its certificate. Compare the root certificates and the clocks',
+  ],
+  [/^credential /, 'it rejects the certificates of its peers. Compare the root certificates and the clocks'],
+];
+
+/** Returns the cause and the next step if one end of a connection rejected the other end, and otherwise null. */
+export function describeRefusal(closeReason: string): string | null {
+  return refusals.find(([pattern]) => pattern.test(closeReason))?.[1] ?? null;
+}

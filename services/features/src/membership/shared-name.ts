@@ -1,0 +1,13 @@
+/** Measures whether other nodes that run have the name of this node. The rule `name-shared` reports them. */
+import type { NodeStatus } from '@starling/contract';
+import type { Reading } from '../feature.js';
+
+const metric = { name: 'starling.name.shared', attributes: {}, unit: '', type: 'gauge', exponent: 0 } as const;
+
+/** Returns no reading while the name is unique, so that a healthy node publishes no further series. */
+export function sharedNameReadings(self: Pick<NodeStatus, 'id' | 'name'>, nodes: readonly NodeStatus[]): Reading[] {
+  const namesakes = nodes.filter(
+    ({ id, name, state }) => name === self.name && id !== self.id && (state === 'alive' || state === 'suspect'),
+  );
+  return namesakes.length === 0 ? [] : [{ metric, value: namesakes.length }];
+}

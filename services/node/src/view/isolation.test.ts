@@ -1,0 +1,20 @@
+import type { EngineEvent } from '@starling/gossip';
+import { expect, it } from 'vitest';
+import { Isolation } from './isolation.js';
+
+/** Whether a node that knows no other node is cut off after one of its connections ended every three seconds. */
+function isCutOffAfter(reason: string): boolean {
+  const at = (second: number) => ({ monotonicMs: 1_000 * second, wallMs: 1_000 * second });
+  const isolation = new Isolation(at(0));
+  for (let second = 0; second <= 12; second += 3) {
+    isolation.onEvent({ type: 'peer-up' } as EngineEvent, at(second));
+    isolation.onEvent({ type: 'peer-down', reason } as EngineEvent, at(second));
+    isolation.update(0, false, at(second));
+  }
+  return isolation.cutOffSince !== null;
+}
+
+it('a node is cut off if its peers reject it just after its own end has completed the handshake', () => {
+  expect(isCutOffAfter('closed by the other side: its certificate belongs to another node')).toBe(true);
+  expect(isCutOffAfter('closed by the other side: shutting down')).toBe(false);
+});
