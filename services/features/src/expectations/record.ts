@@ -1,0 +1,102 @@
+/** The record of what a machine is expected to have, and the replicated entries that retire an expectation. */
+import { Reader, truncateText, Writer } from '@starling/gossip/format';
+import type { RecordKind } from '../record-kind.js';
+import { replicatedKind } from '../replicated/entries.js';
+
+/** The position in this list is the number on the wire. */
+export const expectationKinds = ['port', 'mount', 'route', 'dns', 'link'] as const;
+
+export type ExpectationKind = (typeof expectationKinds)[number];
+
+/** The position in this list is the number on the wire. */
+export const expectationStates = ['working', 'new', 'missing', 'failing', 'stopped', 'retired'] as const;
+
+export type ExpectationState = (typeof expectationStates)[number];
+
+export interface Expectation {
+  readonly kind: ExpectationKind;
+  /** Such as `443`, `53/udp`, `/data`, `IPv4`, `resolvers` or `eth0`. */
+  readonly name: string;
+  /** The unit, program or user of a port; empty if the owner is unknown or hidden. */
+  readonly owner: string;
+  readonly state: ExpectationState;
+}
+
+export interface ExpectationList {
+  readonly expectations: readonly Expectation[];
+  /** The number of expectations that did not fit in the record. The node watches them too. */
+  readonly omitted: number;
+}
+
+export const maxNameBytes = 96;
+const maxOwnerBytes = 48;
+const maxRecordBytes = 4_096;
+/** Room for the two counts that precede the expectations. */
+const headerBytes = 8;
+
+export function expectationId({ kind, name }: Pick<Expectation, 'kind' | 'name'>): string {
+  return `${kind}:${name}`;
+}
+
+function encodeList({ expectations, omitted }: ExpectationList): Uint8Array {
+  let bytes = headerBytes;
+  const encoded = expectations
+    .map(({ kind, state, name, owner }) =>
+      new Writer()
+        .u8(expectationKinds.indexOf(kind))
+        .u8(expectationStates.indexOf(state))
+        .text(truncateText(name, maxNameBytes))
+        .text(truncateText(owner, maxOwnerBytes))
+        .finish(),
+    )
+    .filter(({ length }) => (bytes += length) <= maxRecordBytes);
+  const writer = new Writer().varint(omitted + expectations.length - encoded.length).varint(encoded.length);
+  for (const item of encoded) writer.bytes(item);
+  return writer.finish();
+}
+
+/** An expectation whose kind or state comes from a later release counts as omitted. */
+function decodeList(payload: Uint8Array): ExpectationList | null {
+  const reader = new Reader(payload);
+  const omitted = reader.varintUpTo(1_000_000);
+  const count = reader.varintUpTo(maxRecordBytes);
+  const expectations: Expectation[] = [];
+  for (let i = 0; i < count && !reader.failed; i++) {
+    const kind = expectationKinds[reader.u8()];
+    const state = expectationStates[reader.u8()];
+    const name = reader.text(maxNameBytes);
+    const owner = reader.text(maxOwnerBytes);
+    if (kind !== undefined && state !== undefined) expectations.push({ kind, name, owner, state });
+  }
+  return reader.failed ? null : { expectations, omitted: omitted + count - expectations.length };
+}
+
+export const expectationsKind: RecordKind<ExpectationList> = {
+  name: 'expectations',
+  number: 40,
+  summary: 'The ports, mounts, routes, resolvers and links that the machine is expected to have, and their states.',
+  maxBytes: maxRecordBytes,
+  examples: [
+    { expectations: [], omitted: 0 },
+    {
+      expectations: [
+        { kind: 'port', name: '443', owner: 'nginx', state: 'missing' },
+        { kind: 'mount', name: '/größe', owner: '', state: 'working' },
+      ],
+      omitted: 3,
+    },
+  ],
+  encode: encodeList,
+  decode: decodeList,
+};
+
+export const maxRetirementMs = 7 * 86_400_000;
+
+/** The key of an entry is the id of a node, a space, and the hash of the id of an expectation. The value is empty. */
+export const retiredExpectationsKind = replicatedKind({
+  name: 'retired-expectations',
+  number: 41,
+  summary: 'Requests to a machine to retire an expectation. Any node may repeat the requests of other nodes.',
+  maxLifetimeMs: maxRetirementMs,
+  maxBytes: 6_000,
+});
