@@ -3,3 +3,4 @@
  * It exports only types and routes, and the name of a route is its operation id.
  */
 export * from './routes/peers.js';
+export * from './routes/changes.js';

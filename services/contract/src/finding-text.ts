@@ -1,4 +1,5 @@
 /** Findings in the words of page, terminal and messages. */
+import { describeChangesBefore } from './change-text.js';
 import { printable } from './printable.js';
 import type { Finding, NodeStatus } from './types.js';
 
@@ -68,7 +69,9 @@ export function groupByCause(findings: readonly Finding[]): (readonly [Finding, 
 export function describeGroup([first, ...others]: readonly [Finding, ...Finding[]], now: string): string {
   const since = first.since === null ? '' : `, since ${timeOf(first.since, now)}`;
   const names = [...new Set(others.map(({ name }) => name))].filter((name) => name !== first.name);
-  return `${first.sentence}${since}${names.length === 0 ? '' : `; also ${listOf(names)}`}`;
+  const also = names.length === 0 ? [] : [`also ${listOf(names)}`];
+  const changed = [first, ...others].find(({ changes }) => changes !== undefined) ?? first;
+  return [`${first.sentence}${since}`, ...also, ...describeChangesBefore(changed, names.length > 0)].join('; ');
 }
 
 /** `node-2` comes before `node-10`. */

@@ -10,3 +10,4 @@ export { notificationsFeature } from './notifications/node.js';
 export { restartsFeature } from './restarts/node.js';
 export { silencesFeature } from './silences/node.js';
 export { revocationsFeature } from './revocations/node.js';
+export { changesFeature } from './changes/node.js';

@@ -13,3 +13,5 @@ export type * from './machines/cluster.js';
 export { probeSettings } from './probes/settings.js';
 export { isEntrySignature } from './replicated/node.js';
 export type * from './mesh/links.js';
+export { recapDetailKind, withDetail } from './history/recap-detail.js';
+export { longKinds, type LongRecap, type LongSpan, longSpans } from './long-history/record.js';

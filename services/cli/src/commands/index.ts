@@ -1,5 +1,6 @@
 /** Every command of `starling`, one line each. `../command.ts` shows how to define one. */
 export { add } from './add.js';
+export { changesCommand, markCommand } from './changes.js';
 export { cluster } from './cluster.js';
 export { forget } from './forget.js';
 export { gateway } from './gateway.js';

@@ -1,5 +1,6 @@
 /** Something that is wrong. The node computes findings; page, command line, notifications and alerts only present them. */
 import { object } from '../object-schema.js';
+import { change, sharedFact } from './changes.js';
 import { nodeId } from './node.js';
 
 export const finding = object(
@@ -40,6 +41,15 @@ export const finding = object(
       type: 'boolean',
       description: 'True if it is shown, but causes no notification and no alert; otherwise absent',
     },
+    changes: {
+      type: 'array',
+      items: change,
+      description: 'At most two changes from the 15 minutes before `since`, newest first; absent if there are none',
+    },
+    shared: {
+      ...sharedFact,
+      description: 'A change or trait that all machines with this cause have and no other machine has; often absent',
+    },
     silence: {
       ...object({
         id: { type: 'string' },
@@ -50,7 +60,7 @@ export const finding = object(
       description: 'The silence that mutes the notifications about it; absent if there is none',
     },
   },
-  ['isQuiet', 'silence'],
+  ['isQuiet', 'changes', 'shared', 'silence'],
 );
 
 export const findingList = {

@@ -1,20 +1,11 @@
 /** Names what uses this machine: in the texts of its conditions, and in a record while somebody watches it. */
 import { existsSync } from 'node:fs';
-import { readOneOf, setting } from '@starling/runtime';
 import type { Feature } from '../feature.js';
 import { FailedUnits, listFailedUnits } from './failed-units.js';
 import { ConsumerMonitor } from './monitor.js';
 import { consumersKind, type TopConsumers } from './record.js';
+import { consumerSettings as settings, publishesNames } from './setting.js';
 import { openSystemFiles } from './system-files.js';
-
-const settings = {
-  consumers: setting(
-    'CONSUMERS',
-    'auto',
-    readOneOf('auto', 'true', 'false'),
-    'Publishes the names of the pods, containers, units and processes that use most of this machine, or have failed; every member can read them. `auto`: unless the node runs in a container without `HOST_ROOT`.',
-  ),
-} as const;
 
 /** How long a kill at a limit is reported, unless the rule `out-of-memory` has a time. */
 const defaultKillSeconds = 3_600;
@@ -22,7 +13,7 @@ const defaultKillSeconds = 3_600;
 export const consumersFeature: Feature<typeof settings> = {
   settings,
   start: ({ settings: { consumers }, machine: { root }, clock, publish, isWatched, rule }) => {
-    const isEnabled = consumers === 'auto' ? root !== '' || !isInContainer() : consumers === 'true';
+    const isEnabled = publishesNames(consumers, root);
     const monitor = new ConsumerMonitor(openSystemFiles(root), isEnabled);
     const hasSystemd = isEnabled && root === '' && existsSync('/run/systemd/system');
     const units = hasSystemd ? new FailedUnits(listFailedUnits) : null;
@@ -41,8 +32,3 @@ export const consumersFeature: Feature<typeof settings> = {
     };
   },
 };
-
-/** There the node sees the memory of the machine but only its own processes, and would blame itself. */
-function isInContainer(): boolean {
-  return 'KUBERNETES_SERVICE_HOST' in process.env || existsSync('/.dockerenv') || existsSync('/run/.containerenv');
-}

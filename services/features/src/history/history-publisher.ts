@@ -1,5 +1,6 @@
 /** Decides when a node publishes its whole past, and when only the values since then (PROTOCOL 4.11). */
 import { baseOf, type IncrementBase, incrementKind, makeIncrement, maxIncrementSteps } from './increment.js';
+import { recapDetailKind, recapDetailOf } from './recap-detail.js';
 import { encodeRecap, type Recap, recapKind, recapSteps } from './record.js';
 import type { FeatureContext } from '../feature.js';
 
@@ -54,6 +55,7 @@ export class HistoryPublisher {
   /** The step since which a new recap is needed; infinite while increments are enough. */
   #outdatedAtStep = Number.POSITIVE_INFINITY;
   #incrementStep = 0;
+  #hasPublishedDetail = false;
 
   constructor(options: PublisherOptions) {
     this.#options = options;
@@ -85,12 +87,18 @@ export class HistoryPublisher {
 
   #publishRecap(step: number, recap: Recap, isScheduled: boolean): void {
     const { publish, phase } = this.#options;
-    const [bytes, incidents] = [encodeRecap(recap).length, incidentsOf(recap)];
+    const detail = recapDetailOf(recap);
+    // An empty detail is published once, so that other nodes can drop the previous one.
+    const isDetailNeeded = detail.series.length > 0 || this.#hasPublishedDetail;
+    this.#hasPublishedDetail = detail.series.length > 0;
+    const bytes = encodeRecap(recap).length + (isDetailNeeded ? recapDetailKind.encode(detail).length : 0);
+    const incidents = incidentsOf(recap);
     this.#last = { step, base: baseOf(recap), bytes, incidents, share: isScheduled ? 1 : phase };
     this.#earliestRecapStep = step + Math.min(Math.max(1, step), minRecapGap);
     this.#outdatedAtStep = Number.POSITIVE_INFINITY;
     this.#incrementStep = step;
     publish(recapKind, recap);
+    if (isDetailNeeded) publish(recapDetailKind, detail);
   }
 
   #publishIncrement({ step, recap, nodeCount, hasOldNodes }: PublisherInput, isUrgent: boolean): void {

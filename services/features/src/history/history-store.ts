@@ -13,6 +13,7 @@ import {
   incrementKind,
   makeIncrement,
 } from './increment.js';
+import { recapDetailKind, recapDetailOf, withDetail } from './recap-detail.js';
 import { decodeRecap, encodeRecap, type Incident, type Recap } from './record.js';
 
 /** In intervals of 30 seconds. After a crash, the node knows to the precision of `recent` when it ended. */
@@ -67,7 +68,11 @@ export class HistoryStore {
   write(recap: Recap, step: number): Promise<void> {
     this.#whole = { step, base: baseOf(recap) };
     this.#savedStep = step;
-    return this.#files.whole.write(serializeHistory(encodeRecap(recap)));
+    const text = serializeHistory(encodeRecap(recap));
+    const detail = recapDetailOf(recap);
+    if (detail.series.length === 0) return this.#files.whole.write(text);
+    // Released nodes read only the first two words of the file, so the detail follows as two more words.
+    return this.#files.whole.write(`${text.trimEnd()} ${serializeHistory(recapDetailKind.encode(detail))}`);
   }
 }
 
@@ -78,7 +83,13 @@ export function serializeHistory(payload: Uint8Array): string {
 
 /** @throws Error with a message for people */
 export function parseHistory(text: string): Recap {
-  return parseFile(text, decodeRecap);
+  const recap = parseFile(text, decodeRecap);
+  const detailText = text.split(' ').slice(2).join(' ');
+  if (detailText === '') return recap;
+  return withDetail(
+    recap,
+    parseFile(detailText, (payload) => recapDetailKind.decode(payload)),
+  );
 }
 
 function parseRecent(text: string): RecentHistory {
@@ -90,7 +101,8 @@ function parseRecent(text: string): RecentHistory {
   });
 }
 
-function parseFile<Value>(text: string, decode: (payload: Uint8Array) => Value | null): Value {
+/** Reads what `serializeHistory` has written. @throws Error if the text is damaged */
+export function parseFile<Value>(text: string, decode: (payload: Uint8Array) => Value | null): Value {
   const [checksum, encoded = ''] = text.split(' ');
   const payload = new Uint8Array(Buffer.from(encoded, 'base64'));
   const value = checksum === checksumOf(payload) ? decode(payload) : null;

@@ -1,6 +1,7 @@
 /** Increment records (kind 1036): the values of a node since its last recap (PROTOCOL 4.11). */
 import { kinds, limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
+import { detailsOf, hasSameLengths, maxDetailsBytes, readDetails, writeDetails } from './recap-detail.js';
 import { maxOwnSteps, type Recap, type RecapSeries, recapSteps, type RecapValues } from './record.js';
 
 /** Each value stands for a group of intervals (`groupEnds`). All series have the same numbers of values. */
@@ -31,6 +32,8 @@ const maxValuesOf = { hour: 90, day: 30 } as const;
 const maxTimeMs = 8.64e15;
 const maxByte = 254;
 const missingByte = 255;
+/** A shorter increment has no copies of flattened series: it covers a few minutes, or must be small in a large network. */
+const minValuesForDetails = 8;
 
 export function baseOf({ endMs, lag, series }: Recap): IncrementBase {
   return { endMs, lag, metrics: series.map(({ metric }) => metric) };
@@ -138,7 +141,7 @@ export function continueRecap(recap: Recap, increment: Increment | null): Recap 
   };
 }
 
-/** Rounds each value to 1/126 of the range of its series, or finer. */
+/** Rounds each value to 1/126 of the range of its series, or finer. Copies of the series that this flattens follow. */
 function encodeIncrement({ recapEndMs, endMs, steps, series }: Increment): Uint8Array {
   const writer = new Writer().varint(recapEndMs).varint(endMs).varint(steps);
   writer.u8(series[0]?.hour.length ?? 0).u8(series[0]?.day.length ?? 0);
@@ -154,7 +157,8 @@ function encodeIncrement({ recapEndMs, endMs, steps, series }: Increment): Uint8
     writer.svarint(exponent).svarint(multipleOf(low));
     for (const value of values) writer.u8(value === undefined ? missingByte : multipleOf(value) - multipleOf(low));
   }
-  return writer.finish();
+  const details = (series[0]?.hour.length ?? 0) < minValuesForDetails ? [] : detailsOf(series, 126);
+  return (details.length === 0 ? writer : writeDetails(writer, details)).finish();
 }
 
 function decodeIncrement(payload: Uint8Array): Increment | null {
@@ -172,14 +176,24 @@ function decodeIncrement(payload: Uint8Array): Increment | null {
       [...reader.bytes(length)].map((byte) => (byte === missingByte ? undefined : (low + byte) * unit));
     series.push({ hour: read(hours), day: read(days), dayMaxima: read(days) });
   }
-  return reader.failed ? null : { recapEndMs, endMs, steps, series };
+  if (reader.failed) return null;
+  // The copies are optional, so bytes that are no copies are ignored like any unknown field (PROTOCOL 4.13).
+  const details = reader.remaining === 0 ? [] : readDetails(reader);
+  for (const { index, ...copy } of reader.failed ? [] : details) {
+    const original = series[index];
+    if (original !== undefined && hasSameLengths(copy, original)) series[index] = copy;
+  }
+  return { recapEndMs, endMs, steps, series };
 }
 
 export const incrementKind: RecordKind<Increment> = {
   name: 'increment',
   number: kinds.increment,
   summary: 'The values of the series in the recap of the node since that recap.',
-  maxBytes: 21 + limits.maxRecapSeries * (7 + maxValuesOf.hour + 2 * maxValuesOf.day),
+  maxBytes:
+    21 +
+    limits.maxRecapSeries * (7 + maxValuesOf.hour + 2 * maxValuesOf.day) +
+    maxDetailsBytes(maxValuesOf.hour + 2 * maxValuesOf.day),
   examples: [
     { recapEndMs: 1, endMs: 30_001, steps: 1, series: [] },
     {

@@ -33,6 +33,8 @@ const submittedKinds: ReadonlySet<number> = new Set([
   kinds.notifications,
   kinds.recap,
 ]);
+/** Reports about the past. They are large and change rarely, so only a fragmented origin repeats them (PROTOCOL 8.8). */
+const archiveKinds: ReadonlySet<number> = new Set([kinds.recapDetail, kinds.journal, kinds.month, kinds.year]);
 /** Kinds of an origin that applications cannot use. */
 const reservedKinds = 11;
 /** The driver samples up to a tenth later than the interval says, and measuring takes a moment. */
@@ -155,7 +157,10 @@ export class Publisher {
     const slowValues = this.#takeSlowValues();
     // The current slow sample must name the current descriptor, or nodes that join later cannot read it.
     const canRepublish = slowValues !== undefined || slowMetrics.length === 0;
-    if (canRepublish && (this.#isRepublishDue || this.#isFragmented)) this.#republishAll();
+    const isFragmented = canRepublish && this.#isFragmented;
+    if (isFragmented || (canRepublish && this.#isRepublishDue)) this.#republishAll();
+    if (isFragmented)
+      for (const [kind, payload] of this.#latestRecords) if (archiveKinds.has(kind)) this.#pending.set(kind, payload);
     const descriptorSequence = this.#pending.has(kinds.descriptor)
       ? this.#context.sequence + 1
       : this.#descriptorSequence;
@@ -277,7 +282,7 @@ export class Publisher {
     this.#republishedAtMs = this.#context.nowMs;
     // History has a schedule and a budget of its own (PROTOCOL 4.11).
     for (const [kind, payload] of this.#latestRecords)
-      if (kind !== kinds.recap && kind !== kinds.increment) this.#pending.set(kind, payload);
+      if (kind !== kinds.recap && kind !== kinds.increment && !archiveKinds.has(kind)) this.#pending.set(kind, payload);
     this.#pending.set(kinds.capabilities, encodeCapabilities(ownCapabilities(this.#context.config)));
     this.#pending.set(kinds.descriptor, encodeDescriptor(this.#descriptor));
     this.#pending.set(kinds.credential, this.#context.credential);

@@ -30,7 +30,11 @@ export const kinds = {
   /** Kinds from here to `lastVolatile` are for reports that change often: see `isVolatileKind`. */
   firstVolatile: 1_024,
   lastVolatile: 2_047,
-  /** A report, which the engine knows only in order not to republish it (PROTOCOL 8.8). */
+  /** Five reports, which the engine knows only in order not to republish them (PROTOCOL 8.8). */
+  recapDetail: 64,
+  journal: 65,
+  month: 66,
+  year: 67,
   increment: 1_036,
   /** Kinds from here on are malformed. */
   end: 16_384,

@@ -9,6 +9,10 @@ export const dayMs = 24 * hourMs;
 const usualStepsMs = [1, 5, 10, 30, 60, 300, 600, 1_800, 3_600, 7_200].map((seconds) => seconds * 1_000);
 /** Up to this number per series, if the client names no step. */
 const usualSteps = 300;
+/** Beyond the last day, these steps are chosen: those of the month and of the year, and coarser ones for many series. */
+const longStepsMs = [2 * hourMs, dayMs, 7 * dayMs, 30 * dayMs];
+const usualLongSteps = 400;
+const maxHistoryAgeMs = 366 * dayMs;
 /** Of all series together. */
 const maxSteps = 100_000;
 
@@ -22,7 +26,9 @@ export function readTime(name: string, text: string, { nowMs, maxAgeMs }: { nowM
   if (atMs > nowMs + minuteMs)
     refuse(`${name}=${text} is in the future. The clock of this node says ${new Date(nowMs).toISOString()}.`);
   if (atMs < nowMs - maxAgeMs - minuteMs)
-    refuse(`${name}=${text} is too long ago: choose at most ${maxAgeMs / hourMs}h.`);
+    refuse(
+      `${name}=${text} is too long ago: choose at most ${maxAgeMs > 7 * dayMs ? `${maxAgeMs / dayMs}d` : `${maxAgeMs / hourMs}h`}.`,
+    );
   return Math.min(atMs, nowMs);
 }
 
@@ -33,14 +39,17 @@ export function readRange(
   nowMs: number,
 ): TimeRange {
   const [fromMs, toMs] = [
-    readTime('from', from, { nowMs, maxAgeMs: dayMs }),
-    readTime('to', to, { nowMs, maxAgeMs: dayMs }),
+    readTime('from', from, { nowMs, maxAgeMs: maxHistoryAgeMs }),
+    readTime('to', to, { nowMs, maxAgeMs: maxHistoryAgeMs }),
   ];
   if (fromMs >= toMs) refuse(`from=${from} is not before to=${to}.`);
   const spanMs = toMs - fromMs;
-  const minStepMs = spanMs / Math.min(usualSteps, maxSteps / series);
+  const isLong = nowMs - fromMs > dayMs + minuteMs;
+  const minStepMs = spanMs / Math.min(isLong ? usualLongSteps : usualSteps, maxSteps / series);
   const finestMs = 1_000 * (nowMs - fromMs <= 15 * minuteMs ? 1 : nowMs - fromMs <= hourMs ? 30 : 300);
-  const usualMs = usualStepsMs.find((one) => one >= minStepMs && one >= finestMs) ?? dayMs;
+  const usualMs =
+    (isLong ? longStepsMs : usualStepsMs).find((one) => one >= minStepMs && one >= finestMs) ??
+    (isLong ? maxHistoryAgeMs : dayMs);
   const stepMs = step === undefined ? usualMs : (parseDuration(step) ?? 0);
   if (!(stepMs > 0)) refuse(`step=${step}: expected a duration such as 30s or 5m.`);
   if ((spanMs / stepMs) * series > maxSteps)

@@ -19,6 +19,7 @@ import type { ChangeListener, HistorySelection, NetworkReader, NodeProof, TimeRa
 import { proofOf } from './node-proof.js';
 import type { NodeRecord } from './node-record.js';
 import { NodeTable } from './node-table.js';
+import type { LongRecapReader } from './past/long-past.js';
 import { NetworkPast } from './past/network-past.js';
 import { ReplacedNodes } from './replaced-nodes.js';
 import type { NetworkStateOptions } from './view-options.js';
@@ -69,6 +70,10 @@ export class NetworkState implements NetworkReader {
   /** The past of the node that this one replaces; null if there is none. */
   predecessor(): ReturnType<ReplacedNodes['past']> {
     return this.#replaced.past();
+  }
+
+  provideOwnLongHistory(read: LongRecapReader): void {
+    this.#past.ownLongRecap = read;
   }
 
   subscribe(listener: ChangeListener): () => void {

@@ -12,6 +12,7 @@ import type { HistorySelection, TimeRange } from '../../network-reader.js';
 import { incidentEvents } from './incident-events.js';
 import type { NodeRecord } from '../node-record.js';
 import type { NodeTable } from '../node-table.js';
+import { isLongRange, longMetricsOf, type LongRecapReader } from './long-past.js';
 import { NodeHistory } from './node-history.js';
 import { RecentSamples } from './recent-samples.js';
 import { maxQuietGapMs } from './resample.js';
@@ -24,6 +25,8 @@ const maxEvents = 5_000;
 
 export class NetworkPast {
   readonly recent = new RecentSamples();
+  /** Reads the long history of this machine; undefined until its feature has started. */
+  ownLongRecap: LongRecapReader | undefined;
   readonly #table: NodeTable;
 
   constructor(table: NodeTable) {
@@ -38,7 +41,13 @@ export class NetworkPast {
   /** The same, but each node is read when its turn comes. */
   async historyByNode(range: TimeRange, { node, metric }: HistorySelection = {}): Promise<Iterable<HistorySeries[]>> {
     const now = this.#table.options.clock.now();
-    const metrics = new Set<string>(metric === undefined ? mainMetrics : selectMetrics(metric, this.#idsOf(node, now)));
+    const longIds = (): string[] => (isLongRange(range, now.wallMs) ? this.#longIdsOf(node, now) : []);
+    // Without `metric`, the long history of one node is shown whole, since it has few series.
+    const metrics = new Set<string>(
+      metric === undefined
+        ? [...mainMetrics, ...(node === undefined ? [] : longIds())]
+        : selectMetrics(metric, [...new Set([...this.#idsOf(node, now), ...longIds()])]),
+    );
     // Some samples of each step are enough to compare all nodes.
     const intervalMs = node === undefined ? range.stepMs / 4 : 0;
     const recent = await this.recent.read(range.fromMs - now.wallMs + now.monotonicMs, metrics, { node, intervalMs });
@@ -94,7 +103,14 @@ export class NetworkPast {
     return [...new Set([...Object.keys(node.metrics.values().values), ...published.map(({ metric }) => metric)])];
   }
 
+  /** The metrics that have a long history: on one node, or on any node. */
+  #longIdsOf(id: NodeId | undefined, now: Now): string[] {
+    const nodes = [...this.#table.nodes.values()].filter((node) => id === undefined || node.id === id);
+    return nodes.flatMap((node) => longMetricsOf((span) => this.#historyOf(node).longRecap(span, now)));
+  }
+
   #historyOf(node: NodeRecord): NodeHistory {
-    return new NodeHistory(node, this.#table.metrics);
+    const isSelf = node.id === this.#table.options.self;
+    return new NodeHistory(node, this.#table.metrics, isSelf ? this.ownLongRecap : undefined);
   }
 }

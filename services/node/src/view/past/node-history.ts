@@ -10,11 +10,13 @@ import {
   type Restart,
   restartsKind,
 } from '@starling/features';
+import { longKinds, type LongRecap, type LongSpan, recapDetailKind, withDetail } from '@starling/features/node';
 import type { Now, StoredBundle } from '@starling/gossip';
 import type { TimeRange } from '../../network-reader.js';
 import { decodeFrom } from '../feature-records.js';
 import type { MetricRegistry } from '../metric-registry.js';
 import { type NodeRecord, seconds } from '../node-record.js';
+import { isLongRange, type LongRecapReader, longValuesOf } from './long-past.js';
 import { measuredPeriods, sampledValues, valuesOf } from './node-past.js';
 import type { SampledValues } from './recent-samples.js';
 import { type PastValues, resample, valueAt } from './resample.js';
@@ -33,17 +35,24 @@ const startToleranceMs = 1_000;
 export class NodeHistory {
   readonly #node: NodeRecord;
   readonly #registry: MetricRegistry;
+  readonly #ownLongRecap: LongRecapReader | undefined;
   /** An instance serves one question, so it decodes the recap once. */
   #recap: Recap | null | undefined;
 
-  constructor(node: NodeRecord, registry: MetricRegistry) {
+  /** `ownLongRecap` is given for this node itself, which has its long history even if it does not publish it. */
+  constructor(node: NodeRecord, registry: MetricRegistry, ownLongRecap?: LongRecapReader) {
+    this.#ownLongRecap = ownLongRecap;
     this.#node = node;
     this.#registry = registry;
   }
 
   /** The past of these metrics. `recent`: its samples. */
   history(range: TimeRange, now: Now, metrics: ReadonlySet<string>, recent: Samples | undefined): HistorySeries[] {
-    return [...this.#past(now, metrics, recent)].map(([metric, sources]) => ({
+    const past = this.#past(now, metrics, recent);
+    if (isLongRange(range, now.wallMs))
+      for (const [id, sources] of longValuesOf((span) => this.longRecap(span, now), metrics))
+        past.set(id, [...(past.get(id) ?? []), ...sources]);
+    return [...past].map(([metric, sources]) => ({
       ...{ node: this.#node.id, name: this.#node.name, metric },
       ...resample(range, sources),
     }));
@@ -160,10 +169,22 @@ export class NodeHistory {
     return (this.#recap ??= this.#decodeRecap(now));
   }
 
+  /** The month or the year of the node, dated by the clock of this node. */
+  longRecap(span: LongSpan, now: Now): LongRecap | null {
+    if (this.#ownLongRecap !== undefined) return this.#ownLongRecap(span);
+    const stored = this.#node.storedWith(longKinds[span].number);
+    const recap = stored === undefined ? null : decodeFrom(stored.bundle, longKinds[span]);
+    if (stored === undefined || recap === null) return null;
+    const endMs = recap.endMs + clockDifference(stored, now);
+    return isTime(endMs) ? { ...recap, endMs } : null;
+  }
+
   #decodeRecap(now: Now): Recap | null {
     const stored = this.#node.storedWith(recapKind.number);
-    const recap = stored === undefined ? null : decodeFrom(stored.bundle, recapKind);
-    if (stored === undefined || recap === null) return null;
+    const linear = stored === undefined ? null : decodeFrom(stored.bundle, recapKind);
+    if (stored === undefined || linear === null) return null;
+    const detail = this.#node.storedWith(recapDetailKind.number);
+    const recap = withDetail(linear, detail === undefined ? null : decodeFrom(detail.bundle, recapDetailKind));
     const differenceMs = clockDifference(stored, now);
     const incidents = (recap.incidents ?? []).map((incident) => ({
       ...incident,

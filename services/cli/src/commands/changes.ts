@@ -1,0 +1,104 @@
+/** `starling changes` lists the journals of the machines, and `starling mark` adds a change to them. */
+import {
+  apiRoutes,
+  type Change,
+  type ChangesResponse,
+  listOf,
+  printable,
+  printableJson,
+  timeOf,
+} from '@starling/contract';
+import { formatDuration, parseTimeAgo, readTime } from '@starling/runtime';
+import { defineCommand } from '../command.js';
+import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { formatTable } from '../table.js';
+import { commandExitCodes, UsageError } from '../usage.js';
+import { csvCell } from './history.js';
+
+const { listChanges, addMark } = apiRoutes;
+
+export const changesCommand = defineCommand({
+  name: 'changes',
+  group: 'Network',
+  summary: 'show what changed on the machines: upgrades, restarts, rollouts, reboots and marks',
+  details: 'The list includes the machines that are missing.',
+  examples: ['changes', 'changes db-1 --since 7d'],
+  arguments: { node: { help: 'the name of one node, or the beginning of its id' } },
+  flags: {
+    ...queryFlags,
+    since: { value: 'duration', default: '24h', help: 'how far back to look, or a time such as 14:00 UTC' },
+    json: { help: 'print JSON' },
+    csv: { help: 'print CSV' },
+  },
+  async run({ node, url, dir, from, since, json, csv }): Promise<number> {
+    if (json && csv) throw new UsageError('Choose either --json or --csv.');
+    const query = queryFor(from, { from: readStart(since), ...(node !== undefined && { node }) });
+    const gateway = await gatewayUrl(url, dir);
+    const answer = await fetchFrom<ChangesResponse>(gateway, listChanges.path + query, listChanges.response);
+    process.stdout.write(json ? `${printableJson(answer)}\n` : csv ? changesCsv(answer) : formatChanges(answer));
+    if (answer.omitted > 0)
+      process.stderr.write(`${answer.omitted} older changes are left out. Name one node to see them.\n`);
+    if (answer.withoutJournal.length > 0)
+      process.stderr.write(
+        `The changes of ${printable(listOf(answer.withoutJournal))} are unknown: the release is too old, or STARLING_CHANGES is false.\n`,
+      );
+    return commandExitCodes.done;
+  },
+});
+
+export const markCommand = defineCommand({
+  name: 'mark',
+  group: 'Network',
+  summary: 'record a change, such as a deployment, so that the findings of the next 15 minutes name it',
+  details: 'A mark applies to the whole network unless --node names a machine.',
+  examples: ['mark "deploy 42"', 'mark "new pg_hba.conf" --node db-1'],
+  arguments: { text: { help: 'a text in quotes that says what was changed', required: true } },
+  flags: {
+    ...queryFlags,
+    node: { value: 'name', help: 'the machine that was changed' },
+    json: { help: 'print JSON' },
+  },
+  async run({ text, node, url, dir, from, json }): Promise<number> {
+    const query = queryFor(from, { text, ...(node !== undefined && { node }) });
+    const answer = await fetchFrom<ChangesResponse>(
+      await gatewayUrl(url, dir),
+      addMark.path + query,
+      addMark.response,
+      'POST',
+    );
+    const lines = answer.changes.map(
+      ({ subject, name, time }) =>
+        `Marked "${subject}" for ${name || 'the whole network'} at ${timeOf(time, answer.asOf.time)}.`,
+    );
+    process.stdout.write(`${json ? printableJson(answer) : lines.map(printable).join('\n')}\n`);
+    return commandExitCodes.done;
+  },
+});
+
+/** A duration stays a duration, so that the clock of the node decides. @throws UsageError */
+function readStart(text: string): string {
+  const agoMs = parseTimeAgo(text);
+  if (agoMs !== null) return formatDuration(agoMs);
+  const start = readTime(text, Date.now());
+  if (!start.ok) throw new UsageError(`--since: ${printable(start.reason)}.`);
+  return new Date(start.value).toISOString();
+}
+
+/** Oldest first, so that the newest change is above the prompt. */
+export function formatChanges({ asOf, changes }: ChangesResponse): string {
+  if (changes.length === 0) return 'No changes in this period.\n';
+  const rows = changes.map((change) => [timeOf(change.time, asOf.time), change.name || '(all)', withVersion(change)]);
+  return formatTable(rows.map((cells) => cells.map(printable)));
+}
+
+function withVersion({ type, text, subject, detail }: Change): string {
+  const hasVersion = (type === 'upgraded' || type === 'installed') && detail !== '';
+  return hasVersion ? `${text} (${subject.split(', ')[0] ?? ''} ${detail})` : text;
+}
+
+function changesCsv({ changes }: ChangesResponse): string {
+  const rows = changes.map(({ time, name, type, subject, detail, text }) =>
+    [time, ...[name, type, subject, detail, text].map(csvCell)].join(','),
+  );
+  return `${['time,node,type,subject,detail,text', ...rows].join('\n')}\n`;
+}

@@ -1,0 +1,45 @@
+/** The journal of changes, and the marks that deployment scripts add to it. */
+import type { FromSchema } from 'json-schema-to-ts';
+import type { ApiRoute } from '../api-route.js';
+import { object } from '../object-schema.js';
+import { change } from '../schemas/changes.js';
+import { asOf } from '../schemas/network.js';
+
+const response = object({
+  asOf,
+  changes: { type: 'array', items: change, description: 'Oldest first' },
+  omitted: { type: 'integer', description: 'The number of older changes that did not fit in the answer' },
+  withoutJournal: {
+    type: 'array',
+    items: { type: 'string' },
+    description: 'Names of the selected nodes whose changes are unknown, because they are too old or keep no journal',
+  },
+});
+
+export type Change = FromSchema<typeof change>;
+export type ChangesResponse = FromSchema<typeof response>;
+
+export const listChanges = {
+  method: 'GET',
+  path: '/v1/changes',
+  summary: 'What changed on the machines, also on missing ones: upgrades, restarts, rollouts, reboots and marks',
+  query: {
+    from: { type: 'string', description: 'Start, by default `24h`: ISO 8601 with a time zone, or how long ago' },
+    node: {
+      type: 'string',
+      description: 'Id or name of a node; by default all. Marks of the network are always listed',
+    },
+  },
+  response,
+} as const satisfies ApiRoute;
+
+export const addMark = {
+  method: 'POST',
+  path: '/v1/changes',
+  summary: 'Add a mark, such as `deploy 42`, which findings of the next 15 minutes name',
+  query: {
+    text: { type: 'string', description: 'Required: what was changed, in at most 120 bytes' },
+    node: { type: 'string', description: 'Id or name of the machine that was changed; by default the whole network' },
+  },
+  response,
+} as const satisfies ApiRoute;

@@ -1,0 +1,28 @@
+/** Changes of machines, such as upgrades and restarts, and the marks that people add. */
+import { object } from '../object-schema.js';
+import { nodeId } from './node.js';
+
+export const change = object({
+  type: {
+    type: 'string',
+    description:
+      'Such as `kernel`, `upgraded`, `restarted`, `rollout` or `mark` (docs/changes.md). Later releases may add types',
+  },
+  subject: {
+    type: 'string',
+    description: 'What changed, such as `nginx.service`, or the text of a mark; empty if the machine hides the name',
+  },
+  detail: { type: 'string', description: 'Such as the new version of a package; may be empty' },
+  text: { type: 'string', description: 'The change for people, such as `postgresql-16 was upgraded`' },
+  time: { type: 'string', format: 'date-time', description: 'By the clock of the answering node' },
+  node: { type: 'string', description: 'Id of the node whose machine changed; empty for a mark of the whole network' },
+  name: { type: 'string', description: 'Name of that node; empty for a mark of the whole network' },
+  signer: { ...nodeId, description: 'The node whose signed journal contains the change' },
+});
+
+export const sharedFact = object({
+  type: { type: 'string', description: 'The type of a change, or `trait`' },
+  subject: { type: 'string', description: 'The subject of the change, or the trait, such as `kernel 6.8.0-52`' },
+  machines: { type: 'integer', description: 'The number of machines that have a finding of this cause' },
+  text: { type: 'string', description: 'Such as `all 3, and no other machine, run kernel 6.8.0-52`' },
+});

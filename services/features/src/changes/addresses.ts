@@ -1,0 +1,26 @@
+/** Lists the addresses of this machine. A change names only the interface, because addresses must not spread in the network. */
+import type { NetworkInterfaceInfo } from 'node:os';
+import type { PresentThing } from './presence.js';
+
+/** Interfaces that come and go with containers and guests, or that carry the addresses of Kubernetes Services. */
+const virtualInterface = /^(?:veth|docker|br-|cali|cni|lxc|flannel|cilium|kube-|virbr|vnet|tap|podman)/;
+
+export function addressesOf(interfaces: NodeJS.Dict<readonly NetworkInterfaceInfo[]>): PresentThing[] {
+  const things = Object.entries(interfaces).flatMap(([name, addresses = []]) =>
+    addresses
+      .filter(
+        ({ internal, address }) => !internal && !virtualInterface.test(name) && !/^(?:fe80:|169\.254\.)/.test(address),
+      )
+      .map(({ address, family }) => ({
+        key: `${name} ${family === 'IPv6' ? prefixOf(address) : address}`,
+        subject: name,
+      })),
+  );
+  return [...new Map(things.map((thing) => [thing.key, thing])).values()];
+}
+
+/** Privacy extensions replace the second half of an IPv6 address every day, so only the first half counts. */
+function prefixOf(address: string): string {
+  const [start = ''] = address.split('::');
+  return [...start.split(':'), '0', '0', '0'].slice(0, 4).join(':');
+}

@@ -1,0 +1,77 @@
+/** What each type of change means: its words, and how likely it is to matter for a fault that follows. */
+import { type Change as ListedChange, printable } from '@starling/contract';
+import type { NodeId } from '@starling/gossip/format';
+import type { Change, ChangeType } from './record.js';
+
+interface TypeDefinition {
+  /** 3 for a change of software, 2 for a deliberate act on one part, 1 for what is often only a consequence. */
+  readonly weight: 1 | 2 | 3;
+  readonly describe: (change: Change) => string;
+}
+
+const describePackages =
+  (verb: string) =>
+  ({ subject, others }: Change): string => {
+    const names = subject === '' ? [] : subject.split(', ');
+    const isOne = names.length + others === 1;
+    const rest = `${others}${names.length > 0 ? ' more' : ''} ${others === 1 ? 'package' : 'packages'}`;
+    const parts = others === 0 ? names : [...names, rest];
+    const list = parts.length < 2 ? parts.join('') : `${parts.slice(0, -1).join(', ')} and ${parts.at(-1) ?? ''}`;
+    return `${list} ${isOne ? 'was' : 'were'} ${verb}`;
+  };
+
+const describeWorkload =
+  (predicate: string) =>
+  ({ subject }: Change): string =>
+    `${subject || 'a service'} ${predicate}`;
+
+const describePort =
+  (predicate: string) =>
+  ({ subject, detail }: Change): string =>
+    `port ${subject}${detail === '' ? '' : ` (${detail})`} ${predicate}`;
+
+export const typeDefinitions: Readonly<Record<ChangeType, TypeDefinition>> = {
+  mark: { weight: 3, describe: ({ subject }) => `"${subject}" was marked` },
+  boot: { weight: 2, describe: () => 'the machine was rebooted' },
+  kernel: { weight: 3, describe: ({ subject }) => `the machine was rebooted into kernel ${subject}` },
+  upgraded: { weight: 3, describe: describePackages('upgraded') },
+  installed: { weight: 3, describe: describePackages('installed') },
+  removed: { weight: 3, describe: describePackages('removed') },
+  packages: { weight: 3, describe: () => 'packages were changed' },
+  started: { weight: 1, describe: describeWorkload('was started') },
+  restarted: { weight: 2, describe: describeWorkload('was restarted') },
+  stopped: { weight: 1, describe: describeWorkload('stopped') },
+  rollout: { weight: 3, describe: describeWorkload('was rolled out') },
+  'port-opened': { weight: 1, describe: describePort('began to listen') },
+  'port-closed': { weight: 1, describe: describePort('stopped listening') },
+  mounted: { weight: 1, describe: ({ subject }) => `${subject} was mounted` },
+  unmounted: { weight: 1, describe: ({ subject }) => `${subject} was unmounted` },
+  'address-added': { weight: 1, describe: ({ subject }) => `${subject} got a new address` },
+  'address-removed': { weight: 1, describe: ({ subject }) => `${subject} lost an address` },
+  renamed: { weight: 2, describe: ({ subject, detail }) => `${detail} was renamed to ${subject}` },
+  'clock-step': { weight: 2, describe: ({ subject }) => `the clock was set ${subject}` },
+  policy: { weight: 2, describe: ({ subject }) => `policy ${subject} was applied` },
+  version: { weight: 3, describe: ({ subject, detail }) => `Starling ${subject} replaced ${detail}` },
+};
+
+/** A change as the whole network sees it. Its time is by the clock of this node. */
+export interface PlacedChange extends Change {
+  /** The node whose machine changed; null for a mark of the whole network. */
+  readonly node: NodeId | null;
+  readonly signer: NodeId;
+}
+
+/** Returns the change as the API shows it. Any node can choose the texts, so they are made printable. */
+export function toListedChange(change: PlacedChange, nameOf: (node: NodeId) => string): ListedChange {
+  const { type, subject, detail, atMs, node, signer } = change;
+  return {
+    type,
+    subject: printable(subject),
+    detail: printable(detail),
+    text: printable(typeDefinitions[type].describe(change)),
+    time: new Date(atMs).toISOString(),
+    node: node ?? '',
+    name: node === null ? '' : nameOf(node),
+    signer,
+  };
+}

@@ -1,0 +1,78 @@
+/** The routes that list changes and add marks. */
+import { type ChangesResponse, findNodes, type NodeStatus, ProblemError, type RouteHandlers } from '@starling/contract';
+import { readTime } from '@starling/runtime';
+import type { FeatureContext } from '../feature.js';
+import { type FinderView, finderViewOf } from '../finder.js';
+import { type PlacedChange, toListedChange } from './change-types.js';
+import { changesBetween, observedJournalOf } from './network-journal.js';
+import { type Change, makeChange, maxSubjectBytes } from './record.js';
+
+/** An answer has at most this many changes; the newest are kept. */
+const maxListed = 5_000;
+
+export function changeHandlers(
+  { network, self, clock }: Pick<FeatureContext, 'network' | 'self' | 'clock'>,
+  addMark: (mark: Change) => Promise<void>,
+): Pick<RouteHandlers, 'listChanges' | 'addMark'> {
+  const currentView = (): FinderView =>
+    finderViewOf({
+      asOf: network.asOf(),
+      nodes: network.statuses(),
+      record: (kind, node) => network.record(kind, node),
+    });
+  return {
+    listChanges: ({ query: { from = '24h', node } }) => {
+      const view = currentView();
+      // In a query, an unescaped "+" is a space.
+      const start = readTime(from.replace(/(?<=T.*\d) (?=\d\d:?\d\d$)/, '+'), clock.now().wallMs);
+      if (!start.ok) throw new ProblemError('malformed-request', `from: ${start.reason}.`);
+      const only = node === undefined ? undefined : findNode(view.nodes, node);
+      const changes = changesBetween(view, start.value, Number.POSITIVE_INFINITY).filter(
+        (change) => only === undefined || change.node === null || change.node === only.id,
+      );
+      const unknown = (only === undefined ? view.nodes : [only]).filter(
+        ({ id }) => observedJournalOf(view, id) === undefined,
+      );
+      return { ...answerOf(view, changes), withoutJournal: unknown.map(({ id }) => view.nameOf(id)) };
+    },
+    addMark: async ({ query: { text = '', node } }) => {
+      const view = currentView();
+      const machine = node === undefined ? undefined : findNode(view.nodes, node);
+      const mark = makeChange('mark', clock.now().wallMs, readMarkText(text), machine?.name);
+      await addMark(mark);
+      return answerOf(view, [{ ...mark, node: machine?.id ?? null, signer: self.id }]);
+    },
+  };
+}
+
+function answerOf({ asOf, nameOf }: FinderView, changes: readonly PlacedChange[]): ChangesResponse {
+  const listed = [...changes].sort((a, b) => a.atMs - b.atMs).slice(-maxListed);
+  return {
+    asOf,
+    changes: listed.map((change) => toListedChange(change, nameOf)),
+    omitted: changes.length - listed.length,
+    withoutJournal: [],
+  };
+}
+
+/** A text from a script may have line breaks, such as the subject of a commit. @throws ProblemError */
+function readMarkText(text: string): string {
+  const line = text.replaceAll(/\s+/g, ' ').trim();
+  if (line === '') throw new ProblemError('malformed-request', 'A mark needs a text, such as "deploy 42".');
+  const bytes = Buffer.byteLength(line);
+  if (bytes > maxSubjectBytes)
+    throw new ProblemError(
+      'malformed-request',
+      `The text of the mark has ${bytes} bytes. Shorten it to ${maxSubjectBytes}.`,
+    );
+  return line;
+}
+
+/** @throws ProblemError */
+function findNode(nodes: readonly NodeStatus[], text: string): NodeStatus {
+  const [found, ...others] = findNodes(nodes, text);
+  if (found === undefined) throw new ProblemError('unknown-node', `No node is named "${text}".`);
+  if (others.length === 0) return found;
+  const ids = [found, ...others].map(({ id }) => id);
+  throw new ProblemError('ambiguous-name', `${ids.length} nodes match. Use an id: ${ids.join(', ')}`);
+}

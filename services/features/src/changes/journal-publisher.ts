@@ -1,0 +1,46 @@
+/** Decides when a node publishes its journal, so that all journals together have a bounded cost (PROTOCOL 4.16). */
+import { TokenBucket } from '@starling/gossip';
+import type { FeatureContext } from '../feature.js';
+import { fitChanges, withoutNames } from './journal.js';
+import { type Change, type Journal, journalKind, maxChanges, maxJournalBytes } from './record.js';
+
+/** The journals of all machines together cost each node at most this many bytes per second, in the long run. */
+const networkBytesPerSecond = 1_000;
+/** Above this many members, a node publishes only a part of its journal. */
+const maxNodesForWholeJournal = 200;
+const maxChangesInLargeNetwork = 12;
+/** A machine that has been calm can publish this many full journals in a row. */
+const burstRecords = 3;
+
+export interface JournalPublisherOptions extends Pick<FeatureContext, 'publish'> {
+  readonly header: Omit<Journal, 'changes'>;
+  readonly showsNames: boolean;
+  readonly nodeCount: () => number;
+}
+
+export class JournalPublisher {
+  readonly #options: JournalPublisherOptions;
+  /** Counts whole journals. Its clock runs more slowly as the network grows, which lowers its rate. */
+  readonly #budget = new TokenBucket(networkBytesPerSecond / maxJournalBytes, burstRecords, 0);
+  #budgetClockMs = 0;
+  #updatedAtMs: number | null = null;
+  #published: readonly Change[] | null = null;
+
+  constructor(options: JournalPublisherOptions) {
+    this.#options = options;
+  }
+
+  /** Publishes the changes with the next sample if they are new and the budget allows it. An urgent record never waits. */
+  update(changes: readonly Change[], monotonicMs: number, isUrgent = false): void {
+    const { header, showsNames, nodeCount, publish } = this.#options;
+    this.#budgetClockMs += (monotonicMs - (this.#updatedAtMs ?? monotonicMs)) / Math.max(1, nodeCount());
+    this.#updatedAtMs = monotonicMs;
+    if (changes === this.#published || (!header.isObserving && changes.length === 0)) return;
+    if (!isUrgent && this.#budget.available(this.#budgetClockMs) <= 0) return;
+    const maxCount = nodeCount() > maxNodesForWholeJournal ? maxChangesInLargeNetwork : maxChanges;
+    const journal = { ...header, changes: fitChanges(showsNames ? changes : changes.map(withoutNames), maxCount) };
+    this.#budget.spend(journalKind.encode(journal).length / maxJournalBytes, this.#budgetClockMs);
+    this.#published = changes;
+    publish(journalKind, journal, { isUrgent });
+  }
+}

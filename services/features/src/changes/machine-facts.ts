@@ -1,0 +1,36 @@
+/** Facts that a machine has one of, such as its kernel, and the changes between two states of these facts. */
+import { release } from 'node:os';
+import type { SystemFiles } from '../consumers/system-files.js';
+import { type Change, makeChange } from './record.js';
+
+/** An empty text stands for a fact that is unknown. */
+export interface MachineFacts {
+  readonly bootId: string;
+  readonly kernel: string;
+  readonly name: string;
+  readonly version: string;
+  readonly policy: string;
+}
+
+export function readSystemFacts(
+  files: SystemFiles,
+): Pick<MachineFacts, 'bootId' | 'kernel'> & { readonly system: string } {
+  return {
+    bootId: files.read('/proc/sys/kernel/random/boot_id').trim(),
+    kernel: files.read('/proc/sys/kernel/osrelease').trim() || release(),
+    system: /^PRETTY_NAME=["']?([^"'\n]+)/m.exec(files.read('/etc/os-release'))?.[1] ?? '',
+  };
+}
+
+/** `bootMs` and `nowMs` are Unix times. */
+export function changesOfFacts(before: MachineFacts, now: MachineFacts, bootMs: number, nowMs: number): Change[] {
+  const differs = (fact: keyof MachineFacts): boolean =>
+    before[fact] !== now[fact] && before[fact] !== '' && now[fact] !== '';
+  const changes: Change[] = [];
+  if (differs('kernel')) changes.push(makeChange('kernel', bootMs, now.kernel, before.kernel));
+  else if (differs('bootId')) changes.push(makeChange('boot', bootMs));
+  if (differs('name')) changes.push(makeChange('renamed', nowMs, now.name, before.name));
+  if (differs('version')) changes.push(makeChange('version', nowMs, now.version, before.version));
+  if (now.policy !== '' && now.policy !== before.policy) changes.push(makeChange('policy', nowMs, now.policy));
+  return changes;
+}

@@ -1,0 +1,135 @@
+/**
+ * Answers the first question in an incident: what changed?
+ *
+ * Each node observes its own machine (observer.ts): boots, package runs, units, containers and pods, ports, mounts,
+ * addresses and the clock. It keeps the newest changes in a journal, leaves out routine ones (presence.ts, journal.ts),
+ * and publishes the journal as a signed record, which outlives the machine. `starling mark` adds a change by hand.
+ *
+ * Every node then reads all journals, and gives each finding at most two changes from the 15 minutes before the finding
+ * began (preceding.ts), or a change or trait that only the affected machines have (shared-facts.ts):
+ *
+ *     db-1: missing because it stopped answering, since 06:12 UTC; 4 min before: postgresql-16 was upgraded
+ */
+import { networkInterfaces, uptime } from 'node:os';
+import { readBoolean, setting } from '@starling/runtime';
+import { conditionsKind } from '../conditions/record.js';
+import { consumerSettings, publishesNames } from '../consumers/setting.js';
+import { openSystemFiles } from '../consumers/system-files.js';
+import type { Feature, Reading } from '../feature.js';
+import { addressesOf } from './addresses.js';
+import { changeHandlers } from './handlers.js';
+import { JournalPublisher } from './journal-publisher.js';
+import { readSystemFacts } from './machine-facts.js';
+import { emptyState, MachineObserver } from './observer.js';
+import { withPrecedingChanges } from './preceding.js';
+import type { PresentThing } from './presence.js';
+import { RunningWorkloads } from './running-workloads.js';
+import { journalFile, parseState, serializeState } from './stored-journal.js';
+
+const settings = {
+  ...consumerSettings,
+  changes: setting(
+    'CHANGES',
+    'true',
+    readBoolean,
+    'Keeps and publishes a journal of what changes on this machine, such as upgrades and restarts. With `false`, the node still takes marks and names the changes of other machines.',
+  ),
+} as const;
+
+/** Several conditions may begin at once, and one look at the machine serves them all. */
+const minUrgentGapMs = 2_000;
+
+export const changesFeature: Feature<typeof settings> = {
+  settings,
+  start: async (context) => {
+    const { self, network, clock, publish, guard } = context;
+    const { root } = context.machine;
+    const isObserving = context.settings.changes;
+    const file = context.storage(journalFile);
+    const stored = (await file.read(parseState)) ?? emptyState;
+    const { bootId, kernel, system } = readSystemFacts(openSystemFiles(root));
+    const workloads = new RunningWorkloads(root);
+    let completeReadings: readonly Reading[] = [];
+    const observer = new MachineObserver(
+      {
+        root,
+        facts: () => ({ bootId, kernel, name: self.name, version: self.version, policy: '' }),
+        uptimeMs: () => 1_000 * uptime(),
+        lists: {
+          workloads: () => workloads.list(),
+          ports: () => null,
+          mounts: () => mountsOf(completeReadings),
+          // A container has addresses of its own, which are not those of the machine.
+          addresses: () => (root === '' ? readAddresses() : null),
+        },
+      },
+      isObserving ? stored : { ...emptyState, changes: stored.changes.filter(({ type }) => type === 'mark') },
+    );
+    const publisher = new JournalPublisher({
+      header: isObserving ? { isObserving, kernel, system } : { isObserving, kernel: '', system: '' },
+      showsNames: publishesNames(context.settings.consumers, root),
+      nodeCount: () => network.nodeCount(),
+      publish,
+    });
+    let savedText = serializeState(observer.state);
+    let savedChanges = observer.journal.changes;
+    const save = async (): Promise<void> => {
+      const text = serializeState(observer.state);
+      savedChanges = observer.journal.changes;
+      if (text !== savedText) await file.write((savedText = text));
+    };
+    const update = (isUrgent: boolean): Promise<void> | undefined => {
+      if (isObserving) observer.observe(clock.now(), isUrgent);
+      publisher.update(observer.journal.changes, clock.now().monotonicMs, isUrgent);
+      // A routine alone is no reason to write to the disk.
+      return observer.journal.changes === savedChanges ? undefined : save();
+    };
+    guard(() => update(false));
+    await save();
+
+    // A notification follows a new condition at once, so the journal must not wait for its next turn.
+    let conditionIds: readonly string[] = [];
+    let urgentAtMs = Number.NEGATIVE_INFINITY;
+    network.onRecord(conditionsKind, (node, conditions) => {
+      if (node !== self.id) return;
+      const hasBegun = conditions.some(({ id }) => !conditionIds.includes(id));
+      conditionIds = conditions.map(({ id }) => id);
+      if (!hasBegun || clock.now().monotonicMs - urgentAtMs < minUrgentGapMs) return;
+      urgentAtMs = clock.now().monotonicMs;
+      guard(() => update(true));
+    });
+    return {
+      review: withPrecedingChanges,
+      reviewStage: 'annotate',
+      handlers: changeHandlers(context, async (mark) => {
+        observer.journal.add(mark);
+        publisher.update(observer.journal.changes, clock.now().monotonicMs, true);
+        await save();
+      }),
+      onReadings: (readings, isComplete) => {
+        if (!isComplete) return;
+        completeReadings = readings;
+        void update(false);
+      },
+      stop: save,
+    };
+  },
+};
+
+/** Every local file system has this series, even one that the node may not enter. Returns null before the first reading. */
+function mountsOf(readings: readonly Reading[]): PresentThing[] | null {
+  const mountpoints = readings.flatMap(({ metric }) =>
+    metric.name === 'starling.filesystem.read_only' ? (metric.attributes['system.filesystem.mountpoint'] ?? []) : [],
+  );
+  const ofMachine = mountpoints.filter((path) => !/\/(?:kubelet|docker|containers|containerd|lxd|incus)\//.test(path));
+  return mountpoints.length === 0 ? null : ofMachine.map((path) => ({ key: path, subject: path }));
+}
+
+/** Returns null where a sandbox forbids the netlink socket that lists the interfaces. */
+function readAddresses(): PresentThing[] | null {
+  try {
+    return addressesOf(networkInterfaces());
+  } catch {
+    return null;
+  }
+}

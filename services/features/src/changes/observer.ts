@@ -1,0 +1,107 @@
+/** Reads the sources of changes on this machine, and writes what they show into the journal. The caller passes the time. */
+import { formatSpan } from '@starling/contract';
+import type { Now } from '@starling/gossip';
+import { MachineJournal, type Occurrences } from './journal.js';
+import { changesOfFacts, type MachineFacts } from './machine-facts.js';
+import { PackageLog, type PackagePosition } from './package-log.js';
+import { PresenceTracker, type PresenceTypes, type PresentThing } from './presence.js';
+import { type Change, makeChange } from './record.js';
+
+/** What a node stores between two starts. */
+export interface ObserverState {
+  readonly changes: readonly Change[];
+  readonly occurrences: Occurrences;
+  readonly facts: MachineFacts | null;
+  readonly packages: PackagePosition | null;
+}
+
+export const emptyState: ObserverState = { changes: [], occurrences: {}, facts: null, packages: null };
+
+type ListName = 'workloads' | 'ports' | 'mounts' | 'addresses';
+
+export interface MachineSources {
+  /** The path of the machine's files; empty outside of containers. */
+  readonly root: string;
+  readonly facts: () => MachineFacts;
+  /** The time since the boot, including the time in which the machine was suspended. */
+  readonly uptimeMs: () => number;
+  /** Each function returns null while its list is unknown. */
+  readonly lists: Readonly<Record<ListName, () => readonly PresentThing[] | null>>;
+}
+
+const typesOfLists: Readonly<Record<ListName, PresenceTypes>> = {
+  workloads: { came: 'started', went: 'stopped', returned: 'restarted' },
+  ports: { came: 'port-opened', went: 'port-closed', returned: 'port-opened' },
+  mounts: { came: 'mounted', went: 'unmounted', returned: 'mounted' },
+  addresses: { came: 'address-added', went: 'address-removed', returned: 'address-added' },
+};
+
+const listIntervalMs = 30_000;
+/** What starts this soon after a boot is part of the boot. */
+const bootDurationMs = 5 * 60_000;
+/** NTP corrects smaller errors gradually. */
+const minClockStepMs = 5_000;
+
+export class MachineObserver {
+  readonly journal: MachineJournal;
+  readonly #sources: MachineSources;
+  readonly #packages: PackageLog;
+  readonly #trackers = new Map<ListName, PresenceTracker>();
+  #facts: MachineFacts | null;
+  #workloads: readonly PresentThing[] = [];
+  #listedAtMs = Number.NEGATIVE_INFINITY;
+  #previous: (Now & { readonly bootMs: number }) | null = null;
+
+  constructor(sources: MachineSources, state: ObserverState) {
+    this.journal = new MachineJournal(state.changes, state.occurrences);
+    this.#sources = sources;
+    this.#packages = new PackageLog(sources.root, state.packages);
+    this.#facts = state.facts;
+    for (const [name, types] of Object.entries(typesOfLists))
+      this.#trackers.set(name as ListName, new PresenceTracker(types));
+  }
+
+  get state(): ObserverState {
+    const { changes, occurrences } = this.journal;
+    return { changes, occurrences, facts: this.#facts, packages: this.#packages.position };
+  }
+
+  /** Checks clock, facts and packages, which costs two system calls. The lists are read every 30 s, or now if `isUrgent`. */
+  observe(now: Now, isUrgent = false): void {
+    const uptimeMs = this.#sources.uptimeMs();
+    const bootMs = now.wallMs - uptimeMs;
+    const changes = this.#checkClock(now, bootMs);
+    const facts = this.#sources.facts();
+    if (this.#facts !== null) changes.push(...changesOfFacts(this.#facts, facts, bootMs, now.wallMs));
+    this.#facts = facts;
+    // Measurements are not exactly periodic, and a list that is read a second early must not wait for the next one.
+    if (isUrgent || now.monotonicMs - this.#listedAtMs >= listIntervalMs - 2_000) {
+      this.#listedAtMs = now.monotonicMs;
+      for (const [name, tracker] of this.#trackers) {
+        const things = this.#sources.lists[name]();
+        if (things === null) continue;
+        if (name === 'workloads') this.#workloads = things;
+        changes.push(...tracker.update(things, now.wallMs, uptimeMs < bootDurationMs));
+      }
+    }
+    const isRunning = (packageName: string): boolean =>
+      this.#workloads.some(({ subject }) => subject.split(/[-.@]/)[0] === packageName.split('-')[0]);
+    changes.push(...this.#packages.read(isRunning));
+    for (const change of changes) this.journal.add(change);
+  }
+
+  /** A step moves the wall clock against both other clocks. A suspend moves it only against the monotonic clock. */
+  #checkClock(now: Now, bootMs: number): Change[] {
+    const previous = this.#previous;
+    this.#previous = { ...now, bootMs };
+    if (previous === null) return [];
+    const stepMs = Math.round(bootMs - previous.bootMs);
+    const driftMs = now.wallMs - previous.wallMs - (now.monotonicMs - previous.monotonicMs);
+    if (Math.abs(stepMs) < minClockStepMs || Math.abs(driftMs) < minClockStepMs) return [];
+    this.journal.shift(previous.bootMs - minClockStepMs, previous.wallMs, stepMs);
+    for (const tracker of this.#trackers.values()) tracker.shift(stepMs);
+    return [
+      makeChange('clock-step', now.wallMs, `${formatSpan(Math.abs(stepMs) / 1_000)} ${stepMs > 0 ? 'ahead' : 'back'}`),
+    ];
+  }
+}

@@ -1,0 +1,113 @@
+/** Chooses the changes that a finding names. The choice is a pure function of the journals, so all nodes agree. */
+import type { Finding } from '@starling/contract';
+import type { NodeId } from '@starling/gossip/format';
+import type { FinderView } from '../finder.js';
+import { type PlacedChange, toListedChange, typeDefinitions } from './change-types.js';
+import { changesBetween } from './network-journal.js';
+import { findSharedFact, type SharedFact, sharedWindowMs } from './shared-facts.js';
+
+/** A finding names changes from this long before it began. */
+export const precedingWindowMs = 15 * 60_000;
+/** A finding names at most this many facts. A change or trait that several machines share counts as one. */
+const maxNamed = 2;
+/** Package logs and some findings have times in whole seconds. */
+const toleranceMs = 1_000;
+/** A shorter name, such as `at` or `ed`, occurs in the text of a finding by chance. */
+const minRelatedLength = 3;
+
+type ChangesByNode = ReadonlyMap<NodeId | null, readonly PlacedChange[]>;
+
+/** Returns the findings with their fields `changes` and `shared`. */
+export function withPrecedingChanges(findings: readonly Finding[], view: FinderView): readonly Finding[] {
+  const startsMs = findings.flatMap(({ since }) => (since === null ? [] : Date.parse(since)));
+  if (startsMs.length === 0) return findings;
+  const firstStartMs = startsMs.reduce((a, b) => Math.min(a, b));
+  const changes = changesBetween(view, firstStartMs - sharedWindowMs, Date.parse(view.asOf.time) + toleranceMs);
+  const byNode = groupBy(changes, ({ node }) => node);
+  const machineFindings = findings.filter(({ node }) => node !== '');
+  const sharedByCause = new Map<string, SharedFact | null>();
+  for (const [cause, group] of groupBy(machineFindings, (finding) => finding.cause))
+    sharedByCause.set(cause, findSharedFact(group, byNode, view));
+
+  return findings.map((finding) => {
+    const shared = finding.node === '' ? null : (sharedByCause.get(finding.cause) ?? null);
+    const named = chooseChanges(finding, candidatesFor(finding, changes, byNode, view))
+      .filter(({ type, subject }) => type !== shared?.type || subject !== shared.subject)
+      .slice(0, shared === null ? maxNamed : maxNamed - 1)
+      .sort((a, b) => b.atMs - a.atMs);
+    if (named.length === 0 && shared === null) return finding;
+    return {
+      ...finding,
+      ...(named.length > 0 && { changes: named.map((change) => toListedChange(change, view.nameOf)) }),
+      ...(shared !== null && { shared }),
+    };
+  });
+}
+
+/**
+ * Returns the marks of the network and the changes of the finding's machines. A finding about a service or a workload
+ * has no machine of its own, so it also gets the changes of any machine or workload that its sentence mentions.
+ */
+function candidatesFor(
+  finding: Finding,
+  all: readonly PlacedChange[],
+  byNode: ChangesByNode,
+  { nameOf }: FinderView,
+): PlacedChange[] {
+  const startMs = Date.parse(finding.since ?? '');
+  const isInWindow = ({ atMs }: PlacedChange): boolean =>
+    atMs >= startMs - precedingWindowMs && atMs <= startMs + toleranceMs;
+  const places = new Set([null, ...finding.subject.nodes]);
+  if (finding.node !== '') return [...places].flatMap((node) => byNode.get(node) ?? []).filter(isInWindow);
+  const words = wordsOf([finding.sentence, ...Object.values(finding.evidence)].join(' '));
+  const isMentioned = ({ node, subject }: PlacedChange): boolean =>
+    (subject.includes('/') && words.has(subject.toLowerCase())) ||
+    (node !== null && words.has(nameOf(node).toLowerCase()));
+  return all.filter((change) => isInWindow(change) && (places.has(change.node) || isMentioned(change)));
+}
+
+/** Returns one change for each subject, the most telling first: related to the finding, then weighty, then recent. */
+function chooseChanges(finding: Finding, candidates: readonly PlacedChange[]): PlacedChange[] {
+  if (candidates.length === 0) return [];
+  const text = `${finding.id} ${finding.node === '' ? finding.sentence : finding.text}`.toLowerCase();
+  const scoreOf = (change: PlacedChange): number =>
+    typeDefinitions[change.type].weight + (isRelated(change, text) ? 3 : 0);
+  const ranked = candidates
+    .filter((change) => !restatesFinding(change, text))
+    .sort((a, b) => scoreOf(b) - scoreOf(a) || b.atMs - a.atMs || a.signer.localeCompare(b.signer));
+  const bySubject = groupBy(ranked, ({ type, subject }) => subject || type);
+  return [...bySubject.values()].map(([best]) => best);
+}
+
+/** Whether the finding mentions the subject: `nginx.service` is related to "most: nginx.service", and `postgresql-16` to "(postgres)". */
+function isRelated({ type, subject }: PlacedChange, text: string): boolean {
+  if (type === 'mark') return false;
+  return subject.split(', ').some((name) => {
+    const [stem = ''] = name.replace(/^(?:container|guest) /, '').split(/[-.@]/);
+    const start = stem.toLowerCase().slice(0, stem.includes('/') ? undefined : 8);
+    return start.length >= minRelatedLength && text.split(/[^a-z0-9/_]+/).some((word) => word.startsWith(start));
+  });
+}
+
+/** "Port 5432 stopped listening" is no news before the finding that port 5432 has stopped listening. */
+function restatesFinding({ type, subject }: PlacedChange, text: string): boolean {
+  if (type === 'port-closed') return text.includes(`port ${subject} `);
+  return type === 'stopped' && subject !== '' && text.startsWith(`unit-failed:${subject.toLowerCase()}`);
+}
+
+/** Returns the names in a text, both with and without their path: `tcp://db-1:5432` has `db-1`, and `shop/web` has itself. */
+function wordsOf(text: string): ReadonlySet<string> {
+  const lowerCase = text.toLowerCase();
+  const withPaths = lowerCase.match(/[a-z0-9][\w.-]*\/[\w.-]*[a-z0-9]/g) ?? [];
+  return new Set([...withPaths, ...(lowerCase.match(/[a-z0-9](?:[\w.-]*[a-z0-9])?/g) ?? [])]);
+}
+
+function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
+  const groups = new Map<Key, [Item, ...Item[]]>();
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group === undefined) groups.set(keyOf(item), [item]);
+    else group.push(item);
+  }
+  return groups;
+}

@@ -1,0 +1,101 @@
+/** Lists the units, containers and pods that run on a machine, from the directories of its control groups. Jobs are left out. */
+import { lstatSync, type Stats } from 'node:fs';
+import { openCgroups } from '../consumers/cgroups.js';
+import { openSystemFiles, type SystemFiles } from '../consumers/system-files.js';
+import { findWorkloads, PodNames } from '../consumers/workloads.js';
+import type { PresentThing } from './presence.js';
+
+const unitDirectories = [
+  '/etc/systemd/system',
+  '/run/systemd/transient',
+  '/usr/lib/systemd/system',
+  '/lib/systemd/system',
+];
+/** Units that serve one command, connection or login, and the helpers of systemd that start on demand and end when idle. */
+const passingUnitPattern =
+  /^(?:run-[a-z]?[0-9a-f]+[-.]|.*@\d+-|user-runtime-dir@|(?:serial-|auto)?getty@|anacron\.|packagekit\.|fwupd\.|systemd-(?:hostnamed|timedated|localed)\.|starling-node\.)/;
+/** Kubernetes writes generated suffixes without vowels. */
+const suffix = '[bcdfghjklmnpqrstvwxz2456789]';
+/** The Job of a CronJob has the minute of its schedule in its name. */
+const cronJobPod = new RegExp(`-\\d{8}(?:-\\d+)?-${suffix}{5}$`);
+const deploymentPod = new RegExp(`^(.+)-(${suffix}{6,10})-${suffix}{5}$`);
+const generatedPod = new RegExp(`^(.+)-${suffix}{5}$`);
+const statefulPod = /-\d{1,4}$/;
+
+type Identity = Pick<PresentThing, 'key' | 'detail' | 'revisions' | 'isPermanent'>;
+
+export class RunningWorkloads {
+  readonly #root: string;
+  readonly #files: SystemFiles;
+  readonly #hierarchy: string;
+  readonly #podNames: PodNames;
+  /** What each group is, by path and instance, so that the files of a unit are looked up once for each of its starts. */
+  #identities = new Map<string, Identity | null>();
+
+  constructor(root: string) {
+    this.#root = root;
+    this.#files = openSystemFiles(root);
+    this.#hierarchy = openCgroups(this.#files).hierarchy;
+    this.#podNames = new PodNames(this.#files);
+  }
+
+  /** The pods of one Deployment or DaemonSet are one thing. */
+  list(): PresentThing[] {
+    const workloads = findWorkloads(this.#files, this.#hierarchy);
+    const podNames = workloads.some(({ podUid }) => podUid) ? this.#podNames.read() : new Map<string, string>();
+    const identities = new Map<string, Identity | null>();
+    const things = new Map<string, PresentThing>();
+    for (const { path, name, podUid } of workloads) {
+      const stats = this.#stat(this.#hierarchy + path);
+      if (stats === undefined) continue;
+      // A restart creates the group again under the same path.
+      const instance = `${path} ${stats.ino} ${stats.birthtimeMs}`;
+      let identity = this.#identities.get(instance);
+      if (identity === undefined)
+        identity = podUid === undefined ? this.#identifyService(name, path) : identifyPod(podNames.get(podUid));
+      if (identity !== undefined) identities.set(instance, identity);
+      if (identity === undefined || identity === null) continue;
+      const sibling = things.get(identity.key);
+      const createdMs = stats.birthtimeMs || stats.mtimeMs;
+      things.set(identity.key, {
+        ...(sibling !== undefined && (sibling.createdMs ?? 0) > createdMs ? sibling : identity),
+        subject: identity.key,
+        instances: [...(sibling?.instances ?? []), instance],
+        revisions: [...(sibling?.revisions ?? []), ...(identity.revisions ?? [])],
+        createdMs: Math.max(sibling?.createdMs ?? 0, createdMs),
+      });
+    }
+    this.#identities = identities;
+    return [...things.values()];
+  }
+
+  /** Returns null for a unit that a timer starts, or that belongs to a login. */
+  #identifyService(name: string, path: string): Identity | null {
+    if (!name.endsWith('.service')) return { key: name };
+    if (passingUnitPattern.test(name) || path.includes('/user@')) return null;
+    const timers = [name.replace(/\.service$/, '.timer'), name.replace(/@.*/, '@.timer')];
+    const exists = (file: string): boolean => this.#stat(file) !== undefined;
+    if (unitDirectories.some((directory) => timers.some((timer) => timer !== name && exists(`${directory}/${timer}`))))
+      return null;
+    return { key: name, isPermanent: exists(`/etc/systemd/system/multi-user.target.wants/${name}`) };
+  }
+
+  #stat(path: string): Stats | undefined {
+    try {
+      return lstatSync(this.#root + path, { throwIfNoEntry: false });
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+/** Returns null for the pod of a CronJob, and undefined for a pod that has no name yet or belongs to another kubelet. */
+function identifyPod(name: string | undefined): Identity | null | undefined {
+  if (name === undefined) return undefined;
+  if (cronJobPod.test(name)) return null;
+  const [, deployment, revision = ''] = deploymentPod.exec(name) ?? [];
+  if (deployment !== undefined) return { key: deployment, detail: revision, revisions: [revision], isPermanent: true };
+  // The pods of DaemonSets and of Jobs have names of the same form, so only their lifetime tells them apart.
+  const [, owner] = generatedPod.exec(name) ?? [];
+  return owner === undefined ? { key: name, isPermanent: statefulPod.test(name) } : { key: owner };
+}

@@ -1,0 +1,116 @@
+/** Finds a change or a trait that all machines with one fault have, and that no other machine has. */
+import { type Finding, type NodeStatus, printable } from '@starling/contract';
+import type { NodeId } from '@starling/gossip/format';
+import type { FinderView } from '../finder.js';
+import { type PlacedChange, typeDefinitions } from './change-types.js';
+import { observedJournalOf } from './network-journal.js';
+
+export type SharedFact = NonNullable<Finding['shared']>;
+
+/** A change that only the affected machines had is telling for much longer than a change of one machine. */
+export const sharedWindowMs = 24 * 3_600_000;
+/** Two machines often have a kernel or a label in common by chance, so a trait needs more machines than a change. */
+const minMachines = { change: 2, trait: 3 } as const;
+
+interface Comparison {
+  /** When the fault began on each affected machine, Unix time. */
+  readonly startsMs: ReadonlyMap<NodeId, number>;
+  readonly affected: readonly NodeStatus[];
+  readonly others: readonly NodeStatus[];
+}
+
+/** `findings` have one cause, and each is about one machine. Returns null if the machines share nothing. */
+export function findSharedFact(
+  findings: readonly Finding[],
+  changesByNode: ReadonlyMap<NodeId | null, readonly PlacedChange[]>,
+  view: FinderView,
+): SharedFact | null {
+  const startsMs = new Map(findings.map(({ node, since }) => [node, Date.parse(since ?? '')]));
+  if (startsMs.size < minMachines.change) return null;
+  const affected = view.nodes.filter(({ id }) => startsMs.has(id));
+  const others = view.nodes.filter(({ id, state }) => !startsMs.has(id) && state === 'alive');
+  // "No other machine" would be a guess while the changes of one machine are unknown.
+  const isKnown = ({ id }: NodeStatus): boolean => observedJournalOf(view, id) !== undefined;
+  if (others.length === 0 || !affected.every(isKnown) || !others.every(isKnown)) return null;
+  const comparison = { startsMs, affected, others };
+  return findSharedChange(comparison, changesByNode, view) ?? findSharedTrait(comparison, view);
+}
+
+function findSharedChange(
+  { startsMs, affected, others }: Comparison,
+  changesByNode: ReadonlyMap<NodeId | null, readonly PlacedChange[]>,
+  view: FinderView,
+): SharedFact | null {
+  const precedingOf = ({ id }: NodeStatus): PlacedChange[] => {
+    const startMs = startsMs.get(id) ?? Number.NaN;
+    return (changesByNode.get(id) ?? []).filter(({ atMs }) => atMs <= startMs && atMs >= startMs - sharedWindowMs);
+  };
+  const preceding = affected.map(precedingOf);
+  // A machine may have had the change before the window. Its whole journal and its present kernel show that.
+  const hasHad = ({ id }: NodeStatus, change: PlacedChange): boolean => {
+    const journal = observedJournalOf(view, id);
+    if (change.type === 'kernel') return journal?.kernel === change.subject;
+    const changes = change.detail === '' || change.type === 'mark' ? changesByNode.get(id) : journal?.changes;
+    return changes?.some((other) => overlaps(other, change)) === true;
+  };
+  const change = (preceding[0] ?? [])
+    .filter(({ type }) => typeDefinitions[type].weight > 1)
+    .sort((a, b) => typeDefinitions[b.type].weight - typeDefinitions[a.type].weight || b.atMs - a.atMs)
+    .find(
+      (candidate) =>
+        preceding.every((changes) => changes.some((other) => isSameChange(other, candidate))) &&
+        !others.some((node) => hasHad(node, candidate)),
+    );
+  if (change === undefined) return null;
+  const today = view.asOf.time.slice(0, 10);
+  const isToday = preceding.every((changes) =>
+    changes.some((other) => isSameChange(other, change) && new Date(other.atMs).toISOString().startsWith(today)),
+  );
+  const predicate = describeSharedChange(change, isToday ? 'today' : 'in the 24 h before');
+  return sharedFact(change.type, change.subject, affected.length, predicate);
+}
+
+type Identity = Pick<PlacedChange, 'type' | 'subject'>;
+
+function isSameChange(a: Identity, b: Identity): boolean {
+  // Hidden names say nothing about whether two machines had the same change.
+  const isHidden = a.subject === '' && a.type !== 'boot' && a.type !== 'packages';
+  return a.type === b.type && a.subject === b.subject && !isHidden;
+}
+
+/** Whether the two changes may concern the same thing: they have a package in common, or one hides its names. */
+function overlaps(a: Identity, b: Identity): boolean {
+  if (a.type !== b.type) return a.type === 'kernel' && b.type === 'boot';
+  return a.subject === '' || a.subject.split(', ').some((name) => b.subject.split(', ').includes(name));
+}
+
+function describeSharedChange(change: PlacedChange, when: string): string {
+  if (change.type === 'kernel') return `were rebooted into kernel ${change.subject} ${when}`;
+  if (change.type === 'boot') return `were rebooted ${when}`;
+  return `had this change ${when}: ${typeDefinitions[change.type].describe({ ...change, others: 0 })}`;
+}
+
+function findSharedTrait({ affected, others }: Comparison, view: FinderView): SharedFact | null {
+  const [first] = affected;
+  if (first === undefined || affected.length < minMachines.trait) return null;
+  const traits: readonly (readonly [verb: string, prefix: string, read: (node: NodeStatus) => string | undefined])[] = [
+    ['run', 'kernel ', ({ id }) => observedJournalOf(view, id)?.kernel],
+    ['run', '', ({ id }) => observedJournalOf(view, id)?.system],
+    ['run', 'Starling ', ({ version }) => version],
+    ...Object.keys(first.labels).map(
+      (key) => ['have the label', `${key}=`, (node: NodeStatus) => node.labels[key]] as const,
+    ),
+  ];
+  for (const [verb, prefix, read] of traits) {
+    const value = read(first) ?? '';
+    const hasTrait = (node: NodeStatus): boolean => read(node) === value;
+    if (value !== '' && affected.every(hasTrait) && !others.some(hasTrait))
+      return sharedFact('trait', prefix + value, affected.length, `${verb} ${prefix}${value}`);
+  }
+  return null;
+}
+
+function sharedFact(type: string, subject: string, machines: number, predicate: string): SharedFact {
+  const text = `${machines === 2 ? 'both' : `all ${machines}`}, and no other machine, ${predicate}`;
+  return { type, subject: printable(subject), machines, text: printable(text) };
+}

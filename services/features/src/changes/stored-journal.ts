@@ -1,0 +1,28 @@
+/** The file `changes.json`: the journal, and what a node must know at its next start to notice what changed meanwhile. */
+import { fromHex, toHex } from '@starling/gossip/format';
+import type { ObserverState } from './observer.js';
+import { journalKind } from './record.js';
+
+export const journalFile = { name: 'changes.json', maxBytes: 131_072, content: 'journal of changes' } as const;
+
+/** The changes are stored as the payload of a record, so that the file grows by the same rules as the record. */
+export function serializeState({ changes, occurrences, facts, packages }: ObserverState): string {
+  const journal = toHex(journalKind.encode({ isObserving: true, kernel: '', system: '', changes }));
+  return `${JSON.stringify({ journal, occurrences, facts, packages })}\n`;
+}
+
+/** @throws Error if the file is damaged */
+export function parseState(text: string): ObserverState {
+  const { journal, occurrences, facts, packages } = JSON.parse(text) as Omit<ObserverState, 'changes'> & {
+    journal: unknown;
+  };
+  const payload = typeof journal === 'string' ? fromHex(journal) : null;
+  const changes = payload === null ? undefined : journalKind.decode(payload)?.changes;
+  const isText = (value: unknown): boolean => typeof value === 'string';
+  const isValid =
+    Object.values(occurrences).every((timesMs) => timesMs.every(Number.isFinite)) &&
+    (facts === null || [facts.bootId, facts.kernel, facts.name, facts.version, facts.policy].every(isText)) &&
+    (packages === null || (isText(packages.path) && Number.isSafeInteger(packages.size) && packages.size >= 0));
+  if (changes === undefined || !isValid) throw new Error('The file is damaged');
+  return { changes, occurrences, facts, packages };
+}

@@ -1,0 +1,22 @@
+/** The setting that decides whether a node publishes the names of what runs on its machine. */
+import { existsSync } from 'node:fs';
+import { readOneOf, setting } from '@starling/runtime';
+
+export const consumerSettings = {
+  consumers: setting(
+    'CONSUMERS',
+    'auto',
+    readOneOf('auto', 'true', 'false'),
+    'Publishes the names of the pods, containers, units and processes that use most of this machine, have failed or have changed, and of changed packages; every member can read them. `auto`: unless the node runs in a container without `HOST_ROOT`.',
+  ),
+} as const;
+
+/** `root` is the path of the machine's files; it is empty outside of containers. */
+export function publishesNames(consumers: 'auto' | 'true' | 'false', root: string): boolean {
+  return consumers === 'auto' ? root !== '' || !isInContainer() : consumers === 'true';
+}
+
+/** There the node sees the memory of the machine but only its own processes, and would blame itself. */
+function isInContainer(): boolean {
+  return 'KUBERNETES_SERVICE_HOST' in process.env || existsSync('/.dockerenv') || existsSync('/run/.containerenv');
+}

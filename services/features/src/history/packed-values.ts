@@ -1,0 +1,62 @@
+/**
+ * Writes a series with one byte for each value, so that a peak does not flatten the other values (PROTOCOL 4.17).
+ *
+ * The byte counts steps on a logarithmic scale, and the steps are as fine as the range of the series allows: a disk that
+ * fills from 50 to 90 % is exact to 0.2 %, and a rate beside a peak of 1,000 times its size to 2.2 %. Every step is a power
+ * of two, so a value that is read and written again stays the same. A series with negative values has a linear scale.
+ */
+import type { Reader, Writer } from '@starling/gossip/format';
+
+/** Oldest first; undefined where nothing was measured. */
+export type Values = readonly (number | undefined)[];
+
+const scales = { linear: 0, logarithmic: 1 } as const;
+const maxStepByte = 253;
+const zeroByte = 254;
+const missingByte = 255;
+/** The coarsest logarithmic step is 2^(1/8), which errs by at most 4.5 %. The finest holds a Unix time to the second. */
+const logExponents = { min: -32, max: -3 } as const;
+/** The size of the fields beside the values, at most. */
+export const packedOverheadBytes = 14;
+
+export function writeValues(writer: Writer, values: Values): Writer {
+  const known = values.filter((value): value is number => Number.isFinite(value));
+  const isLinear = known.some((value) => value < 0);
+  const positions = isLinear ? known : known.filter((value) => value > 0).map(Math.log2);
+  const high = positions.length === 0 ? 0 : Math.max(...positions);
+  // A value of less than a billionth of the peak counts as zero.
+  const lowest = isLinear ? Number.NEGATIVE_INFINITY : high - (maxStepByte - 1) * 2 ** logExponents.max;
+  const low = Math.min(high, ...positions.filter((position) => position >= lowest));
+  const finestStep = isLinear ? Math.max(-low / 2 ** 31, 2 ** -1_000) : 2 ** logExponents.min;
+  // Dividing first avoids an overflow.
+  const exponent = Math.ceil(Math.log2(Math.max(high / (maxStepByte - 1) - low / (maxStepByte - 1), finestStep)));
+  const base = Math.round(low / 2 ** exponent);
+  const byteOf = (value: number | undefined): number => {
+    if (value === undefined || !Number.isFinite(value)) return missingByte;
+    const position = isLinear ? value : Math.log2(value);
+    return value === 0 || position < lowest ? zeroByte : Math.round(position / 2 ** exponent) - base;
+  };
+  writer
+    .u8(isLinear ? scales.linear : scales.logarithmic)
+    .svarint(exponent)
+    .svarint(base);
+  return writer.blob(Uint8Array.from(values, byteOf));
+}
+
+/** Checks and skips a series. Returns a function that decodes it, since most readers of a record need only one series. */
+export function readValues(
+  reader: Reader,
+  maxCount: number,
+): { readonly length: number; readonly decode: () => Values } {
+  const scale = reader.u8();
+  const step = 2 ** reader.svarint();
+  const base = reader.svarint();
+  const bytes = reader.blob(maxCount);
+  const valueOf = (byte: number): number =>
+    scale === scales.linear ? (base + byte) * step : 2 ** ((base + byte) * step);
+  if (scale > scales.logarithmic || !Number.isFinite(valueOf(0)) || !Number.isFinite(valueOf(maxStepByte)))
+    reader.fail();
+  const decodeByte = (byte: number): number | undefined =>
+    byte === missingByte ? undefined : byte === zeroByte ? 0 : valueOf(byte);
+  return { length: bytes.length, decode: () => Array.from(bytes, decodeByte) };
+}

@@ -1,0 +1,90 @@
+/**
+ * One series at one resolution, as in RRDtool: a ring with a slot for each interval. A slot carries the number of its
+ * interval, so a clock that is wrong for a while overwrites only the slots of that while, and never the whole past.
+ */
+import type { Reader, Writer } from '@starling/gossip/format';
+import { readValues, type Values, writeValues } from '../history/packed-values.js';
+import type { LongSeries } from './record.js';
+
+export class Ring {
+  readonly #count: number;
+  /** For each slot, how often the ring has been filled since 1970: the number of the interval, divided by `#count`. */
+  readonly #laps: Uint16Array;
+  /** NaN where nothing was measured. */
+  readonly #means: Float32Array;
+  readonly #maxima: Float32Array;
+  /** The interval that is being measured. Each value in `sum` is multiplied by its seconds. */
+  #open = { interval: 0, sum: 0, seconds: 0, max: 0 };
+
+  constructor(count: number) {
+    this.#count = count;
+    this.#laps = new Uint16Array(count);
+    this.#means = new Float32Array(count).fill(Number.NaN);
+    this.#maxima = new Float32Array(count).fill(Number.NaN);
+  }
+
+  /** Adds a value that stands for `seconds` of the interval with this number. */
+  add(interval: number, value: number, seconds: number): void {
+    if (interval !== this.#open.interval || this.#open.seconds === 0)
+      this.#open = { interval, sum: 0, seconds: 0, max: value };
+    const open = this.#open;
+    open.sum += value * seconds;
+    open.seconds += seconds;
+    open.max = Math.max(open.max, value);
+    this.#set(interval, open.sum / open.seconds, open.max);
+  }
+
+  /** Fills an interval that has no value with the result of another node. */
+  fill(interval: number, mean: number, max: number): void {
+    if (interval >= 0 && this.#get(this.#means, interval) === undefined) this.#set(interval, mean, max);
+  }
+
+  /** Returns the intervals before `endInterval`, from the first one that has a value. */
+  before(endInterval: number): Omit<LongSeries, 'metric'> {
+    let start = endInterval - this.#count;
+    while (start < endInterval && this.#get(this.#means, start) === undefined) start++;
+    const valuesOf = (slots: Float32Array): Values =>
+      Array.from({ length: endInterval - start }, (_, i) => this.#get(slots, start + i));
+    return { means: valuesOf(this.#means), maxima: valuesOf(this.#maxima) };
+  }
+
+  write(writer: Writer): void {
+    const { interval, sum, seconds, max } = this.#open;
+    writer.varint(interval).float64(sum).float64(seconds).float64(max);
+    // Neighbouring slots mostly have the same lap, so the laps are written as runs.
+    for (let start = 0, end = 0; start < this.#count; start = end) {
+      while (end < this.#count && this.#laps[end] === this.#laps[start]) end++;
+      writer.varint(end - start).varint(this.#laps[start] ?? 0);
+    }
+    writeValues(writeValues(writer, [...this.#means]), [...this.#maxima]);
+  }
+
+  /** Replaces the content by what `write` has written. */
+  read(reader: Reader): void {
+    this.#open = { interval: reader.varint(), sum: reader.float64(), seconds: reader.float64(), max: reader.float64() };
+    for (let start = 0; start < this.#count && !reader.failed;) {
+      const end = start + Math.max(1, reader.varintUpTo(this.#count));
+      this.#laps.fill(reader.varint(), start, end);
+      start = end;
+    }
+    for (const slots of [this.#means, this.#maxima])
+      slots.set(
+        readValues(reader, this.#count)
+          .decode()
+          .map((value) => value ?? Number.NaN),
+      );
+  }
+
+  #set(interval: number, mean: number, max: number): void {
+    const slot = interval % this.#count;
+    this.#laps[slot] = Math.floor(interval / this.#count);
+    this.#means[slot] = mean;
+    this.#maxima[slot] = max;
+  }
+
+  #get(slots: Float32Array, interval: number): number | undefined {
+    const slot = interval % this.#count;
+    const value = slots[slot];
+    return this.#laps[slot] === Math.floor(interval / this.#count) && Number.isFinite(value) ? value : undefined;
+  }
+}
