@@ -2,6 +2,7 @@
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import {
+  AddressMemory,
   type Log,
   LogOutput,
   createLog,
@@ -14,6 +15,7 @@ import { CertificateError } from '@starling/runtime/certificates';
 import { openMetricsPort } from '@starling/runtime/http';
 import closeWithGrace from 'close-with-grace';
 import { isExposed } from './access.js';
+import { openAddressFile } from './address-file.js';
 import { readCertificates, watchCertificates } from './certificates.js';
 import { gatewayLimits } from './gateway-limits.js';
 import { type Gateway, openGateway } from './gateway.js';
@@ -27,6 +29,8 @@ import { readTokenFile, TokenFileError } from './token.js';
 const exitCodes = { unavailable: 69, configuration: 78 } as const;
 const pageDir = path.resolve(import.meta.dirname, '../../../ui/dist');
 const stopDeadlineMs = 2_000;
+/** A slow lookup must leave enough time for the check of a target. */
+const lookupPatienceMs = 400;
 
 async function run(): Promise<void> {
   const help = settingsHelp(gatewaySettingDefinitions, process.argv.slice(2));
@@ -53,7 +57,12 @@ async function run(): Promise<void> {
     log.warn(
       'The page has no token: anyone who reaches it can read all values, silence notifications and forget nodes. Set STARLING_GATEWAY_TOKEN_FILE',
     );
+  const addresses = new AddressMemory({
+    file: settings.addressFile === null ? undefined : openAddressFile(settings.addressFile, log),
+    patienceMs: lookupPatienceMs,
+  });
   const gateway = await openGateway({
+    lookup: addresses.lookup,
     access: settings.tokenFile === null ? undefined : { scope: settings.tokenScope, token: () => token },
     settings,
     certificates,
@@ -71,7 +80,7 @@ async function run(): Promise<void> {
     await gateway.close();
     throw error;
   });
-  const stopTargets = watchTargetsFile(settings, additionalTargets, gateway, log);
+  const stopTargets = watchTargetsFile(settings, additionalTargets, { gateway, addresses }, log);
   const stopToken = watchTokenFile(settings, token, log, (changed) => {
     token = changed;
     if (settings.tokenScope === 'all') gateway.closeStreams();
@@ -109,7 +118,7 @@ async function run(): Promise<void> {
 function watchTargetsFile(
   { targetsFile, targets }: GatewaySettings,
   current: TargetSettings[],
-  gateway: Gateway,
+  { gateway, addresses }: { readonly gateway: Gateway; readonly addresses: AddressMemory },
   log: Log,
 ): () => void {
   if (targetsFile === null) return () => undefined;
@@ -118,6 +127,7 @@ function watchTargetsFile(
   const discovery = new TargetDiscovery({
     taken: targets.map(({ name }) => name),
     nameAt: (url) => gateway.nameAt(url),
+    resolve: (host) => addresses.resolve(host),
   });
   return pollFile({
     read: async () => discovery.expand(await readTargetsFile(targetsFile, targets)),

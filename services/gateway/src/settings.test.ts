@@ -26,6 +26,7 @@ describe('the settings', () => {
       listen: { host: '127.0.0.1', port: 8080 },
       metricsListen: { host: '127.0.0.1', port: 8081 },
       targetsFile: null,
+      addressFile: null,
       allowedHosts: [],
       log: { level: 'info', format: 'json' },
     });

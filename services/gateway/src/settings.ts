@@ -28,6 +28,8 @@ export interface GatewaySettings {
   readonly targets: ConfiguredTargets;
   /** File with additional targets. */
   readonly targetsFile: string | null;
+  /** File that keeps the last good addresses of the targets. */
+  readonly addressFile: string | null;
   /** Allowed host names besides those of loopback; `*.example.com` allows every name below example.com. */
   readonly allowedHosts: readonly string[];
   /** A line for the page. */
@@ -67,6 +69,12 @@ export const gatewaySettingDefinitions = {
     null,
     path,
     'File with additional nodes, one `name=https://host:port` per line. `*=https://host:port` stands for all nodes at the addresses of this host name. Changes take effect without a restart.',
+  ),
+  addressFile: setting(
+    'GATEWAY_ADDRESS_FILE',
+    null,
+    path,
+    'File in which the gateway keeps the last good addresses of its targets, so that it reaches them after a restart while DNS is down.',
   ),
   allowedHosts: setting(
     'GATEWAY_ALLOWED_HOSTS',

@@ -5,6 +5,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { AddressMemory } from '@starling/runtime';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createTestAuthority } from '../../../../test/support/authority.js';
 import { listenForTest, serveForTest } from '../../../../test/support/receiver-imitations.js';
@@ -113,6 +114,17 @@ describe('the route', async () => {
   const cert = authority.root;
   const serveTls = async () =>
     `https://127.0.0.1:${await listenForTest(createTlsServer(leaf, (_, response) => response.end()))}`;
+
+  it('reaches a remembered address while DNS fails, and still verifies the certificate by the host name', async () => {
+    const resolveHost = () => Promise.reject(Object.assign(new Error('DNS is down'), { code: 'EAI_AGAIN' }));
+    const memory = new AddressMemory({ resolveHost });
+    memory.remember('chat.test', ['127.0.0.1']);
+    const byName = (origin: string) => origin.replace('127.0.0.1', 'chat.test');
+    const options = { lookup: memory.lookup, authorities: cert };
+    expect(await send(byName(await serveForTest((_, response) => response.end())), options)).toBeNull();
+    // The certificate is valid for the address, but not for the name.
+    expect((await send(byName(await serveTls()), options))?.message).toContain('ERR_TLS_CERT_ALTNAME_INVALID');
+  });
 
   it('trusts the authorities of the system and of the setting, and otherwise says what to do', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'starling-ca-'));

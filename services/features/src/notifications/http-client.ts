@@ -1,4 +1,5 @@
 /** Requests to receivers. Only these obey the proxy variables and trust the authorities of the system. */
+import type { LookupFunction } from 'node:net';
 import { unescape } from 'node:querystring';
 import { readTextFile } from '@starling/runtime';
 import type { Dispatcher } from 'undici';
@@ -12,6 +13,8 @@ type Headers = Readonly<Record<string, string>>;
 export interface HttpClientOptions extends TrustOptions {
   readonly userAgent: string;
   readonly timeoutMs?: number;
+  /** Resolves the host names of receivers and proxies. */
+  readonly lookup?: LookupFunction;
 }
 
 export interface HttpRequest {
@@ -47,6 +50,11 @@ export class HttpClient {
       httpsProxy: proxyOf(environment, 'HTTPS_PROXY'),
       noProxy: environment['no_proxy'] ?? environment['NO_PROXY'] ?? '',
     };
+  }
+
+  get proxyHosts(): string[] {
+    const { httpProxy, httpsProxy } = this.#proxies;
+    return [httpProxy, httpsProxy].filter((url) => url !== '').map((url) => new URL(url).hostname);
   }
 
   /** @throws DeliveryError, which contains no more of the address than its host */
@@ -110,6 +118,7 @@ export class HttpClient {
     const { EnvHttpProxyAgent } = await import('undici');
     const tls = {
       secureContext: trustedContext(this.#options),
+      lookup: this.#options.lookup,
       autoSelectFamily: true,
       autoSelectFamilyAttemptTimeout: addressTimeoutMs,
     };

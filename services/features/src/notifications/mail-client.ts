@@ -1,5 +1,5 @@
 /** Delivers a mail over SMTP. The library is loaded at the first mail, because it takes 13 MiB. */
-import { connect, type Socket } from 'node:net';
+import { connect, type LookupFunction, type Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
 import { DeliveryError } from './delivery-queue.js';
 import { excerptWithout } from './excerpt.js';
@@ -9,6 +9,7 @@ import { addressTimeoutMs, type TrustOptions, trustedContext, untrustedAdvice } 
 
 export interface MailClientOptions extends TrustOptions {
   readonly timeoutMs?: number;
+  readonly lookup?: LookupFunction;
 }
 
 /** The fields that nodemailer adds to its errors. */
@@ -45,7 +46,14 @@ export class MailClient {
     const { createTransport } = await import('nodemailer');
     const { host, port, tls, login, from, to, greeting } = address;
     // Our own socket resolves the name as every other program does, and can be destroyed at the deadline.
-    const socket = connect({ host, port, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: addressTimeoutMs });
+    const { lookup } = this.#options;
+    const socket = connect({
+      host,
+      port,
+      lookup,
+      autoSelectFamily: true,
+      autoSelectFamilyAttemptTimeout: addressTimeoutMs,
+    });
     this.#sockets.add(socket.on('error', () => undefined));
     const deliver = async (): Promise<string | null> => {
       await new Promise((resolve, reject) => socket.once('connect', resolve).once('error', reject));

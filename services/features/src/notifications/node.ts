@@ -1,6 +1,7 @@
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
 import { type Feature, type FeatureContext, type Reading, type RunningFeature } from '../feature.js';
+import { probeSettings } from '../probes/settings.js';
 import { readHeartbeatAddress, readPageUrl, readSinks } from './addresses.js';
 import { senderFindings } from './findings.js';
 import { Heartbeat } from './heartbeat.js';
@@ -11,6 +12,7 @@ import { emptyState, parseState, stateFile } from './stored-state.js';
 const path = readText(/^[^\0]+$/, 'a path');
 
 const settings = {
+  ...probeSettings,
   notify: setting(
     'NOTIFY',
     '',

@@ -7,6 +7,7 @@ import { type HeadersByName, parseHeaders } from './headers-file.js';
 import { HttpClient, readAuthorities } from './http-client.js';
 import { isMailUrl, readMailAddress } from './mail-address.js';
 import { MailClient } from './mail-client.js';
+import { keepAddressesFresh, openReceiverAddresses } from './receiver-addresses.js';
 import type { ReceiverRequest } from './receiver.js';
 
 interface ClientSettings {
@@ -14,9 +15,10 @@ interface ClientSettings {
   readonly notifyHeartbeat: NamedAddress | null;
   readonly notifyCaFile: string | null;
   readonly notifyHeadersFile: string | null;
+  readonly probes: boolean;
 }
 
-type Context = Pick<FeatureContext<ClientSettings>, 'self' | 'log' | 'settings'>;
+type Context = Pick<FeatureContext<ClientSettings>, 'self' | 'log' | 'settings' | 'storage'>;
 
 export class ReceiverClient {
   readonly #context: Context;
@@ -24,6 +26,7 @@ export class ReceiverClient {
   readonly #http: HttpClient;
   readonly #mail: MailClient;
   readonly #partialFailures = new Map<string, string | null>();
+  readonly #stopLookups: () => void;
   #headers: HeadersByName;
 
   /** @throws FeatureStartError */
@@ -36,9 +39,13 @@ export class ReceiverClient {
       notifyCaFile === null
         ? undefined
         : atStart(`STARLING_NOTIFY_CA_FILE, ${notifyCaFile}`, () => readAuthorities(notifyCaFile));
-    const options = { environment: process.env, authorities, userAgent: `Starling/${context.self.version}` };
+    const memory = openReceiverAddresses(context);
+    const userAgent = `Starling/${context.self.version}`;
+    const options = { environment: process.env, authorities, userAgent, lookup: memory.lookup };
     this.#http = atStart('Notifications', () => new HttpClient(options));
     this.#mail = new MailClient(options);
+    const hosts = [...this.#addresses.map(({ url }) => url().hostname), ...this.#http.proxyHosts];
+    this.#stopLookups = keepAddressesFresh(memory, context.settings.probes ? hosts : []);
   }
 
   /** @throws DeliveryError */
@@ -72,6 +79,7 @@ export class ReceiverClient {
   }
 
   async close(): Promise<void> {
+    this.#stopLookups();
     this.#mail.close();
     await this.#http.close();
   }
