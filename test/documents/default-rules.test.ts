@@ -32,6 +32,7 @@ beforeAll(async () => {
     'sys/class/hwmon/hwmon0/temp1_input': '41000\n',
   };
   for (const [path, text] of Object.entries(files)) machine.write(path, text);
+  machine.writeDisks({ sda: 1 });
   machine.addInterface('eth0', 'pci0');
   machine.writeInterfaces({ eth0: 1 });
   const reports = [{ kind: 'file', name: 'backup.prom', state: 'failed', reason: 'line 1' }] as const;

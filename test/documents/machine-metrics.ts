@@ -37,6 +37,8 @@ export const meanings: Readonly<Record<string, string>> = {
   'starling.pressure.memory.some': 'Seconds in which some tasks waited for memory',
   'starling.pressure.memory.full': 'Seconds in which all tasks waited for memory',
   'starling.pressure.io.some': 'Seconds in which some tasks waited for a disk',
+  'starling.pressure.disk':
+    'Seconds in which some tasks waited for I/O while a disk was busy; published during a condition',
   'starling.pressure.io.full': 'Seconds in which all tasks waited for a disk',
   'system.process.count': 'Processes of the machine',
   'starling.thread.count': 'Threads of the machine',

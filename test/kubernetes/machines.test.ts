@@ -224,10 +224,10 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
   });
 
   it('a machine that shuts down and keeps its Node is a finding after the grace time', async () => {
-    // It takes memory and CPU for the next test.
-    const script = 'head -c 400000000 /dev/zero >/cache/all; exec timeout 240 sh -c "while :; do :; done"';
+    // The pod takes CPU and memory for the next test. It must explain a fifth of the memory that all machines use.
+    const script = 'head -c 2500000000 /dev/zero >/cache/all; exec timeout 240 sh -c "while :; do :; done"';
     const container = {
-      resources: { limits: { cpu: '100m' } },
+      resources: { limits: { cpu: '300m' } },
       volumeMounts: [{ name: 'cache', mountPath: '/cache' }],
     };
     await apply(
@@ -252,7 +252,7 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
       const pods = await Promise.all(['node-1', 'node-2'].map(podOn));
       return pods.every((pod) => pod.metadata.labels?.['rolled'] === 'out' && isReady(pod)) ? null : 'old or starting';
     });
-    await untilTold(/^node-2: .* of the memory is in use; most: shop\/hog, 38\d MiB/, /most: shop\/hog/);
+    await untilTold(/^node-2: .* of the memory is in use; most: shop\/hog, 2\.3\d GiB/, /most: shop\/hog/);
     await until('its top five of the CPU have the pod', async () => {
       const { value } = await get<{ value: { cpu: { name: string }[] } }>('/v1/nodes/node-2/records/consumers');
       return value.cpu.some(({ name }) => name === 'shop/hog') ? null : JSON.stringify(value);

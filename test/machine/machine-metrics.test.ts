@@ -128,7 +128,7 @@ const references: Readonly<Record<string, readonly [reference: () => number, all
 
 /** Not on every machine, or without another way to measure it. */
 const withoutReference =
-  /^(?:system\.cpu\.utilization|nodejs\.|hw\.|container\.|starling\.(?:container|source|system)\.|.*mountpoint="\/.|.*system\.device=)/;
+  /^(?:system\.cpu\.utilization|nodejs\.|hw\.|container\.|starling\.(?:container|source|system)\.|starling\.pressure\.disk|.*mountpoint="\/.|.*system\.device=)/;
 
 interface Comparison {
   readonly id: string;

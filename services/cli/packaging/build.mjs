@@ -90,6 +90,7 @@ function assembleDebian(folder, program, processor) {
     'Maintainer: The Starling project',
     `Installed-Size: ${Number.parseInt(run('du', '-sk', folder))}`,
     'Depends: libc6 (>= 2.28), libstdc++6',
+    'Recommends: dbus',
     'Suggests: openssh-client',
     'Section: admin',
     'Priority: optional',

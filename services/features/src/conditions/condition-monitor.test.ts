@@ -202,7 +202,7 @@ it.each([
 
 it('finds nothing wrong in 1,000 hours of machines with bursts of load, pauses and clock steps', () => {
   const random = seededRandom(1);
-  const waits = ['starling.pressure.memory.some', 'starling.pressure.io.some'].map((name) => counter(name));
+  const waits = ['starling.pressure.memory.some', 'starling.pressure.disk'].map((name) => counter(name));
   for (let machine = 0; machine < 10; machine++) {
     const rig = new Rig();
     const totals = [0, 0];

@@ -139,10 +139,10 @@ export const machineRuleCauses: Causes = {
   'io-pressure': {
     class: 'machine',
     phrases: ['waits for its disks', 'wait for their disks'],
-    meaning: 'Processes spend much of their time waiting for disks.',
+    meaning: 'Processes spend much of their time waiting for I/O, while a disk is busy.',
     advice: 'Find the busy disk with `iostat -x 1`, and the process with `iotop`. Look for disk errors in `dmesg`.',
     rule: {
-      metric: 'starling.pressure.io.some',
+      metric: 'starling.pressure.disk',
       above: 0.6,
       critical: 0.9,
       overSeconds: 2 * minute,

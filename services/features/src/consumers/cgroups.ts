@@ -11,6 +11,8 @@ export interface Usage {
 
 export interface GroupUsage extends Usage {
   readonly cacheBytes: number;
+  /** False if the kernel has no memory controller for the group, as on Raspberry Pi OS. The memory is then 0. */
+  readonly hasMemoryAccounting: boolean;
 }
 
 export interface MemoryEvents {
@@ -50,6 +52,7 @@ function version2({ read }: SystemFiles): Cgroups {
       return {
         cpuSeconds: fieldOf(read(`${mountpoint}${path}/cpu.stat`), 'usage_usec') / 1e6,
         memoryBytes: fieldOf(memory, 'anon') + fieldOf(memory, 'shmem'),
+        hasMemoryAccounting: memory !== '',
         cacheBytes: fieldOf(memory, 'file') - fieldOf(memory, 'shmem'),
         ioBytes: busiestDevice(read(`${mountpoint}${path}/io.stat`), /rbytes=(\d+) wbytes=(\d+)/g),
       };
@@ -75,6 +78,7 @@ function version1({ read, listDirectories }: SystemFiles): Cgroups {
       return {
         cpuSeconds: Number(read(`${mountpoint}/cpuacct${path}/cpuacct.usage`)) / 1e9,
         memoryBytes: fieldOf(memory, 'total_rss') + fieldOf(memory, 'total_shmem'),
+        hasMemoryAccounting: memory !== '',
         cacheBytes: fieldOf(memory, 'total_cache') - fieldOf(memory, 'total_shmem'),
         ioBytes: busiestDevice(io, /Read (\d+)\n\S+ Write (\d+)/g),
       };

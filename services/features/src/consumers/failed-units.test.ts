@@ -43,3 +43,11 @@ it('reports at once that systemd does not answer after a start', async () => {
   const units = new FailedUnits(() => Promise.reject(new Error('Failed to connect to bus')));
   expect(await read(units, 0)).toEqual(['Failed to connect to bus']);
 });
+
+it('lists the units as not measured on a system without D-Bus, and reports no failure', async () => {
+  const units = new FailedUnits(() => Promise.reject(new Error('Failed to connect to bus: No such file or directory')));
+  await read(units, 0);
+  expect(units.readings(0).map(({ metric }) => [metric.name, metric.attributes['reason']])).toEqual([
+    ['starling.source.unmeasured', expect.stringContaining('install the package dbus')],
+  ]);
+});

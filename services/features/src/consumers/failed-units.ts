@@ -9,6 +9,8 @@ const timeoutMs = 10_000;
 /** Each becomes a condition, of which a node publishes 16. */
 const maxUnits = 8;
 const toleratedFailures = 2;
+/** The words of systemctl when the socket of D-Bus does not exist. Version 253 and later say "system scope bus". */
+const lacksBusPattern = /^Failed to connect to .*bus.*: No such file or directory/;
 const sources = ['collector systemd'];
 
 export async function listFailedUnits(): Promise<string> {
@@ -41,6 +43,9 @@ export class FailedUnits {
     }));
     // Tolerate no failure before the first answer, or the conditions restored after a restart would be resolved.
     if (this.#failures <= (this.#hasAnswered ? toleratedFailures : 0)) return failed;
+    // A system without D-Bus is healthy. Its units were never measured, so the rule `source-failed` must not fire.
+    if (!this.#hasAnswered && lacksBusPattern.test(this.#error))
+      return [unmeasuredReading('systemd', 'failed units cannot be listed without D-Bus; install the package dbus')];
     const source = gauge('starling.source.failed', { kind: 'collector', source: 'systemd' });
     return [...failed, { metric: source, value: 1, reason: this.#error }];
   }
@@ -60,6 +65,11 @@ export class FailedUnits {
       this.#failures += 1;
     }
   }
+}
+
+/** Lists a collector under "Not measured" on the page of the machine. */
+export function unmeasuredReading(source: string, reason: string): Reading {
+  return { metric: gauge('starling.source.unmeasured', { kind: 'collector', source, reason }), value: 1 };
 }
 
 function gauge(name: string, attributes: MetricDefinition['attributes']): MetricDefinition {

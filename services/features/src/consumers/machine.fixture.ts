@@ -63,6 +63,7 @@ export class MachineTree {
   setProcess(id: number, program: string, group: string, { cpuSeconds = 0, anon = 0 }: GroupValues): void {
     const ticks = `${cpuSeconds * 75} ${cpuSeconds * 25}`;
     this.write(`/proc/${id}/stat`, `${id} (${program}) S 1 1 1 0 -1 4194304 9 0 0 0 ${ticks} 7 7 20 0 1 0 4711 9 9\n`);
+    this.write(`/proc/${id}/comm`, `${program}\n`);
     this.write(`/proc/${id}/status`, `Name:\t${program}\nRssAnon:\t  ${anon / 1_024} kB\nRssFile:\t 9000000 kB\n`);
     this.write(`/proc/${id}/cgroup`, this.#version === 2 ? `0::${group}\n` : `5:pids:/\n4:memory:${group}\n0::/\n`);
   }

@@ -146,6 +146,84 @@ describe.each([1, 2] as const)('with cgroups v%i', (version) => {
     expect(kills(10)).toEqual(['machine ran out: 0', 'shop/worker was killed at its memory limit of 32 MiB: 1']);
   });
 
+  it.each([
+    ['the machine', undefined, 40, 'probably killed: java.service'],
+    ['its limit', 4 * GiB, 0, 'java.service was probably killed at its memory limit of 4 GiB: 1'],
+  ])('names a service that was killed by %s and restarted, not a small one that ended', (_, limit, stalls, text) => {
+    tree.write('/proc/meminfo', 'MemTotal: 4000000 kB\nMemAvailable: 40000 kB\n');
+    const limits = limit === undefined ? {} : { limit };
+    tree.setGroup('/system.slice/java.service', { ...limits, anon: 3 * GiB, cpuSeconds: 900 });
+    tree.setGroup('/system.slice/logrotate.service', { anon: 2 * MiB });
+    measure(0, 0.99);
+    tree.setGroup('/system.slice/java.service', { ...limits, anon: 50 * MiB, cpuSeconds: 2 });
+    tree.removeGroup('/system.slice/logrotate.service');
+    tree.setKills(1, stalls);
+    expect([...kills(10), monitor.explain('starling.memory.machine_oom_kills', at(10))]).toContain(text);
+  });
+
+  it('names no victim if only a small service has ended', () => {
+    tree.write('/proc/meminfo', 'MemTotal: 4000000 kB\nMemAvailable: 40000 kB\n');
+    tree.setGroup('/system.slice/logrotate.service', { anon: 2 * MiB });
+    tree.setGroup('/system.slice/survivor.service', { anon: GiB });
+    measure(0, 0.99);
+    tree.removeGroup('/system.slice/logrotate.service');
+    tree.setKills(1, 40);
+    expect(kills(10)).toEqual(['machine ran out: 1']);
+    expect(monitor.explain('starling.memory.machine_oom_kills', at(10))).toBeUndefined();
+  });
+
+  it('names no consumer that explains little of the usage', () => {
+    tree.write('/proc/meminfo', 'MemTotal: 8000000 kB\nMemAvailable: 80000 kB\n');
+    tree.setProcess(7, 'bash', '/', { anon: 4 * MiB });
+    measure(0);
+    expect(monitor.explain('system.memory.utilization', at(0))).toBe('no known consumer explains it');
+    tree.setProcess(7, 'bash', '/', { anon: 2 * GiB });
+    measure(30);
+    expect(monitor.explain('system.memory.utilization', at(30))).toBe('most: process bash, 2.00 GiB');
+  });
+
+  it.each([
+    [0, 'most: shop.service, 0.80 CPUs'],
+    [1_200, 'the hypervisor withholds 60 % of that time'],
+  ])('with %i stolen ticks, explains a busy CPU as: %s', (stolen, text) => {
+    tree.write('/proc/stat', 'cpu  0 0 0 0 0 0 0 0 0 0\n');
+    tree.setGroup('/system.slice/shop.service', {});
+    measure(0);
+    tree.write('/proc/stat', `cpu  700 0 100 0 0 0 0 ${stolen} 0 0\n`);
+    tree.setGroup('/system.slice/shop.service', { cpuSeconds: 8 });
+    measure(10);
+    expect(monitor.explain('system.cpu.utilization', at(10))).toBe(text);
+  });
+
+  it('tells the guests of Proxmox apart, and adds the program to the id of a container', () => {
+    for (const guest of [101, 102]) tree.setGroup(`/lxc/${guest}`, { anon: guest * MiB });
+    for (const guest of [101, 102]) tree.setGroup(`/lxc/${guest}/ns/system.slice/mariadb.service`, { anon: MiB });
+    tree.setGroup('/qemu.slice/200.scope', { anon: GiB });
+    tree.setProcess(5, 'kvm', '/qemu.slice/200.scope', { anon: GiB });
+    const docker = `/system.slice/docker-${'5d'.repeat(32)}.scope`;
+    tree.setGroup(docker, { anon: MiB });
+    tree.write(`/sys/fs/cgroup${version === 1 ? '/memory' : ''}${docker}/cgroup.procs`, '6\n7\n');
+    tree.setProcess(6, 'docker-init', docker, {});
+    tree.setProcess(7, 'postgres', docker, { anon: MiB });
+    measure(0);
+    expect(monitor.top?.memory.map(({ name }) => name)).toEqual([
+      'guest 200',
+      'guest 102',
+      'guest 101',
+      'container 5d5d5d5d5d5d (postgres)',
+    ]);
+  });
+
+  it('adds up the processes of a service whose memory the kernel does not account', () => {
+    const service = '/system.slice/homebridge.service';
+    tree.write(`/sys/fs/cgroup${version === 1 ? '/memory' : ''}${service}/cgroup.procs`, '5\n6\n');
+    for (const id of [5, 6]) tree.setProcess(id, 'node', service, { anon: GiB });
+    tree.setProcess(7, 'bash', '/user.slice/session-3.scope', { anon: 4 * MiB });
+    measure(0);
+    measure(30);
+    expect(monitor.explain('system.memory.utilization', at(30))).toBe('most: homebridge.service, 2.00 GiB');
+  });
+
   it('leaves the pod of another machine on the same kernel to that machine', () => {
     tree.addPod(1, 'shop/own');
     measure(0);

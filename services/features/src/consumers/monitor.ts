@@ -1,7 +1,7 @@
 /** Decides when to scan, and words the result. It has no timer: each measurement of the machine drives it. */
-import { formatMetric } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import type { Reading } from '../feature.js';
+import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.js';
 import { KillLog } from './kill-log.js';
 import type { MachineKills } from './oom-kills.js';
 import type { Resource, TopConsumers } from './record.js';
@@ -17,10 +17,10 @@ const conditionGapMs = 120_000;
 const plentyOfMemory = 0.8;
 
 /** By the name of a metric, so that the rules of users are explained too. */
-const resourcePatterns: readonly (readonly [RegExp, Resource, unit: string])[] = [
-  [/^(?:system\.cpu\.(?:utilization|load_average)|starling\.pressure\.cpu)/, 'cpu', 'CPUs'],
-  [/^(?:system\.(?:memory|paging)|starling\.pressure\.memory|starling\.memory\.\w*oom_kills)/, 'memory', 'By'],
-  [/^(?:system\.disk|starling\.pressure\.io)/, 'io', 'By/s'],
+const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
+  [/^(?:system\.cpu\.(?:utilization|load_average)|starling\.pressure\.cpu)/, 'cpu'],
+  [/^(?:system\.(?:memory|paging)|starling\.pressure\.memory|starling\.memory\.\w*oom_kills)/, 'memory'],
+  [/^(?:system\.disk|starling\.pressure\.(?:io|disk))/, 'io'],
 ];
 
 export class ConsumerMonitor {
@@ -29,7 +29,10 @@ export class ConsumerMonitor {
   readonly #scanner: Scanner | null;
   readonly #kills = new KillLog();
   readonly #explainedAtMs = new Map<string, number>();
+  readonly #meter: UsageMeter;
   #top: TopConsumers | null = null;
+  /** The usage of the whole machine over the same time as `#top`. */
+  #usage: MachineUsage | null = null;
   #scannedAtMs = Number.NEGATIVE_INFINITY;
   #scans = 0;
   #totalKills: number | undefined;
@@ -41,6 +44,7 @@ export class ConsumerMonitor {
 
   constructor(files: SystemFiles, isScanning: boolean) {
     this.#files = files;
+    this.#meter = new UsageMeter(files);
     this.#scanner = isScanning ? new Scanner(files) : null;
   }
 
@@ -52,6 +56,7 @@ export class ConsumerMonitor {
   onReadings(readings: readonly Reading[], now: Now): void {
     const value = readings.find(({ metric }) => metric.name === 'system.memory.utilization')?.value;
     this.#utilization = value;
+    this.#meter.onReadings(readings);
     if (value !== undefined) this.#peakUtilization = Math.max(this.#peakUtilization ?? 0, value);
     // The second scan gives the first rates.
     const intervalMs = this.#scans === 1 ? minIntervalMs : scanIntervalMs;
@@ -67,16 +72,14 @@ export class ConsumerMonitor {
 
   /** Such as `most: shop/postgres-0, 11.0 GiB`, for a condition of this metric. */
   explain(metric: string, now: Now): string | undefined {
-    const [, resource, unit = ''] = resourcePatterns.find(([pattern]) => pattern.test(metric)) ?? [];
+    const [, resource] = resourcePatterns.find(([pattern]) => pattern.test(metric)) ?? [];
     if (resource === undefined) return undefined;
     const hasBegun = now.monotonicMs - (this.#explainedAtMs.get(metric) ?? -Infinity) > conditionGapMs;
     this.#explainedAtMs.set(metric, now.monotonicMs);
     if (hasBegun && now.monotonicMs - this.#scannedAtMs >= minIntervalMs) this.#scan(now, this.#countKills());
-    const [largest] = this.#top?.[resource] ?? [];
-    const quantity = formatMetric(largest?.value, unit, '');
-    const amount = resource === 'cpu' ? `${largest?.value.toFixed(2)} CPUs` : `${quantity.number} ${quantity.unit}`;
-    const victim = metric.endsWith('oom_kills') ? this.#kills.describeVictim() : undefined;
-    return victim ?? (largest && `most: ${largest.name}, ${amount}`);
+    // After a kill, the largest of the survivors is no evidence.
+    if (metric.endsWith('oom_kills')) return this.#kills.describeVictim();
+    return this.#top === null || this.#usage === null ? undefined : describeCulprit(resource, this.#top, this.#usage);
   }
 
   #countKills(): MachineKills {
@@ -89,7 +92,7 @@ export class ConsumerMonitor {
     const hasStalled = stalls === undefined || stalls !== this.#stalls;
     this.#stalls = stalls;
     const count = before === undefined ? 0 : Math.max(0, (this.#totalKills ?? 0) - before);
-    return { count, hadMemoryLeft, hasStalled };
+    return { count, hadMemoryLeft, hasStalled, totalBytes: count === 0 ? 0 : this.#meter.memory().totalBytes };
   }
 
   #scan({ monotonicMs, wallMs }: Now, kills: MachineKills): void {
@@ -98,6 +101,7 @@ export class ConsumerMonitor {
     const unexplained = count > 0 ? [{ victim: null, count, isAtLimit: false, isCertain: false }] : [];
     this.#kills.add(scan?.kills ?? unexplained, monotonicMs);
     this.#top = scan === undefined ? null : { measuredMs: Math.round(wallMs), ...scan.top };
+    this.#usage = scan === undefined ? null : this.#meter.measure(monotonicMs);
     this.#scannedAtMs = monotonicMs;
     this.#scans += 1;
   }

@@ -26,17 +26,23 @@ export interface MachineKills {
   readonly hadMemoryLeft: boolean;
   /** An allocation had to reclaim memory of the machine, as it must before the machine runs out. A limit does not cause that. */
   readonly hasStalled: boolean;
+  /** The memory of the machine, or 0 if it is unknown. */
+  readonly totalBytes: number;
 }
 
 /** The kernel drops the page cache of a group before it kills, so a group with more than this share of it had room. */
 const maxCacheShare = 0.5;
 /** A group that ended above this share of its limit has probably reached it. */
 const nearLimitShare = 0.5;
+/** The kernel kills the largest process, so a group below this share of the machine's memory has ended for another reason. */
+const minVictimShare = 0.02;
+/** A group that ended below this share of its limit is not suspected of having reached the limit. */
+const minLimitShare = 0.1;
 
 /** The counts of `workloads` are the increases between the scans. `isExact` is that of `Cgroups`. */
 export function attributeKills<Victim extends KillEvidence>(
   workloads: readonly Victim[],
-  { count: total, hadMemoryLeft, hasStalled }: MachineKills,
+  { count: total, hadMemoryLeft, hasStalled, totalBytes }: MachineKills,
   isExact: boolean,
 ): Kill<Victim>[] {
   const wasAtLimit = (victim: Victim): boolean => {
@@ -55,12 +61,12 @@ export function attributeKills<Victim extends KillEvidence>(
   const hasEvidence =
     suspect !== null && (isSqueezed(suspect) || shareOf(suspect.memoryBytes, suspect) > nearLimitShare);
   const isAtLimit = hasStalled ? hadMemoryLeft && hasEvidence : workloads.length > 0;
-  const ended = others.filter(({ hasEnded }) => hasEnded);
+  const ended = others.filter(({ hasEnded, memoryBytes }) => hasEnded && memoryBytes >= minVictimShare * totalBytes);
   return [...counted, { victim: isAtLimit ? suspect : largest(ended, sizeOf), count, isAtLimit, isCertain: false }];
 }
 
 function closestToLimit<Victim extends KillEvidence>(workloads: readonly Victim[]): Victim | null {
-  const ended = workloads.filter(({ hasEnded, limitBytes }) => hasEnded && limitBytes !== null);
+  const ended = workloads.filter((one) => one.hasEnded && shareOf(one.memoryBytes, one) >= minLimitShare);
   return (
     largest(workloads.filter(isSqueezed), (one) => -shareOf(one.cacheBytes, one)) ??
     largest(ended, (one) => shareOf(one.memoryBytes, one))

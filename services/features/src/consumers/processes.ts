@@ -1,7 +1,7 @@
 /** The processes that belong to no pod, container or service, such as those of a login session. */
 import type { Usage } from './cgroups.js';
 import { fieldOf, type SystemFiles } from './system-files.js';
-import { workloadOf } from './workloads.js';
+import { workloadInPath } from './workloads.js';
 
 export interface ProcessUsage extends Usage {
   /** Differs between all processes since the boot. */
@@ -10,6 +10,13 @@ export interface ProcessUsage extends Usage {
   readonly name: string;
 }
 
+export interface ProcessScan {
+  readonly loose: readonly ProcessUsage[];
+  readonly memoryByWorkload: ReadonlyMap<string, number>;
+}
+
+const noWorkload = Symbol('no workload');
+const kernelThread = Symbol('kernel thread');
 const maxProcesses = 2_048;
 /** USER_HZ, which is the same on all architectures that Node.js supports. */
 const ticksPerSecond = 100;
@@ -17,34 +24,55 @@ const kernelThreadFlag = 0x0020_0000;
 /** Positions in /proc/<pid>/stat, counted from the field after the name. */
 const fields = { flags: 6, userTicks: 11, systemTicks: 12, startTicks: 19 } as const;
 
+/** Programs that only start the real program of a container. */
+const starterPattern =
+  /^(?:(?:ba|da|a)?sh|(?:docker-|dumb-)?init|tini.*|catatonit|s6-.*|runc.*|pause|.*entrypo.*|.*\.sh)$/;
+const maxProgramCandidates = 8;
+
+/** Returns the name of the main program in a control group, or null. Only root may read the name of a container. */
+export function mainProgramOf(files: SystemFiles, groupDirectory: string): string | null {
+  const ids = files.read(`${groupDirectory}/cgroup.procs`).split('\n', maxProgramCandidates);
+  const programs = ids.filter((id) => /^[1-9]\d*$/.test(id)).map((id) => files.read(`/proc/${id}/comm`).trim());
+  return programs.find((program) => program !== '' && !starterPattern.test(program)) ?? null;
+}
+
 export class LooseProcesses {
   readonly #files: SystemFiles;
-  /** By process id, whether it is measured here. Processes rarely change their group, so each is classified once. */
-  #isLoose = new Map<string, boolean>();
+  /** By process id, the name of its workload. Processes rarely change their group, so each is classified once. */
+  #workloads = new Map<string, string | typeof noWorkload | typeof kernelThread>();
 
   constructor(files: SystemFiles) {
     this.#files = files;
   }
 
-  /** `hasWorkloads`: false if the control groups tell nothing, so that every process counts. */
-  read(hasWorkloads: boolean): ProcessUsage[] {
-    const known = this.#isLoose;
-    this.#isLoose = new Map();
-    const processes: ProcessUsage[] = [];
+  /**
+   * @param hasWorkloads false if the control groups tell nothing, so that every process counts
+   * @param unaccounted the names of the workloads whose memory must be added up from their processes
+   */
+  read(hasWorkloads: boolean, unaccounted: ReadonlySet<string>): ProcessScan {
+    const known = this.#workloads;
+    this.#workloads = new Map();
+    const loose: ProcessUsage[] = [];
+    const memoryByWorkload = new Map<string, number>();
+    let measured = 0;
     for (const id of this.#files.list('/proc').filter((name) => /^\d+$/.test(name))) {
-      if (processes.length >= maxProcesses) break;
-      const mayBeLoose = known.get(id) ?? !(hasWorkloads && this.#isInWorkload(id));
-      const usage = mayBeLoose ? this.#usageOf(id) : null;
-      this.#isLoose.set(id, usage !== null);
-      if (usage !== null) processes.push(usage);
+      if (measured >= maxProcesses) break;
+      const workload = known.get(id) ?? (hasWorkloads ? this.#workloadOf(id) : noWorkload);
+      this.#workloads.set(id, workload);
+      if (workload === kernelThread || (workload !== noWorkload && !unaccounted.has(workload))) continue;
+      const usage = this.#usageOf(id);
+      if (usage === null) this.#workloads.set(id, kernelThread);
+      else if (workload === noWorkload) loose.push(usage);
+      else memoryByWorkload.set(workload, (memoryByWorkload.get(workload) ?? 0) + usage.memoryBytes);
+      measured += Number(usage !== null);
     }
-    return processes;
+    return { loose, memoryByWorkload };
   }
 
-  #isInWorkload(id: string): boolean {
+  #workloadOf(id: string): string | typeof noWorkload {
     const groups = this.#files.read(`/proc/${id}/cgroup`);
     const path = (/^\d+:memory:(.*)$/m.exec(groups) ?? /^0::(.*)$/m.exec(groups))?.[1] ?? '';
-    return path.split('/').some((directory) => workloadOf(directory) !== null);
+    return workloadInPath(path)?.name ?? noWorkload;
   }
 
   /** Null for a thread of the kernel, and for a process that has ended. */

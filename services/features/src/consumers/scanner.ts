@@ -1,10 +1,10 @@
 /** Measures all consumers of a machine, and compares them with the previous scan. */
 import { type Cgroups, type GroupUsage, type MemoryEvents, openCgroups, type Usage } from './cgroups.js';
 import { attributeKills, type Kill, type KillEvidence, type MachineKills } from './oom-kills.js';
-import { LooseProcesses } from './processes.js';
+import { LooseProcesses, mainProgramOf } from './processes.js';
 import { type Consumer, maxConsumers, type Resource } from './record.js';
 import type { SystemFiles } from './system-files.js';
-import { findWorkloads, PodNames } from './workloads.js';
+import { findWorkloads, PodNames, type Workload } from './workloads.js';
 
 export interface Victim extends KillEvidence {
   /** A pod that the kubelet of this machine does not list: it belongs to another machine on the same kernel. */
@@ -21,7 +21,13 @@ interface NamedUsage extends Usage {
   readonly name: string;
 }
 
-interface Group extends NamedUsage, GroupUsage, MemoryEvents, Pick<Victim, 'limitBytes' | 'isForeign'> {}
+interface Group extends NamedUsage, GroupUsage, MemoryEvents, Pick<Victim, 'limitBytes' | 'isForeign'> {
+  readonly inode: number;
+  /** The name that the path of the group gives. */
+  readonly pathName: string;
+  /** Whether the group replaces an earlier group of the same path, as after systemd has restarted a service. */
+  readonly isRecreated: boolean;
+}
 
 const noEvents: MemoryEvents = { kills: 0, limitHits: 0 };
 
@@ -46,7 +52,12 @@ export class Scanner {
   scan(nowMs: number, newKills?: MachineKills): Scan {
     const hasKills = newKills !== undefined && newKills.count > 0;
     const groups = this.#readGroups(hasKills);
-    const processes = this.#processes.read(groups.size > 0);
+    const unaccounted = [...groups].filter(([, group]) => !group.hasMemoryAccounting);
+    const pathsByName = new Map(unaccounted.map(([path, { pathName }]) => [pathName, path]));
+    const { loose: processes, memoryByWorkload } = this.#processes.read(groups.size > 0, new Set(pathsByName.keys()));
+    for (const [path, group] of unaccounted)
+      if (pathsByName.get(group.pathName) === path)
+        groups.set(path, { ...group, memoryBytes: memoryByWorkload.get(group.pathName) ?? 0 });
     const usage = new Map<string, NamedUsage>([...groups, ...processes.map((one) => [one.key, one] as const)]);
     const seconds = (nowMs - (this.#scannedAtMs ?? nowMs)) / 1_000;
     const rateOf = (counter: 'cpuSeconds' | 'ioBytes'): Consumer[] =>
@@ -58,21 +69,34 @@ export class Scanner {
   }
 
   /** Limits and events are read only for new groups and after a kill, which saves two files in five. */
-  #readGroups(hasKills: boolean): ReadonlyMap<string, Group> {
+  #readGroups(hasKills: boolean): Map<string, Group> {
     const cgroups = this.#cgroups;
     const workloads = findWorkloads(this.#files, cgroups.hierarchy);
     const podNames = workloads.some(({ podUid }) => podUid) ? this.#podNames.read() : new Map<string, string>();
     return new Map(
-      workloads.map(({ path, name: fallbackName, podUid }): [string, Group] => {
-        const known = this.#groups.get(path);
+      workloads.map((workload): [string, Group] => {
+        const { path, name: pathName, podUid } = workload;
+        const usage = cgroups.usage(path);
+        const inode = this.#files.inode(cgroups.hierarchy + path);
+        const previous = this.#groups.get(path);
+        const isRecreated =
+          previous !== undefined && (previous.inode !== inode || usage.cpuSeconds < previous.cpuSeconds);
+        const known = isRecreated ? undefined : previous;
         const kept = hasKills ? undefined : known;
-        const name = podNames.get(podUid ?? '') ?? known?.name ?? fallbackName;
-        const isForeign = podUid !== undefined && podNames.size > 0 && name === fallbackName;
+        const name = podNames.get(podUid ?? '') ?? this.#nameOf(workload, previous);
+        const isForeign = podUid !== undefined && podNames.size > 0 && name === pathName;
         const limitBytes = kept === undefined ? cgroups.limitBytes(path) : kept.limitBytes;
         const { kills, limitHits } = this.#eventsOf(path, kept, hasKills);
-        return [path, { ...cgroups.usage(path), name, isForeign, limitBytes, kills, limitHits }];
+        return [path, { ...usage, name, pathName, inode, isRecreated, isForeign, limitBytes, kills, limitHits }];
       }),
     );
+  }
+
+  /** Nobody recognizes a container by its id, so the name of its program is added. A name that was found stays. */
+  #nameOf({ path, name }: Workload, previous: Group | undefined): string {
+    if (previous !== undefined && previous.name !== name) return previous.name;
+    const program = name.startsWith('container ') ? mainProgramOf(this.#files, this.#cgroups.hierarchy + path) : null;
+    return program === null ? name : `${name} (${program})`;
   }
 
   #eventsOf(path: string, kept: Group | undefined, hasKills: boolean): MemoryEvents {
@@ -83,7 +107,7 @@ export class Scanner {
 
   #evidence(groups: ReadonlyMap<string, Group>): Victim[] {
     const present = [...groups].map(([path, group]): Victim => {
-      const before = this.#groups.get(path);
+      const before = group.isRecreated ? undefined : this.#groups.get(path);
       const kills = increase(before?.kills, group.kills);
       const limitHits = increase(before?.limitHits, group.limitHits);
       const limits = kills + limitHits > 0 ? this.#limitsOfChildren(path) : [];
@@ -91,7 +115,7 @@ export class Scanner {
       return { ...group, kills, limitHits, limitBytes, hasSeveralLimits: limits.length > 1, hasEnded: false };
     });
     const ended = [...this.#groups].flatMap(([path, group]) =>
-      groups.has(path) ? [] : { ...group, ...noEvents, hasSeveralLimits: false, hasEnded: true },
+      groups.get(path)?.isRecreated === false ? [] : { ...group, ...noEvents, hasSeveralLimits: false, hasEnded: true },
     );
     return [...present, ...ended];
   }

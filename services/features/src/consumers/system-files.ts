@@ -1,5 +1,5 @@
 /** Reads /proc and /sys of the machine. Groups and processes vanish at any moment, so every error gives an empty result. */
-import { closeSync, openSync, readdirSync, readlinkSync, readSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
 
 export interface SystemFiles {
   /** The first 16 KiB. */
@@ -7,6 +7,8 @@ export interface SystemFiles {
   list(path: string): readonly string[];
   listDirectories(path: string): readonly string[];
   readLink(path: string): string;
+  /** The inode number, or 0. A control group that is created again under its old path gets a new number. */
+  inode(path: string): number;
 }
 
 const buffer = Buffer.allocUnsafe(16_384);
@@ -21,6 +23,7 @@ export function openSystemFiles(root: string): SystemFiles {
         entry.isDirectory() ? entry.name : [],
       ),
     readLink: (path) => attempt(() => readlinkSync(root + path), ''),
+    inode: (path) => attempt(() => statSync(root + path).ino, 0),
   };
 }
 

@@ -15,11 +15,15 @@ const shortIdDigits = 12;
 const podPattern = /(?:^|-)pod([0-9a-f]{8}(?:[-_]?[0-9a-f]{4}){3}[-_]?[0-9a-f]{12})(?:\.slice)?$/;
 const containerPattern = /^(?:(?:docker|libpod|crio|cri-containerd|nerdctl)-)?([0-9a-f]{64})(?:\.scope)?$/;
 const guestPattern = /^lxc\.payload\.(.+)$|^machine-(.+)\.scope$/;
+/** Proxmox names the groups of its containers and virtual machines by their numbers alone. */
+const proxmoxPattern = /(?:^|\/)(?:lxc\/(\d+)|qemu\.slice\/(\d+)\.scope)$/;
 /** The manager of a user is a service too, but it only contains the units of that user. */
 const servicePattern = /^(?!user@).+\.service$/;
 
 /** Null for a group that only contains others, such as a slice, or that says nothing about its processes, such as a session. */
-export function workloadOf(directory: string): Omit<Workload, 'path'> | null {
+export function workloadOf(directory: string, parent = ''): Omit<Workload, 'path'> | null {
+  const proxmoxGuest = proxmoxPattern.exec(`${parent}/${directory}`);
+  if (proxmoxGuest !== null) return { name: `guest ${proxmoxGuest[1] ?? proxmoxGuest[2] ?? ''}` };
   const podUid = podPattern.exec(directory)?.[1]?.replaceAll('_', '-');
   if (podUid !== undefined) return { name: `pod ${podUid}`, podUid };
   const container = containerPattern.exec(directory)?.[1];
@@ -29,6 +33,16 @@ export function workloadOf(directory: string): Omit<Workload, 'path'> | null {
   return servicePattern.test(directory) ? { name: directory } : null;
 }
 
+/** Returns the outermost workload in the path of a process's control group, or null. */
+export function workloadInPath(path: string): Omit<Workload, 'path'> | null {
+  const directories = path.split('/');
+  for (const [index, directory] of directories.entries()) {
+    const workload = workloadOf(directory, directories[index - 1]);
+    if (workload !== null) return workload;
+  }
+  return null;
+}
+
 export function findWorkloads(files: SystemFiles, hierarchy: string): Workload[] {
   const workloads: Workload[] = [];
   let budget = maxDirectories;
@@ -36,7 +50,7 @@ export function findWorkloads(files: SystemFiles, hierarchy: string): Workload[]
     for (const directory of files.listDirectories(hierarchy + parent)) {
       if (--budget < 0) return;
       const path = `${parent}/${directory}`;
-      const workload = workloadOf(directory);
+      const workload = workloadOf(directory, parent);
       if (workload !== null) workloads.push({ ...workload, path });
       else if (depth < maxDepth && !/\.(?:mount|socket|swap)$/.test(directory)) visit(path, depth + 1);
     }

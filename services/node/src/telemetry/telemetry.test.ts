@@ -441,6 +441,17 @@ describe('telemetry', () => {
     });
   });
 
+  it('counts I/O pressure as waiting for disks only while a disk is busy', () => {
+    const telemetry = openTelemetry(machine.root);
+    const read = (waitedSeconds: number, busySeconds: number) => {
+      machine.write('proc/pressure/io', `some avg10=99.00 total=${waitedSeconds * 1e6}\n`);
+      machine.writeDisks({ sda: busySeconds * 1_000 });
+      return valuesOf(telemetry.read())['starling.pressure.disk'];
+    };
+    // An idle program waits in io_uring for a minute; then the disk is saturated; then nobody waits for the busy disk.
+    expect([read(500, 7), read(560, 8), read(620, 68), read(620, 128)]).toEqual([0, 1, 61, 61]);
+  });
+
   it('keeps a metric without a value while its file cannot be read', () => {
     machine.write('proc/pressure/cpu', 'some avg10=1.00 total=7000000\n');
     const telemetry = openTelemetry(machine.root);

@@ -1,0 +1,83 @@
+/** Names the largest consumer only if it explains a substantial part of what the whole machine uses. */
+import { formatMetric } from '@starling/contract';
+import type { Reading } from '../feature.js';
+import type { Resource, TopConsumers } from './record.js';
+import { fieldOf, type SystemFiles } from './system-files.js';
+
+/** The usage of the machine in the units of its consumers. A value is 0 if it is unknown. */
+export interface MachineUsage extends Readonly<Record<Resource, number>> {
+  /** The part of `cpu` that the hypervisor gave to other guests. */
+  readonly stolenCpus: number;
+}
+
+interface Counters {
+  readonly atMs: number;
+  readonly busySeconds: number;
+  readonly stolenSeconds: number;
+  readonly diskBytes: number;
+}
+
+const substantialShare = 0.2;
+/** From this share of stolen time on, the busiest service is a victim rather than the cause. */
+const dominantStealShare = 1 / 3;
+const ticksPerSecond = 100;
+
+/** Returns words such as `most: shop/postgres-0, 11.0 GiB`, or undefined if the resource was hardly used. */
+export function describeCulprit(resource: Resource, top: TopConsumers, usage: MachineUsage): string | undefined {
+  if (resource === 'cpu' && usage.stolenCpus > dominantStealShare * usage.cpu)
+    return `the hypervisor withholds ${Math.round((100 * usage.stolenCpus) / usage.cpu)} % of that time`;
+  const [largest] = top[resource];
+  if (largest === undefined || largest.value < substantialShare * usage[resource])
+    return usage[resource] > 0 ? 'no known consumer explains it' : undefined;
+  if (resource === 'cpu') return `most: ${largest.name}, ${largest.value.toFixed(2)} CPUs`;
+  const { number, unit } = formatMetric(largest.value, resource === 'io' ? 'By/s' : 'By', '');
+  return `most: ${largest.name}, ${number} ${unit}`;
+}
+
+/** Measures the whole machine between two scans of its consumers. */
+export class UsageMeter {
+  readonly #files: SystemFiles;
+  #readings: readonly Reading[] = [];
+  #previous: Counters | null = null;
+
+  constructor(files: SystemFiles) {
+    this.#files = files;
+  }
+
+  onReadings(readings: readonly Reading[]): void {
+    this.#readings = readings;
+  }
+
+  memory(): { readonly totalBytes: number; readonly usedBytes: number } {
+    const text = this.#files.read('/proc/meminfo');
+    const totalBytes = 1_024 * fieldOf(text, 'MemTotal:');
+    return { totalBytes, usedBytes: totalBytes - 1_024 * fieldOf(text, 'MemAvailable:') };
+  }
+
+  /** The rates are the means since the previous call. */
+  measure(nowMs: number): MachineUsage {
+    const now = this.#readCounters(nowMs);
+    const before = this.#previous ?? now;
+    this.#previous = now;
+    const rateOf = (counter: keyof Counters): number =>
+      nowMs > before.atMs ? (1_000 * Math.max(0, now[counter] - before[counter])) / (nowMs - before.atMs) : 0;
+    return {
+      cpu: rateOf('busySeconds'),
+      stolenCpus: rateOf('stolenSeconds'),
+      memory: this.memory().usedBytes,
+      io: rateOf('diskBytes'),
+    };
+  }
+
+  #readCounters(atMs: number): Counters {
+    const ticks = /^cpu +(.*)/.exec(this.#files.read('/proc/stat'))?.[1]?.split(' ') ?? [];
+    const [user = 0, nice = 0, system = 0, , , irq = 0, softIrq = 0, steal = 0] = ticks.map(Number);
+    const transfers = this.#readings.filter(({ metric }) => metric.name === 'system.disk.io');
+    return {
+      atMs,
+      busySeconds: (user + nice + system + irq + softIrq + steal) / ticksPerSecond,
+      stolenSeconds: steal / ticksPerSecond,
+      diskBytes: transfers.reduce((sum, { value = 0 }) => sum + value, 0),
+    };
+  }
+}
