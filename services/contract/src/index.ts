@@ -8,6 +8,7 @@ export { describeChangesBefore } from './change-text.js';
 export { catchingUpHeader, healthCheckHeader } from './headers.js';
 export { mainMetrics } from './main-metrics.js';
 export { headlineOf, startOf, titleOf, traitsOf } from './headline.js';
+export * from './incident-id.js';
 export * from './names.js';
 export * from './printable.js';
 export * from './problems.js';

@@ -11,6 +11,7 @@ export const problems = {
   'unknown-node': { status: 404, title: 'Node not found' },
   'unknown-metric': { status: 404, title: 'Metric not found' },
   'unknown-kind': { status: 404, title: 'Record kind not found' },
+  'unknown-incident': { status: 404, title: 'Incident not found' },
   'unknown-silence': { status: 404, title: 'Silence not found' },
   'unknown-target': { status: 404, title: 'Target not found' },
   'ambiguous-name': { status: 409, title: 'Several nodes match' },

@@ -6,6 +6,7 @@
 export { finding } from './schemas/finding.js';
 export * from './schemas/gateway.js';
 export * from './schemas/history.js';
+export * from './schemas/incident.js';
 export * from './schemas/mesh.js';
 export {
   agreement,

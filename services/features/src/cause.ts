@@ -24,6 +24,10 @@ export interface Cause {
   readonly advice: string;
   /** Inhibition: a finding of this cause hides the findings of the listed causes on the nodes of its subject. */
   readonly replaces?: readonly string[];
+  /** The entry of `evidence` whose worst value an incident keeps; by default `value`. */
+  readonly valueName?: string;
+  /** True for a passing state that is no incident to people. Lists of incidents omit the cause unless it is asked for. */
+  readonly isTransient?: true;
   /** The default rule that reports this cause. The rule has the name of the cause. */
   readonly rule?: Rule;
 }

@@ -1,5 +1,5 @@
 /** What a feature gets from the node, and what it gives back. docs/extending.md has an example. */
-import type { AsOf, Finding, NodeStatus, RouteHandlers, TimelineEvent } from '@starling/contract';
+import type { AsOf, Finding, NodeStatus, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, MetricDefinition, NodeId, Now, Random, RevokedIds } from '@starling/gossip';
 import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runtime';
 import type { Registry } from '@starling/runtime/http';
@@ -93,8 +93,6 @@ export interface KnownNetwork {
   record<Value>(kind: RecordKind<Value>, node: NodeId): Value | undefined;
   /** Calls `listener` with each new readable record of this kind. */
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void;
-  /** Adds an event to the timeline of this node. `/v1/events` lists it if it has `nodes`. */
-  addEvent(event: TimelineEvent): void;
   /** The last recap of the node that this one replaces, dated by the clock of this node; null if none is known. */
   predecessor(): { readonly nodeId: NodeId; readonly recap: Recap } | null;
 }
@@ -131,7 +129,8 @@ export interface Reading {
 /**
  * The `review` hooks run in this order. Hooks of one stage must not depend on each other.
  * 1. `filter` drops findings that are expected or cannot be trusted.
- * 2. `merge` replaces several findings by their common cause. The node then applies `replaces` of the table of causes.
+ * 2. `merge` replaces several findings by their common cause. The node then applies `replaces` of the table of causes,
+ *    and fixes `since` to the start of the incident.
  * 3. `annotate` adds facts to the remaining findings.
  * 4. `policy` changes the severity of findings, or makes them non-alerting.
  * 5. `silence` marks the silenced findings.

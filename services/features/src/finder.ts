@@ -73,8 +73,7 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
     node,
     name,
     text,
-    // The text about a zone may begin with its name.
-    sentence: node === '' && text.startsWith(`${name} `) ? text : `${name}: ${text}`,
+    sentence: sentenceOf({ node, name }, text),
     phrase: printable(phrases[0]),
     pluralPhrase: printable(phrases[1]),
     since,
@@ -82,6 +81,16 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
     isCondition,
     ...(isQuiet && { isQuiet }),
   };
+}
+
+/** Returns the finding with another text, which must be printable, and with the sentence for that text. */
+export function withText(finding: Finding, text: string): Finding {
+  return { ...finding, text, sentence: sentenceOf(finding, text) };
+}
+
+function sentenceOf({ node, name }: Pick<Finding, 'node' | 'name'>, text: string): string {
+  // The text about a zone may begin with the name of the zone.
+  return node === '' && text.startsWith(`${name} `) ? text : `${name}: ${text}`;
 }
 
 function subjectOf({ subject }: FindingDraft, nameOf: FinderView['nameOf']): Pick<Finding, 'name' | 'subject'> {

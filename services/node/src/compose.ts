@@ -8,8 +8,10 @@ import { DeprecatedFields } from './api/deprecated-fields.js';
 import { StartError, withListenErrors } from './errors.js';
 import { Findings } from './findings.js';
 import { openIdentity } from './identity/identity.js';
+import { IncidentKeeper } from './incident-keeper.js';
 import { watchRetirementRequest } from './retirement.js';
 import type { Settings } from './settings.js';
+import { StateFile } from './state-file.js';
 import type { NodeBase, ProcessContext } from './wiring/base.js';
 import { openCertificates, publishTrust, startCertificateRenewal } from './wiring/certificates.js';
 import { RunningFeatures } from './wiring/features.js';
@@ -79,11 +81,16 @@ async function startParts(base: NodeBase, seeds: readonly Seed[], onStop: (stop:
     onEvent: (event, now) => {
       endpoint.metrics.onEvent(event);
       features.onEvent(event, now);
+      if (event.type === 'views-compared') incidents.tick(now);
     },
   });
   onStop(() => kubernetes?.stop());
 
   const findings = new Findings(view);
+  const { dataDir } = settings;
+  const incidents = new IncidentKeeper({ findings, view, storage: (file) => new StateFile({ ...file, dataDir, log }) });
+  await incidents.start();
+  onStop(() => incidents.stop(clock.now()));
   onStop(() => features.stop());
   const { registry } = endpoint.metrics;
   await features.start(nodeFeatures, base, { engine, driver, view, memory, revoked, certificates, findings, registry });

@@ -1,24 +1,39 @@
-/** The one place in which a node decides what is wrong: it runs the finders of all features over its view. */
+/**
+ * The one place in which a node decides what is wrong: it runs the finders of all features over its view.
+ * Each new list of findings also goes to the incident log.
+ */
 import { type Finding, sortFindings } from '@starling/contract';
-import { finderViewOf, runFinders, withoutReplaced } from '@starling/features';
+import { FindingLog, finderViewOf, type LoggedIncident, runFinders, withoutReplaced } from '@starling/features';
 import { reviewStages, type RunningFeature } from '@starling/features/node';
+import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from './network-reader.js';
 
 type FindingSource = Pick<RunningFeature, 'findings' | 'review' | 'reviewStage'>;
 
+type FindingsView = Pick<NetworkReader, 'asOf' | 'statuses' | 'record' | 'subscribe'> & {
+  now(): Now;
+  conditionStartMs(node: string, id: string): number | undefined;
+};
+
 export class Findings implements FindingsReader {
-  readonly #view: Pick<NetworkReader, 'asOf' | 'statuses' | 'record'>;
+  readonly log: FindingLog;
+  /** When the findings were last computed, on the monotonic clock. */
+  computedAtMs = Number.NEGATIVE_INFINITY;
+  /** Whether the state or the conditions of a node have changed since then. */
+  hasStateChanged = false;
+  readonly #view: FindingsView;
   readonly #features: FindingSource[] = [];
   /** Null until somebody asks after a change, so that a node that nobody reads computes nothing. */
   #current: readonly Finding[] | null = null;
 
-  constructor(view: Pick<NetworkReader, 'asOf' | 'statuses' | 'record' | 'subscribe'>) {
+  constructor(view: FindingsView) {
     this.#view = view;
+    this.log = new FindingLog(view.now(), (node, id) => view.conditionStartMs(node, id));
     view.subscribe({
       // Other records count from the next comparison of views on, which comes with each measurement.
-      onNodeChanged: (_id, change) => (change === 'record' ? undefined : this.invalidate()),
+      onNodeChanged: (_id, change) => (change === 'record' ? undefined : this.#onStateChanged()),
       onStatisticsChanged: ({ refused }) => (refused ? undefined : this.invalidate()),
-      onNodeForgotten: () => this.invalidate(),
+      onNodeForgotten: () => this.#onStateChanged(),
       onPeersChanged: () => undefined,
       onTimelineEvent: () => undefined,
     });
@@ -38,7 +53,20 @@ export class Findings implements FindingsReader {
     return (this.#current ??= this.#compute());
   }
 
+  incidents(): readonly LoggedIncident[] {
+    this.current();
+    return this.log.incidents;
+  }
+
+  #onStateChanged(): void {
+    this.hasStateChanged = true;
+    this.invalidate();
+  }
+
   #compute(): readonly Finding[] {
+    const now = this.#view.now();
+    this.computedAtMs = now.monotonicMs;
+    this.hasStateChanged = false;
     const network = this.#view;
     const view = finderViewOf({
       asOf: network.asOf(),
@@ -53,8 +81,9 @@ export class Findings implements FindingsReader {
     for (const stage of reviewStages) {
       for (const { review, reviewStage = 'merge' } of this.#features)
         if (reviewStage === stage) findings = review?.(findings, view) ?? findings;
-      if (stage === 'merge') findings = withoutReplaced(findings);
+      if (stage === 'merge') findings = this.log.withFixedStarts(withoutReplaced(findings), now);
     }
-    return findings === found ? found : sortFindings(findings);
+    this.log.update(findings, view, now);
+    return sortFindings(findings);
   }
 }

@@ -14,7 +14,7 @@ import type {
   RecordResponse,
   TimelineEvent,
 } from '@starling/contract';
-import type { RecordKind } from '@starling/features';
+import type { LoggedIncident, RecordKind } from '@starling/features';
 import type { NodeId } from '@starling/gossip';
 
 /** Equal steps; all times are Unix times. */
@@ -62,8 +62,10 @@ export interface NetworkReader {
   historyByNode(range: TimeRange): Promise<Iterable<HistorySeries[]>>;
   /** The nodes at a past moment (Unix time), with the values of the main metrics. */
   nodesAt(atMs: number): Promise<NodeSummary[]>;
-  /** What happened to the nodes, or to one, since then (Unix time), oldest first. */
-  events(fromMs: number, node?: NodeId): Promise<TimelineEvent[]>;
+  /** What happened to the nodes, or to one, since then (Unix time), oldest first. `logged` is the incident log. */
+  events(fromMs: number, node?: NodeId, logged?: readonly LoggedIncident[]): Promise<TimelineEvent[]>;
+  /** The incidents in the signed histories of the nodes, or of one node, that are not among `logged`. */
+  recordedIncidents(logged: readonly LoggedIncident[], node?: NodeId): Promise<LoggedIncident[]>;
   /** The definitions of the metrics of these nodes, or of all, by the ids in their `values`. */
   metrics(nodes?: readonly NodeId[]): Record<string, MetricInfo>;
   definition(id: string): MetricInfo | undefined;
@@ -87,6 +89,8 @@ export interface NetworkReader {
 export interface FindingsReader {
   /** Critical findings first, then the oldest. The same array is returned until the view changes. */
   current(): readonly Finding[];
+  /** The incidents that this node has seen, including those of the current findings. */
+  incidents(): readonly LoggedIncident[];
 }
 
 export type NodeProof = Pick<RecordResponse, 'bundles' | 'credential' | 'equivocation'>;

@@ -5,6 +5,7 @@ export { cluster } from './cluster.js';
 export { forget } from './forget.js';
 export { gateway } from './gateway.js';
 export { history } from './history.js';
+export { incidentsCommand } from './incidents.js';
 export { init } from './init.js';
 export { invitations } from './invitations.js';
 export { invite } from './invite.js';

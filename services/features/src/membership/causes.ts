@@ -27,6 +27,7 @@ export const membershipCauses: Causes = {
     phrases: ['is silent', 'are silent'],
     meaning: 'The records of a node are late. This finding sends no notification.',
     advice: 'Wait a few seconds: the node either returns or is reported as missing.',
+    isTransient: true,
   },
   'cut-off': {
     class: 'network',
@@ -68,6 +69,7 @@ export const membershipCauses: Causes = {
     phrases: ['has a wrong clock', 'have wrong clocks'],
     meaning: 'The clock of a machine differs from the clocks of the other machines by several seconds.',
     advice: 'Check the time synchronization of the machine with `timedatectl` or `chronyc tracking`.',
+    valueName: 'clockOffsetSeconds',
   },
   unreadable: {
     class: 'monitoring',
@@ -80,6 +82,7 @@ export const membershipCauses: Causes = {
     phrases: ['is catching up', 'are catching up'],
     meaning: 'A node has just started and is still fetching a large network. This finding sends no notification.',
     advice: 'Wait, or ask another node.',
+    isTransient: true,
   },
   'records-rejected': {
     class: 'monitoring',

@@ -11,7 +11,9 @@ const lostTogetherMs = 10_000;
 /** Longer than a reboot. */
 export const defaultShutdownGraceMs = 300_000;
 
-/** @param refusal why the last connections of this node were rejected; null if they were not */
+/** @param refusal why the last connections of this node were rejected; null if they were not */ export const shutdownText =
+  'shut down and has not returned';
+
 export function membershipFindings(
   view: FinderView,
   shutdownGraceMs = defaultShutdownGraceMs,
@@ -44,10 +46,9 @@ function draftOf(node: string, cause: string, details: Details): FindingDraft {
 function shutdownFinding(node: NodeStatus, graceMs: number): FindingDraft | null {
   const { id, stopReason, ageSeconds, leftSince, incarnation, sequence } = node;
   if (stopReason !== 'shut-down' || ageSeconds * 1_000 < graceMs) return null;
-  const text = 'shut down and has not returned';
   return draftOf(id, 'shut-down', {
     severity: 'critical',
-    text,
+    text: shutdownText,
     since: leftSince,
     evidence: { incarnation, sequence },
   });

@@ -9,6 +9,7 @@ export const meshCauses: Causes = {
     advice:
       'For one node, check its cable, its switch port and its interface errors. For zones, check the line between them.',
     rule: { metric: 'starling.link.loss_ratio', above: 0.02, text: 'A link loses packets' },
+    valueName: 'lossRatio',
   },
   'network-delay': {
     class: 'network',
@@ -16,6 +17,7 @@ export const meshCauses: Causes = {
     meaning: 'The round trip on some links has risen well above its usual value.',
     advice: 'Look for a saturated line or a changed route, for example with `mtr`.',
     rule: { metric: 'starling.link.round_trip_rise', above: 0.05, text: 'The round trip of a link has risen' },
+    valueName: 'roundTripSeconds',
   },
   'network-cut': {
     class: 'network',

@@ -1,6 +1,7 @@
 /** What the restarts of a node tell people: a crash loop, and why a node was absent. */
 import { type Finding, formatSpan, type NodeStatus } from '@starling/contract';
-import type { FinderView, FindingDraft } from '../finder.js';
+import { isAbsence } from '../causes.js';
+import { type FinderView, type FindingDraft, withText } from '../finder.js';
 import { type Restart, restartsKind } from './record.js';
 
 const minuteMs = 60_000;
@@ -11,8 +12,6 @@ const quickLoopMs = minuteMs;
 /** A loop lasts for this many of its last periods, since service managers double their delay, but at least `minHoldMs`. */
 const holdPeriods = 3;
 const minHoldMs = 2 * minuteMs;
-/** The ids of the findings which say that a node is absent. */
-const absenceIds: ReadonlySet<string> = new Set(['missing', 'silent', 'shut-down']);
 
 export function describeRestart({ isAfterCrash, isAfterBoot }: Restart): string {
   if (isAfterBoot) return `the machine rebooted${isAfterCrash ? ' without a shutdown' : ''}`;
@@ -29,24 +28,18 @@ export function crashLoopFindings({ asOf, nodes, record }: FinderView): FindingD
   });
 }
 
-/** Between its crashes, a node in a loop is absent. That is the same problem. */
-export function withoutAbsencesInLoops(findings: readonly Finding[]): readonly Finding[] {
-  const looping = new Set(findings.filter(({ cause }) => cause === 'crash-loop').map(({ node }) => node));
-  return looping.size === 0 ? findings : findings.filter(({ node, id }) => !(looping.has(node) && absenceIds.has(id)));
-}
-
 /** Adds to a resolved finding about an absence what had happened, if the node tells it. */
 export function withReasonOfReturn(
   finding: Finding,
   node: Pick<NodeStatus, 'incarnation'> | undefined,
   restarts: readonly Restart[] | undefined,
 ): Finding {
-  if (!absenceIds.has(finding.id) || node === undefined) return finding;
+  if (!isAbsence(finding) || finding.cause === 'crash-loop' || node === undefined) return finding;
   const last = restarts?.at(-1);
   const hasKeptRunning = node.incarnation === finding.evidence['incarnation'];
   const reason = hasKeptRunning ? 'the node had not restarted' : last && describeRestart(last);
   if (reason === undefined) return finding;
-  return { ...finding, text: `${finding.text} (${reason})`, sentence: `${finding.sentence} (${reason})` };
+  return withText(finding, `${finding.text} (${reason})`);
 }
 
 /** The restarts that form a loop which still lasts; null if there is none. `nowMs` is by the clock of their node. */

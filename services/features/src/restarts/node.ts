@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { uptime } from 'node:os';
 import type { Feature } from '../feature.js';
-import { crashLoopFindings, withoutAbsencesInLoops } from './findings.js';
+import { crashLoopFindings } from './findings.js';
 import { restartsKind } from './record.js';
 import { beginRun, type Boot, bootToleranceMs, parseRunLog, type RunLog } from './run-log.js';
 
@@ -19,7 +19,6 @@ export const restartsFeature: Feature = {
     publish(restartsKind, run.restarts);
     return {
       findings: crashLoopFindings,
-      review: withoutAbsencesInLoops,
       onReadings: (_readings, isComplete) => {
         if (!isComplete || run.hasStopped) return;
         // A clock that is set moves the time of boot, which the next start would take for a reboot.

@@ -1,9 +1,10 @@
 import type { NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
+import { withoutReplaced } from '../causes.js';
 import { finderViewOf, runFinders } from '../finder.js';
 import { membershipFindings } from '../membership/findings.js';
-import { crashLoopFindings, withoutAbsencesInLoops, withReasonOfReturn } from './findings.js';
+import { crashLoopFindings, withReasonOfReturn } from './findings.js';
 import { maxRestarts, type Restart } from './record.js';
 import { beginRun, parseRunLog } from './run-log.js';
 
@@ -18,7 +19,7 @@ function sentences(restarts: Restart[], nowSeconds: number, fields: Partial<Node
     record: () => restarts as never,
   });
   const findings = runFinders([membershipFindings, crashLoopFindings], view);
-  return withoutAbsencesInLoops(findings).map(({ sentence }) => sentence);
+  return withoutReplaced(findings).map(({ sentence }) => sentence);
 }
 
 describe('a crash loop', () => {

@@ -20,6 +20,7 @@ import { maySeeConnections, withoutConnections } from './connection-privacy.js';
 import type { DeprecatedFields } from './deprecated-fields.js';
 import { apiLimits } from './api-limits.js';
 import { historyHandlers } from './history-handlers.js';
+import { incidentHandlers } from './incident-handlers.js';
 import { type NodeHandlerOptions, nodeHandlers } from './node-handlers.js';
 import { addRoutes, type Audience } from './routes.js';
 import { Streams } from './streams.js';
@@ -106,7 +107,12 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const audienceFor = (view: NetworkReader): Audience => {
     let own: Streams | undefined;
     return {
-      handlers: { ...nodeHandlers({ ...options, view }), ...historyHandlers(view, clock), ...options.handlers },
+      handlers: {
+        ...nodeHandlers({ ...options, view }),
+        ...historyHandlers(view, options.findings, clock),
+        ...incidentHandlers(view, options.findings, clock),
+        ...options.handlers,
+      },
       streams: () => {
         if (own === undefined)
           streams.push((own = new Streams(view, options.findings, cluster, clock, options.deprecated)));

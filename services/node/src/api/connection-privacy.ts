@@ -31,7 +31,7 @@ export function withoutConnections(view: NetworkReader): NetworkReader {
     node: (id, metrics) => hide(view.node(id, metrics)),
     detail: (id) => hide(view.detail(id)),
     timeline: () => view.timeline().filter(isPublic),
-    events: async (fromMs, node) => (await view.events(fromMs, node)).filter(isPublic),
+    events: async (...selection) => (await view.events(...selection)).filter(isPublic),
     subscribe: (listener) =>
       view.subscribe({
         onNodeChanged: (id, change) => listener.onNodeChanged(id, change),

@@ -2,8 +2,8 @@ import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { mainMetrics } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { createView, other } from '../../../../test/support/network-view.js';
-import { historyHandlers, nodesAt } from './history-handlers.js';
+import { createView, findingsOfView } from '../../../../test/support/network-view.js';
+import { historyHandlers } from './history-handlers.js';
 import { jsonBody } from './json-body.js';
 
 it('streams the past of a large network, with the same series and their definitions', async () => {
@@ -16,7 +16,7 @@ it('streams the past of a large network, with the same series and their definiti
     const sample = { descriptorSequence: 1, multiples: [i] };
     apply(core.merge({ origin, via: origin, sequence: 1, descriptor, sample }, now.monotonicMs));
   }
-  const { getHistory } = historyHandlers(view, { now: () => now });
+  const { getHistory } = historyHandlers(view, findingsOfView(view), { now: () => now });
   const read = async (query: object) => jsonBody(await getHistory({ params: {}, query } as never));
   const streamed = await read({ from: '1m', step: '1m' });
   const whole = JSON.parse((await read({ from: '1m', step: '1m', metric })) as string);
@@ -24,19 +24,4 @@ it('streams the past of a large network, with the same series and their definiti
   expect(Object.keys(whole.metrics)).toEqual([metric]);
   expect(streamed).toBeInstanceOf(Readable);
   expect(await json(streamed as Readable)).toEqual(whole);
-});
-
-it('has the faults of the network that were open at a past moment', async () => {
-  const { now, view } = createView();
-  const event = { node: other, name: 'b', conditions: ['network-loss'], severity: 'warning' as const, nodes: [other] };
-  const ago = (minutes: number): string => new Date(now.wallMs - 60_000 * minutes).toISOString();
-  view.addEvent({ ...event, type: 'condition', time: ago(30), text: 'b: loses about 30 % of its packets.' });
-  view.addEvent({ ...event, type: 'recovered', time: ago(10), text: 'Resolved.' });
-  const sentencesAt = async (at: string) =>
-    (await nodesAt(view, [], at, now.wallMs)).findings?.map(({ sentence }) => sentence);
-  expect(await Promise.all(['40m', '20m', '5m'].map(sentencesAt))).toEqual([
-    [],
-    ['b: loses about 30 % of its packets'],
-    [],
-  ]);
 });

@@ -1,6 +1,5 @@
 /** The past of the network: values, states and events. */
 import {
-  type Finding,
   type HistoryResponse,
   type HistorySeries,
   mainMetrics,
@@ -10,9 +9,9 @@ import {
   type RouteHandlers,
   selectMetrics,
 } from '@starling/contract';
-import { pastFindings } from '@starling/features';
+import { type LoggedIncident, pastFindings } from '@starling/features';
 import { limits, type Now } from '@starling/gossip';
-import type { NetworkReader } from '../network-reader.js';
+import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import type { LazyBody } from './json-body.js';
 import { findId } from './route-parts.js';
 import { dayMs, readRange, readTime } from './time-query.js';
@@ -36,7 +35,7 @@ type HistoryHandlers = Pick<RouteHandlers, 'listEvents'> & {
   ) => Promise<LazyBody<HistoryResponse>>;
 };
 
-export function historyHandlers(view: NetworkReader, clock: { now(): Now }): HistoryHandlers {
+export function historyHandlers(view: NetworkReader, findings: FindingsReader, clock: { now(): Now }): HistoryHandlers {
   return {
     getNodeHistory: ({ params: { id }, query }) => historyOf(view, query, clock.now().wallMs, findId(view, id)),
     getHistory: ({ query }) => historyOf(view, query, clock.now().wallMs),
@@ -44,7 +43,7 @@ export function historyHandlers(view: NetworkReader, clock: { now(): Now }): His
       const fromMs = readTime('from', from, { nowMs: clock.now().wallMs, maxAgeMs: 7 * dayMs });
       return {
         asOf: view.asOf(),
-        events: await view.events(fromMs, node === undefined ? undefined : findId(view, node)),
+        events: await view.events(fromMs, node === undefined ? undefined : findId(view, node), findings.incidents()),
       };
     },
   };
@@ -90,10 +89,10 @@ async function historyOf(
   };
 }
 
-/** The network at a past moment. `present`: the findings of now. @throws ProblemError */
+/** The network at a past moment. @throws ProblemError */
 export async function nodesAt(
   view: NetworkReader,
-  present: readonly Finding[],
+  incidents: readonly LoggedIncident[],
   at: string,
   nowMs: number,
 ): Promise<NodesResponse> {
@@ -114,7 +113,7 @@ export async function nodesAt(
     agreement: { agreeing: 0, total: 0, views: 0 },
     metrics: historyDefinitionsOf(view, ids),
     nodes,
-    findings: pastFindings({ asOf, nodes }, view.timeline(), present),
+    findings: pastFindings({ asOf, nodes }, incidents),
   };
 }
 

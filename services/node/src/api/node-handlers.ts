@@ -43,7 +43,7 @@ export function nodeHandlers(
     }),
     listFindings: () => ({ asOf: view.asOf(), findings: [...findings.current()] }),
     listNodes: ({ query: { at } }) =>
-      at === undefined ? presentNodes(view, findings) : nodesAt(view, findings.current(), at, clock.now().wallMs),
+      at === undefined ? presentNodes(view, findings) : nodesAt(view, findings.incidents(), at, clock.now().wallMs),
     getNode: ({ params }) => {
       const id = findId(view, params.id);
       onViewed(id);

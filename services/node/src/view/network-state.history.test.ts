@@ -1,7 +1,16 @@
 import type { MetricDefinition } from '@starling/gossip';
-import { type Incident, incrementKind, type RecapSeries } from '@starling/features';
+import type { Finding } from '@starling/contract';
+import { findingOf } from '../../../../test/support/findings.js';
+import {
+  type Incident,
+  type LoggedIncident,
+  type Recap,
+  recapKind,
+  incrementKind,
+  type RecapSeries,
+} from '@starling/features';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createView, other, type ViewFixture } from '../../../../test/support/network-view.js';
+import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.js';
 
 const cpu: MetricDefinition = {
   ...{ name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge', exponent: -2 },
@@ -235,12 +244,33 @@ describe('the events of the last week', () => {
     expect((await view.events(0)).at(-1)).toMatchObject({ conditions: ['disk'], severity: 'critical' });
   });
 
-  it('include the findings about the network that this node saw, for a node only its own', async () => {
-    const common = { type: 'condition' as const, node: null, name: 'x', time: new Date(startMs).toISOString() };
-    view.addEvent({ ...common, text: 'of a pair', conditions: ['network-cut'], nodes: [other] });
-    view.addEvent({ ...common, text: 'of a zone', conditions: ['zone-unreachable'], nodes: [] });
-    expect((await view.events(startMs)).map(({ text }) => text)).toEqual(['of a pair', 'of a zone']);
-    expect((await view.events(startMs, other)).map(({ text }) => text)).toEqual(['of a pair']);
+  it('include the logged incidents, except an absence that the node has published itself', async () => {
+    const logged = (finding: Finding, seconds: number): LoggedIncident => {
+      const atMs = startMs + 1_000 * seconds;
+      return {
+        id: '',
+        outcome: 'resolved',
+        source: 'observed',
+        startMs: atMs,
+        lastMs: atMs + 20_000,
+        finding,
+        steps: [],
+      };
+    };
+    const missing = findingOf(other, 'missing', { name: 'plover' });
+    const zone = findingOf('', 'zone-unreachable:b', { subject: { type: 'zone', nodes: [third], name: 'b' } });
+    const incidents = [logged(missing, -550), logged(missing, -450), logged(zone, -300)];
+    const timesOf = async (type: string, node?: string) =>
+      (await view.events(0, node, incidents)).flatMap((event) =>
+        event.type === type ? (Date.parse(event.time) - startMs) / 1_000 : [],
+      );
+    expect(await timesOf('failed')).toEqual([-600, -450]);
+    expect([await timesOf('condition'), await timesOf('condition', other)]).toEqual([[-300, -90], [-90]]);
+  });
+
+  it('have no time in the future, although the clock of the node was set back', async () => {
+    publish({ timeMs: now.wallMs - 2 * behindMs, recap: view.record(recapKind, other) as Recap });
+    expect(await texts()).toEqual([]);
   });
 
   it('say that a node shut down', async () => {

@@ -13,7 +13,7 @@ import type {
   TimelineEvent,
 } from '@starling/contract';
 import { findNodes, ProblemError } from '@starling/contract';
-import type { RecordKind } from '@starling/features';
+import type { LoggedIncident, RecordKind } from '@starling/features';
 import type { EngineEvent, NodeId, Now, Random } from '@starling/gossip';
 import type { ChangeListener, HistorySelection, NetworkReader, NodeProof, TimeRange } from '../network-reader.js';
 import { proofOf } from './node-proof.js';
@@ -172,8 +172,21 @@ export class NetworkState implements NetworkReader {
     return this.#past.nodesAt(atMs);
   }
 
-  events(fromMs: number, node?: NodeId): Promise<TimelineEvent[]> {
-    return this.#past.events(fromMs, this.#table.timeline.events, node);
+  events(fromMs: number, node?: NodeId, logged: readonly LoggedIncident[] = []): Promise<TimelineEvent[]> {
+    return this.#past.events(fromMs, logged, node);
+  }
+
+  recordedIncidents(logged: readonly LoggedIncident[], node?: NodeId): Promise<LoggedIncident[]> {
+    return this.#past.recordedIncidents(logged, node);
+  }
+
+  /** The start of a node's condition by the clock of this node; undefined if the node has no such condition. */
+  conditionStartMs(node: NodeId, id: string): number | undefined {
+    return this.#past.conditionStartMs(node, id);
+  }
+
+  now(): Now {
+    return this.#table.options.clock.now();
   }
 
   metrics(nodes?: readonly NodeId[]): Record<string, MetricInfo> {

@@ -6,13 +6,14 @@ import {
   selectMetrics,
   type TimelineEvent,
 } from '@starling/contract';
+import { eventsOfIncident, type LoggedIncident, recordedIncidents, startTypeOf } from '@starling/features';
 import type { NodeId, Now } from '@starling/gossip';
 import { flatMapInSlices } from '@starling/runtime';
 import type { HistorySelection, TimeRange } from '../../network-reader.js';
-import { incidentEvents } from './incident-events.js';
 import type { NodeRecord } from '../node-record.js';
 import type { NodeTable } from '../node-table.js';
 import { isLongRange, longMetricsOf, type LongRecapReader } from './long-past.js';
+import { isDuringOutage, isNearOutage, lifecycleEvents } from './lifecycle-events.js';
 import { NodeHistory } from './node-history.js';
 import { RecentSamples } from './recent-samples.js';
 import { maxQuietGapMs } from './resample.js';
@@ -22,6 +23,8 @@ const sampleMargin = 12;
 
 /** In one answer; the newest are kept. */
 const maxEvents = 5_000;
+
+const outageTypes: ReadonlySet<TimelineEvent['type']> = new Set(['suspect', 'failed', 'left']);
 
 export class NetworkPast {
   readonly recent = new RecentSamples();
@@ -73,21 +76,49 @@ export class NetworkPast {
     });
   }
 
-  /** What happened to the nodes, or to one, since then (Unix time). `seen`: the events of this node's timeline. */
-  async events(fromMs: number, seen: readonly TimelineEvent[], only?: NodeId): Promise<TimelineEvent[]> {
+  conditionStartMs(id: NodeId, conditionId: string): number | undefined {
+    const node = this.#table.nodes.get(id);
+    return node && this.#historyOf(node).conditionStartMs(conditionId, this.#table.options.clock.now());
+  }
+
+  /** The incidents in the signed histories of the nodes, or of one node, that are not among `logged`. */
+  recordedIncidents(logged: readonly LoggedIncident[], only?: NodeId): Promise<LoggedIncident[]> {
     const now = this.#table.options.clock.now();
-    const nodes = [...this.#table.nodes.values()].filter(({ id }) => only === undefined || id === only);
-    const events = await flatMapInSlices(nodes, (node) => {
-      const history = this.#historyOf(node);
-      // This node sees all others join when it starts itself. Their recaps have the true times.
-      const hasRecap = history.recap(now) !== null;
-      const own = seen.filter((event) => event.node === node.id && !(hasRecap && event.type === 'joined'));
-      return incidentEvents(node, history.incidents(now), own, history.restarts(now));
-    });
-    const ofNetwork = seen.filter(
-      (event) => event.nodes !== undefined && (only === undefined || event.nodes.includes(only)),
+    const loggedByNode = groupByNode(logged);
+    return flatMapInSlices(this.#select(only), (node) =>
+      recordedIncidents(node, this.#historyOf(node).incidents(now), loggedByNode.get(node.id) ?? []),
     );
-    return [...events, ...ofNetwork]
+  }
+
+  /** What happened to the nodes, or to one, since then (Unix time): the incidents, and the stops and starts of nodes. */
+  async events(fromMs: number, logged: readonly LoggedIncident[], only?: NodeId): Promise<TimelineEvent[]> {
+    const now = this.#table.options.clock.now();
+    const loggedByNode = groupByNode(logged);
+    const seen = this.#table.timeline.events;
+    const told = new Set<LoggedIncident>();
+    const events = await flatMapInSlices(this.#select(only), (node) => {
+      const history = this.#historyOf(node);
+      const records = history.incidents(now);
+      const outages = records.filter(({ type }) => type === 'lost' || type === 'stopped');
+      const observed = loggedByNode.get(node.id) ?? [];
+      // The node's own account of an outage also says why the node was away, so that account replaces the incident.
+      for (const incident of observed)
+        if (outageTypes.has(startTypeOf(incident)) && isDuringOutage(outages, incident.startMs)) told.add(incident);
+      // At startup, every other node appears to join. Drop that event if the node's recap has its real start time.
+      const seenTypes = history.recap(now) === null ? ['left', 'joined'] : ['left'];
+      return [
+        ...recordedIncidents(node, records, observed)
+          .filter(({ finding }) => finding.isCondition)
+          .flatMap(eventsOfIncident),
+        ...lifecycleEvents(node, outages, history.restarts(now)),
+        ...seen.filter(
+          ({ node: id, type, time }) =>
+            id === node.id && seenTypes.includes(type) && !isNearOutage(outages, Date.parse(time)),
+        ),
+      ];
+    });
+    const selected = only === undefined ? logged : (loggedByNode.get(only) ?? []);
+    return [...events, ...selected.filter((incident) => !told.has(incident)).flatMap(eventsOfIncident)]
       .map((event) => ({ event, atMs: Date.parse(event.time) }))
       .filter(({ atMs }) => atMs >= fromMs)
       .sort((a, b) => a.atMs - b.atMs)
@@ -109,8 +140,19 @@ export class NetworkPast {
     return nodes.flatMap((node) => longMetricsOf((span) => this.#historyOf(node).longRecap(span, now)));
   }
 
+  #select(only: NodeId | undefined): NodeRecord[] {
+    return [...this.#table.nodes.values()].filter(({ id }) => only === undefined || id === only);
+  }
+
   #historyOf(node: NodeRecord): NodeHistory {
     const isSelf = node.id === this.#table.options.self;
     return new NodeHistory(node, this.#table.metrics, isSelf ? this.ownLongRecap : undefined);
   }
+}
+
+function groupByNode(incidents: readonly LoggedIncident[]): ReadonlyMap<NodeId, readonly LoggedIncident[]> {
+  const groups = new Map<NodeId, LoggedIncident[]>();
+  for (const incident of incidents)
+    for (const node of incident.finding.subject.nodes) groups.set(node, [...(groups.get(node) ?? []), incident]);
+  return groups;
 }

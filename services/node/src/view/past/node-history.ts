@@ -153,7 +153,16 @@ export class NodeHistory {
         text: '',
       });
     }
-    return incidents.filter(({ sinceMs, untilMs }) => isTime(sinceMs) && isTime(untilMs ?? 0));
+    // A time in the future was dated before the clock of the origin was set back.
+    const isPast = (atMs: number): boolean => isTime(atMs) && atMs <= now.wallMs + gapToleranceMs;
+    return incidents.filter(({ sinceMs, untilMs }) => isPast(sinceMs) && isPast(untilMs ?? 0));
+  }
+
+  /** The start of a present condition by the clock of this node, whatever the clock of the origin says. */
+  conditionStartMs(id: string, now: Now): number | undefined {
+    const stored = this.#node.storedWith(conditionsKind.number);
+    const condition = this.#node.conditions.find((candidate) => candidate.id === id);
+    return stored && condition && condition.sinceMs + clockDifference(stored, now);
   }
 
   /** Times are by the clock of this node. */

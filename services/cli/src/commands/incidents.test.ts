@@ -1,0 +1,40 @@
+import type { IncidentInfo } from '@starling/contract';
+import { expect, it } from 'vitest';
+import { findingOf } from '../../../../test/support/findings.js';
+import { formatIncident, formatIncidentList, incidentsCsv } from './incidents.js';
+
+const asOf = { node: 'a', name: 'a', time: '2026-12-22T16:00:00.000Z' };
+const disk: IncidentInfo = {
+  id: '3fa2c41d-1797862800',
+  start: '2026-12-21T14:20:00.000Z',
+  end: '2026-12-21T14:50:00.000Z',
+  durationSeconds: 1_800,
+  outcome: 'resolved',
+  worstValue: 0.98,
+  source: 'observed',
+  finding: findingOf('b', 'filesystem-full:/srv', { name: '=host-2', text: '/srv is 98 % full' }),
+};
+const open: IncidentInfo = {
+  ...disk,
+  start: '2026-12-22T15:59:30.000Z',
+  end: null,
+  durationSeconds: 30,
+  outcome: 'open',
+};
+
+it('the list has the start, the duration and the worst value of each incident, with the newest last', () => {
+  const lines = formatIncidentList({ asOf, incidents: [open, disk] }).split('\n');
+  expect(lines[1]).toMatch(/^3fa2c41d-\d+ +2026-12-21 14:20 UTC +30 min.* critical +=host-2: \/srv is 98 % full$/);
+  expect(lines[2]).toMatch(/ 15:59 UTC +30 s, still open /);
+  expect(formatIncidentList({ asOf, incidents: [] })).toBe('No incidents in this period.\n');
+});
+
+it('one incident has its end and advice, without the control characters that a node may send', () => {
+  const text = formatIncident({ asOf, incident: disk, meaning: 'Full.', advice: 'Delete\u001b[2J files.' });
+  expect(text).toMatch(/End +2026-12-21 14:50 UTC\n[^]*What to do +Delete/);
+  expect(text).not.toContain('\u001b');
+});
+
+it('the CSV has the worst value as a number, and no cell that a spreadsheet would run', () => {
+  expect(incidentsCsv([disk])).toContain(`,"'=host-2","/srv is 98 % full",1800,0.98\n`);
+});

@@ -1,0 +1,94 @@
+/** `starling incidents`: what went wrong in the last month, and one incident with advice. */
+import {
+  apiRoutes,
+  formatSpan,
+  type IncidentInfo,
+  type IncidentResponse,
+  type IncidentsResponse,
+  parseIncidentId,
+  printable,
+  printableJson,
+  timeOf,
+} from '@starling/contract';
+import { defineCommand } from '../command.js';
+import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { formatTable } from '../table.js';
+import { commandExitCodes, UsageError } from '../usage.js';
+import { csvCell, readSince } from './history.js';
+
+const { listIncidents, getIncident } = apiRoutes;
+
+const outcomeNotes: Readonly<Record<string, string>> = {
+  open: ', still open',
+  replaced: ', then replaced',
+  removed: ', then removed',
+  unknown: ', end not seen',
+};
+
+export const incidentsCommand = defineCommand({
+  name: 'incidents',
+  group: 'Network',
+  summary: 'list past and open incidents with their start, duration and worst value',
+  details: 'With the id of an incident, it shows that incident, what its cause means, and what to do.',
+  examples: ['incidents', 'incidents host-2 --since 7d --cause filesystem-full', 'incidents 3fa2c41d-1798272000'],
+  arguments: { node: { help: 'the name of a node, the beginning of its id, or the id of an incident' } },
+  flags: {
+    ...queryFlags,
+    since: { value: 'duration', help: 'how far back to look; 31d by default' },
+    cause: { value: 'name', help: 'only this cause, such as filesystem-full or missing' },
+    json: { help: 'print JSON' },
+    csv: { help: 'print CSV' },
+  },
+  async run({ node, url, dir, from, since, cause, json, csv }): Promise<number> {
+    if (json && csv) throw new UsageError('Choose either --json or --csv.');
+    const fields = { ...(since && { from: readSince(since, Number.POSITIVE_INFINITY) }), ...(cause && { cause }) };
+    const base = await gatewayUrl(url, dir);
+    if (node !== undefined && parseIncidentId(node) !== null) {
+      const path = `${listIncidents.path}/${node}${queryFor(from, {})}`;
+      const answer = await fetchFrom<IncidentResponse>(base, path, getIncident.response);
+      const text = csv ? incidentsCsv([answer.incident]) : formatIncident(answer);
+      process.stdout.write(json ? `${printableJson(answer)}\n` : text);
+      return commandExitCodes.done;
+    }
+    const path = `${listIncidents.path}${queryFor(from, { ...fields, ...(node && { node }) })}`;
+    const answer = await fetchFrom<IncidentsResponse>(base, path, listIncidents.response);
+    const text = csv ? incidentsCsv(answer.incidents) : formatIncidentList(answer);
+    process.stdout.write(json ? `${printableJson(answer)}\n` : text);
+    return commandExitCodes.done;
+  },
+});
+
+/** Lists the oldest incident first, so that the newest is above the prompt. */
+export function formatIncidentList({ asOf, incidents }: IncidentsResponse): string {
+  if (incidents.length === 0) return 'No incidents in this period.\n';
+  const rows = incidents.map((incident) => {
+    const { id, start, finding } = incident;
+    return [id, timeOf(start, asOf.time), durationText(incident), finding.severity, finding.sentence].map(printable);
+  });
+  return formatTable([['ID', 'START', 'DURATION', 'SEVERITY', 'AT ITS WORST'], ...rows.reverse()]);
+}
+
+export function formatIncident({ asOf, incident, meaning, advice }: IncidentResponse): string {
+  const { start, end, finding } = incident;
+  const rows = [
+    ['Cause', `${finding.cause} (${finding.severity})`],
+    ['Start', timeOf(start, asOf.time)],
+    ...(end === null ? [] : [['End', timeOf(end, asOf.time)]]),
+    ['Duration', durationText(incident)],
+    ['Meaning', meaning],
+    ['What to do', advice],
+  ];
+  return `${printable(finding.sentence)}\n\n${formatTable(rows.map((cells) => cells.map(printable)))}`;
+}
+
+export function incidentsCsv(incidents: readonly IncidentInfo[]): string {
+  const rows = incidents.map(({ id, start, end, durationSeconds, outcome, worstValue, finding }) => {
+    const texts = [id, start, end ?? '', outcome, finding.severity, finding.cause, finding.name, finding.text];
+    return `${[...texts.map(csvCell), durationSeconds, worstValue ?? ''].join(',')}\n`;
+  });
+  return ['id,start,end,outcome,severity,cause,subject,text,duration_seconds,worst_value\n', ...rows].join('');
+}
+
+function durationText({ durationSeconds, outcome }: IncidentInfo): string {
+  return `${formatSpan(durationSeconds)}${outcomeNotes[outcome] ?? ''}`;
+}

@@ -1,0 +1,32 @@
+import type { FromSchema } from 'json-schema-to-ts';
+import type { ApiRoute } from '../api-route.js';
+import { object } from '../object-schema.js';
+import { incident } from '../schemas/incident.js';
+import { asOf } from '../schemas/network.js';
+
+export const listIncidents = {
+  method: 'GET',
+  path: '/v1/incidents',
+  summary: 'Past and open incidents, each with its start, its end and its worst value',
+  query: {
+    from: { type: 'string', description: 'Omit incidents that ended before this time; by default `31d`' },
+    node: { type: 'string', description: 'Id or name of a node; by default all' },
+    cause: { type: 'string', description: 'Only this cause, such as `filesystem-full`' },
+  },
+  response: object({
+    asOf,
+    incidents: { type: 'array', items: incident, description: 'Newest first, at most 5,000' },
+  }),
+} as const satisfies ApiRoute;
+
+export const getIncident = {
+  method: 'GET',
+  path: '/v1/incidents/:id',
+  summary: 'One incident, with the meaning of its cause and advice',
+  params: { id: { type: 'string', description: 'Id of the incident' } },
+  response: object({ asOf, incident, meaning: { type: 'string' }, advice: { type: 'string' } }),
+} as const satisfies ApiRoute;
+
+export type IncidentInfo = FromSchema<typeof incident>;
+export type IncidentsResponse = FromSchema<typeof listIncidents.response>;
+export type IncidentResponse = FromSchema<typeof getIncident.response>;

@@ -1,0 +1,44 @@
+/** The start and the end of an incident as events. */
+import { resolvedText, type TimelineEvent } from '@starling/contract';
+import { causeOf, isAbsence } from '../causes.js';
+import { withText } from '../finder.js';
+import type { LoggedIncident } from './incident.js';
+
+/** The findings whose start has an event type of its own, by finding id. The view reports these to the stream itself. */
+const ownTypes: ReadonlyMap<string, TimelineEvent['type']> = new Map([
+  ['missing', 'failed'],
+  ['silent', 'suspect'],
+  ['shut-down', 'left'],
+  ['cut-off', 'cut-off'],
+  ['key-shared', 'equivocation'],
+  ['clock', 'clock'],
+]);
+
+/** Returns the event type for the start of an incident. */
+export function startTypeOf({ finding }: LoggedIncident): TimelineEvent['type'] {
+  return (finding.isCondition ? undefined : ownTypes.get(finding.id)) ?? 'condition';
+}
+
+/** Returns the event for the start of an incident, and the event for its end if its problem was resolved. */
+export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
+  const { finding, steps, startMs, lastMs, outcome } = incident;
+  const { id, name, severity, subject } = finding;
+  const type = startTypeOf(incident);
+  // A node is silent before it is missing, which is one problem.
+  if (type === 'suspect' && outcome !== 'open' && outcome !== 'resolved') return [];
+  // The event `recovered` without `conditions` means that the node is back.
+  const isPresence = type === 'cut-off' || (type !== 'condition' && isAbsence(finding));
+  const isOfNetwork = subject.type !== 'node' || causeOf(finding.cause).class === 'network';
+  const common = {
+    node: finding.node || null,
+    name,
+    ...(!isPresence && { conditions: [id], severity }),
+    ...(!isPresence && isOfNetwork && { nodes: subject.type === 'zone' ? [] : subject.nodes }),
+  };
+  const firstText = steps.find((step) => step.severity === severity)?.text ?? finding.text;
+  const text = `${withText(finding, firstText).sentence}.`;
+  const start: TimelineEvent = { type, ...common, time: new Date(startMs).toISOString(), text };
+  if (outcome !== 'resolved') return [start];
+  const time = new Date(lastMs).toISOString();
+  return [start, { type: 'recovered', ...common, time, text: `${resolvedText(name, finding.text)}.` }];
+}

@@ -1,0 +1,212 @@
+/** The incident log: it opens and closes incidents by comparing successive lists of findings. The caller passes the time. */
+import { type Finding, incidentIdOf } from '@starling/contract';
+import type { Now } from '@starling/gossip';
+import { causeOf, isAbsence } from '../causes.js';
+import { ClockSteps } from '../clock-steps.js';
+import type { FinderView } from '../finder.js';
+import { type IncidentStep, type LoggedIncident, withWorstOf } from './incident.js';
+import { outcomesIn } from './outcome.js';
+
+export const incidentLimits = {
+  /** Beyond this number, closed incidents are dropped: transient ones first, then those that ended first. */
+  maxClosed: 2_000,
+  /** Further findings get an incident when others have closed. */
+  maxOpen: 5_000,
+  maxSteps: 12,
+  /** Minimum time between two steps of one severity. */
+  stepIntervalMs: 30_000,
+  /** Open incidents are saved at least this often, so a crashed node saw them at most this much longer. */
+  saveIntervalMs: 10 * 60_000,
+} as const;
+
+/** Two dates of one start differ by at most this time, because of rounding and the travel time of records. */
+const sameStartMs = 5_000;
+/** A finding that starts this long after its incident was last seen is a new occurrence. */
+const newOccurrenceMs = 120_000;
+/** After its start, a node considers all remembered nodes silent until it has connected. */
+const startupMs = 30_000;
+
+/** Returns the start of a node's condition by the clock of this node, from the age of the record; undefined if unknown. */
+export type ConditionStart = (node: string, id: string) => number | undefined;
+
+export class FindingLog {
+  /** Called when an incident has opened or closed. */
+  onChange: (incident: LoggedIncident) => void = () => undefined;
+  readonly #conditionStartMs: ConditionStart;
+  readonly #clockSteps: ClockSteps;
+  /** Unix time at which this process started. */
+  #runStartMs: number;
+  readonly #byId = new Map<string, LoggedIncident>();
+  /** The id of the newest incident of each finding key. */
+  readonly #newestIds = new Map<string, string>();
+  readonly #openIds = new Set<string>();
+  /** The incidents with times that this process has dated: both times, or only `lastMs`. */
+  readonly #datedHere = new Map<string, 'both' | 'last'>();
+
+  constructor(start: Now, conditionStartMs: ConditionStart) {
+    this.#runStartMs = start.wallMs;
+    this.#clockSteps = new ClockSteps(start);
+    this.#conditionStartMs = conditionStartMs;
+  }
+
+  /** An incident is replaced by a new object whenever it changes. */
+  get incidents(): LoggedIncident[] {
+    return [...this.#byId.values()];
+  }
+
+  get openCount(): number {
+    return this.#openIds.size;
+  }
+
+  /** Adds the incidents of earlier runs. Those that were open end with an unknown outcome, unless their findings return. */
+  restore(saved: readonly LoggedIncident[]): void {
+    for (const incident of [...saved].sort((a, b) => a.startMs - b.startMs)) {
+      const { outcome, lastMs } = incident;
+      const endMs = Math.max(lastMs, Math.min(this.#runStartMs, lastMs + incidentLimits.saveIntervalMs));
+      this.#put(outcome === 'open' ? { ...incident, outcome: 'unknown', lastMs: endMs } : incident);
+    }
+    this.#dropOldest();
+  }
+
+  /** Gives each finding the start of its incident, so that `since` does not move when a clock is set. */
+  withFixedStarts(findings: readonly Finding[], now: Now): readonly Finding[] {
+    this.#followClock(now);
+    return findings.map((finding) => {
+      if (finding.since === null) return finding;
+      const startMs = this.#startOf(finding, now.wallMs);
+      const since = new Date(this.#continued(finding, startMs)?.startMs ?? startMs).toISOString();
+      return since === finding.since ? finding : { ...finding, since };
+    });
+  }
+
+  /** Call it with each new list of findings, after `withFixedStarts`. */
+  update(findings: readonly Finding[], view: Pick<FinderView, 'asOf' | 'nodes'>, { wallMs: nowMs }: Now): void {
+    const vanishedIds = new Set(this.#openIds);
+    const isStarting = nowMs - this.#runStartMs < startupMs;
+    for (const finding of findings) {
+      if (isStarting && finding.cause === 'silent') continue;
+      const startMs = finding.since === null ? Math.floor(nowMs / 1_000) * 1_000 : Date.parse(finding.since);
+      const known = this.#continued(finding, startMs);
+      if (known === undefined) this.#open(finding, startMs, nowMs);
+      else {
+        vanishedIds.delete(known.id);
+        this.#continue(known, finding, nowMs);
+      }
+    }
+    if (vanishedIds.size === 0) return;
+    const outcomeOf = outcomesIn(findings, view);
+    for (const id of vanishedIds) {
+      const incident = this.#byId.get(id);
+      if (incident === undefined) continue;
+      // If the same finding has a newer incident, the older incident ended while this node could not see it.
+      if (this.#newestIds.get(incident.finding.key) !== id) this.#change({ ...incident, outcome: 'unknown' });
+      else {
+        const outcome = outcomeOf(incident.finding);
+        if (outcome !== 'open') this.#change({ ...incident, outcome, lastMs: Math.max(incident.startMs, nowMs) });
+      }
+    }
+    this.#dropOldest();
+  }
+
+  /**
+   * Moves the times that this process has dated, after the clock of this machine was set. Times of earlier runs stay, since
+   * the usual step corrects a clock that was wrong since the boot.
+   */
+  #followClock(now: Now): void {
+    const stepMs = this.#clockSteps.take(now);
+    if (stepMs === 0) return;
+    this.#runStartMs += stepMs;
+    for (const [id, dated] of this.#datedHere) {
+      const incident = this.#byId.get(id);
+      if (incident === undefined) continue;
+      const startMs = incident.startMs + (dated === 'both' ? stepMs : 0);
+      this.#byId.set(id, { ...incident, startMs, lastMs: Math.max(startMs, incident.lastMs + stepMs) });
+    }
+  }
+
+  /** The start that the finding claims, corrected for the clock of its node, and never in the future. */
+  #startOf({ since, isCondition, node, id }: Finding, nowMs: number): number {
+    const claimedMs = Date.parse(since ?? '');
+    const measuredMs = (isCondition ? this.#conditionStartMs(node, id) : undefined) ?? claimedMs;
+    const startMs = Math.abs(measuredMs - claimedMs) <= sameStartMs ? claimedMs : measuredMs;
+    return startMs >= 0 && startMs <= nowMs ? startMs : nowMs;
+  }
+
+  /** The incident to which a finding with this start belongs, also if the incident was closed meanwhile. */
+  #continued(finding: Finding, startMs: number): LoggedIncident | undefined {
+    const newest = this.#byId.get(this.#newestIds.get(finding.key) ?? '');
+    if (newest === undefined || startMs <= newest.startMs + sameStartMs) return newest;
+    if (newest.outcome === 'open' && finding.since === null) return newest;
+    // Conditions and absences keep their start over a restart of this node. Other findings begin anew then.
+    const mayHaveLasted =
+      newest.outcome === 'open' || (newest.outcome === 'unknown' && !finding.isCondition && !isAbsence(finding));
+    return mayHaveLasted && startMs <= newest.lastMs + newOccurrenceMs ? newest : undefined;
+  }
+
+  #open(finding: Finding, startMs: number, nowMs: number): void {
+    if (this.#openIds.size >= incidentLimits.maxOpen) return;
+    let id = incidentIdOf(finding.key, startMs);
+    // A clock that was set back can repeat the second of an earlier incident.
+    for (let laterMs = 1_000; this.#byId.has(id); laterMs += 1_000) id = incidentIdOf(finding.key, startMs + laterMs);
+    this.#datedHere.set(id, 'both');
+    const steps = [stepOf(finding, 0)];
+    this.#change({ id, startMs, lastMs: nowMs, outcome: 'open', source: 'observed', finding, steps });
+  }
+
+  #continue(known: LoggedIncident, finding: Finding, nowMs: number): void {
+    // Fields that other features add stay when a newer finding lacks them. Silence and policy follow the present.
+    const { silence: _silence, isQuiet: _isQuiet, ...kept } = known.finding;
+    const incident: LoggedIncident = {
+      ...known,
+      outcome: 'open',
+      lastMs: Math.max(known.startMs, nowMs),
+      finding: withWorstOf(known.finding, { ...kept, ...finding }),
+      steps: withStep(known.steps, stepOf(finding, nowMs - known.startMs)),
+    };
+    if (!this.#datedHere.has(known.id)) this.#datedHere.set(known.id, 'last');
+    if (known.outcome === 'open') this.#byId.set(known.id, incident);
+    else this.#change(incident);
+  }
+
+  #change(incident: LoggedIncident): void {
+    this.#put(incident);
+    this.onChange(incident);
+  }
+
+  #put(incident: LoggedIncident): void {
+    const { id, finding, outcome } = incident;
+    if (!this.#byId.has(id)) this.#newestIds.set(finding.key, id);
+    this.#byId.set(id, incident);
+    if (outcome === 'open') this.#openIds.add(id);
+    else this.#openIds.delete(id);
+  }
+
+  #dropOldest(): void {
+    const excess = this.#byId.size - this.#openIds.size - incidentLimits.maxClosed;
+    if (excess <= 0) return;
+    const rankOf = ({ finding }: LoggedIncident): number => Number(causeOf(finding.cause).isTransient !== true);
+    const closed = this.incidents.filter(({ outcome }) => outcome !== 'open');
+    for (const { id, finding } of closed
+      .sort((a, b) => rankOf(a) - rankOf(b) || a.lastMs - b.lastMs)
+      .slice(0, excess)) {
+      this.#byId.delete(id);
+      this.#datedHere.delete(id);
+      if (this.#newestIds.get(finding.key) === id) this.#newestIds.delete(finding.key);
+    }
+  }
+}
+
+function stepOf({ severity, text, evidence }: Finding, afterMs: number): IncidentStep {
+  return { afterMs, severity, text, evidence };
+}
+
+/** Appends the step if it says something new. A full list loses the step that follows its predecessor most closely. */
+function withStep(steps: readonly IncidentStep[], step: IncidentStep): readonly IncidentStep[] {
+  const last = steps.at(-1) ?? step;
+  const isDue = step.text !== last.text && step.afterMs - last.afterMs >= incidentLimits.stepIntervalMs;
+  if (!isDue && step.severity === last.severity) return steps;
+  if (steps.length < incidentLimits.maxSteps) return [...steps, step];
+  const gapsMs = steps.map(({ afterMs }, i) => afterMs - (steps[i - 1]?.afterMs ?? Number.NEGATIVE_INFINITY));
+  const dropped = gapsMs.indexOf(Math.min(...gapsMs));
+  return [...steps.filter((_, i) => i !== dropped), step];
+}

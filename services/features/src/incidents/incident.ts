@@ -1,0 +1,85 @@
+/**
+ * Incidents give findings a past. A finder only knows the present, so the node compares successive lists of findings: a new
+ * key opens an incident, and a key that vanishes closes the incident (finding-log.ts). No feature needs code for that.
+ *
+ * For example, `host-2: /srv is 91 % full` appears at 14:20, rises to 98 %, and vanishes at 14:50. The log then has one
+ * incident from 14:20 to 14:50 with the worst value 0.98. `/v1/incidents`, `/v1/events` and `/v1/nodes?at=` all read the log.
+ * For the time that a node did not see, recorded.ts converts the signed histories of the other nodes.
+ */
+import { type Finding, type IncidentInfo, parseIncidentId } from '@starling/contract';
+import { causeOf } from '../causes.js';
+
+/** What a finding said from some moment of its incident on. */
+export interface IncidentStep extends Pick<Finding, 'severity' | 'text' | 'evidence'> {
+  /** Time since the start of the incident. */
+  readonly afterMs: number;
+}
+
+/** The stored form of an incident. All times are Unix times by the clock of this node. */
+export interface LoggedIncident extends Pick<IncidentInfo, 'id' | 'outcome' | 'source'> {
+  readonly startMs: number;
+  /** When the finding was last seen while the incident is open; otherwise the end of the incident. */
+  readonly lastMs: number;
+  /** The finding at its worst, with the newest values of the fields that other features add. */
+  readonly finding: Finding;
+  /** Oldest first. */
+  readonly steps: readonly IncidentStep[];
+}
+
+/** Nodes date the start of one incident up to this far apart. */
+const idToleranceMs = 10 * 60_000;
+
+export function endOf({ outcome, lastMs }: LoggedIncident): number {
+  return outcome === 'open' ? Number.POSITIVE_INFINITY : lastMs;
+}
+
+/** Returns the measured value behind a finding, or null if its cause has none. */
+export function measuredValueOf({ cause, evidence }: Finding): number | null {
+  const value = evidence[causeOf(cause).valueName ?? 'value'];
+  return typeof value === 'number' ? value : null;
+}
+
+/** Returns the newer finding, with the severity, words and evidence of the older one if the older one was worse. */
+export function withWorstOf(older: Finding, newer: Finding): Finding {
+  if (!isWorse(older, newer)) return newer;
+  const { severity, text, sentence, phrase, pluralPhrase, evidence } = older;
+  return { ...newer, severity, text, sentence, phrase, pluralPhrase, evidence };
+}
+
+function isWorse(finding: Finding, other: Finding): boolean {
+  if (finding.severity !== other.severity) return finding.severity === 'critical';
+  const value = measuredValueOf(finding);
+  const otherValue = measuredValueOf(other);
+  if (value === null || otherValue === null) return value !== null;
+  const { threshold } = finding.evidence;
+  const isLowBad = value < (typeof threshold === 'number' ? threshold : 0);
+  return isLowBad ? value < otherValue : value > otherValue;
+}
+
+/** Returns the incident as the API shows it. */
+export function describeIncident(incident: LoggedIncident, nowMs: number): IncidentInfo {
+  const { id, startMs, lastMs, outcome, source, finding } = incident;
+  const start = new Date(startMs).toISOString();
+  const isOpen = outcome === 'open';
+  return {
+    id,
+    start,
+    end: isOpen ? null : new Date(lastMs).toISOString(),
+    durationSeconds: Math.max(0, Math.round(((isOpen ? nowMs : lastMs) - startMs) / 1_000)),
+    outcome,
+    worstValue: measuredValueOf(finding),
+    source,
+    finding: { ...finding, since: start },
+  };
+}
+
+/** Returns the incident with this id, or else the incident of the same finding that is closest to the time in the id. */
+export function findIncident(incidents: readonly LoggedIncident[], id: string): LoggedIncident | undefined {
+  const wanted = parseIncidentId(id);
+  if (wanted === null) return undefined;
+  const distanceOf = (incident: LoggedIncident): number =>
+    incident.id === id ? -1 : Math.max(0, incident.startMs - wanted.startMs, wanted.startMs - endOf(incident));
+  return incidents
+    .filter((incident) => incident.id.startsWith(wanted.hash) && distanceOf(incident) <= idToleranceMs)
+    .sort((a, b) => distanceOf(a) - distanceOf(b))[0];
+}

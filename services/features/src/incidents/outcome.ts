@@ -1,0 +1,37 @@
+/** Why a finding has vanished. Only some reasons mean that its problem is over. */
+import type { Finding, IncidentInfo, NodeStatus } from '@starling/contract';
+import { causeOf, isAbsence } from '../causes.js';
+import type { FinderView } from '../finder.js';
+
+/** Returns a function that tells the outcome of a finding which is no longer among `present`. */
+export function outcomesIn(
+  present: readonly Finding[],
+  { asOf, nodes }: Pick<FinderView, 'asOf' | 'nodes'>,
+): (vanished: Finding) => IncidentInfo['outcome'] {
+  const nodesById = new Map(nodes.map((node) => [node.id, node]));
+  const presentByNode = new Map<string, Finding[]>();
+  for (const finding of present)
+    for (const node of finding.subject.nodes) presentByNode.set(node, [...(presentByNode.get(node) ?? []), finding]);
+  const isViewIncomplete = asOf.cutOffSince !== undefined || asOf.catchingUpSince !== undefined;
+
+  return (vanished) => {
+    const others = presentByNode.get(vanished.node) ?? [];
+    if (others.some(({ cause }) => causeOf(cause).replaces?.includes(vanished.cause))) return 'replaced';
+    const subjects = vanished.subject.nodes.map((id) => nodesById.get(id));
+    const isAboutSingleNodes = vanished.subject.type === 'node' || vanished.subject.type === 'pair';
+    if (subjects.length > 0 && (isAboutSingleNodes ? subjects.some(isRemoved) : subjects.every(isRemoved)))
+      return 'removed';
+    if (isViewIncomplete && vanished.node !== asOf.node) return 'open';
+    // A node that is absent cannot say whether its disk is still full.
+    if (isAboutSingleNodes && subjects.some((node) => node?.state !== 'alive')) {
+      if (!isAbsence(vanished)) return 'open';
+      return others.some(isAbsence) ? 'replaced' : 'removed';
+    }
+    const hidesConditions = others.some(({ cause }) => cause === 'more-conditions' || cause === 'unreadable');
+    return vanished.isCondition && hidesConditions ? 'open' : 'resolved';
+  };
+}
+
+function isRemoved(node: NodeStatus | undefined): boolean {
+  return node === undefined || node.stopReason === 'retired';
+}

@@ -1,0 +1,27 @@
+/** The format of the files `incidents.json` and `incidents-recent.json`. */
+import type { LoggedIncident } from './incident.js';
+
+/** The last time that a `Date` can hold. */
+const maxTimeMs = 8.64e15;
+
+export function formatIncidents(incidents: readonly LoggedIncident[]): string {
+  return `${JSON.stringify({ incidents })}\n`;
+}
+
+/** Checks only the fields that this release reads, so that a later release can add others. @throws Error if it is damaged */
+export function parseIncidents(text: string): readonly LoggedIncident[] {
+  const { incidents } = JSON.parse(text) as { readonly incidents: readonly LoggedIncident[] };
+  if (!incidents.every(isValid)) throw new Error('The file has an unknown format.');
+  return incidents;
+}
+
+function isValid({ id, outcome, startMs, lastMs, finding, steps }: LoggedIncident): boolean {
+  const versions = [finding, ...steps];
+  const texts = [id, outcome, finding.key, finding.cause, finding.id, finding.node, finding.name, finding.sentence];
+  return (
+    [...texts, ...versions.map(({ text }) => text)].every((text) => typeof text === 'string') &&
+    [startMs, lastMs].every((timeMs) => Number.isFinite(timeMs) && Math.abs(timeMs) <= maxTimeMs) &&
+    versions.every(({ evidence }) => evidence instanceof Object) &&
+    Array.isArray(finding.subject.nodes)
+  );
+}

@@ -1,0 +1,53 @@
+/** The incidents that this node has logged, together with those in the signed histories of the nodes. */
+import { ProblemError, type RouteHandlers } from '@starling/contract';
+import { causeOf, describeIncident, endOf, findIncident, type LoggedIncident } from '@starling/features';
+import type { Now } from '@starling/gossip';
+import type { FindingsReader, NetworkReader } from '../network-reader.js';
+import { throwUnknownNode } from './route-parts.js';
+import { readTime } from './time-query.js';
+
+/** An answer has at most this many incidents; the newest are kept. */
+const maxIncidents = 5_000;
+
+export function incidentHandlers(
+  view: NetworkReader,
+  findings: FindingsReader,
+  clock: { now(): Now },
+): Pick<RouteHandlers, 'listIncidents' | 'getIncident'> {
+  return {
+    listIncidents: async ({ query: { from = '31d', node, cause } }) => {
+      const fromMs = readTime('from', from, { nowMs: clock.now().wallMs, maxAgeMs: Number.POSITIVE_INFINITY });
+      const logged = findings.incidents();
+      const only = node === undefined ? undefined : findSubject(view, logged, node);
+      const isWanted = (incident: LoggedIncident): boolean =>
+        endOf(incident) >= fromMs &&
+        (only === undefined || incident.finding.subject.nodes.includes(only)) &&
+        (cause === undefined ? causeOf(incident.finding.cause).isTransient !== true : incident.finding.cause === cause);
+      const incidents = [...logged, ...(await view.recordedIncidents(logged, only))]
+        .filter(isWanted)
+        .sort((a, b) => b.startMs - a.startMs)
+        .slice(0, maxIncidents);
+      const { wallMs } = clock.now();
+      return { asOf: view.asOf(), incidents: incidents.map((incident) => describeIncident(incident, wallMs)) };
+    },
+    getIncident: async ({ params: { id } }) => {
+      const logged = findings.incidents();
+      const exact = logged.find((incident) => incident.id === id);
+      const incident = exact ?? findIncident([...logged, ...(await view.recordedIncidents(logged))], id);
+      if (incident === undefined)
+        throw new ProblemError(
+          'unknown-incident',
+          `${view.asOf().name} does not know this incident. Ask another node, or list the incidents with GET /v1/incidents.`,
+        );
+      const { meaning, advice } = causeOf(incident.finding.cause);
+      return { asOf: view.asOf(), incident: describeIncident(incident, clock.now().wallMs), meaning, advice };
+    },
+  };
+}
+
+/** Returns the id of a node, also of a forgotten node that has incidents. @throws ProblemError */
+function findSubject(view: NetworkReader, logged: readonly LoggedIncident[], idOrName: string): string {
+  const isNamed = ({ finding: { node, name } }: LoggedIncident): boolean =>
+    node !== '' && (node === idOrName || name === idOrName);
+  return view.findId(idOrName) ?? logged.filter(isNamed).at(-1)?.finding.node ?? throwUnknownNode(idOrName);
+}

@@ -1,0 +1,117 @@
+import { apiRoutes, type EventsResponse, type IncidentsResponse } from '@starling/contract';
+import type { FindingDraft } from '@starling/features';
+import { expect, it } from 'vitest';
+import { contractError } from '../../../test/support/contract-check.js';
+import { createView, findingsOfView, other } from '../../../test/support/network-view.js';
+import { historyHandlers, nodesAt } from './api/history-handlers.js';
+import { incidentHandlers } from './api/incident-handlers.js';
+import { IncidentKeeper } from './incident-keeper.js';
+
+/** The finding of the example in docs/extending.md. Its feature knows nothing of incidents. */
+const reboot: FindingDraft = { subject: other, cause: 'reboot-required', severity: 'warning', text: 'needs a reboot' };
+
+/** Starts a node with these files, this many seconds after the first start. */
+async function startNode(files = new Map<string, string>(), afterSeconds = 0) {
+  const { now, core, view, apply } = createView();
+  now.wallMs += afterSeconds * 1_000;
+  const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [], slowMetrics: [] };
+  apply(core.merge({ origin: other, via: other, sequence: 1, descriptor }, now.monotonicMs));
+  const state = { drafts: [] as FindingDraft[], computations: 0, writes: [] as string[] };
+  const findings = findingsOfView(view);
+  findings.add({ findings: () => (state.computations++, state.drafts) });
+  const keeper = new IncidentKeeper({
+    findings,
+    view,
+    storage: ({ name }) => ({
+      read: async (parse) => (files.has(name) ? parse(files.get(name) ?? '') : null),
+      write: async (text) => void (files.set(name, text), state.writes.push(name)),
+    }),
+  });
+  await keeper.start();
+  const pass = async (seconds: number): Promise<void> => {
+    for (let i = 0; i < seconds; i++) {
+      now.monotonicMs += 1_000;
+      now.wallMs += 1_000;
+      findings.invalidate();
+      keeper.tick(now);
+      await Promise.resolve();
+    }
+  };
+  const clock = { now: () => now };
+  const handlers = { ...incidentHandlers(view, findings, clock), ...historyHandlers(view, findings, clock) };
+  const list = async (query = {}) => (await handlers.listIncidents({ params: {}, query })) as IncidentsResponse;
+  const events = async () => ((await handlers.listEvents({ params: {}, query: {} })) as EventsResponse).events;
+  const sentencesAt = async (at: string) =>
+    (await nodesAt(view, findings.incidents(), at, now.wallMs)).findings?.map(({ sentence }) => sentence);
+  return { files, state, view, handlers, pass, list, events, sentencesAt };
+}
+
+it('a new feature gets its past without any code, although nobody looked and the node then crashed', async () => {
+  const first = await startNode();
+  await first.pass(60);
+  first.state.drafts = [reboot];
+  await first.pass(120);
+  first.state.drafts = [];
+  await first.pass(60);
+  const texts = ['plover: needs a reboot.', 'Resolved: plover. The problem was: needs a reboot.'];
+  expect(first.view.timeline().flatMap(({ text, conditions }) => (conditions ? text : []))).toEqual(texts);
+
+  const node = await startNode(first.files, 300);
+  expect(await Promise.all(['270s', '3m', '1m'].map(node.sentencesAt))).toEqual([[], ['plover: needs a reboot'], []]);
+  expect((await node.events()).map(({ text }) => text)).toEqual(texts);
+  const answer = await node.list();
+  expect(answer.incidents).toMatchObject([{ durationSeconds: 120, outcome: 'resolved', source: 'observed' }]);
+  expect(contractError(apiRoutes.listIncidents.response, answer)).toBeNull();
+});
+
+it('a healthy node computes its findings every ten seconds, and writes nothing', async () => {
+  const { state, pass } = await startNode();
+  await pass(1_000);
+  expect(state).toMatchObject({ computations: 100, writes: [] });
+});
+
+it('a lasting finding is written when it begins and then every ten minutes', async () => {
+  const { state, pass } = await startNode();
+  state.drafts = [reboot];
+  await pass(1_500);
+  expect(state.writes).toHaveLength(3);
+});
+
+it('closed incidents move to the archive, and the two files together lose nothing', async () => {
+  const { state, files, pass } = await startNode();
+  for (let i = 0; i < 70; i++) {
+    state.drafts = [{ ...reboot, id: `reboot-required:${i}` }];
+    await pass(10);
+  }
+  await pass(10);
+  expect(state.writes.filter((name) => name === 'incidents.json')).toHaveLength(1);
+  expect(files.get('incidents-recent.json')).not.toContain('reboot-required:0');
+  expect((await (await startNode(files, 800)).list()).incidents).toHaveLength(70);
+});
+
+it('the list can be narrowed by time, node and cause, and omits transient causes unless they are named', async () => {
+  const { state, pass, list } = await startNode();
+  const ofNetwork = { type: 'network' as const, nodes: [], name: 'the network' };
+  await pass(40);
+  state.drafts = [reboot, { ...reboot, cause: 'silent' }];
+  await pass(60);
+  state.drafts = [{ ...reboot, subject: ofNetwork, cause: 'no-sender' }];
+  await pass(600);
+  const causes = async (query: object) => (await list(query)).incidents.map(({ finding }) => finding.cause);
+  expect(await Promise.all([{}, { from: '5m' }, { node: 'plover' }, { cause: 'silent' }].map(causes))).toEqual([
+    ['no-sender', 'reboot-required'],
+    ['no-sender'],
+    ['reboot-required'],
+    ['silent'],
+  ]);
+  await expect(list({ node: 'nobody' })).rejects.toMatchObject({ problem: 'unknown-node' });
+});
+
+it('one incident comes with advice, and an unknown id is an error that names the next step', async () => {
+  const { state, pass, list, handlers } = await startNode();
+  state.drafts = [{ ...reboot, cause: 'unit-failed' }];
+  await pass(10);
+  const get = async (id = '') => handlers.getIncident({ params: { id }, query: {} });
+  expect((await get((await list()).incidents[0]?.id)).advice).toContain('systemctl status');
+  await expect(get('00000000-1')).rejects.toThrow(/does not know this incident. Ask another node/);
+});

@@ -1,0 +1,111 @@
+/**
+ * Keeps the incident log current and saves it. The log sees every list of findings that anybody asks for, and the keeper asks
+ * when nobody else does. Open and recently closed incidents are in a small file, so that a change does not rewrite the month.
+ */
+import type { TimelineEvent } from '@starling/contract';
+import {
+  causeOf,
+  eventsOfIncident,
+  formatIncidents,
+  incidentLimits,
+  type LoggedIncident,
+  parseIncidents,
+  startTypeOf,
+} from '@starling/features';
+import type { StoredFile, StoredFileOptions } from '@starling/features/node';
+import type { Now } from '@starling/gossip';
+import type { Findings } from './findings.js';
+
+const maxBytes = 64 * 2 ** 20;
+/** Computing the findings visits every node, so the pauses grow with the network. */
+const pauses = {
+  afterChange: { minMs: 1_000, msPerNode: 3 },
+  otherwise: { minMs: 10_000, msPerNode: 10 },
+} as const;
+/** The recent file is written at most at this rate, so that a flapping finding does not wear out a memory card. */
+const writtenBytesPerMs = 10;
+/** With this many closed incidents in the recent file, the closed incidents move to the archive. */
+const maxRecentClosed = 50;
+
+export interface IncidentKeeperOptions {
+  readonly findings: Findings;
+  readonly view: { nodeCount(): number; addEvent(event: TimelineEvent): void };
+  readonly storage: (file: StoredFileOptions) => StoredFile;
+}
+
+export class IncidentKeeper {
+  readonly #findings: Findings;
+  readonly #view: IncidentKeeperOptions['view'];
+  readonly #archiveFile: StoredFile;
+  readonly #recentFile: StoredFile;
+  /** The incidents that the archive has in their present form. */
+  #archived = new WeakSet<LoggedIncident>();
+  /** The incidents that have opened or closed since the last tick. */
+  readonly #changed: LoggedIncident[] = [];
+  #hasUnsavedChange = false;
+  /** This time and the next are on the monotonic clock. */
+  #savedAtMs = 0;
+  #maySaveAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor({ findings, view, storage }: IncidentKeeperOptions) {
+    this.#findings = findings;
+    this.#view = view;
+    this.#archiveFile = storage({ name: 'incidents.json', maxBytes, content: 'list of past incidents' });
+    this.#recentFile = storage({ name: 'incidents-recent.json', maxBytes, content: 'list of recent incidents' });
+  }
+
+  /** Reads the saved incidents. Never rejects. */
+  async start(): Promise<void> {
+    const archived = (await this.#archiveFile.read(parseIncidents)) ?? [];
+    const recent = (await this.#recentFile.read(parseIncidents)) ?? [];
+    this.#archived = new WeakSet(archived);
+    const byId = new Map([...archived, ...recent].map((incident) => [incident.id, incident]));
+    this.#findings.log.restore([...byId.values()]);
+    this.#findings.log.onChange = (incident): void => void this.#changed.push(incident);
+    // The incidents that were open have an end now, which a later start must not move.
+    this.#hasUnsavedChange = recent.some(({ outcome }) => outcome === 'open');
+  }
+
+  /** Call it with each measurement of this node. */
+  tick({ monotonicMs }: Now): void {
+    const { computedAtMs, hasStateChanged, log } = this.#findings;
+    const { minMs, msPerNode } = hasStateChanged ? pauses.afterChange : pauses.otherwise;
+    if (monotonicMs - computedAtMs >= Math.max(minMs, msPerNode * this.#view.nodeCount())) this.#findings.current();
+    for (const incident of this.#changed.splice(0)) {
+      this.#hasUnsavedChange = true;
+      this.#addToStream(incident);
+    }
+    const isStale = log.openCount > 0 && monotonicMs - this.#savedAtMs >= incidentLimits.saveIntervalMs;
+    if ((this.#hasUnsavedChange || isStale) && monotonicMs >= this.#maySaveAtMs) void this.#save(monotonicMs);
+  }
+
+  /** Saves what has not been saved yet, and waits for earlier writes. Never rejects. */
+  async stop({ monotonicMs }: Now): Promise<void> {
+    if (this.#findings.log.incidents.length > 0) await this.#save(monotonicMs);
+  }
+
+  /** The view itself tells the stream about conditions, absences, clocks and keys. */
+  #addToStream(incident: LoggedIncident): void {
+    const { finding, outcome } = incident;
+    if (finding.isCondition || startTypeOf(incident) !== 'condition' || causeOf(finding.cause).isTransient) return;
+    const [start, end] = eventsOfIncident(incident);
+    const event = outcome === 'open' ? start : end;
+    if (event !== undefined) this.#view.addEvent(event);
+  }
+
+  async #save(monotonicMs: number): Promise<void> {
+    this.#hasUnsavedChange = false;
+    this.#savedAtMs = monotonicMs;
+    const { incidents } = this.#findings.log;
+    const closed = incidents.filter(({ outcome }) => outcome !== 'open');
+    if (closed.filter((incident) => !this.#archived.has(incident)).length >= maxRecentClosed) {
+      // The archive is written first, so that a crash between the two writes loses nothing.
+      this.#maySaveAtMs = Number.POSITIVE_INFINITY;
+      await this.#archiveFile.write(formatIncidents(closed));
+      this.#archived = new WeakSet(closed);
+    }
+    const text = formatIncidents(this.#findings.log.incidents.filter((incident) => !this.#archived.has(incident)));
+    this.#maySaveAtMs = monotonicMs + text.length / writtenBytesPerMs;
+    await this.#recentFile.write(text);
+  }
+}
