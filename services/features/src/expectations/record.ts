@@ -92,7 +92,7 @@ export const expectationsKind: RecordKind<ExpectationList> = {
 
 export const maxRetirementMs = 7 * 86_400_000;
 
-/** The key of an entry is the id of a node, a space, and the hash of the id of an expectation. The value is empty. */
+/** The key of an entry is a hash of the ids of a node and of its expectation. The value is empty. */
 export const retiredExpectationsKind = replicatedKind({
   name: 'retired-expectations',
   number: 41,
