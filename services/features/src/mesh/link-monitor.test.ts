@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { LinkMonitor, monitorLimits, type Thresholds } from './link-monitor.js';
 import type { LinkReading, ProbeResult, ProbeType } from './links.js';
+import { linksKind, noLinks } from './record.js';
 
 /** A monitor with the peer `peer` at the address `there`, whose path the test changes. */
 function setUp(given: Partial<Thresholds> = {}) {
@@ -85,6 +86,40 @@ describe('a cut', () => {
     path.isAlive = false;
     expect(run(60)).toEqual([]);
     path.isAlive = true;
+    expect(run(1)).toEqual(['cut']);
+  });
+
+  it('is not found at the old address of a host that another node saw at a new address', () => {
+    const witness = setUp();
+    witness.run(5);
+    witness.monitor.onConnected('peer', 2, 'there:40000');
+    expect(witness.report().moved).toBeUndefined();
+    witness.monitor.onConnected('peer', 3, 'elsewhere:9740');
+    witness.run(1);
+    expect(witness.report().moved).toEqual(['peer']);
+    witness.run(60);
+    expect(witness.report().moved).toBeUndefined();
+    expect(linksKind.decode(linksKind.encode({ ...noLinks, moved: ['ab'.repeat(32)] }))?.moved).toEqual([
+      'ab'.repeat(32),
+    ]);
+
+    const { monitor, path, run, cut } = setUp();
+    path.isDiscovered = true;
+    run(5);
+    cut();
+    run(45);
+    monitor.onMoved('peer');
+    expect(run(3_600)).toEqual([]);
+  });
+
+  it('stays when a host with several addresses connects to another node from its second address', () => {
+    const { monitor, run, cut } = setUp();
+    run(5);
+    monitor.onMoved('peer');
+    run(5);
+    cut();
+    expect(run(300)).toEqual(['cut']);
+    monitor.onMoved('peer');
     expect(run(1)).toEqual(['cut']);
   });
 

@@ -30,6 +30,9 @@ export const monitorLimits = {
   formerPaths: 8,
 } as const;
 
+/** A node reports for this many windows that a peer has moved, since a links record may get lost. */
+const movedWindows = 2;
+
 interface Path {
   readonly peer: NodeId;
   readonly address: Address;
@@ -59,6 +62,9 @@ export class LinkMonitor {
   readonly #windowMs: number;
   /** The one that was connected last is last. */
   readonly #paths = new Map<NodeId, Path>();
+  /** The peers that connected from another IP address, with the time of the tick before. */
+  readonly #moved = new Map<NodeId, number>();
+  #tickedAtMs = 0;
   #bursting: readonly Path[] = [];
   #burstTurn = 0;
   #sizeTurnAtMs = Number.NEGATIVE_INFINITY;
@@ -84,6 +90,7 @@ export class LinkMonitor {
   onConnected(peer: NodeId, connection: ConnectionId, address: Address): void {
     const known = this.#paths.get(peer);
     const path = known?.address === address ? known : this.#newPath(peer, address);
+    if (known !== undefined && hostOf(known.address) !== hostOf(address)) this.#moved.set(peer, this.#tickedAtMs);
     // An address has one node, unless both are connected from behind one NAT.
     for (const other of this.#paths.values())
       if (other.peer === peer || (other.address === address && other.connection === null)) this.forget(other.peer);
@@ -106,6 +113,18 @@ export class LinkMonitor {
     if (!path.reach.isCut) path.reach = new ReachCheck(this.#windowMs);
   }
 
+  /**
+   * Another node reports that the peer has a new IP address, so silence at the known address is no cut unless that address
+   * answers again first. A cut that is older than any report of the move stays.
+   */
+  onMoved(peer: NodeId): void {
+    const path = this.#paths.get(peer);
+    if (path === undefined) return;
+    if (path.reach.isCut && path.reach.wasFailingBefore(this.#tickedAtMs - 2 * movedWindows * this.#windowMs)) return;
+    path.reach = new ReachCheck(this.#windowMs);
+    path.size.forgive();
+  }
+
   onPublished(peer: NodeId, atMs: number): void {
     this.#paths.get(peer)?.reach.onPublished(atMs);
   }
@@ -115,6 +134,8 @@ export class LinkMonitor {
   }
 
   tick(thresholds: Thresholds, surroundings: Surroundings, nowMs: number): void {
+    this.#tickedAtMs = nowMs;
+    for (const [peer, atMs] of this.#moved) if (nowMs - atMs > movedWindows * this.#windowMs) this.#moved.delete(peer);
     this.#dropSurplus();
     const paths = [...this.#paths.values()];
     const echoIntervalMs = this.#windowMs / (surroundings.isQuiet === true ? 1 : 3);
@@ -143,10 +164,11 @@ export class LinkMonitor {
     }
   }
 
-  /** Changes whenever a link appears, disappears, or gets or loses a fault. */
+  /** Changes whenever a link appears, disappears, or gets or loses a fault, and when a peer moves. */
   get outline(): string {
     return this.#counted()
       .map((path) => [path.peer, path.isLossMeasured, ...faultsOf(path).map(({ fault }) => fault)].join())
+      .concat([...this.#moved.keys()])
       .join();
   }
 
@@ -164,6 +186,7 @@ export class LinkMonitor {
       lagMs,
       zones: zones.slice(0, linkLimits.zones),
       bad: bad.slice(0, linkLimits.badLinks),
+      ...(this.#moved.size > 0 && { moved: [...this.#moved.keys()].slice(-linkLimits.moved) }),
     };
   }
 
@@ -242,6 +265,11 @@ export class LinkMonitor {
     );
     for (const { size, address } of due.slice(0, monitorLimits.probesPerTick)) size.probe(this.#links, address, nowMs);
   }
+}
+
+/** Returns the address without its port, which a NAT may change with each connection. */
+function hostOf(address: Address): string {
+  return address.replace(/:\d+$/, '');
 }
 
 function faultsOf({ peer, reach, size, loss, delay }: Path): FaultyLink[] {

@@ -72,7 +72,7 @@ class Mesh {
   #zones: ReadonlyMap<NodeId, string | null> = new Map();
   readonly #zoneOf = (node: NodeId): string | null => this.#zones.get(node) ?? null;
   #published = { outline: '', atMs: Number.NEGATIVE_INFINITY, repeats: 0 };
-  /** The bad links in the last record. */
+  /** The bad links and the moved peers in the last record. */
   #faults = '';
   #blameAtMs = Number.NEGATIVE_INFINITY;
   #tickTimer: NodeJS.Timeout | undefined;
@@ -85,9 +85,11 @@ class Mesh {
     this.#lag = new LagWindow(this.#windowMs);
     this.verdicts = new Verdicts(this.#windowMs);
     context.publish(linksKind, noLinks);
-    context.network.onRecord(linksKind, (node, report) =>
-      report.bad.length > 0 ? this.#complaints.set(node, report) : this.#complaints.delete(node),
-    );
+    context.network.onRecord(linksKind, (node, report) => {
+      if (report.bad.length > 0) this.#complaints.set(node, report);
+      else this.#complaints.delete(node);
+      for (const peer of report.moved ?? []) this.#monitor.onMoved(peer);
+    });
     this.#scheduleTick();
   }
 
@@ -185,7 +187,7 @@ class Mesh {
     this.#published = { outline, atMs: nowMs, repeats: Number(isChanged) };
     this.#zones = new Map(this.#context.network.statuses().map(({ id, labels }) => [id, zoneOf(labels)]));
     const report = this.report();
-    const faults = report.bad.map(({ peer, fault }) => `${peer} ${fault}`).join();
+    const faults = [...report.bad.map(({ peer, fault }) => `${peer} ${fault}`), ...(report.moved ?? [])].join();
     // A new or ended fault wakes the network, whose nodes then judge it and notify without delay.
     this.#context.publish(linksKind, report, { isUrgent: faults !== this.#faults && this.#context.isQuiet() });
     this.#faults = faults;

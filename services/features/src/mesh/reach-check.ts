@@ -28,6 +28,11 @@ export class ReachCheck {
     );
   }
 
+  /** Whether the address stopped answering before this time, and has not answered since. */
+  wasFailingBefore(atMs: number): boolean {
+    return this.#failures > 0 && this.#failingSinceMs < atMs;
+  }
+
   /** A record of the node has arrived, by whatever route. */
   onPublished(atMs: number): void {
     this.#publishedAtMs = Math.max(this.#publishedAtMs, atMs);

@@ -32,9 +32,11 @@ export interface LinkReport extends LinkTotals {
   /** By the zone of the peers. */
   readonly zones: readonly (LinkTotals & { readonly zone: string })[];
   readonly bad: readonly FaultyLink[];
+  /** The peers that have just connected from another IP address; absent if there are none. */
+  readonly moved?: readonly NodeId[];
 }
 
-export const linkLimits = { badLinks: 4, zones: 8, zoneBytes: 63, links: 1_000, durationMs: 60_000 } as const;
+export const linkLimits = { badLinks: 4, moved: 4, zones: 8, zoneBytes: 63, links: 1_000, durationMs: 60_000 } as const;
 /** Steps of a ratio, and of a millisecond. */
 const perRatio = 10_000;
 const perMs = 100;
@@ -94,6 +96,9 @@ function encode(report: LinkReport): Uint8Array {
     writer.bytes(fromHex(link.peer) ?? new Uint8Array(nodeIdBytes));
     writer.u8(faults.indexOf(link.fault)).varint(first).varint(second);
   }
+  const moved = report.moved?.slice(0, linkLimits.moved) ?? [];
+  if (moved.length > 0) writer.u8(moved.length);
+  for (const peer of moved) writer.bytes(fromHex(peer) ?? new Uint8Array(nodeIdBytes));
   return writer.finish();
 }
 
@@ -106,7 +111,9 @@ function decode(payload: Uint8Array): LinkReport | null {
     ...readTotals(reader),
   }));
   const bad = Array.from({ length: reader.varintUpTo(linkLimits.badLinks) }, () => readBadLink(reader)).flat();
-  return reader.failed ? null : { ...totals, lagMs, zones, bad };
+  const movedCount = reader.remaining > 0 ? reader.u8() : 0;
+  const moved = Array.from({ length: Math.min(movedCount, linkLimits.moved) }, () => toHex(reader.bytes(nodeIdBytes)));
+  return reader.failed ? null : { ...totals, lagMs, zones, bad, ...(moved.length > 0 && { moved }) };
 }
 
 export const noLinks: LinkReport = {
@@ -126,7 +133,8 @@ export const linksKind: RecordKind<LinkReport> = {
   number: 1_024,
   summary: 'Loss and round trip of the links of the node, in total and by zone, and at most four bad links.',
   maxBytes:
-    6 +
+    7 +
+    linkLimits.moved * nodeIdBytes +
     totalsBytes +
     linkLimits.zones * (1 + linkLimits.zoneBytes + totalsBytes) +
     linkLimits.badLinks * (nodeIdBytes + 9),
