@@ -83,6 +83,7 @@ async function startSender(context: Context): Promise<RunningFeature> {
   };
   addNotificationMetrics(registry, statuses);
   const tick = (): void => {
+    notifier.onTick();
     if (notifier.expectsMessage) client.prepare();
     if (notifier.isWaiting) notifier.update();
   };
@@ -90,8 +91,12 @@ async function startSender(context: Context): Promise<RunningFeature> {
   return {
     findings: senderFindings,
     readings: () => statuses().map(readingOfSink),
-    // All nodes measure at the same moment. What is due waits for the timer, so that two senders do not send at once.
-    onEvent: (event) => (event.type === 'views-compared' && !notifier.isWaiting ? notifier.update() : undefined),
+    onEvent: (event) => {
+      if (event.type === 'bundle-merged' && event.path === 'eager')
+        notifier.onPushed(event.origin, event.bundle.timeMs);
+      // All nodes measure at the same moment. What is due waits for the timer, so that two senders do not send at once.
+      if (event.type === 'views-compared' && !notifier.isWaiting) notifier.update();
+    },
     handlers: {
       testNotifications: async () => {
         const results = await notifier.test();

@@ -4,6 +4,7 @@
  */
 import { type Finding, printable } from '@starling/contract';
 import type { MemberState, NodeId } from '@starling/gossip';
+import { causeOf } from '../causes.js';
 import type { MessageItem } from './message.js';
 import {
   type CountsByKey,
@@ -117,12 +118,13 @@ export class NotificationPlan {
     if (network.findings.some(({ cause }) => cause === 'silent')) this.#lastSuspectAtMs = nowMs;
     const findings = new Map(network.findings.map((finding) => [problemIdOf(finding), finding]));
     for (const finding of findings.values()) if (finding.isQuiet !== true) this.#onFinding(finding, network, nowMs);
+    const replaced = replacedCausesOf(network.findings);
     const waiting: { readonly problem: Problem; readonly group: string; readonly dueMs: number }[] = [];
     for (const [id, problem] of this.#problems) {
       const finding = findings.get(id);
       if (finding?.isQuiet === true) this.#setState(problem, 'unknown', nowMs);
       if (finding === undefined) {
-        const isHidden = isCovered(problem.known.finding, findings) || isUnknown(problem.known, network);
+        const isHidden = isCovered(problem.known.finding, findings, replaced) || isUnknown(problem.known, network);
         this.#setState(problem, isHidden ? 'unknown' : 'over', nowMs);
       }
       this.#noteTold(problem, nowMs);
@@ -256,11 +258,20 @@ function isUnknown(known: KnownProblem, network: NetworkProblems): boolean {
   return !isRemoved(known, network) && nodesOf(known, network).some(isAbsent);
 }
 
-/** Whether `more-conditions` or `crash-loop` hides the finding, so that it is not resolved. */
-function isCovered(finding: Finding, present: ReadonlyMap<string, Finding>): boolean {
-  const has = (id: string): boolean => present.has(problemIdOf({ node: finding.node, id }));
-  if (finding.isCondition) return has('more-conditions');
-  return (finding.id === 'missing' || finding.id === 'shut-down') && has('crash-loop');
+/** Returns the keys of the causes that present findings replace, in the form of `problemIdOf`. */
+function replacedCausesOf(findings: readonly Finding[]): ReadonlySet<string> {
+  return new Set(
+    findings.flatMap(({ cause, subject }) =>
+      (causeOf(cause).replaces ?? []).flatMap((id) => subject.nodes.map((node) => problemIdOf({ node, id }))),
+    ),
+  );
+}
+
+/** Whether `more-conditions`, or a finding that replaces the cause, hides the finding, so that it is not resolved. */
+function isCovered(finding: Finding, present: ReadonlyMap<string, Finding>, replaced: ReadonlySet<string>): boolean {
+  if (finding.isCondition && present.has(problemIdOf({ node: finding.node, id: 'more-conditions' }))) return true;
+  const nodes = finding.subject.type === 'pair' ? finding.subject.nodes : [finding.node];
+  return nodes.some((node) => replaced.has(problemIdOf({ node, id: finding.cause })));
 }
 
 function isRemoved(known: KnownProblem, network: NetworkProblems): boolean {

@@ -35,6 +35,8 @@ export class SenderNetwork {
   /** The silence of findings that are gone. */
   silence: Finding['silence'];
   isCatchingUp = false;
+  /** How long a record takes to reach the other senders. */
+  recordDelayMs = stepMs;
   /** The senders that do not see the findings yet. */
   readonly lagging = new Set<string>();
   readonly nodes = new Map<string, Partial<NodeStatus>>();
@@ -88,7 +90,7 @@ export class SenderNetwork {
       findings: () => (this.lagging.has(id) ? [] : this.findings),
       withSilences: (findings) => findings.map((one) => ({ ...one, ...(this.silence && { silence: this.silence }) })),
       publish: (kind, value) =>
-        this.#after(stepMs, () => this.senders.get(id) === notifier && this.publish(id, kind, value)),
+        this.#after(this.recordDelayMs, () => this.senders.get(id) === notifier && this.publish(id, kind, value)),
       guard: (work) => void work(),
       log: { info: () => undefined, warn: () => undefined },
       sinks: sinks.ok ? sinks.value : [],
@@ -129,9 +131,15 @@ export class SenderNetwork {
       const due = this.#events.filter(({ atMs }) => atMs <= this.nowMs);
       this.#events = this.#events.filter(({ atMs }) => atMs > this.nowMs);
       for (const { run } of due) run();
-      if (this.nowMs % 1_000 === 0) for (const notifier of this.senders.values()) notifier.update();
+      if (this.nowMs % 1_000 === 0) for (const [id, notifier] of this.senders) this.#sample(id, notifier);
       await new Promise((resolve) => setImmediate(resolve));
     }
+  }
+
+  #sample(id: string, notifier: Notifier): void {
+    const createdAtMs = Date.UTC(2026, 11, 23) + this.nowMs;
+    this.#after(this.recordDelayMs, () => this.senders.forEach((other) => other.onPushed(id, createdAtMs)));
+    notifier.update();
   }
 
   #after(delayMs: number, run: () => void): void {

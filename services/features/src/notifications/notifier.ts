@@ -12,10 +12,12 @@ import { linesOf, type Notification, type MessageContext } from './message.js';
 import { type Announcement, NotificationPlan, notificationTimes } from './notification-plan.js';
 import { notificationsKind, senderKind, type SenderState } from './record.js';
 import { Reminders } from './reminders.js';
+import { SenderDelay } from './sender-delay.js';
 import { type SenderView, senderViewOf } from './sender-view.js';
 import { maxStoredProblems, type StoredItem, type StoredState } from './stored-state.js';
 import { ToldCounts } from './told-counts.js';
 import { activeSenders, turnCauseOf, Turns } from './turns.js';
+import { WakeUp } from './wake-up.js';
 
 export interface NotifierOptions extends Pick<
   FeatureContext,
@@ -67,7 +69,10 @@ export class Notifier {
   readonly #outlets: readonly Outlet[];
   /** The announcements that at least one sink of this node has got. No other sender will send them. */
   readonly #delivered = new WeakSet<Announcement>();
-  readonly #sendsFromMs: number;
+  readonly #wakeUp: WakeUp;
+  readonly #senderDelay = new SenderDelay();
+  #otherSenders: ReadonlySet<NodeId> = new Set();
+  #sendsFromMs: number;
   #hasOldSenders = false;
   #published: SenderState | null = null;
   /** What was stored last, in short. */
@@ -80,6 +85,7 @@ export class Notifier {
     this.#counts.onDelivered(stored.counts, this.#nowMs);
     this.#plan = new NotificationPlan(this.#counts, this.#nowMs, stored.announced);
     this.#turns = new Turns(self.id);
+    this.#wakeUp = new WakeUp(options.clock.now());
     this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
     const restored = new Map<string, Announcement>();
     this.#outlets = sinks.map((sink) => {
@@ -108,15 +114,31 @@ export class Notifier {
     }));
   }
 
+  /** Call it every second, so that the notifier can tell a suspend from a long interval between samples. */
+  onTick(): void {
+    this.#wakeUp.onRunning(this.#options.clock.now());
+  }
+
+  /** Call it for each bundle that a peer has pushed. `createdAtMs` is by the clock of its origin. */
+  onPushed(origin: NodeId, createdAtMs: number): void {
+    if (this.#otherSenders.has(origin)) this.#senderDelay.onRecord(origin, createdAtMs, this.#options.clock.now());
+  }
+
   /** Call it with each sample, and every second while `isWaiting`. */
   update(): void {
     const { self, network, heartbeat } = this.#options;
     const view = senderViewOf(self.id, network);
     this.#hasOldSenders = view.hasOldSenders;
+    this.#otherSenders = view.senders;
+    this.#senderDelay.keepOnly(view.senders);
+    this.onTick();
+    const isStale = this.#wakeUp.isViewStale(self.id, () => network.statuses(), this.#nowMs);
+    // As after a start, the sender needs time to learn what the other senders have reported.
+    if (isStale) this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
     this.#turns.update(view.otherSenders, view.states, this.#nowMs);
     heartbeat?.update(view.states, this.#nowMs);
     // An incomplete view lacks problems, and the records of what other nodes have told.
-    if (this.#outlets.length > 0 && network.asOf().catchingUpSince === undefined) {
+    if (this.#outlets.length > 0 && !isStale && network.asOf().catchingUpSince === undefined) {
       this.#enqueue(view);
       this.#remind();
       for (const outlet of this.#outlets) this.#sendNext(outlet);
@@ -212,7 +234,8 @@ export class Notifier {
   /** A queue whose receiver fails claims nothing; its retries have their own slots. */
   #waitsForClaim({ queue }: Outlet, announcement: Announcement): boolean {
     const needsClaim = queue.isProgressing && !this.#delivered.has(announcement);
-    return needsClaim && this.#turns.isClaimPending(turnCauseOf(announcement.finding), this.#nowMs);
+    const delayMs = this.#senderDelay.delayMs(this.#nowMs);
+    return needsClaim && this.#turns.isClaimPending(turnCauseOf(announcement.finding), this.#nowMs, delayMs);
   }
 
   #retryDelayMs(announcement: Announcement): number {

@@ -7,7 +7,9 @@ import { notificationsKind, senderKind, type SenderState } from './record.js';
 
 export interface SenderView {
   readonly nodeOf: (node: NodeId) => SubjectNode | undefined;
-  /** Those that are alive. */
+  /** The other senders, in any state. */
+  readonly senders: ReadonlySet<NodeId>;
+  /** The other senders that are alive. */
   readonly otherSenders: readonly NodeId[];
   /** The sender records of the other nodes that are alive. */
   readonly states: ReadonlyMap<NodeId, SenderState>;
@@ -29,6 +31,7 @@ export function senderViewOf(self: NodeId, network: Pick<KnownNetwork, 'statuses
       const node = (byId ??= new Map(nodes.map((one) => [one.id, one]))).get(id);
       return node && subjectNodeOf(node);
     },
+    senders: new Set(senders.map(({ id }) => id)),
     otherSenders: senders.filter(({ state }) => state === 'alive').map(({ id }) => id),
     states,
     hasOldSenders: senders.some(({ id }) => network.record(senderKind, id) === undefined),

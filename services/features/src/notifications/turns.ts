@@ -78,9 +78,13 @@ export class Turns {
     return this.#ownClaims.has(cause) && (rival === undefined || this.rank(cause) <= this.rank(cause, rival));
   }
 
-  /** Whether another sender may have claimed the cause at the same time, unknown to this one. */
-  isClaimPending(cause: string, nowMs: number): boolean {
-    return this.hasOtherSenders && !isLocal(cause) && nowMs < (this.#ownClaims.get(cause) ?? nowMs) + claimAheadMs;
+  /**
+   * Whether another sender may have claimed the cause at the same time, unknown to this one. An earlier sender may claim the
+   * cause until the own claim arrives there, so a later sender also waits for `recordDelayMs` in both directions.
+   */
+  isClaimPending(cause: string, nowMs: number, recordDelayMs: number): boolean {
+    const waitMs = claimAheadMs + (this.rank(cause) === 0 ? 0 : 2 * recordDelayMs);
+    return this.hasOtherSenders && !isLocal(cause) && nowMs < (this.#ownClaims.get(cause) ?? nowMs) + waitMs;
   }
 
   /** How many nodes send before this one, or before `sender`. */
