@@ -6,6 +6,7 @@ import { defaultRules, type Rules } from '../../services/features/src/conditions
 import { FailedUnits } from '../../services/features/src/consumers/failed-units.js';
 import { KillLog } from '../../services/features/src/consumers/kill-log.js';
 import type { Reading } from '../../services/features/src/feature.js';
+import { sharedNameReadings } from '../../services/features/src/membership/shared-name.js';
 import { thresholdsOf } from '../../services/features/src/mesh/node.js';
 import { readingOfSink } from '../../services/features/src/notifications/node.js';
 import { Machine } from '../../services/node/src/telemetry/machine.fixture.js';
@@ -49,6 +50,7 @@ beforeAll(async () => {
   await setImmediate();
   measured.push(...kills.readings(0), ...units.readings(0), readingOfSink({ name: 'chat', failureReason: 'timeout' }));
   measured.push({ metric: certificateMetric, value: 1 });
+  measured.push(...sharedNameReadings({ id: 'a', name: 'db' }, [{ id: 'b', name: 'db', state: 'alive' } as never]));
 });
 afterAll(() => machine.remove());
 

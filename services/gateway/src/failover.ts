@@ -29,6 +29,7 @@ export class Failover {
   #failures = 0;
   #wasAway = false;
   #running: Promise<void> | null = null;
+  #designatedCheck: Promise<void> | null = null;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
@@ -78,7 +79,9 @@ export class Failover {
   async #check(): Promise<void> {
     const { designated } = this.#options.targets;
     const shown = this.#shown;
-    const [isUp] = await Promise.all([shown.check(), this.#checkDesignated()]);
+    // A designated node that hangs takes seconds to fail its check, which must not delay the check of the shown node.
+    this.#designatedCheck ??= this.#checkDesignated().finally(() => (this.#designatedCheck = null));
+    const isUp = await shown.check();
     if (this.#isStopped || shown !== this.#shown) return;
     const backMs = performance.now() - (this.#backSinceMs ?? Number.POSITIVE_INFINITY);
     if (backMs >= gatewayLimits.returnAfterMs) this.#show(designated);

@@ -58,6 +58,9 @@ export const gatewayLimits = {
   /** How often the node that is shown by default is contacted, and how long it may take to answer: another one is shown within 3 s. */
   checkIntervalMs: 1_000,
   checkTimeoutMs: 1_250,
+  /** If an answer is this late, the gateway tests whether the machine accepts connections. If so, the node gets `busyTimeoutMs`. */
+  lateAnswerMs: 500,
+  busyTimeoutMs: 7_000,
   /** How much later than another node the shown one may answer when it is asked again, before that one takes its place. */
   secondAnswerMs: 250,
   /** How many others are asked at once in its place. */

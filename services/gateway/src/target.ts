@@ -16,6 +16,7 @@ import { parseSpiffeId } from '@starling/gossip/format';
 import { WebSocket } from 'ws';
 import type { Certificates } from '@starling/runtime/certificates';
 import { gatewayLimits } from './gateway-limits.js';
+import { acceptsConnections, waitWhileMachineRuns } from './patience.js';
 import type { TargetSettings } from './target-list.js';
 
 const isSelfResponse = compileValidator(schemas.selfResponse);
@@ -68,17 +69,22 @@ export class Target {
     [this.#requestAgent, this.#streamAgent] = this.#agents(certificates);
   }
 
-  /** Whether the node answers in time. */
+  /** Whether the node answers in time. A node on a busy machine gets more time than a machine that accepts no connection. */
   async check(): Promise<boolean> {
+    const abandoned = new AbortController();
+    const { busyTimeoutMs } = gatewayLimits;
     // `request` updates the status.
-    await this.request(paths.self, 'GET', gatewayLimits.checkTimeoutMs, false, healthCheckHeaders).then(
+    const answered = this.request(paths.self, 'GET', busyTimeoutMs, false, healthCheckHeaders, abandoned.signal).then(
       (answer) => {
         this.isCatchingUp = answer.headers[catchingUpHeader] !== undefined;
         answer.resume();
+        return true;
       },
-      () => undefined,
+      () => false,
     );
-    return this.#upstream.state === 'up';
+    const accepts = (timeoutMs: number): Promise<boolean> => acceptsConnections(this.url, timeoutMs, this.#lookup);
+    if (!(await waitWhileMachineRuns(answered, accepts))) abandoned.abort();
+    return (await answered) && this.#upstream.state === 'up';
   }
 
   /** Parses the answer to a GET request; null if there is none, or if it is unusable. */
@@ -111,6 +117,7 @@ export class Target {
     timeoutMs: number = gatewayLimits.answerTimeoutMs,
     isPlain: boolean = false,
     headers: Headers = {},
+    signal?: AbortSignal,
   ): Promise<IncomingMessage> {
     return new Promise((resolve, reject) => {
       const request = https.request(new URL(pathAndQuery, this.url), {
@@ -124,6 +131,7 @@ export class Target {
           ...headers,
         },
       });
+      signal?.addEventListener('abort', () => request.destroy(new Error('its machine accepts no connection')));
       const deadline = setTimeout(
         () => request.destroy(new Error(`no answer within ${(timeoutMs / 1_000).toFixed(1)} s`)),
         timeoutMs,
