@@ -55,11 +55,13 @@ export interface Command<A extends Arguments = Arguments, F extends Flags = Flag
   /** Command lines, without the leading `starling`. */
   readonly examples?: readonly string[];
   readonly arguments?: A;
+  /** The help for the words after `--`, if the command takes such words. `run` receives them unchanged. */
+  readonly rest?: string;
   readonly flags?: F;
   /** Commands below this one: `list` in `starling silence list`. */
   readonly subcommands?: readonly Command[];
   /** Returns the exit code. @throws UsageError, CommandError */
-  run?(values: Values<A, F>): Promise<number>;
+  run?(values: Values<A, F>, rest: readonly string[]): Promise<number>;
   /** Replaces `run` for a program that reads its own flags, including `--help`. */
   forward?(args: readonly string[]): Promise<number>;
 }

@@ -88,6 +88,7 @@ function parseArguments(parser: Parser, command: Command, run: NonNullable<Comma
     const argument = new Argument(argumentSyntax(name, definition), definition.help);
     parser.addArgument(definition.choices === undefined ? argument : argument.choices(definition.choices));
   }
+  if (command.rest !== undefined) parser.argument('[command...]', `after --: ${command.rest}`);
   const options = Object.entries(command.flags ?? {}).map(([name, flag]) => {
     const option = new Option(flagSyntax(name, flag), flag.help).default(flag.default, flag.default);
     const given: string[] = [];
@@ -103,7 +104,11 @@ function parseArguments(parser: Parser, command: Command, run: NonNullable<Comma
     }
     for (const { name, flag, option, given } of options)
       values[name] = option.required ? flagValue(name, flag, given, call) : given.length > 0;
-    call.exitCode = await run(values as Parameters<typeof run>[0]);
+    const rest = parser.args.slice(positionals.length);
+    // Without the dashes, the flags of the other program could be taken for flags of this command.
+    if (rest.length > 0 && call.args.at(-rest.length - 1) !== '--')
+      throw new UsageError(`${command.name} needs -- before ${command.rest}.`);
+    call.exitCode = await run(values as Parameters<typeof run>[0], rest);
   });
 }
 

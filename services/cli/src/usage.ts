@@ -14,7 +14,7 @@ export const exitCodeMeanings: Readonly<Record<(typeof commandExitCodes)[keyof t
   0: 'success',
   1: 'the command failed',
   2: 'invalid command line',
-  3: 'status: something needs attention; verify: verification failed; join: no peer; revoke: some nodes do not apply it',
+  3: 'status: something needs attention; verify: verification failed; join: no peer; apply, revoke: some nodes do not apply it; checks: a check is down or unknown',
   4: 'verify: successful, but only against the roots provided by the gateway, or the certificate has since expired',
 };
 

@@ -5,3 +5,5 @@
 export * from './routes/incidents.js';
 export * from './routes/peers.js';
 export * from './routes/changes.js';
+export * from './routes/checks.js';
+export * from './routes/policy.js';

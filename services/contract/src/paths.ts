@@ -27,6 +27,9 @@ export const paths = {
   cancelSilence: (id: string) => `/v1/silences/${id}/cancel`,
   /** Loss and round trip between the nodes. */
   network: '/v1/network',
+  /** GET returns the policy in force, POST spreads a signed one. */
+  policy: '/v1/policy',
+  checks: '/v1/checks',
   peers: '/v1/peers',
   revocations: '/v1/revocations',
   /** WebSocket. `?resume=<session>:<sequence>` continues after a disconnect. */

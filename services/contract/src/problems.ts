@@ -17,6 +17,7 @@ export const problems = {
   'ambiguous-name': { status: 409, title: 'Several nodes match' },
   'not-failed': { status: 409, title: 'Node has not failed' },
   'silence-rejected': { status: 409, title: 'Silence not accepted' },
+  'policy-rejected': { status: 409, title: 'Policy not accepted' },
   'revocation-rejected': { status: 409, title: 'Revocation not accepted' },
   'method-not-allowed': { status: 405, title: 'Method not allowed' },
   'request-timeout': { status: 408, title: 'Request timeout' },

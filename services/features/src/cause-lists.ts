@@ -10,3 +10,6 @@ export { nodeCauses } from './node-causes.js';
 export { notificationCauses } from './notifications/causes.js';
 export { restartCauses } from './restarts/causes.js';
 export { revocationCauses } from './revocations/causes.js';
+export { checkCauses } from './checks/causes.js';
+export { jobCauses } from './jobs/causes.js';
+export { policyCauses } from './policy/causes.js';

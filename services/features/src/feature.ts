@@ -9,6 +9,7 @@ import type { Finder, FinderView } from './finder.js';
 import type { Recap } from './history/record.js';
 import type { Cluster } from './machines/cluster.js';
 import type { Links } from './mesh/links.js';
+import type { PolicyInForce } from './policy/policy.js';
 import type { RecordKind } from './record-kind.js';
 
 export type SettingTable = Readonly<Record<string, SettingDefinition<unknown>>>;
@@ -39,6 +40,8 @@ export interface FeatureContext<Settings = unknown> {
   readonly nodesWithout: (kindOrCapability: number | string) => readonly NodeId[];
   /** The rule after the changes of the rules file; undefined if it is switched off. Call it at each use: the file is reloaded. */
   readonly rule: (name: string) => Rule | undefined;
+  /** The policy in force; null without one. It is the same object until it changes, so call it at each use. */
+  readonly policy: () => PolicyInForce | null;
   /** What the features add to the text of a condition. */
   readonly explanations: (rule: string, metric: MetricDefinition) => readonly string[];
   /** Makes every node forget these absent nodes: those that failed or left, and silent ones while this node is cut off. */
@@ -66,6 +69,8 @@ export interface OwnNode {
   readonly name: string;
   readonly cluster: string;
   readonly version: string;
+  /** Returns the present labels. On Kubernetes, the zone and the pool may arrive after the start. */
+  readonly labels: () => NodeStatus['labels'];
   /** The bytes that stand for the cluster in everything that is signed. */
   readonly clusterTag: Uint8Array;
   /** Signs with the key of this node. The message must come from `signingInput`, so that it has no second meaning. */
@@ -156,6 +161,8 @@ export interface RunningFeature {
   readonly explainCondition?: (rule: string, metric: MetricDefinition) => string | undefined;
   /** Answers `context.rule`. */
   readonly rule?: FeatureContext['rule'];
+  /** Answers `context.policy`. */
+  readonly policy?: FeatureContext['policy'];
   /** Answers `context.withSilences`. */
   readonly withSilences?: FeatureContext['withSilences'];
   /** Called for every event of the engine, after the view has applied it. `views-compared` comes with each measurement. */

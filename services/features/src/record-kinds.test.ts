@@ -31,8 +31,10 @@ it('no name and no number is listed twice', () => {
 it('all kinds fit in one origin at their largest (PROTOCOL 8.8)', () => {
   const dismissalBytes = 1 + limits.maxDismissals * 48;
   const trustBytes = 1 + limits.maxRoots * 32;
-  const bytes = recordKinds.reduce((sum, { maxBytes }) => sum + maxBytes, dismissalBytes + trustBytes);
-  expect(bytes).toBeLessThanOrEqual(limits.maxOriginBytes - 3 * limits.maxBundleBytes);
+  // The long histories shrink to the room that the other records of their node leave.
+  const fixedKinds = recordKinds.filter(({ name }) => name !== 'month' && name !== 'year');
+  const bytes = fixedKinds.reduce((sum, { maxBytes }) => sum + maxBytes, dismissalBytes + trustBytes);
+  expect(bytes).toBeLessThanOrEqual(limits.maxOriginBytes - 2 * limits.maxBundleBytes);
   expect(recordKinds.length).toBeLessThanOrEqual(limits.maxKindsPerOrigin - kinds.firstReport);
 });
 

@@ -12,3 +12,5 @@ export { restartsKind } from './restarts/record.js';
 export { silencesKind } from './silences/record.js';
 export { revocationsAppliedKind, revocationsKind } from './revocations/record.js';
 export { outagesKind } from './membership/flapping.js';
+export { hostedChecksKind, votesKind } from './checks/record.js';
+export { policyKind, policyStatusKind } from './policy/record.js';

@@ -93,7 +93,17 @@ async function startParts(base: NodeBase, seeds: readonly Seed[], onStop: (stop:
   onStop(() => incidents.stop(clock.now()));
   onStop(() => features.stop());
   const { registry } = endpoint.metrics;
-  await features.start(nodeFeatures, base, { engine, driver, view, memory, revoked, certificates, findings, registry });
+  await features.start(nodeFeatures, base, {
+    labels,
+    engine,
+    driver,
+    view,
+    memory,
+    revoked,
+    certificates,
+    findings,
+    registry,
+  });
 
   const deprecated = settings.deprecatedFields ? new DeprecatedFields(view, clock) : undefined;
   onStop(() => deprecated?.close());

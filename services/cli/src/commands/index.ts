@@ -1,6 +1,8 @@
 /** Every command of `starling`, one line each. `../command.ts` shows how to define one. */
 export { add } from './add.js';
 export { changesCommand, markCommand } from './changes.js';
+export { apply } from './apply.js';
+export { checks } from './checks.js';
 export { cluster } from './cluster.js';
 export { forget } from './forget.js';
 export { gateway } from './gateway.js';
@@ -9,6 +11,7 @@ export { incidentsCommand } from './incidents.js';
 export { init } from './init.js';
 export { invitations } from './invitations.js';
 export { invite } from './invite.js';
+export { job } from './job.js';
 export { joinCommand } from './join.js';
 export { kill } from './kill.js';
 export { leave } from './leave.js';
@@ -16,6 +19,7 @@ export { networkCommand } from './network.js';
 export { nodeCommand } from './node.js';
 export { notify } from './notify.js';
 export { pause } from './pause.js';
+export { policy } from './policy.js';
 export { resume } from './resume.js';
 export { revoke } from './revoke.js';
 export { rules } from './rules.js';

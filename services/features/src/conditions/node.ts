@@ -41,7 +41,7 @@ const countIntervalMs = 60_000;
 export const conditionsFeature: Feature<typeof settings> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
-    const source = new RulesSource(context.settings.rules, context.log);
+    const source = new RulesSource(context.settings.rules, context.log, context.policy()?.ruleSet);
     const file = context.storage(conditionsFile);
     const saved = await file.read(parseSavedConditions);
     const conditions = new OwnConditions(context, source, file, saved);
@@ -90,6 +90,7 @@ class OwnConditions {
   onReadings(readings: readonly Reading[], isComplete: boolean): void {
     const { clock, self, publish, guard } = this.#context;
     const now = clock.now();
+    if (this.#source.setBase(this.#context.policy()?.ruleSet)) this.#applyRules();
     guard(() => this.#reload(now));
     const all = [...readings, certificateReading(self.certificate(), now)];
     if (isComplete) {
@@ -122,7 +123,10 @@ class OwnConditions {
   }
 
   async #reload({ monotonicMs }: Now): Promise<void> {
-    if (!(await this.#source.poll(monotonicMs))) return;
+    if (await this.#source.poll(monotonicMs)) this.#applyRules();
+  }
+
+  #applyRules(): void {
     this.#monitor.setRules(this.#source.ruleSet.rules);
     this.#updateNotices();
   }

@@ -1,9 +1,9 @@
-/** The rules that are in force. Follows the changes of the rules file. */
+/** The rules that are in force: the default rules, then the policy, then the rules file. Follows the changes of both. */
 import type { MetricDefinition } from '@starling/gossip';
 import { loadTextFile, type Log, readTextFile } from '@starling/runtime';
 import { FeatureStartError } from '../feature.js';
 import type { Notice } from './condition-monitor.js';
-import { readRules, type RuleSet } from './rules-file.js';
+import { defaultRuleSet, readRules, type RuleSet } from './rules-file.js';
 import { defaultRules } from './rules.js';
 import { findSeriesDoubts } from './series-doubts.js';
 
@@ -13,17 +13,24 @@ const pollMs = 1_000;
 export class RulesSource {
   readonly #path: string | null;
   readonly #log: Pick<Log, 'info'>;
-  #ruleSet: RuleSet = { rules: defaultRules, doubts: new Map() };
+  /** The default rules after the changes of the policy. */
+  #base: RuleSet;
+  #ruleSet: RuleSet;
+  /** The last content of the file that was valid. */
+  #validText = '{}';
   /** Why the present content of the file is not in force. */
   #error: string | null = null;
   #seriesDoubts: RuleSet['doubts'] = new Map();
   /** The content, or the error of reading it: as last applied, and as last seen. */
   #applied = '';
   #seen = '';
+  #isReadable = true;
   #nextPollAtMs = Number.NEGATIVE_INFINITY;
 
   /** @throws FeatureStartError */
-  constructor(path: string | null, log: Pick<Log, 'info'>) {
+  constructor(path: string | null, log: Pick<Log, 'info'>, base: RuleSet = defaultRuleSet) {
+    this.#base = base;
+    this.#ruleSet = base;
     this.#path = path;
     this.#log = log;
     if (path === null) return;
@@ -32,9 +39,20 @@ export class RulesSource {
     } catch (error) {
       throw new FeatureStartError(`STARLING_RULES cannot be read: ${(error as Error).message}`);
     }
-    const read = readRules(this.#applied);
-    if (!read.ok) throw new FeatureStartError(`STARLING_RULES, ${path}: ${read.reason}`);
-    this.#ruleSet = read.value;
+    this.#applyFile(this.#applied);
+    // The file may change a rule that the policy has dropped. A new policy must not keep a node from starting.
+    if (this.#error !== null && base === defaultRuleSet)
+      throw new FeatureStartError(`STARLING_RULES, ${path}: ${this.#error}`);
+  }
+
+  /** Takes the rules of the policy. Returns true if they have changed. */
+  setBase(base: RuleSet = defaultRuleSet): boolean {
+    if (base === this.#base) return false;
+    this.#base = base;
+    const lastValid = readRules(this.#validText, base);
+    this.#ruleSet = lastValid.ok ? lastValid.value : base;
+    if (this.#path !== null && this.#isReadable) this.#applyFile(this.#applied);
+    return true;
   }
 
   get ruleSet(): RuleSet {
@@ -79,12 +97,18 @@ export class RulesSource {
     this.#seen = text;
     if (!isSteady || text === this.#applied) return false;
     this.#applied = text;
-    const read = typeof content === 'string' ? readRules(text) : ({ ok: false, reason: text } as const);
-    this.#error = read.ok ? null : read.reason;
-    if (read.ok) {
-      this.#ruleSet = read.value;
-      this.#log.info({ path: this.#path }, 'Rules reloaded');
-    }
+    this.#isReadable = typeof content === 'string';
+    if (this.#isReadable) this.#applyFile(text);
+    else this.#error = text;
+    if (this.#error === null) this.#log.info({ path: this.#path }, 'Rules reloaded');
     return true;
+  }
+
+  #applyFile(text: string): void {
+    const read = readRules(text, this.#base);
+    this.#error = read.ok ? null : read.reason;
+    if (!read.ok) return;
+    this.#ruleSet = read.value;
+    this.#validText = text;
   }
 }

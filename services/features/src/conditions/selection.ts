@@ -25,7 +25,7 @@ export function findUnusedPatterns({ where = {} }: Rule, series: readonly Metric
 }
 
 /** Only an empty pattern fits an attribute that a series lacks: a mistyped name with `*` must not exclude everything. */
-function fits(filter: AttributeFilter, attributes: Attributes): boolean {
+export function fits(filter: AttributeFilter, attributes: Attributes): boolean {
   return Object.entries(filter).every(([key, patterns]) => {
     const value = attributeOf(attributes, key);
     if (value === undefined) return patterns.includes('');

@@ -16,14 +16,16 @@ import {
   subjectOfRevocation,
 } from './record.js';
 
-const settings = {
+export const operatorKeySettings = {
   operatorKeys: setting(
     'OPERATOR_KEYS',
     '',
     readOperatorKeys,
-    'Public keys whose revocations this node applies, separated by commas; `starling init` prints them. Without one, it applies none.',
+    'Public keys whose revocations and policy this node applies, separated by commas; `starling init` prints them. Without one, it applies none.',
   ),
 } as const;
+
+const settings = operatorKeySettings;
 
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 

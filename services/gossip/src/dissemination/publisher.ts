@@ -198,7 +198,9 @@ export class Publisher {
     const storedBytes = totalBytes(origins.get(config.self)?.bundles ?? []);
     if (storedBytes <= limits.maxOriginBytes - 2 * limits.maxBundleBytes) return false;
     const neededBytes = [...this.#latestRecords.values()].reduce((sum, payload) => sum + payload.length, 0);
-    return storedBytes - neededBytes > 2 * limits.maxBundleBytes;
+    // An origin with very large reports reaches the limit before two bundles are wasted, so it republishes earlier.
+    const isNearLimit = storedBytes > limits.maxOriginBytes - limits.maxBundleBytes;
+    return storedBytes - neededBytes > (isNearLimit ? 1 : 2) * limits.maxBundleBytes;
   }
 
   /** Publishes a record that cannot wait for the next sample. It is not published again. */

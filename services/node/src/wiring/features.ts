@@ -23,6 +23,7 @@ export interface FeatureDependencies extends Pick<Gossip, 'view' | 'driver' | 'e
   readonly certificates: CertificateSource;
   readonly findings: Findings;
   readonly registry: Registry;
+  readonly labels: FeatureContext['self']['labels'];
 }
 
 export class RunningFeatures {
@@ -71,7 +72,7 @@ export class RunningFeatures {
 
 function featureContext(
   base: NodeBase,
-  { view, driver, engine, memory, revoked, certificates, findings, registry }: FeatureDependencies,
+  { view, driver, engine, memory, revoked, certificates, findings, registry, labels }: FeatureDependencies,
   running: readonly RunningFeature[],
 ): Omit<FeatureContext<Readonly<Record<string, unknown>>>, 'guard'> {
   const { settings, identity, version, clock, random, log } = base;
@@ -83,6 +84,7 @@ function featureContext(
       name,
       cluster,
       version,
+      labels,
       clusterTag: clusterTagOf(cluster),
       sign: identity.sign,
       certificate: certificates.current,
@@ -104,6 +106,7 @@ function featureContext(
       }),
     nodesWithout: (kindOrCapability) => engine.nodesWithout(kindOrCapability),
     rule: (rule) => running.find((feature) => feature.rule !== undefined)?.rule?.(rule),
+    policy: () => running.find((feature) => feature.policy !== undefined)?.policy?.() ?? null,
     explanations: (rule, metric) => running.flatMap((feature) => feature.explainCondition?.(rule, metric) ?? []),
     retire: (nodes) => memory.dismiss(nodes),
     retireSelf: () => driver.retireWithFarewell(),

@@ -1,0 +1,116 @@
+/** `starling apply`: validates a policy, signs it with the operator key, and waits until the nodes confirm it. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { apiRoutes, type NodesResponse, paths, type PolicyResponse, printable, schemas } from '@starling/contract';
+import { type ReplicatedEntry, signEntry, signingInputOfEntry } from '@starling/features';
+import { isEntrySignature } from '@starling/features/node';
+import {
+  describeSelector,
+  isSelected,
+  maxPackedPolicyBytes,
+  packPolicy,
+  type Policy,
+  policyEntryKey,
+  policyKind,
+} from '@starling/features/policy';
+import { defineCommand } from '../command.js';
+import { fetchFrom, gatewayFlags, gatewayUrl, queryFor } from '../gateway-client.js';
+import type { NetworkSettings } from '../hosts/invitation.js';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
+import { describeDifference } from '../policy/difference.js';
+import { readPolicyFile } from '../policy/policy-file.js';
+import { formatPolicyProgress, isAppliedEverywhere } from '../policy/progress.js';
+import { CommandError, commandExitCodes } from '../usage.js';
+
+const confirmationMs = 10_000;
+const pollMs = 250;
+
+export const apply = defineCommand({
+  name: 'apply',
+  group: 'Network',
+  summary: 'give all nodes the rules and checks of a policy file',
+  details:
+    'The file replaces the whole policy, and an error in it changes nothing. The exit code is 3 if a running node does not apply the policy.',
+  examples: ['apply policy.yaml --dry-run', 'apply policy.yaml --url http://127.0.0.1:8080'],
+  arguments: { file: { help: 'a policy in JSON or YAML', required: true } },
+  flags: {
+    'dry-run': { help: 'validate the file and show the difference; needs no operator key' },
+    ...gatewayFlags,
+    ...operatorFlags,
+  },
+  async run({ file, 'dry-run': isDryRun, url, from, dir }): Promise<number> {
+    const policy = await readPolicyFile(file);
+    const value = packPolicy(policy.text);
+    if (value.length > maxPackedPolicyBytes)
+      throw new CommandError(
+        `${file} takes ${value.length} bytes when compressed, and the limit is ${maxPackedPolicyBytes}. Shorten its comments. Nothing was changed.`,
+      );
+    const gateway = await gatewayUrl(url);
+    const exchange = (fields?: Record<string, string>): Promise<PolicyResponse> =>
+      fetchFrom(gateway, paths.policy + queryFor(from, fields), apiRoutes.getPolicy.response, fields ? 'POST' : 'GET');
+    const before = await exchange();
+    const { nodes } = await fetchFrom<NodesResponse>(gateway, paths.nodes + queryFor(from), schemas.nodesResponse);
+    const isUnchanged = before.received === policy.version;
+    printLines(isUnchanged ? ['The policy is unchanged.'] : describeDifference(before.text ?? '', policy.text));
+    printLines([...policy.doubts, ...doubtsAboutNodes(policy, nodes)].map((doubt) => `Doubtful: ${doubt}`));
+    if (isDryRun) {
+      printLines(['The policy is valid. Nothing was changed, because of --dry-run.']);
+      return commandExitCodes.done;
+    }
+    if (before.source === 'file')
+      throw new CommandError(
+        `${printable(before.asOf.name)} takes its policy from the file in STARLING_POLICY. Change that file; on Kubernetes, change the chart value "policy".`,
+      );
+    const folder = new OperatorFolder(dir);
+    const network = folder.network();
+    const signer = folder.signer();
+    const previous = verifiedEntry(before, network);
+    let answer = before;
+    // An unchanged text is signed again if the key has changed, so that the old key can be removed from the nodes.
+    if (!isUnchanged || previous?.signer !== signer.id) {
+      const scope = { cluster: network.cluster, kind: policyKind };
+      const draft = { key: policyEntryKey, expiresAtMs: null, value };
+      const entry = signEntry(scope, draft, signer, { previous, nowMs: Date.now() });
+      const encoded = Buffer.from(policyKind.encode([entry])).toString('base64url');
+      answer = await exchange({ entry: encoded, replaces: before.received ?? '' });
+    }
+    const isWaiting = (): boolean =>
+      answer.received === policy.version && answer.pending.some(({ reason }) => reason === 'unconfirmed');
+    for (const endMs = performance.now() + confirmationMs; isWaiting() && performance.now() < endMs;) {
+      await sleep(pollMs);
+      answer = await exchange();
+    }
+    if (answer.received !== policy.version)
+      throw new CommandError(
+        'Your policy is not in force: somebody else applied another policy at the same time. Run the command again with --dry-run to see the difference.',
+      );
+    process.stdout.write(formatPolicyProgress(answer));
+    return isAppliedEverywhere(answer) ? commandExitCodes.done : commandExitCodes.unhealthy;
+  },
+});
+
+function printLines(lines: readonly string[]): void {
+  process.stdout.write(lines.map((line) => `${printable(line.replaceAll('\t', '  '))}\n`).join(''));
+}
+
+/** A label or a name that no node has is usually a typing error. */
+function doubtsAboutNodes({ rules, checks }: Policy, nodes: NodesResponse['nodes']): string[] {
+  const items = [
+    ...rules.map(({ name, on }) => ({ subject: `rule ${name}`, on })),
+    ...checks.map(({ name, on }) => ({ subject: `check ${name}`, on })),
+    ...checks.flatMap(({ name, machine }) => (machine ? { subject: `check ${name}`, on: { name: [machine] } } : [])),
+  ];
+  return items
+    .filter(({ on }) => !nodes.some((node) => isSelected(on, node)))
+    .map(({ subject, on }) => `${subject}: no node has ${describeSelector(on)}`);
+}
+
+/** The new entry gets a higher version than this entry, so a node must not be able to invent a version. */
+function verifiedEntry(
+  answer: PolicyResponse,
+  { cluster, operatorKeys }: NetworkSettings,
+): ReplicatedEntry | undefined {
+  return (policyKind.decode(Buffer.from(answer.entry ?? '', 'base64url')) ?? []).find((entry) => {
+    const message = signingInputOfEntry({ cluster, kind: policyKind }, entry);
+    return operatorKeys.includes(entry.signer) && isEntrySignature(entry.signer, message, entry.signature);
+  });
+}

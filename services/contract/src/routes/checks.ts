@@ -1,0 +1,66 @@
+import type { FromSchema } from 'json-schema-to-ts';
+import type { ApiRoute } from '../api-route.js';
+import { object } from '../object-schema.js';
+import { paths } from '../paths.js';
+import { asOf } from '../schemas/network.js';
+import { nodeId } from '../schemas/node.js';
+
+const since = { type: ['string', 'null'], format: 'date-time', description: 'Start of the state' } as const;
+const reason = { type: ['string', 'null'], description: 'Why probes fail, such as `connection refused`' } as const;
+
+const place = object({
+  node: nodeId,
+  name: { type: 'string', description: 'Name of the node that probes' },
+  zone: { type: ['string', 'null'] },
+  label: { type: 'string', description: 'The place for people: its zone, or its node if the zone is not unique' },
+  state: { type: 'string', enum: ['up', 'down', 'unknown'] },
+  since,
+  reason,
+  durationSeconds: { type: ['number', 'null'], description: 'Duration of a recent probe' },
+  strip: {
+    type: 'string',
+    description:
+      'The last day, one digit for each slot: 0 no probe, 1 all passed, 2 all failed, 3 both. Slots begin at multiples of `slotSeconds` in Unix time, and the last slot includes `asOf.time`',
+  },
+});
+
+const check = object({
+  name: { type: 'string' },
+  url: { type: 'string' },
+  isOnEachNode: { type: 'boolean', description: 'True if each selected node probes for itself' },
+  intervalSeconds: { type: 'number' },
+  state: {
+    type: 'string',
+    enum: ['up', 'partial', 'down', 'unknown'],
+    description: '`partial`: some places fail, but they do not decide. `unknown`: too few places have a fresh result',
+  },
+  summary: { type: 'string', description: 'Such as `down from 3 of 3 places` or `fails only from zone-b`' },
+  since,
+  phase: { type: ['string', 'null'], description: 'What fails: `dns`, `connect`, `tls`, `status` or `content`' },
+  reason,
+  durationSeconds: { type: ['number', 'null'], description: 'Median duration from the places that pass' },
+  certificate: {
+    anyOf: [
+      object({ notAfter: { type: 'string', format: 'date-time' }, isExpiring: { type: 'boolean' } }),
+      { type: 'null' },
+    ],
+  },
+  places: { type: 'array', items: place, description: 'The probers. Of more than 20, the failing ones are preferred' },
+  omittedPlaces: { type: 'integer' },
+});
+
+const checksResponse = object({
+  asOf,
+  slotSeconds: { type: 'number', description: 'The time that one digit of a strip stands for' },
+  checks: { type: 'array', items: check, description: 'In the order of the policy' },
+});
+
+export type CheckInfo = FromSchema<typeof check>;
+export type ChecksResponse = FromSchema<typeof checksResponse>;
+
+export const listChecks = {
+  method: 'GET',
+  path: paths.checks,
+  summary: 'The checks of the policy, each with its state and the last day from each place',
+  response: checksResponse,
+} as const satisfies ApiRoute;

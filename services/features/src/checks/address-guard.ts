@@ -1,0 +1,44 @@
+/** The addresses that no check may contact. A policy must not be able to read the credentials of a cloud machine. */
+import { BlockList, isIP } from 'node:net';
+
+const forbiddenIpv4: readonly (readonly [network: string, prefix: number])[] = [
+  // Linux sends a connection to 0.0.0.0 to the own machine.
+  ['0.0.0.0', 8],
+  // Link-local addresses include the metadata services of most clouds.
+  ['169.254.0.0', 16],
+  // The metadata services of Alibaba Cloud, Azure and Oracle Cloud.
+  ['100.100.100.200', 32],
+  ['168.63.129.16', 32],
+  ['192.0.0.192', 32],
+  ['224.0.0.0', 4],
+  ['255.255.255.255', 32],
+];
+
+const forbiddenIpv6: readonly (readonly [network: string, prefix: number])[] = [
+  ['::', 128],
+  ['fe80::', 10],
+  // The metadata services of AWS and Google Cloud.
+  ['fd00:ec2::', 32],
+  ['fd20:ce::254', 128],
+  ['ff00::', 8],
+];
+
+let forbidden: BlockList | undefined;
+
+/** Takes an address after name resolution. A text that is no IP address is not allowed. */
+export function isAllowedAddress(address: string): boolean {
+  const family = isIP(address);
+  if (family === 0 || address.includes('%')) return false;
+  return !(forbidden ??= createBlockList()).check(address, family === 4 ? 'ipv4' : 'ipv6');
+}
+
+/** A `BlockList` applies its IPv4 networks to IPv4-mapped addresses by itself, but not to addresses behind NAT64. */
+function createBlockList(): BlockList {
+  const list = new BlockList();
+  for (const [network, prefix] of forbiddenIpv4) {
+    list.addSubnet(network, prefix, 'ipv4');
+    list.addSubnet(`64:ff9b::${network}`, 96 + prefix, 'ipv6');
+  }
+  for (const [network, prefix] of forbiddenIpv6) list.addSubnet(network, prefix, 'ipv6');
+  return list;
+}

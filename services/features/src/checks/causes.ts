@@ -1,0 +1,38 @@
+import type { Causes } from '../cause.js';
+
+export const checkCauses: Causes = {
+  'check-down': {
+    class: 'service',
+    phrases: ['is down', 'are down'],
+    meaning:
+      'A check of the policy fails from a majority of its probers, or on a node that probes its own service. Each prober has failed twice in a row.',
+    advice: 'The finding names the phase that failed. `starling checks <name>` shows the result from each place.',
+  },
+  'check-partial': {
+    class: 'network',
+    phrases: ['fails from some places', 'fail from some places'],
+    meaning: 'A check fails from a minority of its probers, so the service itself works. No notification is sent.',
+    advice: 'Look for a firewall, a route or a DNS server that differs for the named place.',
+  },
+  'check-unknown': {
+    class: 'monitoring',
+    phrases: ['has an unknown state', 'have unknown states'],
+    meaning:
+      'Too few probers of a check have a fresh result. This is usual for some seconds after a start or a new policy.',
+    advice:
+      'If the state lasts, compare `on` of the check with the labels of the nodes, and look at `STARLING_CHECKS` and `starling policy`.',
+  },
+  'check-certificate-expiring': {
+    class: 'service',
+    phrases: ['needs a new TLS certificate', 'need new TLS certificates'],
+    meaning: 'The TLS certificate of a checked service has less than 15 % of its lifetime, and at most 30 days, left.',
+    advice: 'Renew the certificate, and make the server load the new certificate.',
+  },
+  'probers-failing': {
+    class: 'network',
+    phrases: ['cannot reach most checked services', 'cannot reach most checked services'],
+    meaning: 'The named nodes cannot reach most of their checks, although other nodes reach the same services.',
+    advice:
+      'Look at the DNS, the routes and the firewall of these nodes. If they are isolated on purpose, set `STARLING_CHECKS=false` on them.',
+  },
+};

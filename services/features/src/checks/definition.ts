@@ -1,0 +1,174 @@
+/** A check as the policy defines it. */
+import { createHash } from 'node:crypto';
+import { isIP } from 'node:net';
+import { isLoopbackName } from '@starling/contract';
+import { readDuration, suggestName } from '@starling/runtime';
+import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from '../policy/document.js';
+import { type NodeSelector, readSelector } from '../policy/selector.js';
+import { isAllowedAddress } from './address-guard.js';
+
+export const dnsTypes = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'SRV', 'TXT'] as const;
+
+export interface Target {
+  readonly protocol: 'http' | 'https' | 'tcp' | 'tls' | 'dns';
+  /** A name, or an IP address without brackets. For DNS it is the server, and empty for the resolvers of the prober. */
+  readonly host: string;
+  readonly port: number;
+  /** For HTTP, the path with its query. For DNS, the name to ask for. */
+  readonly path: string;
+  readonly dnsType?: (typeof dnsTypes)[number];
+}
+
+export interface Check {
+  readonly name: string;
+  /** A digest of the name and of everything that decides the result. A vote counts only for this definition. */
+  readonly id: number;
+  readonly url: string;
+  readonly target: Target;
+  /** The HTTP statuses that pass; null for 200 to 299. */
+  readonly statuses: readonly number[] | null;
+  readonly contains: string | null;
+  readonly followsRedirects: boolean;
+  readonly timeoutMs: number;
+  readonly intervalMs: number;
+  /** The nodes that may probe. */
+  readonly on: NodeSelector;
+  /** True if each selected node probes for itself, instead of three nodes deciding together. */
+  readonly isOnEachNode: boolean;
+  /** Name of the node that runs the service, if the policy states it. */
+  readonly machine: string | null;
+}
+
+export const checkFields = [
+  'url',
+  'status',
+  'contains',
+  'redirects',
+  'timeout',
+  'every',
+  'on',
+  'each',
+  'machine',
+] as const;
+const checkNamePattern = /^[\p{L}\p{N}][\p{L}\p{N}._-]{0,62}$/u;
+
+type Fields = ReadonlyMap<string, DocumentNode>;
+
+const maxTextLength = 1_000;
+const defaultPorts: Readonly<Record<Target['protocol'], number>> = { http: 80, https: 443, tls: 443, dns: 53, tcp: 0 };
+const urlExamples = 'https://shop.example/health, tcp://db-1:5432, tls://mail.example:993 or dns:shop.example';
+
+/** Reads a URL alone, or an object with the fields of `checkFields`. @throws InvalidValue */
+export function readCheck(name: string, node: DocumentNode): Check {
+  if (!checkNamePattern.test(name))
+    throw new InvalidValue('a name has 1 to 63 letters, digits, dots, hyphens and underscores', node);
+  const fields: Fields = node.type === 'object' ? fieldsOf(node) : new Map([['url', node]]);
+  for (const [field, value] of fields)
+    if (!checkFields.some((known) => known === field)) {
+      const suggestion = suggestName(field.toLowerCase(), checkFields);
+      throw new InvalidValue(`"${field}" is not one of ${checkFields.join(', ')}${suggestion}`, value);
+    }
+  const urlNode = fields.get('url');
+  if (urlNode?.type !== 'string') throw new InvalidValue(`it needs a "url", such as ${urlExamples}`, urlNode ?? node);
+  const url = (readText(fields, 'url') ?? '').trim();
+  const target = parseTarget(url);
+  if (typeof target === 'string') throw new InvalidValue(`"url" ${target}`, urlNode);
+  rejectForeignFields(fields, target);
+  const probe = {
+    name,
+    url,
+    statuses: readStatuses(fields.get('status')),
+    contains: readText(fields, 'contains'),
+    followsRedirects: readSwitch(fields, 'redirects'),
+    timeoutMs: readTime(fields, 'timeout', 10, 30_000) ?? 5_000,
+  };
+  return {
+    ...probe,
+    id: createHash('sha256').update(JSON.stringify(probe)).digest().readUInt32BE(0),
+    target,
+    intervalMs: readTime(fields, 'every', 1_000, 3_600_000) ?? 60_000,
+    on: readSelector(fields.get('on')),
+    isOnEachNode: readSwitch(fields, 'each'),
+    machine: readText(fields, 'machine'),
+  };
+}
+
+export function doubtsAboutCheck({ target, isOnEachNode }: Check): string[] {
+  return isLoopbackName(target.host) && !isOnEachNode
+    ? [`${target.host} is a different machine for each prober. For a local service, add "each": true`]
+    : [];
+}
+
+/** Returns the target of a URL, or what is wrong with the URL. The result never repeats a URL, which may contain a secret. */
+export function parseTarget(text: string): Target | string {
+  const url = URL.canParse(text) ? new URL(text) : null;
+  const protocol = url?.protocol.slice(0, -1) ?? '';
+  if (url === null || !isProtocol(protocol) || /\s/.test(text)) return `must be a URL, such as ${urlExamples}`;
+  if (url.username + url.password !== '') return 'must not contain a password, because every node can read the policy';
+  // The parser of URLs normalizes only the hosts of HTTP: their case, their Unicode letters, and addresses such as 0x7f.1.
+  const httpUrl = `http://${url.hostname}`;
+  const host = URL.canParse(httpUrl) ? new URL(httpUrl).hostname.replace(/^\[|\]$/g, '') : '';
+  if (isIP(host) !== 0 && !isAllowedAddress(host))
+    return 'names a link-local, multicast or metadata address, which checks never contact';
+  const port = url.port === '' ? defaultPorts[protocol] : Number(url.port);
+  if (protocol === 'dns') return parseDnsTarget(url, host, port);
+  if (host === '') return `needs a host, as in ${urlExamples}`;
+  if (port === 0) return 'needs a port, as in tcp://db-1:5432';
+  const path = url.pathname + url.search;
+  if (!protocol.startsWith('http') && path !== '' && path !== '/') return `takes no path after ${protocol}://`;
+  return { protocol, host, port, path };
+}
+
+/** Reads `dns:name` and `dns://server/name?type=MX` of RFC 4501, and also `dns://name`. */
+function parseDnsTarget(url: URL, host: string, port: number): Target | string {
+  const path = url.pathname.replace(/^\//, '');
+  const server = path === '' ? '' : host;
+  const name = path === '' ? host : path;
+  if (!/^[\w.-]+$/.test(name) || isIP(name) !== 0 || (path === '' && url.port !== ''))
+    return 'needs a name to ask for, as in dns:shop.example or dns://10.0.0.2/shop.example';
+  const dnsType = dnsTypes.find((type) => `?TYPE=${type}` === (url.search || '?type=A').toUpperCase());
+  if (dnsType === undefined) return `takes only ?type= with one of ${dnsTypes.join(', ')}`;
+  return { protocol: 'dns', host: server, port, path: name, dnsType };
+}
+
+function isProtocol(text: string): text is Target['protocol'] {
+  return Object.hasOwn(defaultPorts, text);
+}
+
+/** A field that cannot have an effect is an error, since its author relies on it. */
+function rejectForeignFields(fields: Fields, { protocol }: Target): void {
+  if (protocol.startsWith('http')) return;
+  for (const field of protocol === 'dns' ? ['status', 'redirects'] : ['status', 'redirects', 'contains']) {
+    const value = fields.get(field);
+    if (value !== undefined) throw new InvalidValue(`"${field}" does not apply to a ${protocol} check`, value);
+  }
+}
+
+function readText(fields: Fields, field: string): string | null {
+  const node = fields.get(field);
+  if (node === undefined) return null;
+  const text = textOf(node);
+  if (text !== undefined && text !== '' && text.length <= maxTextLength) return text;
+  throw new InvalidValue(`"${field}" must be a text of 1 to ${maxTextLength} characters`, node);
+}
+
+function readSwitch(fields: Fields, field: string): boolean {
+  const node = fields.get(field);
+  if (node !== undefined && node.type !== 'boolean') throw new InvalidValue(`"${field}" must be true or false`, node);
+  return node?.value === true;
+}
+
+function readTime(fields: Fields, field: string, minMs: number, maxMs: number): number | null {
+  const node = fields.get(field);
+  if (node === undefined) return null;
+  const duration = readDuration(minMs, maxMs)(textOf(node) ?? '');
+  if (!duration.ok) throw new InvalidValue(`"${field}": ${duration.reason}`, node);
+  return Math.round(duration.value);
+}
+
+function readStatuses(node: DocumentNode | undefined): number[] | null {
+  if (node === undefined) return null;
+  const texts = itemsOf(node).map((item) => textOf(item) ?? '');
+  if (texts.length > 0 && texts.every((text) => /^[2-5]\d\d$/.test(text))) return texts.map(Number);
+  throw new InvalidValue('"status" must be an HTTP status or a list of statuses, such as [200, 401]', node);
+}

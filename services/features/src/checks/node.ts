@@ -1,0 +1,110 @@
+/**
+ * Checks of services, decided by several nodes. A monitor that probes from one place cannot tell "the site is down" from
+ * "I cannot reach the site".
+ *
+ * The policy defines the checks. For each check, three nodes in different zones choose themselves by a hash (assignment.ts),
+ * probe the target (probe.ts), and publish their votes in one record. Every node counts the fresh votes (verdicts.ts):
+ *
+ *     shop: down from 3 of 3 places: connection refused     a majority fails, so a notification is sent
+ *     shop: fails only from zone-b: no connection within 5s  the web UI shows it, and nobody is paged
+ *
+ * Votes that have not changed travel with a sample, so passing checks leave an idle network idle.
+ */
+import { networkInterfaces } from 'node:os';
+import type { SecureContext } from 'node:tls';
+import { readText, setting, type ValidSettingValues } from '@starling/runtime';
+import { type Feature, type FeatureContext, FeatureStartError } from '../feature.js';
+import { type FinderView, finderViewOf } from '../finder.js';
+import { readAuthorities } from '../notifications/http-client.js';
+import { trustedContext } from '../notifications/trusted-context.js';
+import { policyStatusKind } from '../policy/record.js';
+import { isAllowedAddress } from './address-guard.js';
+import { checkFindings } from './findings.js';
+import { OwnChecks } from './own-checks.js';
+import { probe, type ProbeOptions } from './probe.js';
+import { addCheckMetrics, type OwnVerdict, reportCheck } from './report.js';
+import { resolveHost } from './resolve-host.js';
+import { parseSavedVotes, votesFile } from './saved-votes.js';
+import { checkSettings } from './settings.js';
+import { slotMs } from './strip.js';
+
+const settings = {
+  ...checkSettings,
+  checksCaFile: setting(
+    'CHECKS_CA_FILE',
+    null,
+    readText(/^[^\0]+$/, 'a path'),
+    'File with private certificate authorities (PEM) that checks trust, besides those of the system.',
+  ),
+} as const;
+
+type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+
+export const checksFeature: Feature<typeof settings> = {
+  settings,
+  async start(context) {
+    const { self, network } = context;
+    const probeOptions = probeOptionsOf(context);
+    const file = context.storage(votesFile);
+    const checks = new OwnChecks({
+      ...context,
+      probe: (check) => probe(check, probeOptions),
+      ownAddresses,
+      file,
+      saved: await file.read(parseSavedVotes),
+    });
+    const currentView = (): FinderView =>
+      finderViewOf({
+        asOf: network.asOf(),
+        nodes: network.statuses(),
+        record: (kind, node) => network.record(kind, node),
+      });
+    network.onRecord(policyStatusKind, () => checks.onMembersChanged());
+    addCheckMetrics(context.registry, (): OwnVerdict[] =>
+      (checks.names.length === 0 ? [] : checks.verdicts(currentView())).flatMap((verdict) =>
+        verdict.places.filter(({ node }) => node.id === self.id).map((place) => ({ verdict, place })),
+      ),
+    );
+    return {
+      findings: (view) => checkFindings(checks.verdicts(view), view),
+      onReadings: (_readings, isComplete) => checks.update(isComplete),
+      onEvent: (event) => (event.type === 'member-changed' ? checks.onMembersChanged() : undefined),
+      handlers: {
+        listChecks: () => {
+          const view = currentView();
+          const reports = checks.verdicts(view).map((verdict) => reportCheck(verdict, view));
+          return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: reports };
+        },
+      },
+      stop: () => checks.stop(),
+    };
+  },
+};
+
+/** @throws FeatureStartError */
+function probeOptionsOf({ self, settings: { checksCaFile } }: Context): ProbeOptions {
+  let authorities: string | undefined;
+  try {
+    authorities = checksCaFile === null ? undefined : readAuthorities(checksCaFile);
+  } catch (error) {
+    throw new FeatureStartError(`STARLING_CHECKS_CA_FILE, ${checksCaFile}: ${(error as Error).message}`);
+  }
+  // The CAs take memory, so they are loaded for the first probe with TLS.
+  let secureContext: SecureContext | undefined;
+  return {
+    userAgent: `Starling/${self.version} (check)`,
+    secureContext: () => (secureContext ??= trustedContext({ environment: process.env, authorities })),
+    resolveHost,
+    isAllowedAddress,
+  };
+}
+
+function ownAddresses(): string[] {
+  try {
+    const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
+    return addresses.filter(({ internal }) => !internal).map(({ address }) => address);
+  } catch {
+    // A sandbox may forbid listing the interfaces. The field `machine` of a check still works then.
+    return [];
+  }
+}

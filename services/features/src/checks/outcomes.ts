@@ -1,0 +1,43 @@
+/** The results that a probe can have. A vote carries only a code, so no text of a server and no address enters the gossip. */
+
+export type Phase = 'dns' | 'connect' | 'tls' | 'status' | 'content';
+
+/** The position of an outcome is its code on the wire (PROTOCOL 4.31). Add new outcomes at the end. */
+export const outcomes = {
+  pending: { phase: null, text: 'no result yet' },
+  passed: { phase: null, text: 'passed' },
+  failed: { phase: 'connect', text: 'the connection failed' },
+  'name-unknown': { phase: 'dns', text: 'DNS has no such name or record' },
+  'dns-timeout': { phase: 'dns', text: 'DNS does not answer' },
+  'dns-failed': { phase: 'dns', text: 'the DNS server failed or rejected the query' },
+  'address-forbidden': { phase: 'dns', text: 'DNS gives a link-local, multicast or metadata address' },
+  refused: { phase: 'connect', text: 'connection refused' },
+  'connect-timeout': { phase: 'connect', text: 'no connection within {timeout}' },
+  unreachable: { phase: 'connect', text: 'no connection: no route to the host' },
+  'tls-timeout': { phase: 'tls', text: 'no TLS handshake within {timeout}' },
+  'tls-failed': { phase: 'tls', text: 'the TLS handshake failed' },
+  'certificate-expired': { phase: 'tls', text: 'the TLS certificate expired on {notAfter}' },
+  'certificate-early': { phase: 'tls', text: 'the TLS certificate is not valid before {notBefore}' },
+  'certificate-untrusted': { phase: 'tls', text: 'the TLS certificate is not from a trusted CA, or lacks its chain' },
+  'certificate-name': { phase: 'tls', text: 'the TLS certificate is for another name' },
+  'response-timeout': { phase: 'status', text: 'connected, but no HTTP status within {timeout}' },
+  'no-http': { phase: 'status', text: 'connected, but got no HTTP status' },
+  'wrong-status': { phase: 'status', text: 'HTTP status {status}' },
+  'bad-redirect': { phase: 'status', text: 'HTTP status {status} redirects too often, or to an unusable URL' },
+  'content-timeout': { phase: 'content', text: 'the content did not arrive within {timeout}' },
+  'content-cut': { phase: 'content', text: 'the content breaks off' },
+  'content-missing': { phase: 'content', text: 'the content lacks "{contains}"' },
+} as const satisfies Readonly<Record<string, { readonly phase: Phase | null; readonly text: string }>>;
+
+export type Outcome = keyof typeof outcomes;
+
+export const outcomeCodes = Object.keys(outcomes) as readonly Outcome[];
+
+export function isFailure(outcome: Outcome): boolean {
+  return outcomes[outcome].phase !== null;
+}
+
+/** Returns true if the prober did not reach the target at all, which a fault of the prober or of the machine can explain. */
+export function isUnreached(outcome: Outcome): boolean {
+  return outcomes[outcome].phase === 'dns' || outcomes[outcome].phase === 'connect';
+}

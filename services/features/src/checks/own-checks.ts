@@ -1,0 +1,158 @@
+/** Follows the policy and the membership, tells the prober which checks are its own, and publishes and saves the votes. */
+import { isDeepStrictEqual } from 'node:util';
+import { type NodeStatus, zoneOf } from '@starling/contract';
+import { canonicalIp } from '@starling/runtime';
+import type { FeatureContext, StoredFile } from '../feature.js';
+import type { FinderView } from '../finder.js';
+import type { PolicyInForce } from '../policy/policy.js';
+import { Assigner, type Assignment } from './assignment.js';
+import type { Check } from './definition.js';
+import { type EarlierVote, Prober, type ProberOptions } from './prober.js';
+import { hostedChecksKind, votesKind } from './record.js';
+import { formatSavedVotes, type SavedVotes } from './saved-votes.js';
+import { slotMs } from './strip.js';
+import { findVote, type Verdict, verdictsOf } from './verdicts.js';
+
+export interface OwnChecksOptions extends Pick<FeatureContext, 'policy' | 'publish' | 'clock' | 'guard'> {
+  readonly self: Pick<FeatureContext['self'], 'id'>;
+  readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'record'>;
+  readonly probe: ProberOptions['probe'];
+  /** Returns the IP addresses of this machine, without the loopback addresses. */
+  readonly ownAddresses: () => readonly string[];
+  readonly file: Pick<StoredFile, 'write'>;
+  readonly saved: SavedVotes | null;
+}
+
+/** After a start or a new policy, the node waits for the records of the other nodes. It would otherwise probe every check. */
+const settleMs = 2_000;
+/** Unchanged votes are published again after this time, with a sample, so that they stay fresh and wake nobody. */
+const refreshMs = 55_000;
+/** Votes that change within this time share one urgent record. */
+const batchMs = 250;
+
+export class OwnChecks {
+  readonly #options: OwnChecksOptions;
+  readonly #assigner = new Assigner();
+  readonly #prober: Prober;
+  #policy: PolicyInForce | null = null;
+  #nodes: readonly NodeStatus[] = [];
+  #assignment: Assignment = new Map();
+  #settledAtMs = 0;
+  #isAssignmentStale = false;
+  #hostedChecks: readonly number[] = [];
+  #publishedAtMs = Number.NEGATIVE_INFINITY;
+  #savedAtMs: number;
+  #urgentTimer: NodeJS.Timeout | undefined;
+  #saving: Promise<void> = Promise.resolve();
+
+  constructor(options: OwnChecksOptions) {
+    const { clock, guard, probe, saved, publish, policy } = options;
+    this.#options = options;
+    this.#savedAtMs = clock.now().monotonicMs;
+    this.#prober = new Prober({
+      clock,
+      guard,
+      probe,
+      earlierVoteOf: (check) => this.#earlierVoteOf(check),
+      onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
+    });
+    // The saved results do not count as votes. Their certificate dates keep a warning from resolving during the restart.
+    if (saved !== null && saved.votes.length > 0 && policy() !== null)
+      publish(votesKind, { ...saved, votes: saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const })) });
+  }
+
+  /** Returns the names of the checks that this node probes. */
+  get names(): readonly string[] {
+    return this.#prober.names;
+  }
+
+  verdicts(view: Pick<FinderView, 'asOf' | 'nodes' | 'record'>): Verdict[] {
+    const policy = this.#options.policy();
+    return policy === null || policy.checks.length === 0 ? [] : verdictsOf(this.#assigner.assign(policy, view), view);
+  }
+
+  onMembersChanged(): void {
+    this.#isAssignmentStale = true;
+  }
+
+  /** Call it with each measurement. `isThorough` asks for a new assignment although no member has changed its state. */
+  update(isThorough: boolean): void {
+    const { monotonicMs } = this.#options.clock.now();
+    const policy = this.#options.policy();
+    if (policy !== this.#policy) {
+      this.#policy = policy;
+      this.#settledAtMs = monotonicMs + settleMs;
+      this.#isAssignmentStale = true;
+    }
+    if ((policy?.checks.length ?? 0) + this.names.length + this.#hostedChecks.length === 0) return;
+    if ((this.#isAssignmentStale || isThorough) && monotonicMs >= this.#settledAtMs) this.#assign();
+    if (this.names.length === 0) return;
+    if (monotonicMs - this.#publishedAtMs >= refreshMs) this.#publish(false);
+    if (monotonicMs - this.#savedAtMs >= slotMs) this.#save();
+  }
+
+  async stop(): Promise<void> {
+    clearTimeout(this.#urgentTimer);
+    if (this.names.length > 0) this.#save();
+    this.#prober.setChecks([]);
+    await this.#saving;
+  }
+
+  #assign(): void {
+    const { network, self } = this.#options;
+    // A node that still fetches the network knows too few nodes, and would choose itself too often.
+    if (network.asOf().catchingUpSince !== undefined) return;
+    this.#isAssignmentStale = false;
+    this.#nodes = network.statuses();
+    const record: FinderView['record'] = (kind, node) => network.record(kind, node);
+    this.#assignment = this.#policy ? this.#assigner.assign(this.#policy, { nodes: this.#nodes, record }) : new Map();
+    const own = [...this.#assignment].filter(([, probers]) => probers.includes(self.id)).map(([check]) => check);
+    if (this.#prober.setChecks(own)) this.#publish(false);
+    this.#publishHostedChecks();
+  }
+
+  #publishHostedChecks(): void {
+    const checks = (this.#policy?.checks ?? []).filter(({ target }) => /^[\d.]+$|:/.test(target.host));
+    const addresses = checks.length === 0 ? [] : this.#options.ownAddresses().map(canonicalIp);
+    const hosted = checks.filter(({ target }) => addresses.includes(canonicalIp(target.host))).map(({ id }) => id);
+    if (isDeepStrictEqual(hosted, this.#hostedChecks)) return;
+    this.#hostedChecks = hosted;
+    this.#options.publish(hostedChecksKind, hosted);
+  }
+
+  /** Returns the newest vote that this node saved, or that the former prober of this node's zone published. */
+  #earlierVoteOf(check: Check): EarlierVote | undefined {
+    const { saved, network, self } = this.#options;
+    const savedVote = saved?.votes[saved.names.indexOf(check.name)];
+    const earlier = saved && savedVote ? [{ vote: savedVote, atMs: saved.atMs }] : [];
+    const probers = this.#assignment.get(check) ?? [];
+    const ownZone = zoneOf(this.#nodes.find(({ id }) => id === self.id)?.labels ?? {});
+    for (const { id, labels } of check.isOnEachNode ? [] : this.#nodes) {
+      const record = zoneOf(labels) === ownZone && !probers.includes(id) ? network.record(votesKind, id) : undefined;
+      const vote = record && findVote(record, check);
+      if (record && vote) earlier.push({ vote, atMs: record.atMs });
+    }
+    return earlier.sort((a, b) => b.atMs - a.atMs)[0];
+  }
+
+  #publishSoon(): void {
+    this.#urgentTimer ??= setTimeout(() => {
+      this.#urgentTimer = undefined;
+      this.#options.guard(() => {
+        this.#publish(true);
+        this.#save();
+      });
+    }, batchMs).unref();
+  }
+
+  #publish(isUrgent: boolean): void {
+    this.#publishedAtMs = this.#options.clock.now().monotonicMs;
+    this.#options.publish(votesKind, this.#prober.votes(), { isUrgent });
+  }
+
+  #save(): void {
+    this.#savedAtMs = this.#options.clock.now().monotonicMs;
+    const text = formatSavedVotes({ ...this.#prober.votes(), names: this.names });
+    this.#saving = this.#saving.then(() => this.#options.file.write(text));
+  }
+}

@@ -1,0 +1,152 @@
+/** Runs the checks that are assigned to this node, and keeps its votes. */
+import type { FeatureContext } from '../feature.js';
+import type { Check } from './definition.js';
+import { isFailure } from './outcomes.js';
+import type { ProbeResult, Vote, Votes } from './record.js';
+import { emptyStrip, markStrip, shiftStrip } from './strip.js';
+
+/** A vote from before this node took the check over, with the time of its record. */
+export interface EarlierVote {
+  readonly vote: Vote;
+  readonly atMs: number;
+}
+
+export interface ProberOptions extends Pick<FeatureContext, 'clock' | 'guard'> {
+  readonly probe: (check: Check) => Promise<ProbeResult>;
+  readonly earlierVoteOf: (check: Check) => EarlierVote | undefined;
+  /** Called when a vote has a new outcome. `isNews` is false for a first result that passes. */
+  readonly onOutcome: (isNews: boolean) => void;
+}
+
+interface Task {
+  check: Check;
+  vote: Vote;
+  /** The time that the last slot of the strip includes. */
+  stripAtMs: number;
+  /** Whether the last result was a failure, also from before a restart; null without any result. */
+  wasFailing: boolean | null;
+  /** Start of a failed probe that still needs its confirmation. */
+  unconfirmedSinceMs: number | null;
+  timer: NodeJS.Timeout | undefined;
+}
+
+/** A failure counts only if a second probe after this time fails too. */
+const retryMs = 5_000;
+/** Time between the first probes of two checks, so that a new policy causes no burst. */
+const staggerMs = 100;
+/** The start of a state survives a restart or a change of prober, unless the gap was longer than this. */
+const maxGapMs = 3_600_000;
+
+export class Prober {
+  readonly #options: ProberOptions;
+  /** The key is the name of the check. */
+  readonly #tasks = new Map<string, Task>();
+
+  constructor(options: ProberOptions) {
+    this.#options = options;
+  }
+
+  /** The names of the checks, in the order of `votes`. */
+  get names(): string[] {
+    return [...this.#tasks.keys()];
+  }
+
+  votes(): Votes {
+    const atMs = this.#options.clock.now().wallMs;
+    const votes = [...this.#tasks.values()].map(({ vote, stripAtMs }) => ({
+      ...vote,
+      strip: shiftStrip(vote.strip, stripAtMs, atMs),
+    }));
+    return { atMs, votes };
+  }
+
+  /** Starts new and changed checks, and stops the checks that are not listed. Returns true if anything has changed. */
+  setChecks(checks: readonly Check[]): boolean {
+    const previous = new Map(this.#tasks);
+    let started = 0;
+    this.#tasks.clear();
+    for (const check of checks) {
+      const running = previous.get(check.name);
+      if (running?.check.id === check.id && running.check.intervalMs === check.intervalMs) {
+        this.#tasks.set(check.name, running);
+        previous.delete(check.name);
+        continue;
+      }
+      const earlier = running ? { vote: running.vote, atMs: running.stripAtMs } : this.#options.earlierVoteOf(check);
+      const task = createTask(check, earlier, this.#options.clock.now().wallMs);
+      this.#tasks.set(check.name, task);
+      this.#schedule(task, staggerMs * started++);
+    }
+    for (const { timer } of previous.values()) clearTimeout(timer);
+    return started + previous.size > 0;
+  }
+
+  #schedule(task: Task, delayMs: number): void {
+    task.timer = setTimeout(() => this.#options.guard(() => this.#run(task)), delayMs).unref();
+  }
+
+  async #run(task: Task): Promise<void> {
+    const { clock, probe } = this.#options;
+    const { intervalMs, name } = task.check;
+    const start = clock.now();
+    // An error of the probe itself withdraws the vote, so that the last result does not stay green.
+    let result: ProbeResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
+    try {
+      result = await probe(task.check);
+    } finally {
+      if (this.#tasks.get(name) === task) {
+        const isFirstFailure = isFailure(result.outcome) && !isFailure(task.vote.outcome);
+        if (isFirstFailure && task.unconfirmedSinceMs === null) {
+          task.unconfirmedSinceMs = start.wallMs;
+          this.#schedule(task, Math.min(retryMs, intervalMs));
+        } else {
+          this.#schedule(task, Math.max(staggerMs, start.monotonicMs + intervalMs - clock.now().monotonicMs));
+          this.#record(task, result, task.unconfirmedSinceMs ?? start.wallMs);
+        }
+      }
+    }
+  }
+
+  #record(task: Task, result: ProbeResult, startedAtMs: number): void {
+    const { wallMs } = this.#options.clock.now();
+    const before = task.vote;
+    const isFailing = result.outcome === 'pending' ? null : isFailure(result.outcome);
+    const strip = shiftStrip(before.strip, task.stripAtMs, wallMs);
+    task.vote = {
+      ...result,
+      check: task.check.id,
+      sinceMs: isFailing === null || isFailing === task.wasFailing ? before.sinceMs : startedAtMs,
+      // A server that is down shows no certificate. The last dates stay, so that a warning about them does not resolve.
+      certificate: result.certificate ?? (result.outcome === 'passed' ? null : before.certificate),
+      strip: isFailing === null ? strip : markStrip(strip, isFailing),
+    };
+    task.stripAtMs = wallMs;
+    task.wasFailing = isFailing ?? task.wasFailing;
+    task.unconfirmedSinceMs = null;
+    const hasNewCertificate = task.vote.certificate?.notAfterMs !== before.certificate?.notAfterMs;
+    if (result.outcome !== before.outcome || hasNewCertificate)
+      this.#options.onOutcome(isFailure(result.outcome) !== isFailure(before.outcome));
+  }
+}
+
+function createTask(check: Check, earlier: EarlierVote | undefined, nowMs: number): Task {
+  const sameCheck = earlier?.vote.check === check.id ? earlier.vote : undefined;
+  const isRecent = earlier !== undefined && Math.abs(nowMs - earlier.atMs) <= maxGapMs;
+  const hasResult = sameCheck !== undefined && sameCheck.outcome !== 'pending' && isRecent;
+  return {
+    check,
+    vote: {
+      check: check.id,
+      outcome: 'pending',
+      status: 0,
+      durationMs: 0,
+      sinceMs: hasResult ? sameCheck.sinceMs : nowMs,
+      certificate: sameCheck?.certificate ?? null,
+      strip: earlier?.vote.strip ?? emptyStrip,
+    },
+    stripAtMs: earlier?.atMs ?? nowMs,
+    wasFailing: hasResult ? isFailure(sameCheck.outcome) : null,
+    unconfirmedSinceMs: null,
+    timer: undefined,
+  };
+}

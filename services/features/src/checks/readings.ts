@@ -1,0 +1,29 @@
+/** The results of this node's own probes as metrics, for the long history. Samples have no room for 100 checks. */
+import type { FeatureContext, Reading } from '../feature.js';
+import { votesKind } from './record.js';
+import { findVote } from './verdicts.js';
+
+/** Returns `starling.check.up` and `starling.check.duration` of each check that this node probes, in the policy's order. */
+export function checkReadings({
+  policy,
+  network,
+  self,
+}: Pick<FeatureContext, 'policy' | 'network' | 'self'>): Reading[] {
+  const record = network.record(votesKind, self.id);
+  return (policy()?.checks ?? []).flatMap((check): Reading[] => {
+    const vote = record && findVote(record, check);
+    if (vote === undefined) return [];
+    const gauge = { attributes: { check: check.name }, type: 'gauge' } as const;
+    const hasPassed = vote.outcome === 'passed';
+    return [
+      {
+        metric: { ...gauge, name: 'starling.check.up', unit: '1', exponent: 0 },
+        value: vote.outcome === 'pending' ? undefined : Number(hasPassed),
+      },
+      {
+        metric: { ...gauge, name: 'starling.check.duration', unit: 's', exponent: -3 },
+        value: hasPassed ? vote.durationMs / 1_000 : undefined,
+      },
+    ];
+  });
+}

@@ -1,0 +1,115 @@
+/** The votes of one prober, and the checks that target a node's own machine (PROTOCOL 4.31). */
+import { Reader, Writer } from '@starling/gossip/format';
+import type { RecordKind } from '../record-kind.js';
+import { type Outcome, outcomeCodes } from './outcomes.js';
+
+export const maxChecks = 100;
+
+/** Unix times, in whole seconds. */
+export interface CertificateDates {
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
+export interface ProbeResult {
+  readonly outcome: Outcome;
+  /** The HTTP status, or 0 if there was none. */
+  readonly status: number;
+  readonly durationMs: number;
+  readonly certificate: CertificateDates | null;
+}
+
+export interface Vote extends ProbeResult {
+  /** The `id` of the check. */
+  readonly check: number;
+  /** When the check began to pass or to fail, by the clock of the prober, in whole seconds. */
+  readonly sinceMs: number;
+  /** One digit for each half hour of the last day; see strip.ts. The last digit includes `atMs` of the record. */
+  readonly strip: string;
+}
+
+export interface Votes {
+  /** When the prober published the record, by its clock. */
+  readonly atMs: number;
+  readonly votes: readonly Vote[];
+}
+
+export const stripSlots = 48;
+const slotsPerByte = 4;
+const maxSeconds = 2 ** 35 - 1;
+const maxCheckId = 2 ** 32 - 1;
+const maxDurationMs = 2 ** 21 - 1;
+const maxVoteBytes = 5 + 1 + 2 + 3 + 3 * 5 + stripSlots / slotsPerByte;
+
+function writeVote(writer: Writer, vote: Vote): Writer {
+  const seconds = (timeMs = 0): number => Math.min(maxSeconds, Math.max(0, Math.floor(timeMs / 1_000)));
+  writer.varint(vote.check).u8(outcomeCodes.indexOf(vote.outcome)).varint(vote.status);
+  writer.varint(Math.min(maxDurationMs, Math.round(vote.durationMs))).varint(seconds(vote.sinceMs));
+  writer.varint(seconds(vote.certificate?.notBeforeMs)).varint(seconds(vote.certificate?.notAfterMs));
+  for (let slot = 0; slot < stripSlots; slot += slotsPerByte)
+    writer.u8(Number.parseInt(vote.strip.slice(slot, slot + slotsPerByte), 4));
+  return writer;
+}
+
+function readVote(reader: Reader): Vote {
+  const check = reader.varintUpTo(maxCheckId);
+  // An outcome of a later release is a failure, so that it never shows as green.
+  const outcome = outcomeCodes[reader.u8()] ?? 'failed';
+  const status = reader.varintUpTo(999);
+  const durationMs = reader.varintUpTo(maxDurationMs);
+  const sinceMs = 1_000 * reader.varintUpTo(maxSeconds);
+  const notBeforeMs = 1_000 * reader.varintUpTo(maxSeconds);
+  const notAfterMs = 1_000 * reader.varintUpTo(maxSeconds);
+  const digits = Array.from(reader.bytes(stripSlots / slotsPerByte), (byte) =>
+    byte.toString(4).padStart(slotsPerByte, '0'),
+  );
+  const certificate = notAfterMs === 0 ? null : { notBeforeMs, notAfterMs };
+  return { check, outcome, status, durationMs, sinceMs, certificate, strip: digits.join('') };
+}
+
+export const votesKind: RecordKind<Votes> = {
+  name: 'votes',
+  number: 1056,
+  summary: 'The results of the checks that the node probes, each with its last day.',
+  maxBytes: 8 + 1 + maxChecks * maxVoteBytes,
+  examples: [
+    { atMs: 0, votes: [] },
+    {
+      atMs: 1_800_000_060_000,
+      votes: [
+        {
+          check: 0xfedcba98,
+          outcome: 'wrong-status',
+          status: 502,
+          durationMs: 12,
+          sinceMs: 1_800_000_000_000,
+          certificate: { notBeforeMs: 1_799_000_000_000, notAfterMs: 1_806_000_000_000 },
+          strip: '111132'.padStart(stripSlots, '0'),
+        },
+      ],
+    },
+  ],
+  encode: ({ atMs, votes }) =>
+    votes.reduce(writeVote, new Writer().varint(Math.max(0, Math.floor(atMs))).u8(votes.length)).finish(),
+  decode: (payload) => {
+    const reader = new Reader(payload);
+    const atMs = reader.varintUpTo(1_000 * maxSeconds);
+    const votes = Array.from({ length: reader.u8() }, () => readVote(reader));
+    return reader.failed ? null : { atMs, votes };
+  },
+};
+
+/** Nodes do not know each other's addresses, so only the machine itself can tell that an IP address in a check is its own. */
+export const hostedChecksKind: RecordKind<readonly number[]> = {
+  name: 'hosted-checks',
+  number: 50,
+  summary: 'The checks whose URL has an IP address of the machine of the node.',
+  maxBytes: 1 + maxChecks * 5,
+  examples: [[], [1, 0xfedcba98]],
+  encode: (checks) => checks.reduce((writer, check) => writer.varint(check), new Writer().u8(checks.length)).finish(),
+  decode: (payload) => {
+    const reader = new Reader(payload);
+    const checks = Array.from({ length: reader.u8() }, () => reader.varintUpTo(maxCheckId));
+    return reader.failed ? null : checks;
+  },
+};

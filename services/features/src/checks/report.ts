@@ -1,0 +1,94 @@
+/** Verdicts as the API and Prometheus show them. */
+import { type CheckInfo, printable, zoneOf } from '@starling/contract';
+import { addScrapedMetric, type Registry } from '@starling/runtime/http';
+import type { FinderView } from '../finder.js';
+import { isExpiring } from './findings.js';
+import { outcomes } from './outcomes.js';
+import { emptyStrip, shiftStrip } from './strip.js';
+import type { Place, Verdict } from './verdicts.js';
+import { describePlace, describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
+
+/** Maximum number of places of one check in an answer. A check on each node may have thousands. */
+const maxPlaces = 20;
+const placeOrder: readonly Place['state'][] = ['down', 'unknown', 'up'];
+
+export function reportCheck(verdict: Verdict, { asOf, nameOf }: FinderView): CheckInfo {
+  const { check, state, places, sinceMs, certificate } = verdict;
+  const nowMs = Date.parse(asOf.time);
+  const failure = state === 'unknown' ? undefined : leadingFailureOf(verdict);
+  const durations = places.flatMap((place) => (place.state === 'up' ? (place.vote?.durationMs ?? []) : []));
+  const medianMs = durations.sort((a, b) => a - b)[Math.floor((durations.length - 1) / 2)];
+  const shown = [...places]
+    .sort((a, b) => placeOrder.indexOf(a.state) - placeOrder.indexOf(b.state))
+    .slice(0, maxPlaces)
+    .map((place) => {
+      const vote = place.state === 'unknown' ? undefined : place.vote;
+      return {
+        node: place.node.id,
+        name: nameOf(place.node.id),
+        zone: zoneOf(place.node.labels),
+        label: printable(describePlace(place, verdict, nameOf)),
+        state: place.state,
+        since: vote === undefined ? null : new Date(place.sinceMs).toISOString(),
+        reason: vote && place.state === 'down' ? printable(describeVote(check, vote)) : null,
+        durationSeconds: vote === undefined ? null : vote.durationMs / 1_000,
+        strip: place.vote === undefined ? emptyStrip : shiftStrip(place.vote.strip, place.votedAtMs, nowMs),
+      };
+    });
+  return {
+    name: check.name,
+    url: printable(check.url),
+    isOnEachNode: check.isOnEachNode,
+    intervalSeconds: check.intervalMs / 1_000,
+    state,
+    summary: printable(summarizeVerdict(verdict, nameOf)),
+    since: sinceMs === null ? null : new Date(sinceMs).toISOString(),
+    phase: failure === undefined ? null : outcomes[failure.outcome].phase,
+    reason: failure === undefined ? null : printable(describeVote(check, failure)),
+    durationSeconds: medianMs === undefined ? null : medianMs / 1_000,
+    certificate: certificate && {
+      notAfter: new Date(certificate.notAfterMs).toISOString(),
+      isExpiring: isExpiring(certificate, nowMs),
+    },
+    places: shown.sort((a, b) => a.label.localeCompare(b.label, 'en', { numeric: true })),
+    omittedPlaces: places.length - shown.length,
+  };
+}
+
+/** A check that this node probes, with this node's own place. */
+export interface OwnVerdict {
+  readonly verdict: Verdict;
+  readonly place: Place;
+}
+
+/** Only the probers export a check, so the number of series does not grow with the network. */
+export function addCheckMetrics(registry: Registry, ownVerdicts: () => readonly OwnVerdict[]): void {
+  const add = (name: string, help: string, valueOf: (own: OwnVerdict) => number | undefined): void => {
+    const read = (): Record<string, number> =>
+      Object.fromEntries(
+        ownVerdicts().flatMap((own) => {
+          const value = valueOf(own);
+          return value === undefined ? [] : [[own.verdict.check.name, value]];
+        }),
+      );
+    addScrapedMetric(registry, { name, help, label: 'check', read });
+  };
+  const isUp = (state: Verdict['state']): number | undefined =>
+    state === 'unknown' ? undefined : Number(state !== 'down');
+  add(
+    'starling_check_up',
+    'Verdict of the probers on a check that this node probes: 0 if it is down, otherwise 1; absent while it is unknown',
+    ({ verdict, place }) => isUp(verdict.check.isOnEachNode ? place.state : verdict.state),
+  );
+  add('starling_check_probe_success', "This node's own vote on a check: 1 if it passes, 0 if it fails", ({ place }) =>
+    isUp(place.state),
+  );
+  add('starling_check_probe_duration_seconds', 'Duration of a recent probe of a check by this node', ({ place }) =>
+    place.state === 'unknown' || place.vote === undefined ? undefined : place.vote.durationMs / 1_000,
+  );
+  add(
+    'starling_check_certificate_not_after_timestamp_seconds',
+    'Expiry of the TLS certificate that this node has seen for a check, Unix time in seconds',
+    ({ place: { vote } }) => (vote?.certificate ? vote.certificate.notAfterMs / 1_000 : undefined),
+  );
+}

@@ -1,0 +1,135 @@
+/** Counts the votes of the probers. Every node runs this pure code over its own view, and reaches the same verdicts. */
+import type { NodeStatus } from '@starling/contract';
+import type { NodeId } from '@starling/gossip/format';
+import type { FinderView } from '../finder.js';
+import type { Assignment } from './assignment.js';
+import type { Check } from './definition.js';
+import { isFailure, isUnreached } from './outcomes.js';
+import { type CertificateDates, type Vote, type Votes, votesKind } from './record.js';
+
+/** `partial`: some places fail, but they do not decide. */
+export type CheckState = 'up' | 'partial' | 'down' | 'unknown';
+
+/** One prober of one check. */
+export interface Place {
+  readonly node: NodeStatus;
+  /** `unknown` if the prober has no result yet, or its vote is stale. */
+  readonly state: Exclude<CheckState, 'partial'>;
+  readonly vote: Vote | undefined;
+  /** The time of the prober's record, by the prober's clock. */
+  readonly votedAtMs: number;
+  /** The start of the state, by the clock of the node whose view this is. */
+  readonly sinceMs: number;
+}
+
+export interface Verdict {
+  readonly check: Check;
+  readonly state: CheckState;
+  readonly places: readonly Place[];
+  readonly failing: readonly Place[];
+  /** When the deciding vote began; null if the state is unknown. */
+  readonly sinceMs: number | null;
+  /** The certificate that ends first among those that a majority has seen. */
+  readonly certificate: CertificateDates | null;
+  /** True if all failing places are probers that fail most of their checks. */
+  readonly isFaultOfProbers: boolean;
+}
+
+/** Probers publish their votes every minute. The rest is for lost records, and for the rare samples of a large network. */
+export const maxVoteAgeMs = 300_000;
+/** A prober is blamed only if it fails to reach at least this many hosts that other probers reach. */
+const minUnreachedHosts = 3;
+
+const votesByCheck = new WeakMap<Votes, ReadonlyMap<number, Vote>>();
+
+export function verdictsOf(assignment: Assignment, view: Pick<FinderView, 'asOf' | 'nodes' | 'record'>): Verdict[] {
+  const nodes = new Map(view.nodes.map((node) => [node.id, node]));
+  const nowMs = Date.parse(view.asOf.time);
+  const ownOffsetSeconds = nodes.get(view.asOf.node)?.clockOffsetSeconds ?? 0;
+  const placeOf = (check: Check, node: NodeStatus): Place => {
+    const record = view.record(votesKind, node.id);
+    const vote = record && findVote(record, check);
+    const offsetMs = 1_000 * ((node.clockOffsetSeconds ?? 0) - ownOffsetSeconds);
+    const votedAtMs = record?.atMs ?? 0;
+    const isFresh = Math.abs(nowMs - (votedAtMs - offsetMs)) <= maxVoteAgeMs;
+    const hasResult = vote !== undefined && vote.outcome !== 'pending' && isFresh;
+    // A node that reaches no other node cannot tell a dead target from its own dead network.
+    const isCutOff = node.id === view.asOf.node && view.asOf.cutOffSince !== undefined && !check.isOnEachNode;
+    const isUnknown = !hasResult || (isCutOff && isUnreached(vote.outcome) && vote.outcome !== 'refused');
+    const state = isUnknown ? 'unknown' : isFailure(vote.outcome) ? 'down' : 'up';
+    return { node, state, vote, votedAtMs, sinceMs: Math.min(nowMs, (vote?.sinceMs ?? nowMs) - offsetMs) };
+  };
+  const verdicts = [...assignment].map(([check, probers]) =>
+    decide(
+      check,
+      probers.flatMap((id) => nodes.get(id) ?? []).map((node) => placeOf(check, node)),
+    ),
+  );
+  const blind = blindProbersOf(verdicts);
+  return verdicts.map((verdict) =>
+    isReachedElsewhere(verdict) && verdict.failing.every((place) => blind.has(place.node.id) && hasNotReached(place))
+      ? { ...verdict, state: 'partial', isFaultOfProbers: true }
+      : verdict,
+  );
+}
+
+export function findVote(record: Votes, { id }: Check): Vote | undefined {
+  const index = votesByCheck.get(record) ?? new Map(record.votes.map((vote) => [vote.check, vote]));
+  votesByCheck.set(record, index);
+  return index.get(id);
+}
+
+export function majorityOf(places: readonly Place[]): number {
+  return Math.floor(places.length / 2) + 1;
+}
+
+function decide(check: Check, places: readonly Place[]): Verdict {
+  const inState = (state: Place['state']): Place[] =>
+    places.filter((place) => place.state === state).sort((a, b) => a.sinceMs - b.sinceMs);
+  const failing = inState('down');
+  const passing = inState('up');
+  // On each node, one failure is a fault, and the check is up only if all nodes pass.
+  const votesForDown = check.isOnEachNode ? 1 : majorityOf(places);
+  const votesForUp = check.isOnEachNode ? Math.max(1, places.length) : majorityOf(places);
+  const certificates = places.flatMap(({ vote }) => vote?.certificate ?? []);
+  const certificate = certificates.sort((a, b) => a.notAfterMs - b.notAfterMs)[votesForDown - 1] ?? null;
+  const verdict = (state: CheckState, deciding?: Place): Verdict => ({
+    check,
+    state,
+    places,
+    failing,
+    sinceMs: deciding?.sinceMs ?? null,
+    certificate,
+    isFaultOfProbers: false,
+  });
+  if (failing.length >= votesForDown) return verdict('down', failing[votesForDown - 1]);
+  const isDecided = passing.length >= votesForUp || (places.length > 0 && inState('unknown').length === 0);
+  if (!isDecided) return verdict('unknown');
+  return failing.length > 0 ? verdict('partial', failing[0]) : verdict('up', passing[votesForUp - 1]);
+}
+
+function hasNotReached({ vote }: Place): boolean {
+  return vote !== undefined && isUnreached(vote.outcome);
+}
+
+function isReachedElsewhere({ check, places, failing }: Verdict): boolean {
+  return !check.isOnEachNode && failing.length > 0 && places.some(({ state }) => state === 'up');
+}
+
+/** Returns the probers that cannot reach most of their targets, although another prober reaches each of these targets. */
+function blindProbersOf(verdicts: readonly Verdict[]): ReadonlySet<NodeId> {
+  const probers = new Map<NodeId, { checks: number; readonly unreachedHosts: string[] }>();
+  for (const verdict of verdicts.filter(({ check }) => !check.isOnEachNode))
+    for (const place of verdict.places) {
+      const prober = probers.get(place.node.id) ?? { checks: 0, unreachedHosts: [] };
+      probers.set(place.node.id, prober);
+      prober.checks += 1;
+      if (place.state === 'down' && hasNotReached(place) && isReachedElsewhere(verdict))
+        prober.unreachedHosts.push(verdict.check.target.host);
+    }
+  const blind = [...probers].filter(
+    ([, { checks, unreachedHosts }]) =>
+      new Set(unreachedHosts).size >= minUnreachedHosts && 2 * unreachedHosts.length > checks,
+  );
+  return new Set(blind.map(([id]) => id));
+}

@@ -1,0 +1,59 @@
+/** Verdicts in the words of findings, the terminal and the web UI. */
+import { describeZone, formatTimestamp, listOf, zoneOf } from '@starling/contract';
+import { formatDuration } from '@starling/runtime';
+import type { FinderView } from '../finder.js';
+import { describeSelector } from '../policy/selector.js';
+import type { Check } from './definition.js';
+import { outcomes } from './outcomes.js';
+import type { Vote } from './record.js';
+import type { Place, Verdict } from './verdicts.js';
+
+type NameOf = FinderView['nameOf'];
+
+/** Such as `connection refused` or `HTTP status 502`. */
+export function describeVote(check: Check, { outcome, status, certificate }: Vote): string {
+  const dateOf = (timeMs: number | undefined): string =>
+    timeMs === undefined ? 'an unknown date' : formatTimestamp(timeMs / 1_000);
+  const values: Readonly<Record<string, string>> = {
+    timeout: formatDuration(check.timeoutMs),
+    status: String(status),
+    contains: check.contains ?? '',
+    notBefore: dateOf(certificate?.notBeforeMs),
+    notAfter: dateOf(certificate?.notAfterMs),
+  };
+  const text = outcomes[outcome].text.replaceAll(/\{(\w+)\}/g, (_, key: string) => values[key] ?? '');
+  const isRedirect = outcome === 'wrong-status' && status >= 300 && status < 400 && !check.followsRedirects;
+  return isRedirect ? `${text}, a redirect that the check does not follow` : text;
+}
+
+/** Returns the vote of the most frequent failure, so that one prober alone does not choose the reason. */
+export function leadingFailureOf({ failing }: Verdict): Vote | undefined {
+  const counts = new Map<string, number>();
+  const votes = failing.flatMap(({ vote }) => vote ?? []);
+  for (const { outcome } of votes) counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
+  return votes.sort((a, b) => (counts.get(b.outcome) ?? 0) - (counts.get(a.outcome) ?? 0))[0];
+}
+
+/** Names a place by its zone if no other prober of the check is in that zone, and otherwise by its node. */
+export function describePlace({ node }: Place, { check, places }: Verdict, nameOf: NameOf): string {
+  const zone = zoneOf(node.labels);
+  if (zone === null || check.isOnEachNode) return nameOf(node.id);
+  const isAlone = places.filter((place) => zoneOf(place.node.labels) === zone).length === 1;
+  return isAlone ? describeZone(zone) : `${nameOf(node.id)} in ${describeZone(zone)}`;
+}
+
+/** Such as `down from 3 of 3 places` or `fails only from zone-b`. */
+export function summarizeVerdict(verdict: Verdict, nameOf: NameOf): string {
+  const { check, state, places, failing } = verdict;
+  const noun = check.isOnEachNode ? 'node' : 'place';
+  const share = (count: number): string => `${count} of ${places.length} ${noun}${places.length === 1 ? '' : 's'}`;
+  const preposition = check.isOnEachNode ? 'on' : 'from';
+  const passing = places.filter((place) => place.state === 'up').length;
+  if (state === 'up') return `up ${preposition} ${share(passing)}`;
+  if (state === 'down') return `down ${preposition} ${share(failing.length)}`;
+  if (state === 'partial')
+    return `fails only from ${listOf(failing.map((place) => describePlace(place, verdict, nameOf)))}`;
+  if (places.length > 0) return `unknown, with results from ${share(passing + failing.length)}`;
+  const selector = describeSelector(check.on);
+  return `unknown, because no running node ${selector === '' ? '' : `with ${selector} `}can probe it`;
+}

@@ -1,0 +1,117 @@
+/** Parses JSON with comments, or YAML, into one kind of tree. Each value keeps its offset, so that errors can name a line. */
+import type { Result } from '@starling/gossip/format';
+import type { Node as JsonNode } from 'jsonc-parser';
+import { lineFinderOf, parseJsonTree } from '../conditions/rules-file.js';
+
+/** `source` is a YAML scalar as it was typed. A label such as `1.10` must not become the number 1.1. */
+export type DocumentNode = JsonNode & { readonly source?: string };
+
+/** Maximum number of values after YAML aliases are expanded. Aliases can otherwise multiply without end. */
+const maxValues = 20_000;
+const maxDepth = 16;
+
+/** The value is undefined for a text that has only comments. */
+export async function parseDocument(text: string): Promise<Result<DocumentNode | undefined>> {
+  if (!/^[\s\u200b]*(?:[{[]|\/[/*])/.test(text)) return parseYaml(text);
+  try {
+    return parseJsonTree(text);
+  } catch {
+    return { ok: false, reason: 'the brackets are nested too deeply' };
+  }
+}
+
+async function parseYaml(original: string): Promise<Result<DocumentNode | undefined>> {
+  // The library is loaded only for a policy in YAML.
+  const yaml = await import('yaml');
+  // Text that was copied from a web page is indented with no-break spaces.
+  const text = original.replaceAll(/^[ \u00a0]+|(?<=^[^"'\n]*?:)\u00a0/gm, (spaces) => ' '.repeat(spaces.length));
+  const lineAt = lineFinderOf(text);
+  const document = yaml.parseDocument(text, { prettyErrors: false, uniqueKeys: false, logLevel: 'error' });
+  const [error] = [...document.errors, ...document.warnings];
+  if (error !== undefined) {
+    const message = error.code === 'MULTIPLE_DOCS' ? 'the file has a second document' : error.message;
+    return { ok: false, reason: `line ${lineAt(error.pos[0])}: invalid YAML: ${message}` };
+  }
+  let values = 0;
+  const convert = (node: unknown, parentOffset: number, depth: number): DocumentNode => {
+    const offset = (yaml.isNode(node) ? node.range?.[0] : undefined) ?? parentOffset;
+    const invalid = (reason: string): Error => new Error(`line ${lineAt(offset)}: invalid YAML: ${reason}`);
+    if (++values > maxValues || depth > maxDepth) throw invalid('it has too many values, or is nested too deeply');
+    const place = { offset, length: 0 };
+    if (yaml.isAlias(node)) {
+      const target = node.resolve(document);
+      if (target === undefined) throw invalid(`there is no anchor ${node.source}. Put a text with * in quotes`);
+      return convert(target, offset, depth + 1);
+    }
+    if (yaml.isSeq(node))
+      return { ...place, type: 'array', children: node.items.map((item) => convert(item, offset, depth + 1)) };
+    if (yaml.isMap(node)) {
+      const properties = node.items.map(({ key, value }) => {
+        const keyNode = convert(key, offset, depth + 1);
+        const name: DocumentNode = { ...keyNode, type: 'string', value: textOf(keyNode) ?? '' };
+        const children = [name, convert(value, keyNode.offset, depth + 1)];
+        return { ...place, type: 'property' as const, children };
+      });
+      return { ...place, type: 'object', children: withMergedKeys(properties) };
+    }
+    if (!yaml.isScalar(node) || node.value === null) return { ...place, type: 'null', value: null };
+    const type = typeof node.value === 'number' ? 'number' : typeof node.value === 'boolean' ? 'boolean' : 'string';
+    return { ...place, type, value: node.value, ...(node.source !== undefined && { source: node.source }) };
+  };
+  try {
+    const root = convert(document.contents, 0, 0);
+    return { ok: true, value: root.type === 'null' ? undefined : root };
+  } catch (cause) {
+    return { ok: false, reason: (cause as Error).message };
+  }
+}
+
+/** Replaces YAML's merge key `<<` by the properties that it refers to. The object's own properties take precedence. */
+function withMergedKeys(properties: readonly DocumentNode[]): DocumentNode[] {
+  const keyOf = (property: DocumentNode): unknown => property.children?.[0]?.value;
+  const result = properties.filter((property) => keyOf(property) !== '<<');
+  for (const property of properties.filter((candidate) => keyOf(candidate) === '<<')) {
+    const value = property.children?.[1];
+    for (const source of value?.type === 'array' ? (value.children ?? []) : [value]) {
+      // The reader of the object reports `<<` as an unknown key.
+      if (source?.type !== 'object') return [...properties];
+      const known = new Set(result.map(keyOf));
+      result.push(...(source.children ?? []).filter((merged) => !known.has(keyOf(merged))));
+    }
+  }
+  return result;
+}
+
+/** Returns a text, a number or a truth value as it was typed, and undefined for any other value. */
+export function textOf(node: DocumentNode): string | undefined {
+  if (node.type === 'string') return String(node.value);
+  return node.type === 'number' || node.type === 'boolean' ? (node.source ?? String(node.value)) : undefined;
+}
+
+/** Returns the items of a list. A single value counts as a list of one item. */
+export function itemsOf(node: DocumentNode): readonly DocumentNode[] {
+  return node.type === 'array' ? (node.children ?? []) : [node];
+}
+
+/** A value of the policy is invalid. The reader of the policy adds the name of the item and the line. */
+export class InvalidValue extends Error {
+  override readonly name = 'InvalidValue';
+  readonly offset: number;
+
+  constructor(message: string, { offset }: DocumentNode) {
+    super(message);
+    this.offset = offset;
+  }
+}
+
+/** Returns the fields of an object. Helm reads the YAML key `on` as `true`, so `true` counts as `on`. @throws InvalidValue */
+export function fieldsOf(object: DocumentNode): Map<string, DocumentNode> {
+  const fields = new Map<string, DocumentNode>();
+  for (const { children: [key, value] = [] } of object.children ?? []) {
+    if (key === undefined || value === undefined) continue;
+    const name = key.value === 'true' ? 'on' : String(key.value);
+    if (fields.has(name)) throw new InvalidValue(`"${name}" is given twice`, key);
+    fields.set(name, value);
+  }
+  return fields;
+}

@@ -1,0 +1,6 @@
+/** What the command line needs to validate, sign and print a policy. */
+export { maxPolicyBytes, packPolicy } from './packing.js';
+export { type Policy, readPolicy } from './policy.js';
+export { maxPackedPolicyBytes, policyEntryKey, policyKind } from './record.js';
+export { policySchema } from './schema.js';
+export { describeSelector, isSelected } from './selector.js';

@@ -1,0 +1,96 @@
+/** Decides which policy is in force on this node: that of a policy file with content, or else the signed policy. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Result } from '@starling/gossip/format';
+import type { FeatureContext } from '../feature.js';
+import { policyVersionOf } from './packing.js';
+import { type Policy, type PolicyInForce, readPolicy, ruleSetFor } from './policy.js';
+import { type PolicyStatus, policyStatusKind } from './record.js';
+
+type Source = PolicyInForce['source'];
+
+interface Received {
+  /** Version of the newest text from this source. */
+  readonly version: string;
+  /** The newest usable policy from this source. */
+  readonly policy: Policy | null;
+  readonly error: string;
+}
+
+const nothingReceived: Received = { version: '', policy: null, error: '' };
+
+export class OwnPolicy {
+  readonly #context: Pick<FeatureContext, 'self' | 'publish' | 'log'>;
+  readonly #abilities: Pick<PolicyStatus, 'watchesFile' | 'runsChecks'>;
+  readonly #received: Record<Source, Received> = { signed: nothingReceived, file: nothingReceived };
+  #inForce: { readonly policy: Policy; readonly labels: object; readonly result: PolicyInForce } | null = null;
+  #published: PolicyStatus | null = null;
+  #reading: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    context: Pick<FeatureContext, 'self' | 'publish' | 'log'>,
+    abilities: Pick<PolicyStatus, 'watchesFile' | 'runsChecks'>,
+  ) {
+    this.#context = context;
+    this.#abilities = abilities;
+  }
+
+  /** Returns the same object until the policy or the labels of this node change. */
+  current(): PolicyInForce | null {
+    const source = this.#source;
+    const { policy } = this.#received[source];
+    if (policy === null) return null;
+    const { name } = this.#context.self;
+    const labels = this.#context.self.labels();
+    if (this.#inForce?.policy !== policy || this.#inForce.labels !== labels)
+      this.#inForce = { policy, labels, result: { ...policy, source, ruleSet: ruleSetFor(policy, { name, labels }) } };
+    return this.#inForce.result;
+  }
+
+  status(): PolicyStatus {
+    const policy = this.current();
+    const { version, error } = this.#received[this.#source];
+    return {
+      ...this.#abilities,
+      source: policy?.source ?? 'none',
+      received: version,
+      applied: policy?.version ?? '',
+      error: this.#received.file.error || error,
+    };
+  }
+
+  /** Takes a new text, or the reason why there is no text. Texts are applied in the order of the calls. */
+  receive(source: Source, content: Result<string>): Promise<void> {
+    const applied = this.#reading.then(() => this.#apply(source, content));
+    this.#reading = applied.catch(() => undefined);
+    return applied;
+  }
+
+  /** The chart always mounts a policy file. An empty policy in that file leaves room for a signed policy. */
+  get #source(): Source {
+    const { policy } = this.#received.file;
+    const hasContent = policy !== null && policy.rules.length + policy.checks.length + policy.history.length > 0;
+    return hasContent ? 'file' : 'signed';
+  }
+
+  async #apply(source: Source, content: Result<string>): Promise<void> {
+    const read = content.ok ? await readPolicy(content.value) : content;
+    const error = read.ok ? read.value.errors.join('; ') : read.reason;
+    const previous = this.#received[source].policy;
+    // Nobody has validated a file, so an error in it changes nothing. An unreadable item of a signed policy comes from a
+    // later release, so the node skips only that item. At startup, the readable items of a file are better than none.
+    const isUsable = read.ok && (error === '' || source === 'signed' || previous === null);
+    this.#received[source] = {
+      version: policyVersionOf(content.ok ? content.value : content.reason),
+      policy: isUsable ? read.value : previous,
+      error,
+    };
+    const status = this.status();
+    if (isDeepStrictEqual(status, this.#published)) return;
+    const { publish, log } = this.#context;
+    publish(policyStatusKind, status, { isUrgent: true });
+    if (status.error !== '') log.warn({ source, reason: status.error }, 'The policy cannot be applied in full');
+    if (status.applied !== (this.#published?.applied ?? ''))
+      log.info({ source: status.source, version: status.applied }, 'Policy applied');
+    this.#published = status;
+  }
+}

@@ -1,0 +1,44 @@
+/** Follows the changes of a policy file. Polling also notices a replaced link, as in a volume of Kubernetes. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Result } from '@starling/gossip/format';
+import { loadTextFile } from '@starling/runtime';
+import { maxPolicyBytes } from './packing.js';
+
+const pollMs = 2_000;
+/** A changed file is read again after this time, since it may be half written. */
+const settleMs = 300;
+
+export class PolicyFile {
+  readonly #path: string;
+  #content: Result<string> | null = null;
+  #nextPollAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Resolves to the content if it has changed since the last call, and otherwise to null. */
+  async poll(monotonicMs: number): Promise<Result<string> | null> {
+    if (monotonicMs < this.#nextPollAtMs) return null;
+    // A file system that hangs must not collect reads.
+    this.#nextPollAtMs = Number.POSITIVE_INFINITY;
+    const content = await this.#read();
+    const isNew =
+      this.#content === null ||
+      (!isSame(content, this.#content) && isSame(content, await sleep(settleMs).then(() => this.#read())));
+    this.#nextPollAtMs = monotonicMs + pollMs;
+    return isNew ? (this.#content = content) : null;
+  }
+
+  async #read(): Promise<Result<string>> {
+    try {
+      return { ok: true, value: await loadTextFile(this.#path, maxPolicyBytes) };
+    } catch (error) {
+      return { ok: false, reason: `the file cannot be read: ${(error as Error).message}` };
+    }
+  }
+}
+
+function isSame(a: Result<string>, b: Result<string>): boolean {
+  return a.ok ? b.ok && a.value === b.value : !b.ok && a.reason === b.reason;
+}

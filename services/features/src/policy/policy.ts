@@ -1,0 +1,164 @@
+/** Reads the text of a policy. `starling apply` and the nodes use this one reader. */
+import type { NodeStatus } from '@starling/contract';
+import type { Result } from '@starling/gossip/format';
+import { formatSize, suggestName } from '@starling/runtime';
+import { type Check, doubtsAboutCheck, readCheck } from '../checks/definition.js';
+import { maxChecks } from '../checks/record.js';
+import { changeRule, defaultRuleSet, type LineAt, lineFinderOf, type RuleSet } from '../conditions/rules-file.js';
+import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, parseDocument, textOf } from './document.js';
+import { maxPolicyBytes, policyVersionOf } from './packing.js';
+import type { PolicySource } from './record.js';
+import { isSelected, type NodeSelector, readSelector } from './selector.js';
+
+/** One change of a rule, for the nodes that `on` selects. A rule may have several changes, which apply in order. */
+export interface RuleChange {
+  readonly name: string;
+  readonly on: NodeSelector;
+  /** The value as a rules file would have it. */
+  readonly change: DocumentNode;
+}
+
+export interface Policy {
+  /** The text with its comments. */
+  readonly text: string;
+  /** Eight hexadecimal digits that change with the text. */
+  readonly version: string;
+  readonly rules: readonly RuleChange[];
+  readonly checks: readonly Check[];
+  /** Names of the custom metrics that get a long history. */
+  readonly history: readonly string[];
+  /** The items that were skipped, each with its reason and its line. */
+  readonly errors: readonly string[];
+  /** Items that are valid, but may not do what their author meant. */
+  readonly doubts: readonly string[];
+}
+
+/** The policy of one node. */
+export interface PolicyInForce extends Policy {
+  readonly source: Exclude<PolicySource, 'none'>;
+  /** The default rules after the changes that select this node. */
+  readonly ruleSet: RuleSet;
+}
+
+export const policySections = ['rules', 'checks', 'history'] as const;
+export const maxHistoryMetrics = 16;
+
+/** Fails only if the text as a whole is unreadable. An unreadable item is skipped, and listed in `errors`. */
+export async function readPolicy(text: string): Promise<Result<Policy>> {
+  if (Buffer.byteLength(text) > maxPolicyBytes)
+    return { ok: false, reason: `it is larger than ${formatSize(maxPolicyBytes)}` };
+  const document = await parseDocument(text);
+  if (!document.ok) return document;
+  // An editor or a failed script can leave an empty file, which must not remove all checks.
+  if (document.value === undefined) return { ok: false, reason: 'it is empty. For a policy without content, write {}' };
+  if (document.value.type !== 'object')
+    return { ok: false, reason: `line 1: it must be an object with the sections ${policySections.join(', ')}` };
+  const reader = new PolicyReader(lineFinderOf(text));
+  reader.readSections(document.value);
+  const { rules, checks, history, errors, doubts } = reader;
+  return { ok: true, value: { text, version: policyVersionOf(text), rules, checks, history, errors, doubts } };
+}
+
+/** Returns the default rules after the changes that select the node. */
+export function ruleSetFor({ text, rules }: Policy, node: Pick<NodeStatus, 'name' | 'labels'>): RuleSet {
+  const lineAt = lineFinderOf(text);
+  return rules.reduce((ruleSet, { name, on, change }) => {
+    const changed = isSelected(on, node) ? changeRule(ruleSet, name, change, lineAt) : null;
+    return changed?.ok === true ? changed.value : ruleSet;
+  }, defaultRuleSet);
+}
+
+class PolicyReader {
+  readonly rules: RuleChange[] = [];
+  readonly checks: Check[] = [];
+  readonly history: string[] = [];
+  readonly errors: string[] = [];
+  readonly doubts: string[] = [];
+  readonly #lineAt: LineAt;
+
+  constructor(lineAt: LineAt) {
+    this.#lineAt = lineAt;
+  }
+
+  readSections(root: DocumentNode): void {
+    this.#forEachProperty('section', root, (name, node) => {
+      if (name === '$schema') return;
+      if (!policySections.some((section) => section === name)) {
+        const advice = suggestName(name.toLowerCase(), policySections) || '. Rules belong in the section rules';
+        throw new InvalidValue(`it is not one of ${policySections.join(', ')}${advice}`, node);
+      }
+      // In YAML, a section whose items are all commented out is null.
+      if (node.type === 'null') return;
+      if (name === 'history') return this.#readHistory(node);
+      if (node.type !== 'object') throw new InvalidValue('it must be an object with an item under each name', node);
+      if (name === 'rules') this.#forEachProperty('rule', node, (rule, value) => this.#readRule(rule, value));
+      else this.#forEachProperty('check', node, (check, value) => this.#readCheck(check, value));
+    });
+  }
+
+  /** Calls `read` for each property, and turns an `InvalidValue` into an error of that property alone. */
+  #forEachProperty(noun: string, object: DocumentNode, read: (name: string, value: DocumentNode) => void): void {
+    const names = new Set<string>();
+    for (const { children: [key, value] = [] } of object.children ?? []) {
+      if (key === undefined || value === undefined) continue;
+      const name = String(key.value);
+      try {
+        if (names.has(name)) throw new InvalidValue('it is given twice', key);
+        names.add(name);
+        // An error about the whole item names the line of the item's name.
+        read(name, { ...value, offset: key.offset });
+      } catch (error) {
+        if (!(error instanceof InvalidValue)) throw error;
+        this.errors.push(`${noun} ${name}: ${error.message} (line ${this.#lineAt(error.offset)})`);
+      }
+    }
+  }
+
+  #readRule(name: string, node: DocumentNode): void {
+    if (itemsOf(node).length === 0) throw new InvalidValue('the list is empty', node);
+    const changes = itemsOf(node).map((item) => ({ name, ...splitRuleChange(item) }));
+    // A change may rely only on earlier changes that apply to all nodes, since no node may be left with half a rule.
+    let common = defaultRuleSet;
+    for (const { on, change } of changes) {
+      const changed = changeRule(common, name, change, this.#lineAt);
+      if (!changed.ok) return void this.errors.push(`rule ${changed.reason}`);
+      if (Object.keys(on).length === 0) common = changed.value;
+      this.doubts.push(...(changed.value.doubts.get(name) ?? []).map((doubt) => `rule ${name}: ${doubt}`));
+    }
+    if (changes.slice(1).some(({ on }) => Object.keys(on).length === 0))
+      this.doubts.push(`rule ${name}: an item without "on" overrides the items before it. Put that item first`);
+    this.rules.push(...changes);
+  }
+
+  #readCheck(name: string, node: DocumentNode): void {
+    if (this.checks.length === maxChecks) throw new InvalidValue(`a policy has at most ${maxChecks} checks`, node);
+    const check = readCheck(name, node);
+    this.checks.push(check);
+    this.doubts.push(...doubtsAboutCheck(check).map((doubt) => `check ${name}: ${doubt}`));
+  }
+
+  #readHistory(node: DocumentNode): void {
+    const names = itemsOf(node).map((item) => {
+      const name = item.type === 'string' ? textOf(item) : undefined;
+      if (name === undefined || !/^[a-zA-Z_:][\w.:]*$/.test(name))
+        throw new InvalidValue('it must list names of metrics, such as ["queue_length"]', item);
+      return name;
+    });
+    if (names.length > maxHistoryMetrics) throw new InvalidValue(`it has more than ${maxHistoryMetrics} names`, node);
+    this.history.push(...new Set(names));
+  }
+}
+
+/** Separates the fields that only a policy has, `on` and `enabled`, from the fields of a rules file. */
+function splitRuleChange(node: DocumentNode): Omit<RuleChange, 'name'> {
+  if (node.type !== 'object') return { on: {}, change: node };
+  const fields = fieldsOf(node);
+  const on = readSelector(fields.get('on'));
+  const enabled = fields.get('enabled');
+  if (enabled !== undefined && enabled.type !== 'boolean')
+    throw new InvalidValue('"enabled" must be true or false', enabled);
+  if (enabled?.value === false) return { on, change: enabled };
+  const ownValues = [fields.get('on'), enabled];
+  const children = (node.children ?? []).filter((property) => !ownValues.includes(property.children?.[1]));
+  return { on, change: { ...node, children } };
+}
