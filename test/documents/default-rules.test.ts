@@ -54,7 +54,8 @@ beforeAll(async () => {
 });
 afterAll(() => machine.remove());
 
-it.each(rules.filter((rule) => !linkRules.includes(rule)))(
+// The tests of `starling job` compare the rules about jobs with the file that the command writes.
+it.each(rules.filter((rule) => !linkRules.includes(rule) && !rule[0].startsWith('job-')))(
   'the default rule %s judges a series that a node measures, with the attributes of its text',
   (_, { metric, text }) => {
     const reading = measured.find((one) => one.metric.name === metric && one.value !== undefined);
