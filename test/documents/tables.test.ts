@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { reportedLimits } from '../../services/gossip/src/limits.js';
+import { findingsPage } from './findings.js';
 import { httpApiPage } from './http-api.js';
 import { machineMetricsPage } from './machine-metrics.js';
 import { alertRules, dashboard } from './monitoring.js';
@@ -16,6 +17,7 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/metrics.md', metricsPage],
   ['reference/machine-metrics.md', machineMetricsPage],
   ['reference/rules.md', rulesPage],
+  ['reference/findings.md', findingsPage],
   ['reference/alerts.md', alertsPage],
   ['reference/http-api.md', httpApiPage],
   ['reference/protocol-limits.md', protocolLimitsPage],

@@ -7,6 +7,7 @@ export const recordKinds: readonly RecordKind[] = Object.values(listedKinds);
 export type { RecordKind } from './record-kind.js';
 export type { Cause, CauseClass, Causes } from './cause.js';
 export * from './causes.js';
+export { ClockSteps } from './clock-steps.js';
 export * from './conditions/record.js';
 export { continueRecap, type Increment, incrementKind } from './history/increment.js';
 export * from './history/record.js';

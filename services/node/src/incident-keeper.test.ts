@@ -115,3 +115,38 @@ it('one incident comes with advice, and an unknown id is an error that names the
   expect((await get((await list()).incidents[0]?.id)).advice).toContain('systemctl status');
   await expect(get('00000000-1')).rejects.toThrow(/does not know this incident. Ask another node/);
 });
+
+it('a condition keeps its start and its events keep their age while the clocks of its node and of this node are set', async () => {
+  const { now, core, view, apply } = createView();
+  const findings = findingsOfView(view);
+  const startMs = now.wallMs;
+  let sequence = 0;
+  const sinceAfter = (errorMs: number, sinceMs: number) => {
+    now.wallMs += 10_000;
+    now.monotonicMs += 10_000;
+    const conditions = [
+      { id: 'disk', severity: 'warning', metric: 'm', value: 1, threshold: 0, text: 'full', sinceMs },
+    ];
+    const bundle = {
+      origin: other,
+      via: other,
+      ageMs: 0,
+      sequence: ++sequence,
+      timeMs: now.wallMs + errorMs,
+      conditions,
+    };
+    apply(core.merge(bundle as never, now.monotonicMs));
+    return findings.current().map(({ since }) => Date.parse(since ?? '') - startMs);
+  };
+  const yearMs = 365 * 86_400_000;
+  expect(sinceAfter(-yearMs, startMs - yearMs)).toEqual([0]);
+  // A node of an earlier release keeps the start that its wrong clock gave.
+  expect([sinceAfter(0, startMs - yearMs), sinceAfter(-2 * yearMs, startMs - yearMs)]).toEqual([[0], [0]]);
+
+  now.wallMs -= yearMs;
+  apply({ type: 'views-compared', agreeing: 1, total: 1, views: 1 } as never);
+  const ages = [...view.timeline(), ...(await view.events(0, other, findings.incidents()))]
+    .filter(({ type }) => type === 'condition')
+    .map(({ time }) => now.wallMs - Date.parse(time));
+  expect(ages).toEqual([20_000, 30_000]);
+});

@@ -223,3 +223,25 @@ it('finds nothing wrong in 1,000 hours of machines with bursts of load, pauses a
     expect(rig.log).toEqual([]);
   }
 });
+
+it('publishes a clearly changed value within seconds, and a slightly changed value within a minute', () => {
+  const rig = new Rig({ memory: { metric: cpu.name, above: 0.18, text: '{value}' } });
+  const textAfter = (value: number, seconds: number) => {
+    rig.hold(cpu, value, seconds);
+    return rig.monitor.save().current[0]?.text;
+  };
+  expect([textAfter(0.183, 1), textAfter(0.319, 5), textAfter(0.32, 50), textAfter(0.32, 10)]).toEqual([
+    '18.3 %',
+    '31.9 %',
+    '31.9 %',
+    '32.0 %',
+  ]);
+});
+
+it('publishes the start of a condition by the new clock after the clock was set, without waking the network', () => {
+  const rig = new Rig();
+  rig.hold(data, 0.95, 10);
+  rig.wallOffsetMs += 3_600_000;
+  const changes = rig.monitor.update([{ metric: data, value: 0.95 }], false, rig.now);
+  expect(changes).toMatchObject({ isOnlyText: true, current: [{ sinceMs: rig.now.wallMs - 9_000 }] });
+});

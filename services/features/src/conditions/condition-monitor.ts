@@ -7,7 +7,7 @@ import type { Rule, Rules } from './rules.js';
 import { type SavedSeries, WatchedRule } from './watched-rule.js';
 
 export interface ConditionChanges {
-  /** Nothing has changed but texts. */
+  /** Nothing has changed but texts, or start times after the clock was set. */
   readonly isOnlyText?: true;
   /** What the node publishes: the worst first, and a count of those that do not fit. */
   readonly current: readonly Condition[];
@@ -39,6 +39,9 @@ export interface MonitorOptions {
 
 /** Texts contain values that change all the time. Between two records that differ only in their texts, milliseconds. */
 const textIntervalMs = 60_000;
+/** A text whose value has changed by this share is published after the shorter interval, so that it agrees with the charts. */
+const notableChange = 0.02;
+const changedValueIntervalMs = 5_000;
 const maxSavedSeries = 2_000;
 
 export class ConditionMonitor {
@@ -127,9 +130,14 @@ export class ConditionMonitor {
       ({ id, severity }) => !previous.has(id) || (severity === 'critical' && previous.get(id)?.severity !== severity),
     );
     const ended = [...previous.values()].filter(({ id }) => !all.has(id));
-    const differsIn = (field: 'severity' | 'text'): boolean =>
+    const differsIn = (field: 'severity' | 'text' | 'sinceMs'): boolean =>
       current.some((one) => this.#current.find(({ id }) => id === one.id)?.[field] !== one[field]);
-    const isTextDue = monotonicMs - this.#reportedAtMs >= textIntervalMs && differsIn('text');
+    const hasValueChanged = current.some(({ id, value }) => {
+      const published = this.#current.find((condition) => condition.id === id)?.value ?? value;
+      return Math.abs(value - published) > notableChange * Math.abs(published);
+    });
+    const intervalMs = hasValueChanged ? changedValueIntervalMs : textIntervalMs;
+    const isTextDue = differsIn('sinceMs') || (monotonicMs - this.#reportedAtMs >= intervalMs && differsIn('text'));
     const isOnlyText = begun.length + ended.length === 0 && !differsIn('severity') && !this.#isRestored;
     if (isOnlyText && !isTextDue) return null;
     this.#all = all;

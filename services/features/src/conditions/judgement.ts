@@ -1,6 +1,7 @@
 /** One rule, applied to one series. */
 import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
+import { ClockSteps } from '../clock-steps.js';
 import { Latch } from './latch.js';
 import type { Condition } from './record.js';
 import type { Measure, Rule } from './rules.js';
@@ -33,6 +34,8 @@ export class Judgement {
   #window: TimeWindow | null = null;
   #warning: Latch;
   #critical: Latch;
+  /** Null unless the condition began in this process. */
+  #clockSteps: ClockSteps | null = null;
   #newest = 0;
   #measured: number | null = null;
 
@@ -78,6 +81,12 @@ export class Judgement {
   }
 
   add(value: number, reason: string | undefined, now: Now): void {
+    // Other nodes date the start by the clock that this machine has when it publishes, so the start follows that clock.
+    if (this.#condition !== null && this.#clockSteps !== null) {
+      const stepMs = this.#clockSteps.take(now);
+      if (stepMs !== 0)
+        this.#condition = { ...this.#condition, sinceMs: Math.max(0, this.#condition.sinceMs + stepMs) };
+    }
     const window = this.#record(value, now.monotonicMs);
     const measured = this.#measureIn(window, now.wallMs);
     // Sums that overflow in both directions have no result, which must not count as a good one.
@@ -135,6 +144,7 @@ export class Judgement {
       critical !== undefined && this.#critical.update(excessOver(critical), critical, monotonicMs, keepMs);
     // A condition that is about to end keeps its last bad value, since a good one would contradict it.
     if (excessOver(threshold) <= 0) return;
+    if (this.#condition === null) this.#clockSteps = new ClockSteps({ monotonicMs, wallMs });
     this.#condition = {
       id: [this.name, ...Object.values(this.metric.attributes)].join(':') || this.metric.name,
       severity: isCritical ? 'critical' : 'warning',

@@ -2,6 +2,7 @@
 import { mainMetrics } from '@starling/contract';
 import { limits, type NodeId, type Now } from '@starling/gossip';
 import type { Recap } from './record.js';
+import { ClockSteps } from '../clock-steps.js';
 import type { Condition } from '../conditions/record.js';
 import type { Reading } from '../feature.js';
 import { type HistoryFiles, HistoryStore } from './history-store.js';
@@ -69,6 +70,14 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     nodeCount: options.nodeCount(),
     hasOldNodes,
   });
+  const clockSteps = new ClockSteps(start);
+  /** Returns the time, after the incidents have followed any step of the clock. */
+  const readClock = (): Now => {
+    const now = clock.now();
+    const stepMs = clockSteps.take(now);
+    if (stepMs !== 0) log.onClockStep(stepMs);
+    return now;
+  };
   const checkMembers = (): void => {
     // A node that has just connected has announced nothing yet, so it counts only at the second check.
     const present = options.oldNodes();
@@ -82,14 +91,14 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     searchesUntilMs = now.monotonicMs;
     const { nodeId, recap } = found;
     recorder = new Recorder(mainMetrics, { ...recap, predecessor: { nodeId, ownSteps: 0 } }, now);
-    log = new IncidentLog(recap, version, start.wallMs);
+    log = new IncidentLog(recap, version, Math.round(now.wallMs - now.monotonicMs + start.monotonicMs));
     publisher = new HistoryPublisher({ publish, phase });
     step = -1;
     selectSeries([]);
   };
   return {
     record: (readings) => {
-      const now = clock.now();
+      const now = readClock();
       continuePredecessor(now);
       // Only some readings have the file systems.
       const fileSystems = fullestFileSystems(readings);
@@ -103,7 +112,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
       store.update(present.recap, step);
     },
     onConditions: (conditions) => {
-      log.update(conditions, clock.now().wallMs);
+      log.update(conditions, readClock().wallMs);
       judged = conditions.map(({ metric }) => metric);
       const before = conditionIds;
       conditionIds = conditions.map(({ id }) => id);
@@ -111,7 +120,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
       selectSeries([]);
     },
     close: () => {
-      const now = clock.now();
+      const now = readClock();
       log.stop(now.wallMs);
       return store.write(recorder.recap(now, log.incidents), recorder.steps);
     },

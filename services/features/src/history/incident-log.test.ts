@@ -57,3 +57,14 @@ it('forgets what is older than a week, and the oldest beyond its limit', () => {
   );
   expect([log.incidents.length, log.incidents[0]?.id]).toEqual([limits.maxIncidents, 'c1']);
 });
+
+it('moves the times of this run when the clock is set, and not those of earlier runs', () => {
+  const log = new IncidentLog({ incidents: [{ ...first, type: 'stopped' }], endMs: 50 }, '1', 100);
+  log.update([condition('a', { sinceMs: 200 })], 200);
+  log.onClockStep(9_000);
+  expect(log.incidents.map(({ sinceMs, untilMs }) => [sinceMs, untilMs])).toEqual([
+    [0, 0],
+    [50, 9_100],
+    [9_200, null],
+  ]);
+});

@@ -16,11 +16,14 @@ export interface SavedIncidents {
 /** All times are Unix times, by the clock of this node. */
 export class IncidentLog {
   #incidents: readonly Incident[];
+  /** The times that earlier runs have dated. */
+  readonly #savedTimesMs: ReadonlySet<number | null | undefined>;
 
   /** @param saved null at the first start */
   constructor(saved: SavedIncidents | null, version: string, nowMs: number) {
     const incidents = saved?.incidents ?? [];
     const sinceMs = saved?.endMs ?? nowMs;
+    this.#savedTimesMs = new Set([saved?.endMs, ...incidents.flatMap(({ sinceMs, untilMs }) => [sinceMs, untilMs])]);
     const last = incidents.at(-1);
     const wasStopped = last?.type === 'stopped' && last.untilMs === null;
     const stop: Incident = wasStopped
@@ -54,6 +57,16 @@ export class IncidentLog {
     this.#incidents = [...updated, ...begun]
       .filter(({ untilMs }) => untilMs === null || untilMs > nowMs - maxAgeMs)
       .slice(-limits.maxIncidents);
+  }
+
+  /** Moves the times of this run after the clock was set. Times of earlier runs stay: the usual step corrects a wrong boot. */
+  onClockStep(stepMs: number): void {
+    const moved = (atMs: number): number => (this.#savedTimesMs.has(atMs) ? atMs : Math.max(0, atMs + stepMs));
+    this.#incidents = this.#incidents.map((incident) => {
+      const sinceMs = moved(incident.sinceMs);
+      const untilMs = incident.untilMs === null ? null : Math.max(sinceMs, moved(incident.untilMs));
+      return { ...incident, sinceMs, untilMs };
+    });
   }
 
   /** The node stops regularly. */

@@ -1,5 +1,5 @@
 import { type Absence, type NodeStatus, timeOf, type TimelineEvent } from '@starling/contract';
-import { describeRestart, type Restart } from '@starling/features';
+import { ClockSteps, describeRestart, type Restart } from '@starling/features';
 import type { EngineEvent, MemberState, NodeId, Now, RejectionReason } from '@starling/gossip';
 
 export const timelineLimits = {
@@ -16,7 +16,8 @@ type RejectionKind = RejectionReason | 'connection' | 'certificate';
 
 /** The recent events of the network as sentences for people. */
 export class EventTimeline {
-  readonly #events: TimelineEvent[] = [];
+  #events: TimelineEvent[] = [];
+  #clockSteps: ClockSteps | undefined;
   readonly #rejections = new Map<RejectionKind, { reportedAtMs: number; suppressed: number }>();
   readonly #nameOf: (id: NodeId) => string | null;
   readonly #onEvent: (event: TimelineEvent) => void;
@@ -39,8 +40,17 @@ export class EventTimeline {
     now: Now,
     details: Pick<TimelineEvent, 'conditions' | 'severity'> = {},
   ): void {
+    this.followClock(now);
     const name = node === null ? null : this.#nameOf(node);
     this.addEvent({ type, node, name, time: new Date(now.wallMs).toISOString(), text, ...details });
+  }
+
+  /** Moves the events after the clock of this machine was set, so that they keep their age. */
+  followClock(now: Now): void {
+    const stepMs = (this.#clockSteps ??= new ClockSteps(now)).take(now);
+    if (stepMs === 0) return;
+    const moved = (time: string): string => new Date(Date.parse(time) + stepMs).toISOString();
+    this.#events = this.#events.map((event) => ({ ...event, time: moved(event.time) }));
   }
 
   addEvent(event: TimelineEvent): void {

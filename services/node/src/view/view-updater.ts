@@ -83,6 +83,7 @@ export class ViewUpdater {
       }
       case 'views-compared':
         this.agreement = { agreeing: event.agreeing, total: event.total, views: event.views };
+        timeline.followClock(now);
         this.anomalies.update(now);
         this.#updateIsolation(now);
         return this.#table.notify((listener) => listener.onStatisticsChanged({ refused: false }));

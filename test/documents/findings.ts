@@ -1,0 +1,33 @@
+/** docs/reference/findings.md, from the table of causes. Alerts link to its headings. */
+import { type Cause, type CauseClass, causes } from '@starling/features';
+import { code, page } from './markdown.js';
+
+const classTitles: Readonly<Record<CauseClass, string>> = {
+  absence: 'Absent nodes',
+  machine: 'Machines and their workloads',
+  service: 'Services',
+  network: 'The network',
+  monitoring: 'Starling and its configuration',
+};
+
+export function findingsPage(): string {
+  const sorted = [...causes].sort(([a], [b]) => (a < b ? -1 : 1));
+  const sections = Object.entries(classTitles).flatMap(([name, title]) => {
+    const entries = sorted.filter(([, cause]) => cause.class === name).map(([key, cause]) => entryOf(key, cause));
+    return entries.length === 0 ? [] : [`## ${title}`, ...entries];
+  });
+  const introduction = `Every finding has a cause. Use its name in \`starling silence --rule\`, in \`starling incidents --cause\`, and
+in Alertmanager routes (label \`cause\`). A rule of your own is a cause with the name of the rule.`;
+  return page('Findings', [introduction, ...sections].join('\n\n'));
+}
+
+function entryOf(name: string, { phrases, meaning, advice, rule, replaces = [] }: Cause): string {
+  const links = replaces.map((replaced) => `[${code(replaced)}](#${replaced})`);
+  const facts = [
+    meaning,
+    `The headline says "${phrases[0]}".`,
+    ...(rule === undefined ? [] : ['A [default rule](rules.md) of the same name reports it.']),
+    ...(links.length === 0 ? [] : [`It replaces ${links.join(', ')} on the same nodes.`]),
+  ];
+  return `### ${name}\n\n${facts.join(' ')}\n\n**What to do:** ${advice}`;
+}
