@@ -405,7 +405,8 @@ it('reports the state of each own series, and the counts and conditions of anoth
     ['ok', '0'],
   ]);
   const conditions = machine.current.map((condition) => ({ ...condition, since: '' }));
-  expect(reportOtherRules(summarizeRules(rules, []), conditions).slice(0, 2)).toMatchObject([
+  const reports = reportOtherRules(summarizeRules(rules, []), conditions);
+  expect([reports[0], reports.find(({ name }) => name === 'filesystem-full')]).toMatchObject([
     { definition: 'queue above 1', series: 3, matches: [{ text: 'queue{name="b"} is 5' }] },
     { definition: 'system.filesystem.utilization above 0.9, critical 0.97', isDefault: true, series: 0 },
   ]);
