@@ -20,21 +20,22 @@ async function serve(answer: RequestListener): Promise<string> {
 }
 
 describe('gatewayUrl', () => {
-  it.each([
-    '127.0.0.1:8080',
-    'localhost:8080',
-    'localhost',
-    'ftp://h',
-    'http://',
-    'http://u:p@h',
-    'http://h/?from=x',
-    '',
-  ])('rejects %j, and shows an example', async (url) => {
-    await expect(gatewayUrl(url)).rejects.toMatchObject({
-      name: 'UsageError',
-      message: expect.stringContaining('such as http://127.0.0.1:8080') as string,
-    });
-  });
+  it.each(['127.0.0.1:8080', 'localhost:8080', 'localhost', 'ftp://h', 'http://', 'http://h/?from=x', ''])(
+    'rejects %j, and shows an example',
+    async (url) => {
+      await expect(gatewayUrl(url)).rejects.toMatchObject({
+        name: 'UsageError',
+        message: expect.stringContaining('such as http://127.0.0.1:8080') as string,
+      });
+    },
+  );
+
+  it.each(['http://ops:2024#secret@h', 'http://ops:2024/secret@h', 'ops:secret@h', 'http://h/?token=secret'])(
+    'rejects %s without repeating the secret',
+    async (url) => {
+      await expect(gatewayUrl(url)).rejects.toThrow(/^--url (?!.*secret)/);
+    },
+  );
 
   it('accepts a path and a slash at the end', async () => {
     expect(await gatewayUrl('http://127.0.0.1:80/')).toBe('http://127.0.0.1');
@@ -85,6 +86,28 @@ describe('fetchFrom', () => {
       reply.writeHead(502).end(JSON.stringify(problem('node-unreachable', 'node-1: it does not answer.'))),
     );
     await expect(ask(url)).rejects.toThrow('node-1: it does not answer. To ask another node, use --from.');
+  });
+
+  it.each([
+    [401, {}, 'asks for a login'],
+    [502, {}, 'cannot reach the gateway'],
+    [302, { location: '/sso?state=secret' }, '/sso, probably a login page'],
+    [301, { location: `https://127.0.0.1/page${paths.trust}` }, 'redirects to https://127.0.0.1/page. Use that'],
+  ])('names the proxy that answers a POST with status %d', async (status, headers, message) => {
+    const url = await serve((_, reply) => reply.writeHead(status, headers).end('<html>'));
+    await expect(fetchFrom(url, paths.trust, schemas.trustResponse, 'POST')).rejects.toThrow(message);
+  });
+
+  it('sends the login of the address to the proxy, and keeps it out of the address that commands print', async () => {
+    let authorization = '';
+    const plain = await serve((request, reply) => {
+      authorization = request.headers.authorization ?? '';
+      reply.writeHead(401).end();
+    });
+    const url = await gatewayUrl(plain.replace('//', '//ops:a%23ü@100%@'));
+    expect(url).toBe(plain);
+    await expect(ask(url)).rejects.toThrow('rejects the login');
+    expect(Buffer.from(authorization.replace('Basic ', ''), 'base64').toString()).toBe('ops:a#ü@100%');
   });
 
   it('returns the answer', async () => {

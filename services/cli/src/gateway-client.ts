@@ -1,11 +1,11 @@
 /** Requests to the HTTP API of a gateway, or to that of the node of this host. */
 import { isAbsolute } from 'node:path';
 import { type Problem, compileValidator, printable, problem, schemas } from '@starling/contract';
-import { readTextFile } from '@starling/runtime';
 import { sendControlRequest } from './cluster/control.js';
 import { clusterPaths } from './cluster/cluster-paths.js';
 import { HostFolder } from './hosts/host-folder.js';
 import { requestLocalNode } from './hosts/local-node.js';
+import { credentialHeaders, describeProxyAnswer, rememberLogin } from './proxy-login.js';
 import { CommandError, UsageError } from './usage.js';
 
 /** A POST request may wait for a receiver of notifications. */
@@ -44,9 +44,15 @@ export async function gatewayUrl(given: string | undefined, hostFolder?: string)
     url === null ||
     !/^https?:$/.test(url.protocol) ||
     url.host === '' ||
-    url.username + url.password + url.search + url.hash !== ''
-  )
-    throw new UsageError(`--url takes the address of a gateway, such as http://127.0.0.1:8080, not "${given}".`);
+    /[@?#]/.test(url.pathname + url.search + url.hash)
+  ) {
+    // A malformed address may hold a password anywhere, so it is not repeated.
+    const advice = given.includes('@')
+      ? '. In a password, write / as %2F, ? as %3F and # as %23'
+      : `, not "${given.replace(/\?.*/s, '?...')}"`;
+    throw new UsageError(`--url takes the address of a gateway, such as http://127.0.0.1:8080${advice}.`);
+  }
+  rememberLogin(url);
   return `${url.origin}${url.pathname.replace(/\/$/, '')}`;
 }
 
@@ -79,7 +85,10 @@ export async function fetchFrom<T>(
 ): Promise<T> {
   if (isHostFolder(url) && /[?&]target=/.test(path))
     throw new UsageError('--from needs a gateway: name one with --url.');
-  const headers = tokenHeader();
+  const headers = isHostFolder(url) ? {} : credentialHeaders(url);
+  const hasLogin = headers['authorization']?.startsWith('Basic ') === true;
+  // A redirect would turn a POST into a GET that changes nothing, or carry the token to another server.
+  const redirect = method === 'GET' && !hasLogin ? 'follow' : 'manual';
   const timeoutMs = timeoutsMs[method];
   let response: Response;
   let text: string;
@@ -87,34 +96,28 @@ export async function fetchFrom<T>(
     const signal = AbortSignal.timeout(timeoutMs);
     response = await (isHostFolder(url)
       ? requestLocalNode(new HostFolder(url), path, { method, signal })
-      : fetch(`${url}${path}`, { method, headers, signal }));
+      : fetch(`${url}${path}`, { method, headers, signal, redirect }));
     text = await response.text();
   } catch (error) {
     if (error instanceof CommandError) throw error;
-    throw new CommandError(
-      `${url} does not answer: ${printable(reasonOf(error as Error, timeoutMs))}. Is the gateway running?`,
-    );
+    const reason = printable(reasonOf(error as Error, timeoutMs));
+    if (/SELF_SIGNED|UNABLE_TO_(?:VERIFY|GET_ISSUER)/.test(reason))
+      throw new CommandError(
+        `The certificate of ${url} is not trusted: ${reason}. Name the file of its authority in NODE_EXTRA_CA_CERTS.`,
+      );
+    if (/CERT/.test(reason)) throw new CommandError(`The certificate of ${url} is not valid: ${reason}.`);
+    const advice = /WRONG_VERSION|PACKET_LENGTH/.test(reason)
+      ? 'It does not speak TLS: use http://.'
+      : 'Is the gateway running?';
+    throw new CommandError(`${url} does not answer: ${reason}. ${advice}`);
   }
   const answer = parseJson(text);
   if (response.ok && compileValidator(schema)(answer)) return answer as T;
   if (!response.ok && compileValidator(schemas.problemDetails)(answer)) throw errorOf(answer as Problem);
   throw new CommandError(
-    `${url}${path} is not the API of a Starling gateway (status ${response.status}). Check the address in --url.`,
+    (isHostFolder(url) ? null : describeProxyAnswer(url, response, hasLogin)) ??
+      `${url}${path} is not the API of a Starling gateway (status ${response.status}). Check the address in --url.`,
   );
-}
-
-/** The token comes from a file, because other users of a machine can read command lines. @throws CommandError */
-function tokenHeader(): Record<string, string> {
-  const path = process.env['STARLING_GATEWAY_TOKEN_FILE'];
-  if (!path) return {};
-  let token: string;
-  try {
-    token = readTextFile(path).trim();
-  } catch (error) {
-    throw new CommandError(`STARLING_GATEWAY_TOKEN_FILE cannot be read: ${(error as Error).message}`);
-  }
-  if (!/^[!-~]+$/.test(token)) throw new CommandError(`STARLING_GATEWAY_TOKEN_FILE: ${path} must hold only the token.`);
-  return { authorization: `Bearer ${token}` };
 }
 
 function errorOf({ type, detail }: Problem): CommandError {

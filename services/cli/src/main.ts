@@ -4,9 +4,12 @@ import { isFileError } from './files.js';
 import { looksLikeInvitation } from './hosts/invitation.js';
 import { commandName } from './installation.js';
 import { runCommandLine } from './parser.js';
+import { withoutLogins } from './proxy-login.js';
 import { CommandError, commandExitCodes, UsageError } from './usage.js';
 
 export async function main(args: readonly string[]): Promise<number> {
+  // The servers handle errors of their log themselves.
+  if (args[0] !== 'node' && args[0] !== 'gateway') ignoreClosedPipes();
   const all = await loadCommands(args[0]);
   try {
     // Any other error would repeat the argument.
@@ -18,15 +21,27 @@ export async function main(args: readonly string[]): Promise<number> {
   } catch (error) {
     if (error instanceof UsageError) {
       const topic = all.some(({ name }) => name === args[0]) ? ` ${args[0] ?? ''}` : '';
-      process.stderr.write(`${error.message}\nSee "${commandName()} help${topic}".\n`);
+      process.stderr.write(`${withoutLogins(error.message)}\nSee "${commandName()} help${topic}".\n`);
       return commandExitCodes.usage;
     }
     if (error instanceof CommandError || isFileError(error)) {
-      process.stderr.write(`${error.message}\n`);
+      process.stderr.write(`${withoutLogins(error.message)}\n`);
       return commandExitCodes.error;
     }
     throw error;
   }
+}
+
+/** A reader such as `head` may close the pipe early. The command still finishes its work, and keeps its exit code. */
+function ignoreClosedPipes(): void {
+  for (const stream of [process.stdout, process.stderr])
+    if (!stream.listeners('error').includes(handleOutputError)) stream.on('error', handleOutputError);
+}
+
+function handleOutputError(error: NodeJS.ErrnoException): void {
+  if (error.code === 'EPIPE' || error.code === 'ERR_STREAM_DESTROYED') return;
+  process.stderr.write(`The output cannot be written: ${error.message}\n`);
+  process.exit(commandExitCodes.error);
 }
 
 /** A server keeps in memory whatever was loaded before it, so it loads no other command. */

@@ -3,3 +3,12 @@ export const catchingUpHeader = 'starling-catching-up';
 
 /** A request with this header does not wake a quiet network. */
 export const healthCheckHeader = 'starling-health-check';
+
+/** Carries the token of a gateway when `Authorization` is taken by the login of a reverse proxy. */
+export const tokenHeader = 'starling-token';
+
+/** The web UI sends its origin in this header. A browser does not let the page of another origin add a header. */
+export const pageOriginHeader = 'starling-page-origin';
+
+/** A WebSocket cannot carry `pageOriginHeader`. The page gets a key in this header, and opens the stream with `?key=`. */
+export const streamKeyHeader = 'starling-stream-key';

@@ -5,7 +5,7 @@ export * from './routes.js';
 export type * from './feature-routes.js';
 export * from './finding-text.js';
 export { describeChangesBefore } from './change-text.js';
-export { catchingUpHeader, healthCheckHeader } from './headers.js';
+export * from './headers.js';
 export { mainMetrics } from './main-metrics.js';
 export { headlineOf, startOf, titleOf, traitsOf } from './headline.js';
 export * from './incident-id.js';

@@ -1,8 +1,8 @@
 /** Asks for the token. The address of a client never counts: a proxy or a forwarded port makes every client look local. */
-import { isLoopbackName, paths, ProblemError, type Session } from '@starling/contract';
+import { isLoopbackName, pageOriginHeader, paths, ProblemError, type Session } from '@starling/contract';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { GatewaySettings } from './settings.js';
-import { hasBearerToken, hasSession, sessionCookie, sessionCookieName, sessionLifetimeMs } from './token.js';
+import { hasSession, hasToken, sessionCookie, sessionCookieName, sessionLifetimeMs, shownToken } from './token.js';
 
 export interface Access {
   readonly scope: 'write' | 'all';
@@ -17,11 +17,17 @@ export function addAccessCheck(app: FastifyInstance, access: Access | undefined)
     app.addHook('onRequest', (request, reply, done) =>
       done(needsToken(request, access) && !isAuthorized(request, access) ? rejection(request, reply) : undefined),
     );
+  // After status 401, a browser forgets the password that it has sent for a reverse proxy, and asks the user again.
+  app.addHook('onSend', ({ headers }, reply, payload, done) => {
+    const isBrowser = headers[pageOriginHeader] !== undefined || headers.origin !== undefined;
+    if (reply.statusCode === 401 && isBrowser && /^Basic /i.test(headers.authorization ?? '')) void reply.code(403);
+    done(null, payload);
+  });
   app.get(paths.session, (request) => sessionOf(access !== undefined && isAuthorized(request, access)));
   app.post(paths.session, (request, reply) => {
     if (access === undefined) return sessionOf(false);
     // A session must not prolong itself.
-    if (!hasBearerToken(request.headers.authorization, access.token())) throw rejection(request, reply);
+    if (!hasToken(request.headers, access.token())) throw rejection(request, reply);
     setCookie(request, reply, sessionCookie(access.token(), Date.now() + sessionLifetimeMs), sessionLifetimeMs);
     return sessionOf(true);
   });
@@ -45,14 +51,14 @@ function needsToken({ method, routeOptions: { url } }: FastifyRequest, { scope }
 }
 
 function isAuthorized({ headers }: FastifyRequest, { token }: Access): boolean {
-  return hasBearerToken(headers.authorization, token()) || hasSession(headers.cookie, token(), Date.now());
+  return hasToken(headers, token()) || hasSession(headers.cookie, token(), Date.now());
 }
 
 function rejection({ headers }: FastifyRequest, reply: FastifyReply): ProblemError {
   void reply.header('www-authenticate', 'Bearer realm="starling"');
   return new ProblemError(
     'token-required',
-    /^Bearer /i.test(headers.authorization ?? '')
+    shownToken(headers) !== undefined
       ? 'This is not the token of this gateway.'
       : 'This gateway needs its token. Sign in on the page, set STARLING_GATEWAY_TOKEN_FILE for the command, or send the header "Authorization: Bearer <token>".',
   );

@@ -1,8 +1,17 @@
 /** Protects the network from web pages of other sites, and the page from injected content. */
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
-import { type ApiRoute, ProblemError, apiRoutes, hostName, paths } from '@starling/contract';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import {
+  type ApiRoute,
+  ProblemError,
+  apiRoutes,
+  hostName,
+  pageOriginHeader,
+  paths,
+  streamKeyHeader,
+} from '@starling/contract';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { isSameSecret, sign } from './token.js';
 
 /** `connect-src 'self'` includes the WebSocket of the same origin. `html` may contain inline scripts. */
 const contentSecurityPolicy = (html: string) =>
@@ -43,26 +52,67 @@ const writingPaths: ReadonlySet<string | undefined> = new Set([
 ]);
 
 /**
+ * Rejects the requests of other web pages. A request is from the gateway's own page if `Origin` equals `Host`. Many reverse
+ * proxies change `Host`, so the page can prove its origin in two other ways: with a header, which a browser lets no other
+ * origin add, and for the WebSocket with a key, which a browser lets no other origin read.
+ * @param secret signs the keys. All replicas of a gateway should have the same secret.
+ */
+export function addBrowserChecks(app: FastifyInstance, hosts: readonly string[], secret: () => string): void {
+  const allowedHosts = new Set(hosts);
+  const streamKeyOf = (origin: string): string => sign(secret(), `stream ${origin}`);
+  app.addHook('onRequest', (request, reply, done) => {
+    const { headers, routeOptions } = request;
+    let isOriginProven = headers[pageOriginHeader] === headers.origin;
+    const { key, ...query } = request.query as { readonly key?: unknown };
+    if (routeOptions.url === paths.stream && typeof key === 'string') {
+      request.query = query;
+      isOriginProven = isSameSecret(key, streamKeyOf(headers.origin ?? ''));
+    }
+    // The browser's own statement holds even if a proxy answers CORS requests.
+    if (/^(?:cross|same)-site$/.test(headers['sec-fetch-site']?.toString() ?? '')) isOriginProven = false;
+    done(browserProblem(request, reply, allowedHosts, isOriginProven));
+  });
+  app.addHook('onSend', ({ headers, routeOptions }, reply, payload, done) => {
+    const origin = headers[pageOriginHeader]?.toString();
+    // Only a client that may read this path may read the stream, so the key is as well protected as the stream.
+    const isReader = routeOptions.url === paths.gateway && reply.statusCode === 200;
+    if (isReader && origin !== undefined && hostOf(origin) !== headers.host?.toLowerCase())
+      void reply.header(streamKeyHeader, streamKeyOf(origin));
+    done(null, payload);
+  });
+}
+
+/**
  * Refuses other host names, which an attacker may have pointed here (DNS rebinding), other origins, and other methods than GET,
  * except for `writingPaths`. An IP address needs no DNS, so it is allowed: load balancers send that of the pod in health checks.
  */
-export function browserProblem(
-  { headers: { host, origin }, method, routeOptions }: FastifyRequest,
+function browserProblem(
+  { headers, method, routeOptions }: FastifyRequest,
   reply: FastifyReply,
   allowedHosts: ReadonlySet<string>,
+  isOriginProven: boolean,
 ): ProblemError | undefined {
-  const name = hostName(host);
-  if (name === null || !(name === 'localhost' || isIP(name) !== 0 || isAllowed(name, allowedHosts)))
-    return new ProblemError(
-      'foreign-host',
-      'This host name is not allowed. Use an allowed one, or add it to STARLING_GATEWAY_ALLOWED_HOSTS.',
-    );
+  const { host, origin } = headers;
+  const pageOrigin = headers[pageOriginHeader]?.toString() ?? (isOriginProven ? origin : undefined);
+  // A proxy that replaces Host hides the name under which the page was opened, so the page's origin is checked too.
+  for (const name of pageOrigin === undefined ? [hostName(host)] : [hostName(host), hostName(hostOf(pageOrigin))])
+    if (name === null || !(name === 'localhost' || isIP(name) !== 0 || isAllowed(name, allowedHosts)))
+      return new ProblemError(
+        'foreign-host',
+        'This host name is not allowed. Use an allowed one, or add it to STARLING_GATEWAY_ALLOWED_HOSTS.',
+      );
+  // The scripts and styles of the page hold no data. They must load, so that the page can explain any other problem.
+  const isPageFile = method === 'GET' && routeOptions.url === '/*' && headers.upgrade === undefined;
   // The scheme may differ if a proxy in front of the gateway terminates TLS.
-  if (origin !== undefined && (!URL.canParse(origin) || new URL(origin).host !== host?.toLowerCase()))
+  if (origin !== undefined && !isOriginProven && !isPageFile && hostOf(origin) !== host?.toLowerCase())
     return new ProblemError('foreign-origin', 'Only the page served by this gateway may send requests.');
   if (method === 'GET' || method === 'HEAD' || writingPaths.has(routeOptions.url)) return undefined;
   void reply.header('allow', 'GET, HEAD');
   return new ProblemError('method-not-allowed', 'This path is read-only: use GET.');
+}
+
+function hostOf(origin: string): string {
+  return URL.canParse(origin) ? new URL(origin).host : '';
 }
 
 /** `*.example.com` allows every name below example.com. */

@@ -15,7 +15,7 @@ import {
 } from '@starling/runtime/http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { type Access, addAccessCheck } from './access.js';
-import { browserProblem, securityHeaders } from './browser-checks.js';
+import { addBrowserChecks, securityHeaders } from './browser-checks.js';
 import type { Certificates } from '@starling/runtime/certificates';
 import { Comparison } from './comparison.js';
 import { connectionCollector } from './connections.js';
@@ -156,8 +156,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   });
   const { app, connections } = httpApp;
   await app.register(fastifyCompress, { encodings: ['br', 'gzip'] });
-  const allowedHosts = new Set(settings.allowedHosts);
-  app.addHook('onRequest', (request, reply, done) => done(browserProblem(request, reply, allowedHosts)));
+  addBrowserChecks(app, settings.allowedHosts, () => certificates.keyPem);
   app.addHook('onRequest', (request, _reply, done) => {
     const { from, ...query } = request.query as { readonly from?: unknown };
     if (from !== undefined && pathsWithFrom.has(request.routeOptions.url ?? ''))

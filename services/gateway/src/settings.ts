@@ -118,7 +118,7 @@ export const gatewaySettingDefinitions = {
 } as const;
 
 /** Variables of a node are errors here: STARLING_LISTEN is probably meant to be STARLING_GATEWAY_LISTEN. */
-const ignoredVariables = /^STARLING_TEST_/;
+const ignoredVariables = /^STARLING_(?:TEST_|GATEWAY_LOGIN_FILE$)/;
 
 /** @throws SettingsError */
 export function readGatewaySettings(

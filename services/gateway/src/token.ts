@@ -1,5 +1,7 @@
 /** The token of the gateway, and the sessions of browsers that have shown it. */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
+import type { IncomingHttpHeaders } from 'node:http';
+import { tokenHeader } from '@starling/contract';
 import { readTextFile } from '@starling/runtime';
 
 export const sessionLifetimeMs = 7 * 86_400_000;
@@ -21,7 +23,10 @@ export function readTokenFile(path: string): string {
   try {
     token = readTextFile(path).trim();
   } catch (error) {
-    throw new TokenFileError(path, `cannot read it (${(error as NodeJS.ErrnoException).code ?? 'unknown error'})`);
+    throw new TokenFileError(
+      path,
+      `cannot read it (${(error as NodeJS.ErrnoException).code?.replace('EFBIG', 'it is too large') ?? 'unknown error'})`,
+    );
   }
   if (/^[!-~]*$/.test(token) && token.length >= minTokenLength && token.length <= maxTokenLength) return token;
   throw new TokenFileError(
@@ -30,8 +35,13 @@ export function readTokenFile(path: string): string {
   );
 }
 
-export function hasBearerToken(authorization: string | undefined, token: string): boolean {
-  return isSameSecret(/^Bearer +(\S+)$/i.exec(authorization ?? '')?.[1] ?? '', token);
+/** Returns the token that a request shows, or undefined if the request shows none. */
+export function shownToken(headers: IncomingHttpHeaders): string | undefined {
+  return headers[tokenHeader]?.toString() ?? /^Bearer +(.*)$/i.exec(headers.authorization ?? '')?.[1];
+}
+
+export function hasToken(headers: IncomingHttpHeaders, token: string): boolean {
+  return isSameSecret(shownToken(headers) ?? '', token);
 }
 
 /**
@@ -54,12 +64,12 @@ export function hasSession(cookies: string | undefined, token: string, nowMs: nu
   });
 }
 
-function sign(token: string, text: string): string {
+export function sign(token: string, text: string): string {
   return createHmac('sha256', token).update(text).digest('hex');
 }
 
 /** The time that the comparison takes does not depend on where the texts differ. */
-function isSameSecret(a: string, b: string): boolean {
+export function isSameSecret(a: string, b: string): boolean {
   const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
   return timingSafeEqual(digest(a), digest(b));
 }

@@ -6,6 +6,7 @@ export { parseSeed, parseSeeds, type Seed } from './seeds.js';
 export { ignoreSignals, skippedSignals } from './signals.js';
 export * from './setting-readers.js';
 export {
+  describeIgnoredSettings,
   flagOf,
   requiredSetting,
   readTable,

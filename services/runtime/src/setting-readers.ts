@@ -4,8 +4,6 @@ import { type Result, isClusterName } from '@starling/gossip/format';
 import { canonicalIp, type HostPort } from './host-port.js';
 import { readDuration } from './units.js';
 
-export { describeIgnoredSettings } from './settings.js';
-
 const valid = <T>(value: T): Result<T> => ({ ok: true, value });
 const invalid = (reason: string): Result<never> => ({ ok: false, reason });
 

@@ -1,0 +1,68 @@
+/** The credentials of a command: the login that a reverse proxy asks for, and the token of the gateway behind the proxy. */
+import { tokenHeader } from '@starling/contract';
+import { readTextFile } from '@starling/runtime';
+import { CommandError } from './usage.js';
+
+/** Logins from `--url`, by origin. They are kept apart from the address, because commands print the address. */
+const loginsByOrigin = new Map<string, Buffer>();
+
+export function rememberLogin({ origin, username, password }: URL): void {
+  if (username === '' && password === '') return;
+  // A URL holds only ASCII. A percent sign without two hexadecimal digits is a character of the password.
+  const decoded = `${username}:${password}`.replaceAll(/%([0-9a-f]{2})/gi, (_, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+  loginsByOrigin.set(origin, Buffer.from(decoded, 'latin1'));
+}
+
+/** Returns the headers that prove who sends a request to the gateway at `url`. @throws CommandError */
+export function credentialHeaders(url: string): Record<string, string> {
+  const token = readSecret('STARLING_GATEWAY_TOKEN_FILE', /^[!-~]+$/, 'the token');
+  const login =
+    loginsByOrigin.get(new URL(url).origin) ??
+    readSecret('STARLING_GATEWAY_LOGIN_FILE', /^[^:\n]+:.*$/, 'one line user:password');
+  // Older gateways read the token only from Authorization.
+  if (login === null) return token === null ? {} : { authorization: `Bearer ${token}` };
+  const authorization = `Basic ${Buffer.from(login).toString('base64')}`;
+  return token === null ? { authorization } : { authorization, [tokenHeader]: token };
+}
+
+/** Secrets come from files, because other users of a machine can read command lines. */
+function readSecret(variable: string, form: RegExp, content: string): string | null {
+  const path = process.env[variable];
+  if (!path) return null;
+  let secret: string;
+  try {
+    secret = readTextFile(path).trim();
+  } catch (error) {
+    throw new CommandError(`${variable} cannot be read: ${(error as Error).message}`);
+  }
+  if (!form.test(secret)) throw new CommandError(`${variable}: ${path} must hold only ${content}.`);
+  return secret;
+}
+
+/** Explains an answer that did not come from a gateway, if a proxy is its likely sender. Returns null otherwise. */
+export function describeProxyAnswer(url: string, response: Response, hasSentLogin: boolean): string | null {
+  const { status, headers } = response;
+  const location = headers.get('location') ?? '';
+  const bypass = 'or reach the gateway without the proxy, for example with "ssh -L"';
+  if (status === 401 && hasSentLogin) return `The proxy at ${url} rejects the login. Check the user and the password.`;
+  if (status === 401 || status === 407)
+    return `A proxy at ${url} asks for a login. Write user:password into a file and name it in STARLING_GATEWAY_LOGIN_FILE, ${bypass}.`;
+  if (status === 403) return `A proxy at ${url} denies the request (status 403). Check its rules, ${bypass}.`;
+  if (status >= 502 && status <= 504)
+    return `A proxy at ${url} cannot reach the gateway (status ${status}). Is the gateway running?`;
+  const isRedirect = status >= 300 && status < 400 && URL.canParse(location, url);
+  if (!isRedirect && !response.redirected) return null;
+  // The query of a redirect may hold a secret.
+  const { origin, pathname } = new URL(isRedirect ? location : response.url, url);
+  const address = `${origin}${pathname}`;
+  return pathname.includes('/v1/')
+    ? `${url} redirects to ${address.replace(/\/v1\/.*/, '')}. Use that address in --url.`
+    : `${url} redirects to ${address}, probably a login page. A command cannot log in there: exempt /v1/ in the proxy and use the token, ${bypass}.`;
+}
+
+/** Replaces the user and the password in every address of a message. */
+export function withoutLogins(message: string): string {
+  return message.replaceAll(/(?<=:\/\/)[^\s/:@]*:\S*@/g, '...@');
+}

@@ -1,0 +1,49 @@
+/** Requests as they arrive from a reverse proxy on port 8443 that removes the port from Host, or replaces Host. */
+import { pageOriginHeader, paths, streamKeyHeader, tokenHeader } from '@starling/contract';
+import { describe, expect, it } from 'vitest';
+import { id, problemOf, useGatewayRig } from '../../../test/support/gateway-rig.js';
+
+const token = 'a-token-of-this-test';
+const rig = useGatewayRig({ scope: 'all', token: () => token });
+const origin = 'https://page.example:8443';
+const otherPort = 'https://page.example:9999';
+
+describe.each(['page.example', '127.0.0.1:8080'])('behind a proxy that sends the host %s', (host) => {
+  const signedIn = { host, authorization: 'Basic b3BzOng=', [tokenHeader]: token };
+  const post = (headers: Record<string, string>) =>
+    rig.request(paths.forget(id), { method: 'POST', headers: { ...signedIn, ...headers } });
+
+  function openStream(key: unknown, from: string): Promise<number | undefined> {
+    const { socket } = rig.openStream(`?key=${String(key)}`, { headers: { ...signedIn, origin: from } });
+    return new Promise((resolve) => {
+      socket.on('open', () => resolve(101)).on('unexpected-response', (_, { statusCode }) => resolve(statusCode));
+    });
+  }
+
+  it('the scripts of the page load', async () => {
+    expect((await rig.request('/assets/main-1a2b.js', { headers: { host, origin } })).status).toBe(200);
+  });
+
+  it('only the page itself can act', async () => {
+    expect((await post({ origin, [pageOriginHeader]: origin })).status).toBe(200);
+    expect(problemOf(await post({ origin: otherPort })).type).toMatch(/foreign-origin$/);
+    const withCors = { origin: otherPort, [pageOriginHeader]: otherPort, 'sec-fetch-site': 'same-site' };
+    expect(problemOf(await post(withCors)).type).toMatch(/foreign-origin$/);
+    const rebound = 'https://other.example';
+    expect(problemOf(await post({ origin: rebound, [pageOriginHeader]: rebound })).type).toMatch(/foreign-host$/);
+  });
+
+  it('only the page itself can open the stream', async () => {
+    const { headers } = await rig.request(paths.gateway, { headers: { ...signedIn, [pageOriginHeader]: origin } });
+    expect(await openStream(headers[streamKeyHeader], origin)).toBe(101);
+    expect(await openStream(headers[streamKeyHeader], otherPort)).toBe(403);
+    expect(await openStream('', origin)).toBe(403);
+  });
+
+  it('a page without the token gets no key, and no status that makes the browser forget the login', async () => {
+    const headers = { ...signedIn, [tokenHeader]: 'wrong', [pageOriginHeader]: origin };
+    const answer = await rig.request(paths.gateway, { headers });
+    expect([answer.status, answer.headers[streamKeyHeader]]).toEqual([403, undefined]);
+    expect(problemOf(answer).type).toMatch(/token-required$/);
+  });
+});
