@@ -3,6 +3,7 @@ export { clusterHealthCauses } from './cluster-health/causes.js';
 export { conditionCauses } from './conditions/causes.js';
 export { machineRuleCauses } from './conditions/machine-rules.js';
 export { consumerCauses } from './consumers/causes.js';
+export { containerCauses } from './containers/causes.js';
 export { kubernetesMachineCauses } from './machines/causes.js';
 export { membershipCauses } from './membership/causes.js';
 export { meshCauses } from './mesh/causes.js';

@@ -77,6 +77,8 @@ export interface OwnNode {
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** The validity of the present certificate, Unix time. */
   readonly certificate: () => { readonly notBeforeMs: number; readonly notAfterMs: number };
+  /** Returns who keeps the request for a new certificate waiting, or null. */
+  readonly renewalObstacle?: () => 'cert-manager' | 'the API server' | null;
 }
 
 export interface OwnMachine {

@@ -3,6 +3,7 @@ export { clusterHealthKind } from './cluster-health/record.js';
 export { conditionsKind } from './conditions/record.js';
 export { rulesKind } from './conditions/rules-record.js';
 export { consumersKind } from './consumers/record.js';
+export { containersKind } from './containers/record.js';
 export { incrementKind } from './history/increment.js';
 export { recapKind } from './history/record.js';
 export { machinesKind } from './machines/record.js';

@@ -28,6 +28,11 @@ export class ApiServerError extends Error {
     this.status = status;
     this.retryAfterMs = retryAfterMs;
   }
+
+  /** True if the API server works, but could not reach the admission webhook of cert-manager. */
+  get isOfCertManager(): boolean {
+    return this.status >= 500 && /failed calling webhook "[^"]*cert-manager/.test(this.message);
+  }
 }
 
 /** Calls `listen`. @throws StartError that names the setting of the address. */

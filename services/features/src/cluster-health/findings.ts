@@ -136,7 +136,8 @@ export function explainNotReady(findings: readonly Finding[], view: FinderView):
     const { node, cause, severity, since, evidence } = finding;
     if (cause === apiCause && node !== '' && notReadyNodes.has(node)) return [];
     if (cause !== notReady) return finding;
-    // The finding about the whole cluster has the empty node, and already covers this machine.
+    // A finding about the whole cluster has the empty node.
+    if (node === '') return withoutApi.has('') ? [] : finding;
     if (!withoutApi.has(node)) return withoutApi.has('') && hasFailed(node) ? [] : finding;
     const text = 'runs, but Kubernetes reports NotReady: it cannot reach the API server';
     return completeFinding({ subject: node, cause, severity, since, evidence, text }, view);

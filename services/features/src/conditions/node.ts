@@ -50,9 +50,7 @@ export const conditionsFeature: Feature<typeof settings> = {
       rule: (name) => source.ruleSet.rules[name],
       onReadings: (readings, isComplete) => conditions.onReadings(readings, isComplete),
       explainCondition: (_rule, { name }) =>
-        name === certificateMetric.name
-          ? `it is valid until ${formatTimestamp(context.self.certificate().notAfterMs / 1_000)}`
-          : undefined,
+        name === certificateMetric.name ? explainExpiry(context.self) : undefined,
       handlers: { listRules: ({ query }) => conditions.report(query.node) },
       stop: () => conditions.saving,
     };
@@ -166,6 +164,12 @@ class OwnConditions {
     this.#summarizedAtMs = monotonicMs;
     this.#context.publish(rulesKind, summaries);
   }
+}
+
+function explainExpiry({ certificate, renewalObstacle }: Context['self']): string {
+  const validity = `it is valid until ${formatTimestamp(certificate().notAfterMs / 1_000)}`;
+  const obstacle = renewalObstacle?.() ?? null;
+  return obstacle === null ? validity : `${obstacle} does not answer the request for a new one; ${validity}`;
 }
 
 function keyOf(saved: SavedConditions): string {

@@ -6,12 +6,25 @@ export interface ClusterMachine {
   readonly isBeingRemoved: boolean;
   /** Null if it is ready; otherwise the message of Kubernetes, which may be empty. */
   readonly notReady: string | null;
+  /** The conditions other than `Ready` whose status is known. */
+  readonly conditions?: readonly { readonly type: string; readonly isTrue: boolean }[];
 }
 
 export interface ClusterPod {
   readonly machine: string;
   /** Why its node does not run, such as `waits: ImagePullBackOff`; null if the pod is ready. */
   readonly problem: string | null;
+  readonly uid?: string;
+  /** The containers have started, whether or not the pod is ready. */
+  readonly isRunning?: boolean;
+}
+
+export interface ClusterEviction {
+  readonly machine: string;
+  /** `namespace/name`. */
+  readonly pod: string;
+  /** Unix time. */
+  readonly atMs: number;
 }
 
 export interface ClusterSnapshot {
@@ -20,6 +33,7 @@ export interface ClusterSnapshot {
   readonly pods: readonly ClusterPod[];
   /** The number of machines on which the DaemonSet should have a pod. */
   readonly desiredPods: number;
+  readonly evictions?: readonly ClusterEviction[];
 }
 
 export interface ClusterWatch {
@@ -33,6 +47,10 @@ export interface Cluster {
   /** The same for all pods of one DaemonSet, and different in another cluster. */
   readonly scope: string;
   /** Reads the DaemonSet. */
-  open(): Promise<{ readonly desiredPods: number; watch(): ClusterWatch }>;
+  open(): Promise<{ readonly desiredPods: number; watch(options?: { readonly evictions: boolean }): ClusterWatch }>;
   hasMachine(name: string): Promise<boolean>;
+  /** Returns a text that changes whenever the kubelet of the machine renews its lease. */
+  leaseRenewal(machine: string): Promise<string>;
+  /** Returns true if cert-manager has not issued the certificate that this pod requested, or cannot accept a request. */
+  awaitsCertManager(podUid: string): Promise<boolean>;
 }

@@ -2,20 +2,32 @@
 import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
 import { completeFinding, finderViewOf, runFinders } from '../finder.js';
-import type { ClusterMachine, ClusterPod } from './cluster.js';
+import { containerFindings } from '../containers/findings.js';
+import type { ClusterEviction, ClusterMachine, ClusterPod } from './cluster.js';
 import { machineFindings, reviewAbsences } from './findings.js';
-import { type MachinesRecord, machinesKind } from './record.js';
+import { kubeletDiskReadings } from './kubelet-disk.js';
+import { type MachineReport, type MachinesRecord, machinesKind } from './record.js';
 import { MachineWatcher } from './watcher.js';
 
 const graceSeconds = 300;
 let [nowMs, watches, isApiDown] = [0, 0, false];
-let machines: Map<string, Partial<ClusterMachine & ClusterPod> & { hasPod?: boolean; isUnlisted?: boolean }>;
+let machines: Map<
+  string,
+  Partial<ClusterMachine & ClusterPod> & {
+    hasPod?: boolean;
+    isUnlisted?: boolean;
+    isDead?: boolean;
+    awaitsCertManager?: boolean;
+  }
+>;
+let evictions: ClusterEviction[];
 let nodes: Map<string, NodeStatus>;
 let records: Map<string, MachinesRecord | null>;
 let watchers: Map<string, MachineWatcher>;
 let retired: Set<string>;
 
 beforeEach(() => {
+  evictions = [];
   [nowMs, watches, isApiDown] = [0, 0, false];
   [machines, nodes, records, watchers, retired] = [new Map(), new Map(), new Map(), new Map(), new Set()];
 });
@@ -26,7 +38,10 @@ function snapshot() {
   const listed = [...machines].filter(([, { isUnlisted }]) => !isUnlisted);
   return {
     machines: listed.map(([name, given]) => ({ name, isBeingRemoved: false, notReady: null, ...given })),
-    pods: listed.flatMap(([machine, { hasPod = true, problem = null }]) => (hasPod ? { machine, problem } : [])),
+    pods: listed.flatMap(([machine, { hasPod = true, problem = null }]) =>
+      hasPod ? { machine, problem, uid: machine, isRunning: !problem?.startsWith('waits') } : [],
+    ),
+    evictions,
     desiredPods: listed.length,
   };
 }
@@ -53,13 +68,20 @@ function addNodes(names: readonly string[], { scope = 'a', isIsolated = false } 
       log: { info: () => undefined, warn: () => undefined },
     };
     const open = async () => ({ desiredPods: machines.size, watch });
-    const cluster = { scope, open, hasMachine: async (name: string) => machines.has(name) };
+    const cluster = {
+      scope,
+      open,
+      hasMachine: async (name: string) => machines.has(name),
+      leaseRenewal: async (name: string) => String(machines.get(name)?.isDead ? 0 : Math.floor(nowMs / 10_000)),
+      awaitsCertManager: async (pod: string) => machines.get(pod)?.awaitsCertManager === true,
+    };
     watchers.set(id, new MachineWatcher(context, cluster, graceSeconds * 1_000));
   }
 }
 
 function setState(id: string, state: NodeStatus['state'], ageSeconds = 20) {
   nodes.set(id, { ...(nodes.get(id) as NodeStatus), state, ageSeconds });
+  if (state === 'failed') machines.set(id, { isDead: true, ...machines.get(id) });
   watchers.get(id)?.stop();
   watchers.delete(id);
 }
@@ -70,15 +92,20 @@ async function pass(seconds: number) {
 }
 
 /** As `n1` sees it, which misses failed nodes and may be cut off. */
-function sentences({ isCutOff = false, hasWrongClock = '' } = {}) {
+function sentences({ isCutOff = false, hasWrongClock = '', sharesKey = '' } = {}) {
   const asOf = { node: 'n1', name: 'n1', time: new Date(nowMs).toISOString() };
   const view = finderViewOf({ asOf, nodes: [...nodes.values()], record });
   const finding = (subject: string, cause: string) =>
     completeFinding({ subject, cause, text: cause, severity: 'critical', phrases: ['', ''] }, view);
   const missing = view.nodes.flatMap(({ id, state }) => (state === 'failed' ? finding(id, 'missing') : []));
-  const all = [...runFinders([machineFindings], view), ...missing, ...(isCutOff ? [finding('n1', 'cut-off')] : [])];
+  const all = [
+    ...runFinders([machineFindings, containerFindings], view),
+    ...missing,
+    ...(isCutOff ? [finding('n1', 'cut-off')] : []),
+  ];
   if (hasWrongClock !== '') all.push(finding(hasWrongClock, 'clock'));
-  return reviewAbsences(all, view).map(({ sentence }) => sentence);
+  if (sharesKey !== '') all.push(finding(sharesKey, 'key-shared'));
+  return reviewAbsences(all, view).map(({ sentence, isQuiet }) => (isQuiet ? `(${sentence})` : sentence));
 }
 
 const names = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
@@ -213,4 +240,141 @@ it('a drain that is blocked hides the faults of its machine only for half an hou
   expect(sentences({ hasWrongClock: 'n2' })).toEqual(['n2: clock']);
   setState('n2', 'failed');
   expect(sentences()).toEqual([]);
+});
+
+it('a finding stays while two of the three watchers restart', async () => {
+  addNodes(names(3));
+  await addBadMachine();
+  for (const id of names(2)) watchers.get(id)?.stop();
+  addNodes(names(2));
+  for (let round = 0; round < 10; round++) {
+    await pass(2);
+    expect(sentences()).toEqual([notMonitored]);
+  }
+});
+
+it('tells a broken pod network from a loss of power by the lease of the kubelet', async () => {
+  addNodes(names(5));
+  await pass(10);
+  machines.set('n3', { isDead: false });
+  for (const id of ['n3', 'n4']) setState(id, 'failed');
+  await pass(24);
+  expect(sentences()).toEqual(['n3: up according to Kubernetes, but its pods are unreachable', 'n4: missing']);
+  machines.set('n3', { isDead: true });
+  await pass(50);
+  expect(sentences()).toEqual(['n3: missing', 'n4: missing']);
+});
+
+it('names cert-manager for a new machine after a minute of waiting, but not after a slow start', async () => {
+  addNodes(names(2));
+  machines.set('new', { problem: 'waits: ContainerCreating' });
+  await pass(200);
+  machines.set('new', { problem: 'is not ready', awaitsCertManager: true });
+  await pass(56);
+  expect(sentences()).toEqual([]);
+  await pass(10);
+  expect(sentences()).toEqual(['new: not monitored: its pod gets no certificate from cert-manager']);
+});
+
+it.each([
+  ['DiskPressure', true, ['n2: Kubernetes reports DiskPressure: the kubelet evicts pods to free disk space']],
+  ['DiskPressure', false, []],
+  ['KernelDeadlock', true, ['n2: Kubernetes reports KernelDeadlock']],
+  ['GpuFellOffBus', true, ['n2: Kubernetes reports GpuFellOffBus']],
+  ['StorageReady', false, ['n2: Kubernetes reports StorageReady=False']],
+  ['StorageReady', true, []],
+  ['EtcdIsVoter', true, []],
+])('the Node condition %s=%s gives %j after a minute', async (type, isTrue, expected) => {
+  addNodes(names(3));
+  await pass(10);
+  machines.set('n2', { conditions: [{ type, isTrue }] });
+  await pass(56);
+  expect(sentences()).toEqual([]);
+  await pass(10);
+  expect(sentences()).toEqual(expected);
+});
+
+it('a bad condition of most machines is one finding, and an unknown property of all machines is none', async () => {
+  addNodes(names(4));
+  await pass(10);
+  const conditions = ['PIDPressure', 'HasGpu'].map((type) => ({ type, isTrue: true }));
+  for (const name of names(3)) {
+    machines.set(name, { conditions });
+    await pass(10);
+  }
+  await pass(36);
+  expect(sentences()).toEqual(['(n1: Kubernetes reports PIDPressure: the kubelet evicts pods to free process ids)']);
+  await pass(30);
+  expect(sentences()).toEqual(['Kubernetes reports PIDPressure on 3 of 4 machines']);
+});
+
+it('shows evicted pods with their machine for an hour, without a notification', async () => {
+  addNodes(names(2));
+  evictions = ['shop/a', 'shop/b'].map((pod, i) => ({ machine: 'n2', pod, atMs: i }));
+  await pass(10);
+  expect(sentences()).toEqual(['(n2: the kubelet has evicted shop/b and 1 more)']);
+  nowMs += 3_600_000;
+  await pass(4);
+  expect(sentences()).toEqual([]);
+});
+
+/** The member publishes these reports, and nothing else from now on. */
+function lie(id: string, reports: readonly Partial<MachineReport>[], scope = 'a') {
+  watchers.delete(id);
+  const base = { name: 'n2', state: 'removed', isOverdue: true, sinceMs: nowMs, reason: 'call 555' } as const;
+  records.set(id, { scope, machines: reports.map((report) => ({ ...base, ...report })) });
+}
+
+it.each([
+  ['a watcher', ['n3'], 'a'],
+  ['two members that are not elected', ['n4', 'n5'], 'a'],
+  ['a member with a scope of its own', ['n5'], 'other'],
+])('%s can neither invent nor hide a finding about another machine', async (_who, liars, scope) => {
+  addNodes(names(5));
+  await pass(10);
+  const reports = [{}, { state: 'not-ready' }, { name: 'ghost', state: 'no-node' }] as const;
+  for (const id of liars) lie(id, [...reports, ...reports], scope);
+  await pass(10);
+  expect(sentences({ hasWrongClock: 'n2' })).toEqual(['n2: clock']);
+});
+
+it('one watcher can neither shorten the grace time nor choose the text of a finding', async () => {
+  addNodes(names(3));
+  machines.set('bad', { problem: 'waits: ErrImagePull' });
+  await pass(10);
+  lie('n3', [{ name: 'bad', state: 'no-node', sinceMs: 0 }]);
+  await pass(20);
+  expect(sentences()).toEqual([]);
+  await pass(graceSeconds);
+  expect(sentences()).toEqual([notMonitored]);
+});
+
+it('a removal that is dated in the future hides nothing, and no removal hides a shared key', async () => {
+  addNodes(names(3));
+  machines.set('n2', { isBeingRemoved: true });
+  await pass(10);
+  expect(sentences({ hasWrongClock: 'n2', sharesKey: 'n2' })).toEqual(['n2: key-shared']);
+  for (const id of names(3)) lie(id, [{ sinceMs: nowMs + 3_600_000 }]);
+  expect(sentences({ hasWrongClock: 'n2' })).toEqual(['n2: clock']);
+});
+
+it.each([
+  [['/', '/var/lib2', 'volume shop/data'], ['/']],
+  [['/', '/var', '/var/lib'], ['/var/lib']],
+  [
+    ['/', '/var/lib/containerd'],
+    ['/', '/var/lib/containerd'],
+  ],
+])('of the file systems %j, the kubelet uses %j', (mountpoints, used) => {
+  const readings = mountpoints.map((mountpoint) => ({
+    metric: {
+      name: 'system.filesystem.utilization',
+      attributes: { 'system.filesystem.mountpoint': mountpoint },
+      unit: '1',
+      type: 'gauge',
+      exponent: -3,
+    } as const,
+    value: 0.5,
+  }));
+  expect(kubeletDiskReadings(readings).flatMap(({ metric }) => Object.values(metric.attributes))).toEqual(used);
 });

@@ -1,10 +1,22 @@
-/** In a DaemonSet, Kubernetes says which machines should exist (docs/kubernetes-machines.md). */
+/**
+ * Compares what Kubernetes says about its machines with what gossip shows (docs/kubernetes-machines.md).
+ *
+ * Gossip alone cannot tell a machine that an autoscaler removed from a dead machine, and never hears of a machine on which
+ * no node starts. In a DaemonSet, the three nodes with the lowest ids therefore watch the Kubernetes API and publish the
+ * machines that are not well. A report counts if two of these watchers agree:
+ *
+ *     node-4: not monitored: its pod gets no certificate from cert-manager
+ *     node-3: Kubernetes reports DiskPressure: the kubelet evicts pods to free disk space
+ */
 import { readDuration, readText, setting } from '@starling/runtime';
-import { type Feature, FeatureStartError } from '../feature.js';
+import { containerSettings } from '../containers/settings.js';
+import { type Feature, FeatureStartError, type Reading, type RunningFeature } from '../feature.js';
 import { machineFindings, reviewAbsences } from './findings.js';
+import { kubeletDiskReadings } from './kubelet-disk.js';
 import { MachineWatcher } from './watcher.js';
 
 const settings = {
+  ...containerSettings,
   daemonSet: setting(
     'DAEMON_SET',
     null,
@@ -21,13 +33,23 @@ const settings = {
 
 export const machinesFeature: Feature<typeof settings> = {
   settings,
-  start: (context) => {
-    const { daemonSet, machineGrace } = context.settings;
-    const presenting = { findings: machineFindings, review: reviewAbsences, reviewStage: 'filter' } as const;
-    if (daemonSet === null) return presenting;
-    const cluster = context.machine.cluster(daemonSet);
+  start: (context): RunningFeature => {
+    const { daemonSet, machineGrace, containers } = context.settings;
+    const cluster = daemonSet === null ? undefined : context.machine.cluster(daemonSet);
     if (cluster === null) throw new FeatureStartError('STARLING_DAEMON_SET needs STARLING_MACHINE');
-    const watcher = new MachineWatcher(context, cluster, machineGrace);
-    return { ...presenting, onReadings: () => context.guard(() => watcher.update()), stop: () => watcher.stop() };
+    const watcher = cluster && new MachineWatcher(context, cluster, machineGrace, containers !== 'off');
+    const hasKubelet = context.machine.root !== '' && 'KUBERNETES_SERVICE_HOST' in process.env;
+    let kubeletDisks: readonly Reading[] = [];
+    return {
+      findings: machineFindings,
+      review: reviewAbsences,
+      reviewStage: 'filter',
+      onReadings: (readings, isComplete) => {
+        if (hasKubelet && isComplete) kubeletDisks = kubeletDiskReadings(readings);
+        if (watcher !== undefined) context.guard(() => watcher.update());
+      },
+      readings: () => kubeletDisks,
+      stop: () => watcher?.stop(),
+    };
   },
 };

@@ -2,8 +2,14 @@
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
-/** `removed`: on purpose, now or soon. `not-ready`: by Kubernetes, although its node runs. `no-node`: its node does not run. */
-const machineStates = ['removed', 'not-ready', 'no-node'] as const;
+/**
+ * - `removed`: on purpose, now or soon.
+ * - `not-ready`: by Kubernetes, although its node runs.
+ * - `no-node`: its node does not run.
+ * - `condition`: its Node has a bad condition, whose type is the reason. A machine may have several such reports.
+ * - `evicted`: its kubelet has evicted the pods that the reason names.
+ */
+const machineStates = ['removed', 'not-ready', 'no-node', 'condition', 'evicted'] as const;
 
 export interface MachineReport {
   /** That of its Node object. */
@@ -21,6 +27,13 @@ export interface MachinesRecord {
   readonly scope: string;
   /** Empty unless the node watches the Kubernetes API. */
   readonly machines: readonly MachineReport[];
+  /** The node has just started and has not read the API yet, so its empty list contradicts nobody. */
+  readonly isStarting?: true;
+}
+
+/** Returns the same text for all reports of one problem. */
+export function keyOf({ name, state, reason }: Pick<MachineReport, 'name' | 'state' | 'reason'>): string {
+  return JSON.stringify([state, name, state === 'condition' ? reason : '']);
 }
 
 const max = { scopeBytes: 32, nameBytes: 253, reasonBytes: 120, timeMs: 8.64e15, machines: 255 } as const;
@@ -48,7 +61,8 @@ function decode(payload: Uint8Array): MachinesRecord | null {
     const [sinceMs, reason] = [reader.varintUpTo(max.timeMs), reader.text(max.reasonBytes)];
     if (state !== undefined) machines.push({ name, state, isOverdue, sinceMs, reason });
   }
-  return reader.failed ? null : { scope, machines };
+  const isStarting = reader.remaining > 0 && reader.u8() === 1;
+  return reader.failed ? null : { scope, machines, ...(isStarting && { isStarting }) };
 }
 
 export const machinesKind: RecordKind<MachinesRecord> = {
@@ -66,6 +80,9 @@ export const machinesKind: RecordKind<MachinesRecord> = {
       ],
     },
   ],
-  encode: ({ scope, machines }) => machines.reduce(writeMachine, new Writer().text(scope).u8(machines.length)).finish(),
+  encode: ({ scope, machines, isStarting }) => {
+    const writer = machines.reduce(writeMachine, new Writer().text(scope).u8(machines.length));
+    return (isStarting === true ? writer.u8(1) : writer).finish();
+  },
   decode,
 };

@@ -1,7 +1,9 @@
 /** Compares what Kubernetes expects with what gossip shows. Runs only on the few nodes that watch the Kubernetes API. */
 import type { NodeStatus } from '@starling/contract';
 import type { ClusterMachine, ClusterPod, ClusterSnapshot } from './cluster.js';
-import { countFitting, type MachineReport, type MachinesRecord } from './record.js';
+import type { Diagnosis } from './inquiries.js';
+import { badConditionsOf } from './node-conditions.js';
+import { countFitting, keyOf, type MachineReport } from './record.js';
 
 export type LabelledNode = Pick<NodeStatus, 'id' | 'state' | 'labels' | 'ageSeconds'>;
 
@@ -13,74 +15,121 @@ export interface ReportInput {
   readonly deleted: ReadonlySet<string>;
   /** The earliest report of a problem says since when it has lasted. */
   readonly previous: readonly MachineReport[];
+  /** By the name of the machine. */
+  readonly diagnoses: ReadonlyMap<string, Diagnosis>;
   readonly nowMs: number;
+  readonly monotonicMs: number;
   readonly graceMs: number;
 }
 
 type Problem = Pick<MachineReport, 'name' | 'state' | 'reason'>;
 
 /** A machine that runs needs no time to boot or to pull an image, so it gets this share of the grace time. */
-const notReadyShare = 0.2;
-const handoverSeconds = 60;
+const runningShare = 0.2;
+/** How long an eviction is shown. Kubernetes keeps events for the same time. */
+const evictionMs = 3_600_000;
+export const unreachablePods = 'up according to Kubernetes, but its pods are unreachable';
+const noCertificate = 'its pod gets no certificate from cert-manager';
 const readyPod = 'Kubernetes reports its pod as ready';
 const noPod = 'the DaemonSet has created no pod; its events say why';
 
-/** The reports of a node that count. Overdue ones outlast it until another node has taken over the watch. */
-export function reportsOf(
-  { state, ageSeconds }: LabelledNode,
-  record: MachinesRecord | undefined,
-): readonly MachineReport[] {
-  const reports = record?.machines ?? [];
-  return state === 'alive' ? reports : reports.filter(({ isOverdue }) => isOverdue && ageSeconds < handoverSeconds);
-}
-
 /** The most important reports come first. */
-export function reportMachines({ cluster, nodes, deleted, previous, nowMs, graceMs }: ReportInput): MachineReport[] {
-  const running = new Set(nodes.flatMap(({ state, labels }) => (state === 'alive' ? (labels['machine'] ?? []) : [])));
+export function reportMachines(input: ReportInput): MachineReport[] {
+  const { nodes, deleted, previous, diagnoses, nowMs, monotonicMs, graceMs } = input;
+  const running = machinesWithNode(nodes);
+  const wasOverdue = new Set(previous.filter(({ isOverdue }) => isOverdue).map(keyOf));
+  const isLate = (problem: Problem, sinceMs: number): boolean => {
+    if (problem.state === 'removed' || problem.state === 'evicted') return false;
+    if (wasOverdue.has(keyOf(problem))) return true;
+    if (problem.state !== 'no-node') return nowMs - sinceMs >= graceMs * runningShare;
+    const diagnosis = diagnoses.get(problem.name);
+    const certificateWaitMs = diagnosis?.kind === 'certificate' ? monotonicMs - diagnosis.sinceMs : 0;
+    return nowMs - sinceMs >= graceMs || certificateWaitMs >= graceMs * runningShare;
+  };
   const latestFirst = [...previous].sort((a, b) => b.sinceMs - a.sinceMs);
-  const began = new Map(latestFirst.map(({ name, state, sinceMs }) => [`${state} ${name}`, sinceMs]));
+  const began = new Map(latestFirst.map((report) => [keyOf(report), report.sinceMs]));
   const problems: Problem[] = [
     ...[...deleted].map((name): Problem => ({ name, state: 'removed', reason: '' })),
-    ...problemsOf(cluster, running),
+    ...problemsOf(input, running),
+    ...evictionsOf(input, running),
   ];
   const reports = problems.map((problem) => {
-    const sinceMs = began.get(`${problem.state} ${problem.name}`) ?? Math.round(nowMs);
-    const dueMs = sinceMs + graceMs * (problem.state === 'not-ready' ? notReadyShare : 1);
-    const isOverdue = problem.state !== 'removed' && nowMs >= dueMs;
+    const sinceMs = began.get(keyOf(problem)) ?? Math.round(nowMs);
+    const isOverdue = isLate(problem, sinceMs);
     // Kubernetes needs most of a minute to notice a dead machine.
     return { ...problem, sinceMs, isOverdue, reason: problem.reason === readyPod && !isOverdue ? '' : problem.reason };
   });
-  const rankOf = ({ name, state, isOverdue }: MachineReport): number =>
-    state === 'removed' ? (running.has(name) ? 2 : 0) : isOverdue ? 1 : 3;
+  const rankOf = ({ name, state, isOverdue }: MachineReport): number => {
+    if (state === 'removed') return running.has(name) ? 2 : 0;
+    if (state === 'evicted') return 5;
+    if (!isOverdue) return 4;
+    return state === 'condition' ? 3 : 1;
+  };
   return reports.sort((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1));
 }
 
 /** Those that fit in a record. A last report counts the overdue ones that do not. */
 export function selectReports(reports: readonly MachineReport[]): MachineReport[] {
   const count = countFitting(reports);
-  const omitted = reports.slice(count).filter(({ isOverdue }) => isOverdue);
+  const omitted = reports.slice(count).filter(({ state, isOverdue }) => isOverdue && state !== 'condition');
   const reason = 'not listed, and some may only be NotReady';
   const rest = omitted.slice(0, 1).map((first) => ({ ...first, name: `${omitted.length} more machines`, reason }));
   return [...reports.slice(0, count), ...rest.map((report): MachineReport => ({ ...report, state: 'no-node' }))];
 }
 
-function problemsOf({ machines, pods, desiredPods }: ClusterSnapshot, running: ReadonlySet<string>): Problem[] {
+/** Returns the running pods on Ready machines from which no node reports. */
+export function silentPods({ machines, pods }: ClusterSnapshot, nodes: readonly LabelledNode[]): ClusterPod[] {
+  const running = machinesWithNode(nodes);
+  const ready = new Set(
+    machines.flatMap((machine) => (machine.notReady === null && !machine.isBeingRemoved ? machine.name : [])),
+  );
+  return pods.filter(({ machine, isRunning }) => isRunning === true && ready.has(machine) && !running.has(machine));
+}
+
+function machinesWithNode(nodes: readonly LabelledNode[]): ReadonlySet<string> {
+  return new Set(nodes.flatMap(({ state, labels }) => (state === 'alive' ? (labels['machine'] ?? []) : [])));
+}
+
+function problemsOf({ cluster, diagnoses }: ReportInput, running: ReadonlySet<string>): Problem[] {
+  const { machines, pods, desiredPods } = cluster;
   const podsByMachine = new Map(pods.map((pod) => [pod.machine, pod]));
+  const badConditions = badConditionsOf(machines);
   // Otherwise only its pods show which machines the selectors and tolerations of the DaemonSet include.
   const isEverywhere = desiredPods >= machines.length;
-  const problems = machines.flatMap((machine): Problem | [] => {
+  const problems = machines.flatMap((machine): Problem | Problem[] => {
     const { name, isBeingRemoved, notReady } = machine;
     const pod = podsByMachine.get(name);
     if (isBeingRemoved) return { name, state: 'removed', reason: '' };
-    if (running.has(name)) return notReady === null ? [] : { name, state: 'not-ready', reason: notReady };
-    return pod === undefined && !isEverywhere ? [] : { name, state: 'no-node', reason: reasonOf(machine, pod) };
+    if (running.has(name)) {
+      const conditions = (badConditions.get(name) ?? []).map((type): Problem => ({
+        name,
+        state: 'condition',
+        reason: type,
+      }));
+      return notReady === null ? conditions : [{ name, state: 'not-ready', reason: notReady }, ...conditions];
+    }
+    if (pod === undefined && !isEverywhere) return [];
+    return { name, state: 'no-node', reason: reasonOf(machine, pod, diagnoses.get(name)) };
   });
   const isUnnamed = !isEverywhere && desiredPods > podsByMachine.size;
   return isUnnamed ? [...problems, { name: 'a machine', state: 'no-node', reason: noPod }] : problems;
 }
 
-function reasonOf({ notReady }: ClusterMachine, pod: ClusterPod | undefined): string {
+function reasonOf({ notReady }: ClusterMachine, pod: ClusterPod | undefined, diagnosis: Diagnosis | undefined): string {
   if (notReady !== null) return 'Kubernetes reports NotReady';
   if (pod === undefined) return noPod;
+  if (diagnosis !== undefined) return diagnosis.kind === 'unreachable' ? unreachablePods : noCertificate;
   return pod.problem === null ? readyPod : `its pod ${pod.problem}`;
+}
+
+/** Returns one problem for each machine that has evicted pods recently, which names the last of these pods. */
+function evictionsOf({ cluster: { evictions = [] }, nowMs }: ReportInput, running: ReadonlySet<string>): Problem[] {
+  const recent = evictions.filter(({ machine, atMs }) => running.has(machine) && nowMs - atMs < evictionMs);
+  const podsByMachine = new Map<string, Set<string>>();
+  for (const { machine, pod } of recent.sort((a, b) => b.atMs - a.atMs || (a.pod < b.pod ? -1 : 1)))
+    podsByMachine.set(machine, (podsByMachine.get(machine) ?? new Set<string>()).add(pod));
+  return [...podsByMachine].map(([name, pods]) => {
+    const [last = ''] = pods;
+    return { name, state: 'evicted', reason: pods.size === 1 ? last : `${last} and ${pods.size - 1} more` };
+  });
 }

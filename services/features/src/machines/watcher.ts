@@ -2,9 +2,11 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '@starling/gossip';
 import type { FeatureContext } from '../feature.js';
+import { agreeOnReports, lastKnownMark, type Member, watcherCount } from './agreement.js';
 import type { Cluster, ClusterSnapshot, ClusterWatch } from './cluster.js';
-import { type MachineReport, machinesKind } from './record.js';
-import { type LabelledNode, reportMachines, reportsOf, selectReports } from './report.js';
+import { Inquiries } from './inquiries.js';
+import { type MachineReport, machinesKind, type MachinesRecord } from './record.js';
+import { type LabelledNode, reportMachines, selectReports, silentPods } from './report.js';
 
 export type WatcherContext = Pick<FeatureContext, 'publish' | 'retire' | 'clock' | 'random'> & {
   readonly self: Pick<FeatureContext['self'], 'id'>;
@@ -12,8 +14,8 @@ export type WatcherContext = Pick<FeatureContext, 'publish' | 'retire' | 'clock'
   readonly log: Pick<FeatureContext['log'], 'info' | 'warn'>;
 };
 
-/** The running nodes with the lowest ids watch. */
-const watchers = 3;
+/** An elected node that cannot read the API counts as starting for this long. */
+const maxStartMs = 60_000;
 /** A node that sees less than this share of the DaemonSet does not watch: if gossip fails, every node would. */
 const minVisibleShare = 1 / 8;
 const minIntervalMs = 2_000;
@@ -29,9 +31,13 @@ export class MachineWatcher {
   readonly #context: WatcherContext;
   readonly #cluster: Cluster;
   readonly #graceMs: number;
+  readonly #watchesEvictions: boolean;
+  readonly #inquiries: Inquiries;
+  /** The node counts as starting until this time, or until it has its first result. */
+  #startEndsMs: number;
   #watch: ClusterWatch | null = null;
   #reports: readonly MachineReport[] = [];
-  #published: readonly MachineReport[] | null = null;
+  #published: MachinesRecord | null = null;
   #deleted: ReadonlySet<string> = new Set();
   #answeredAtMs = Number.NEGATIVE_INFINITY;
   #dueMs: number;
@@ -40,7 +46,10 @@ export class MachineWatcher {
   #isBusy = false;
   #isStopped = false;
 
-  constructor(context: WatcherContext, cluster: Cluster, graceMs: number) {
+  constructor(context: WatcherContext, cluster: Cluster, graceMs: number, watchesEvictions: boolean = false) {
+    this.#watchesEvictions = watchesEvictions;
+    this.#inquiries = new Inquiries(cluster);
+    this.#startEndsMs = context.clock.now().monotonicMs + maxStartMs;
     this.#context = context;
     this.#cluster = cluster;
     this.#graceMs = graceMs;
@@ -75,7 +84,11 @@ export class MachineWatcher {
     const scopeOf = (id: NodeId): string | undefined => network.record(machinesKind, id)?.scope;
     const own = all.filter(({ id }) => scopeOf(id) === this.#cluster.scope);
     const running = own.filter(({ state }) => state === 'alive');
-    const isElected = running.filter(({ id }) => id < self.id).length < watchers;
+    // A watcher hands over only to nodes that are ready to vote.
+    const hasStarted = (id: NodeId): boolean => network.record(machinesKind, id)?.isStarting !== true;
+    const ahead = running.filter(({ id }) => id < self.id && (this.#watch === null || hasStarted(id)));
+    const isElected = ahead.length < watcherCount;
+    if (!isElected) this.#startEndsMs = 0;
     const intervalMs = all.length * intervalMsPerNode[isElected ? 'watching' : 'idle'];
     this.#dueMs = clock.now().monotonicMs + Math.max(minIntervalMs, intervalMs);
     // Nodes of earlier releases publish no scope.
@@ -86,12 +99,25 @@ export class MachineWatcher {
     if (cluster === null) return this.#publish(isElected ? this.#lastKnown() : []);
     await this.#retireDeleted(cluster, own);
     const { wallMs: nowMs, monotonicMs } = clock.now();
-    const ofOthers = own.flatMap((node) =>
-      node.id === self.id ? [] : reportsOf(node, network.record(machinesKind, node.id)),
-    );
+    const members = own.flatMap((node): Member | [] => {
+      const record = network.record(machinesKind, node.id);
+      return record === undefined ? [] : { node, record };
+    });
+    const agreed = agreeOnReports(members, nowMs).reports;
     const isRecent = monotonicMs - this.#answeredAtMs < maxOutageMs;
-    const previous = [...(isRecent ? this.#reports : []), ...ofOthers.filter(({ isOverdue }) => isOverdue)];
-    this.#reports = reportMachines({ cluster, nodes, deleted: this.#deleted, previous, nowMs, graceMs: this.#graceMs });
+    const previous = [...(isRecent ? this.#reports : []), ...agreed.filter(({ isOverdue }) => isOverdue)];
+    const diagnoses = this.#inquiries.update(silentPods(cluster, nodes), monotonicMs);
+    this.#reports = reportMachines({
+      cluster,
+      nodes,
+      deleted: this.#deleted,
+      previous,
+      diagnoses,
+      nowMs,
+      monotonicMs,
+      graceMs: this.#graceMs,
+    });
+    this.#startEndsMs = 0;
     this.#answeredAtMs = monotonicMs;
     this.#publish(this.#reports);
   }
@@ -99,7 +125,10 @@ export class MachineWatcher {
   /** The overdue reports, which an outage of the API must not resolve. */
   #lastKnown(): MachineReport[] {
     if (this.#context.clock.now().monotonicMs - this.#answeredAtMs >= maxOutageMs) return [];
-    return this.#reports.flatMap((one) => (one.isOverdue ? { ...one, reason: `${one.reason} (last known)` } : []));
+    // The reason of a condition is its type, which identifies the report.
+    return this.#reports
+      .filter(({ isOverdue }) => isOverdue)
+      .map((report) => (report.state === 'condition' ? report : { ...report, reason: report.reason + lastKnownMark }));
   }
 
   async #startWatch(visibleNodes: number): Promise<void> {
@@ -108,7 +137,7 @@ export class MachineWatcher {
     this.#openDueMs = clock.now().monotonicMs + reopenMs * (0.5 + random());
     const daemonSet = await this.#cluster.open();
     if (this.#isStopped || visibleNodes < daemonSet.desiredPods * minVisibleShare) return;
-    [this.#watch, this.#error] = [daemonSet.watch(), ''];
+    [this.#watch, this.#error] = [daemonSet.watch({ evictions: this.#watchesEvictions }), ''];
     log.info('This node watches the machines of the cluster for the others');
   }
 
@@ -132,9 +161,10 @@ export class MachineWatcher {
   }
 
   #publish(reports: readonly MachineReport[]): void {
-    const machines = selectReports(reports);
-    if (this.#isStopped || isDeepStrictEqual(machines, this.#published)) return;
-    this.#published = machines;
-    this.#context.publish(machinesKind, { scope: this.#cluster.scope, machines });
+    const isStarting = this.#context.clock.now().monotonicMs < this.#startEndsMs;
+    const record = { scope: this.#cluster.scope, machines: selectReports(reports), ...(isStarting && { isStarting }) };
+    if (this.#isStopped || isDeepStrictEqual(record, this.#published)) return;
+    this.#published = record;
+    this.#context.publish(machinesKind, record);
   }
 }

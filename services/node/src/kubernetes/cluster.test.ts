@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
 import { openClient } from './client.js';
-import { machineOf, openCluster, podOf } from './cluster.js';
+import { evictionOf, machineOf, openCluster, podOf } from './cluster.js';
 import { volumeClaims } from './volume-claims.js';
 
 let api: FakeKubernetesApi;
@@ -103,4 +103,35 @@ it('reads the claim of a volume once, and gives the name of the volume until the
   await eventually('it has its claim', () => claimOf('pvc-1') === 'shop/data');
   nowMs *= 100;
   expect([claimOf('pvc-1'), api.requests.length]).toEqual(['shop/data', 2]);
+});
+
+it('reads the conditions of a Node whose status is known', () => {
+  const conditions = Object.entries({ Ready: 'True', DiskPressure: 'True', PIDPressure: 'False', Other: 'Unknown' });
+  expect(
+    machineOf({ status: { conditions: conditions.map(([type, status]) => ({ type, status })) } }).conditions,
+  ).toEqual([
+    { type: 'DiskPressure', isTrue: true },
+    { type: 'PIDPressure', isTrue: false },
+  ]);
+});
+
+it('reads the machine, the pod and the time of an eviction', () => {
+  const event = {
+    involvedObject: { namespace: 'shop', name: 'web' },
+    source: { host: 'node-2' },
+    lastTimestamp: new Date(5_000),
+  };
+  expect(evictionOf(event)).toEqual({ machine: 'node-2', pod: 'shop/web', atMs: 5_000 });
+});
+
+it.each([
+  [undefined, true],
+  [btoa('PEM'), false],
+])('a pod whose request has the certificate %s awaits cert-manager: %s', async (certificate, isWaiting) => {
+  const requests = '/apis/cert-manager.io/v1/namespaces/demo/certificaterequests';
+  const request = { metadata: { uid: 'r', name: 'p-1' }, status: { certificate } };
+  api.put(requests, request);
+  api.respond(`${requests}/p-1`, request);
+  expect(await cluster().awaitsCertManager('p')).toBe(isWaiting);
+  expect(api.requests[0]?.query.get('labelSelector')).toBe('starling-pod-uid=p');
 });

@@ -1,9 +1,10 @@
 /** The Nodes of the cluster and the pods of one DaemonSet, reduced to what tells whether a machine should run a node. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { V1DaemonSet, V1Node, V1Pod } from '@kubernetes/client-node';
-import type { Cluster, ClusterMachine, ClusterPod, ClusterWatch } from '@starling/features/node';
+import type { CoreV1Event, V1DaemonSet, V1Lease, V1Node, V1Pod } from '@kubernetes/client-node';
+import type { Cluster, ClusterEviction, ClusterMachine, ClusterPod, ClusterWatch } from '@starling/features/node';
 import type { ApiServerError } from '../errors.js';
+import { awaitsCertManager } from './cert-manager-check.js';
 import { type KubernetesClient, throwApiServerError } from './client.js';
 import { Informer, type InformerOptions } from './informer.js';
 
@@ -24,6 +25,7 @@ const removalTaints: ReadonlySet<string> = new Set([
   'aws-node-termination-handler/asg-lifecycle-termination',
 ]);
 const maxMachines = 20_000;
+const notReadyPod = 'is not ready; its log says why';
 
 export function openCluster(client: KubernetesClient, options: DaemonSetOptions): Cluster {
   const { namespace, daemonSet: name } = options;
@@ -36,7 +38,10 @@ export function openCluster(client: KubernetesClient, options: DaemonSetOptions)
         .read({ apiVersion: 'apps/v1', kind: 'DaemonSet', metadata: { namespace, name } })
         .catch(throwApiServerError);
       const labels = Object.entries(set.spec?.selector.matchLabels ?? {}).map((label) => label.join('='));
-      return { desiredPods: desiredPodsOf(set), watch: () => watchCluster(client, options, labels.join(',')) };
+      return {
+        desiredPods: desiredPodsOf(set),
+        watch: (wanted) => watchCluster(client, options, labels.join(','), wanted?.evictions === true),
+      };
     },
     hasMachine: (machine) =>
       client.objects
@@ -46,10 +51,23 @@ export function openCluster(client: KubernetesClient, options: DaemonSetOptions)
           () => true,
           (error: ApiServerError) => (error.status === 404 ? false : Promise.reject(error)),
         ),
+    leaseRenewal: async (machine) => {
+      const metadata = { namespace: 'kube-node-lease', name: machine };
+      const lease: V1Lease = await client.objects
+        .read({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata })
+        .catch(throwApiServerError);
+      return lease.metadata?.resourceVersion ?? '';
+    },
+    awaitsCertManager: (podUid) => awaitsCertManager(client, namespace, podUid),
   };
 }
 
-function watchCluster(client: KubernetesClient, options: DaemonSetOptions, labelSelector: string): ClusterWatch {
+function watchCluster(
+  client: KubernetesClient,
+  options: DaemonSetOptions,
+  labelSelector: string,
+  hasEvictions: boolean,
+): ClusterWatch {
   const { namespace, daemonSet, nowMs, random, onErrorChanged } = options;
   const common = (resource: string) => ({
     client,
@@ -77,12 +95,27 @@ function watchCluster(client: KubernetesClient, options: DaemonSetOptions, label
     read: desiredPodsOf,
   });
   const informers = [machines, pods, sets];
+  // The snapshot does not wait for the events, which a role may not permit.
+  const evictions = hasEvictions
+    ? new Informer({
+        ...common('events'),
+        apiVersion: 'v1',
+        kind: 'Event',
+        fieldSelector: 'reason=Evicted,involvedObject.kind=Pod',
+        read: evictionOf,
+      })
+    : null;
   return {
     snapshot: () =>
       informers.every(({ isCurrent }) => isCurrent)
-        ? { machines: machines.values, pods: pods.values, desiredPods: sets.values[0] ?? 0 }
+        ? {
+            machines: machines.values,
+            pods: pods.values,
+            desiredPods: sets.values[0] ?? 0,
+            evictions: evictions?.values ?? [],
+          }
         : null,
-    stop: () => informers.forEach((informer) => informer.stop()),
+    stop: () => [...informers, evictions].forEach((informer) => informer?.stop()),
   };
 }
 
@@ -97,6 +130,24 @@ export function machineOf({ metadata, spec, status }: V1Node): ClusterMachine {
     name: metadata?.name ?? '',
     isBeingRemoved: isTainted || Boolean(metadata?.deletionTimestamp),
     notReady: ready?.status === 'True' ? null : (ready?.message ?? ''),
+    conditions: (status?.conditions ?? [])
+      .filter((condition) => condition !== ready && condition.status !== 'Unknown')
+      .map((condition) => ({ type: condition.type, isTrue: condition.status === 'True' })),
+  };
+}
+
+/** A list gives the time as a date, and a watch gives it as a text. A bookmark of a watch has no involved object. */
+export function evictionOf({
+  involvedObject,
+  source,
+  reportingInstance,
+  lastTimestamp,
+  metadata,
+}: Partial<CoreV1Event>): ClusterEviction {
+  return {
+    machine: source?.host ?? reportingInstance ?? '',
+    pod: `${involvedObject?.namespace}/${involvedObject?.name}`,
+    atMs: new Date(lastTimestamp ?? metadata?.creationTimestamp ?? 0).getTime(),
   };
 }
 
@@ -104,7 +155,9 @@ export function podOf(pod: V1Pod): ClusterPod {
   // Until it is scheduled, the pod of a DaemonSet names its machine only in its affinity.
   const terms = pod.spec?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   const wanted = terms?.[0]?.matchFields?.find(({ key }) => key === 'metadata.name')?.values?.[0];
-  return { machine: pod.spec?.nodeName ?? wanted ?? '', problem: problemOf(pod) };
+  const problem = problemOf(pod);
+  const isRunning = problem === null || problem === notReadyPod;
+  return { machine: pod.spec?.nodeName ?? wanted ?? '', problem, uid: pod.metadata?.uid ?? '', isRunning };
 }
 
 function problemOf({ metadata, status = {} }: V1Pod): string | null {
@@ -121,5 +174,5 @@ function problemOf({ metadata, status = {} }: V1Pod): string | null {
     return `waits: ${waiting.state?.waiting?.reason}${lastEnd}`;
   }
   if (status.phase !== 'Running') return 'has not started; its events say why';
-  return condition('Ready')?.status === 'True' ? null : 'is not ready; its log says why';
+  return condition('Ready')?.status === 'True' ? null : notReadyPod;
 }

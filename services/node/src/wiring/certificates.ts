@@ -1,5 +1,6 @@
 /** Gets the certificates of the node, and passes renewed ones to the parts that use them. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { OwnNode } from '@starling/features/node';
 import { encodeTrust, type Engine, kinds } from '@starling/gossip';
 import type { Api } from '../api/api.js';
 import {
@@ -16,11 +17,15 @@ import { StateFile } from '../state-file.js';
 import { loadQuicCertificateCheck } from '../transport/quic-transport.js';
 import type { NodeBase } from './base.js';
 
+export interface OpenCertificates extends CertificateSource {
+  readonly renewalObstacle: NonNullable<OwnNode['renewalObstacle']>;
+}
+
 /** `onWaiting` gets the reason why a request for a certificate waits, and null when it no longer does. */
 export async function openCertificates(
   base: NodeBase,
   onWaiting: (reason: string | null) => void,
-): Promise<CertificateSource> {
+): Promise<OpenCertificates> {
   const { settings, identity, log, stopping, kubernetesApi, random } = base;
   const checkQuicCertificates = await loadQuicCertificateCheck().catch((error: Error) => {
     if (settings.transport === 'quic') throw new StartError(error.message);
@@ -30,7 +35,8 @@ export async function openCertificates(
   });
   const { certificates } = settings;
   const hasAnchors = certificates.source === 'request' && certificates.anchors.length > 0;
-  return openCertificateSource(settings, {
+  let obstacle: ReturnType<OpenCertificates['renewalObstacle']> = null;
+  const source = await openCertificateSource(settings, {
     nodeId: identity.nodeId,
     random,
     checkQuicCertificates,
@@ -42,7 +48,8 @@ export async function openCertificates(
         requests: kubernetesApi.certificateRequests(job.namespace),
         sleep: (ms) => sleep(ms, undefined, { signal: stopping, ref: false }),
         random,
-        onWaiting: (reason) => {
+        onWaiting: (reason, waitsFor) => {
+          obstacle = waitsFor ?? null;
           onWaiting(reason);
           if (reason !== null) log.warn(`Certificate request pending: ${reason}`);
         },
@@ -50,6 +57,7 @@ export async function openCertificates(
     },
     ...(hasAnchors && kubernetesApi !== null && { replaceAnchor: kubernetesApi.anchorReplacer(certificates) }),
   });
+  return { ...source, renewalObstacle: () => obstacle };
 }
 
 interface RenewalDependencies {

@@ -9,18 +9,19 @@ import {
 } from '@starling/features/node';
 import type { EngineEvent, Now } from '@starling/gossip';
 import type { Registry } from '@starling/runtime/http';
-import { type CertificateSource, clusterTagOf } from '../certificates/certificates.js';
+import { clusterTagOf } from '../certificates/certificates.js';
 import { StartError } from '../errors.js';
 import type { Findings } from '../findings.js';
 import { startIsolated } from '../isolated-feature.js';
 import { StateFile } from '../state-file.js';
 import type { NodeBase } from './base.js';
+import type { OpenCertificates } from './certificates.js';
 import type { Gossip } from './gossip.js';
 import { clusterOf } from './kubernetes.js';
 import { linksOf } from './links.js';
 
 export interface FeatureDependencies extends Pick<Gossip, 'view' | 'driver' | 'engine' | 'memory' | 'revoked'> {
-  readonly certificates: CertificateSource;
+  readonly certificates: OpenCertificates;
   readonly findings: Findings;
   readonly registry: Registry;
   readonly labels: FeatureContext['self']['labels'];
@@ -88,6 +89,7 @@ function featureContext(
       clusterTag: clusterTagOf(cluster),
       sign: identity.sign,
       certificate: certificates.current,
+      renewalObstacle: certificates.renewalObstacle,
     },
     machine: {
       root: settings.telemetry.hostRoot,

@@ -69,8 +69,10 @@ export interface SubmissionOptions {
   readonly sleep: (ms: number) => Promise<void>;
   readonly random: Random;
   /** Called with the reason when a request waits for long, when the reason changes, and with null at the end. */
-  readonly onWaiting: (reason: string | null) => void;
+  readonly onWaiting: (reason: string | null, waitsFor?: Obstacle) => void;
 }
+
+type Obstacle = 'cert-manager' | 'the API server';
 
 /** cert-manager compares them, in this order, with those inside the signing request. */
 const usages = ['digital signature', 'server auth', 'client auth'] as const;
@@ -148,8 +150,10 @@ function on<T>(status: number, value: T): (error: unknown) => T {
 class Pending {
   readonly reason: string;
   readonly retryAfterMs: number;
+  readonly waitsFor: Obstacle;
 
-  constructor(reason: string, retryAfterMs: number = 0) {
+  constructor(reason: string, retryAfterMs: number = 0, waitsFor: Obstacle = 'cert-manager') {
+    this.waitsFor = waitsFor;
     this.reason = reason;
     this.retryAfterMs = retryAfterMs;
   }
@@ -186,11 +190,16 @@ function pollWith({ sleep, onWaiting }: SubmissionOptions) {
       const result = await attempt().catch((error: unknown) => {
         const isPassing = error instanceof ApiServerError && /^(?:0|429|5\d\d)$/.test(String(error.status));
         if (!isPassing) throw error;
-        return new Pending(error.message, error.retryAfterMs);
+        return new Pending(
+          error.message,
+          error.retryAfterMs,
+          error.isOfCertManager ? 'cert-manager' : 'the API server',
+        );
       });
       if (!(result instanceof Pending)) return result;
       waitedMs += result.retryAfterMs + pauseMs;
-      if (waitedMs >= reportPendingAfterMs && result.reason !== reported) onWaiting((reported = result.reason));
+      if (waitedMs >= reportPendingAfterMs && result.reason !== reported)
+        onWaiting((reported = result.reason), result.waitsFor);
       await sleep(result.retryAfterMs + pauseMs);
     }
   };

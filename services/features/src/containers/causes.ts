@@ -1,0 +1,23 @@
+/** Troubles of the workloads on a Kubernetes machine. They cause notifications only with `STARLING_CONTAINERS=notify`. */
+import type { Causes } from '../cause.js';
+
+export const containerCauses: Causes = {
+  'container-crash-loop': {
+    class: 'machine',
+    phrases: ['has a container that keeps crashing', 'have containers that keep crashing'],
+    meaning: 'The kubelet has restarted a container three times within 16 minutes, and last within 7 minutes.',
+    advice: 'Read `kubectl logs --previous` of the container.',
+  },
+  'container-throttled': {
+    class: 'machine',
+    phrases: ['has a throttled pod', 'have throttled pods'],
+    meaning: 'A container has reached its CPU limit in more than half of all scheduling periods for a minute.',
+    advice: 'Raise or remove the CPU limit, unless the pod is meant to run slowly.',
+  },
+  'pod-evicted': {
+    class: 'machine',
+    phrases: ['has evicted pods', 'have evicted pods'],
+    meaning: 'The kubelet has evicted a pod in the last hour, because the machine or the pod ran out of a resource.',
+    advice: '`kubectl get events --all-namespaces --field-selector reason=Evicted` names the resource.',
+  },
+};

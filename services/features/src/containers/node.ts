@@ -1,0 +1,56 @@
+/**
+ * Shows the workloads that are in trouble on a Kubernetes machine (docs/kubernetes-health.md).
+ *
+ * Starling may not read the pods of other namespaces, because their specifications can hold secrets. The node therefore
+ * looks at its own machine twice a minute: the kubelet's log links count the restarts of each container, and the control
+ * groups count the throttled periods. Evictions come from the events that the feature `machines` watches.
+ *
+ *     node-2: shop/web-1 (main) crashes in a loop
+ *
+ * These troubles usually belong to the owner of the workload, so by default their findings send no notification.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { openSystemFiles } from '../consumers/system-files.js';
+import type { Feature } from '../feature.js';
+import { containerFindings } from './findings.js';
+import { type ContainerProblem, containersKind, maxProblems } from './record.js';
+import { RestartTracker } from './restarts.js';
+import { containerSettings } from './settings.js';
+import { ThrottlingTracker } from './throttling.js';
+
+const scanIntervalMs = 30_000;
+
+export const containersFeature: Feature<typeof containerSettings> = {
+  settings: containerSettings,
+  start: ({ settings: { containers }, machine, clock, publish }) => {
+    if (containers === 'off') return { findings: containerFindings };
+    const files = openSystemFiles(machine.root);
+    const restarts = new RestartTracker(files);
+    const throttling = new ThrottlingTracker(files);
+    let published: readonly ContainerProblem[] | null = null;
+    let scannedAtMs = Number.NEGATIVE_INFINITY;
+    return {
+      findings: containerFindings,
+      onReadings: () => {
+        const { monotonicMs, wallMs } = clock.now();
+        if (monotonicMs - scannedAtMs < scanIntervalMs) return;
+        scannedAtMs = monotonicMs;
+        const problemsOf = (fault: ContainerProblem['fault'], names: readonly string[]): ContainerProblem[] =>
+          [...new Set(names)]
+            .map((name) => {
+              const known = published?.find((problem) => problem.fault === fault && problem.name === name);
+              return known ?? { fault, name, sinceMs: Math.round(wallMs) };
+            })
+            .sort((a, b) => a.sinceMs - b.sinceMs || (a.name < b.name ? -1 : 1))
+            .slice(0, maxProblems / 2);
+        const problems = [
+          ...problemsOf('crash-loop', restarts.scan(monotonicMs)),
+          ...problemsOf('throttled', throttling.scan(monotonicMs)),
+        ];
+        if (isDeepStrictEqual(problems, published)) return;
+        published = problems;
+        publish(containersKind, { isNotifying: containers === 'notify', problems });
+      },
+    };
+  },
+};

@@ -1,0 +1,59 @@
+/** Finds crash loops in the links that the kubelet creates to the logs of containers. The logs are not read. */
+import type { SystemFiles } from '../consumers/system-files.js';
+
+interface History {
+  readonly restarts: number;
+  /** When the last restarts were noticed, by the monotonic clock. */
+  readonly restartedAtMs: readonly number[];
+}
+
+const containerLogs = '/var/log/containers';
+/** The target of a link ends with `<namespace>_<pod>_<uid>/<container>/<number of restarts>.log`. */
+const logPattern =
+  /\/(?<namespace>[^/_]+)_(?<pod>[^/_]+)_(?<uid>[0-9a-f-]+)\/(?<container>[^/]+)\/(?<restarts>\d+)\.log$/;
+const loopRestarts = 3;
+/** The kubelet waits up to 5 minutes before a restart, so a loop has three restarts in this time. */
+const loopWindowMs = 16 * 60_000;
+/** A container that has not been restarted for this time has recovered. */
+const recoveryMs = 7 * 60_000;
+
+export class RestartTracker {
+  readonly #files: SystemFiles;
+  /** By pod uid and container. Null before the first scan. */
+  #histories: ReadonlyMap<string, History> | null = null;
+
+  constructor(files: SystemFiles) {
+    this.#files = files;
+  }
+
+  /** Returns the names of the containers that crash in a loop. */
+  scan(nowMs: number): string[] {
+    const histories = new Map<string, History>();
+    const looping: string[] = [];
+    for (const [key, { name, restarts }] of this.#readContainers()) {
+      // The restarts that the first scan finds may be months old.
+      const before = this.#histories?.get(key) ?? { restarts: this.#histories ? 0 : restarts, restartedAtMs: [] };
+      const added = Math.max(0, Math.min(loopRestarts, restarts - before.restarts));
+      const restartedAtMs = [...before.restartedAtMs, ...Array<number>(added).fill(nowMs)].slice(-loopRestarts);
+      histories.set(key, { restarts: Math.max(restarts, before.restarts), restartedAtMs });
+      const [firstMs = 0, , lastMs] = restartedAtMs;
+      if (lastMs !== undefined && lastMs - firstMs < loopWindowMs && nowMs - lastMs < recoveryMs) looping.push(name);
+    }
+    this.#histories = histories;
+    return looping;
+  }
+
+  /** The kubelet also keeps a link for the previous run of a container. */
+  #readContainers(): ReadonlyMap<string, { readonly name: string; readonly restarts: number }> {
+    const containers = new Map<string, { readonly name: string; readonly restarts: number }>();
+    for (const link of this.#files.list(containerLogs)) {
+      const parts = logPattern.exec(this.#files.readLink(`${containerLogs}/${link}`))?.groups;
+      if (parts === undefined) continue;
+      const { namespace, pod, uid, container } = parts;
+      const key = `${uid}/${container}`;
+      const restarts = Math.max(Number(parts['restarts']), containers.get(key)?.restarts ?? 0);
+      containers.set(key, { name: `${namespace}/${pod} (${container})`, restarts });
+    }
+    return containers;
+  }
+}

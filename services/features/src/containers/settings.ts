@@ -1,0 +1,11 @@
+import { readOneOf, setting } from '@starling/runtime';
+
+/** The feature `machines` reads this setting too, because its watchers list the evictions. */
+export const containerSettings = {
+  containers: setting(
+    'CONTAINERS',
+    'off',
+    readOneOf('off', 'show', 'notify'),
+    'In Kubernetes, with `HOST_ROOT`: reports containers that crash in a loop or are throttled, and evicted pods; every member can read their names. `show` sends no notification about them, and `notify` does.',
+  ),
+} as const;

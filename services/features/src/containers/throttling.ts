@@ -1,0 +1,55 @@
+/** Finds the pods that their CPU limit holds back most of the time. */
+import { fieldOf, type SystemFiles } from '../consumers/system-files.js';
+import { findWorkloads, PodNames } from '../consumers/workloads.js';
+
+interface Throttling {
+  /** The number of throttled periods, by the path of the control group of the pod or of one of its containers. */
+  readonly periods: ReadonlyMap<string, number>;
+  readonly wasThrottled: boolean;
+  readonly isReported: boolean;
+}
+
+const mountpoint = '/sys/fs/cgroup';
+/** The kubelet's default for the period of a CPU quota. */
+const periodMs = 100;
+
+export class ThrottlingTracker {
+  readonly #files: SystemFiles;
+  readonly #podNames: PodNames;
+  readonly #hierarchy: string;
+  /** By pod uid. */
+  #pods: ReadonlyMap<string, Throttling> = new Map();
+  #scannedAtMs = 0;
+
+  constructor(files: SystemFiles) {
+    this.#files = files;
+    this.#podNames = new PodNames(files);
+    this.#hierarchy = files.list(mountpoint).includes('cgroup.controllers') ? mountpoint : `${mountpoint}/cpu`;
+  }
+
+  /** Returns the names of the throttled pods. A pod enters and leaves the list after two scans that agree. */
+  scan(nowMs: number): string[] {
+    const names = this.#podNames.read();
+    // The share refers to all periods. The kernel's own ratio counts only busy periods, and would blame short bursts.
+    const halfOfPeriods = (nowMs - this.#scannedAtMs) / periodMs / 2;
+    const pods = new Map<string, Throttling>();
+    for (const { path, podUid = '' } of findWorkloads(this.#files, this.#hierarchy)) {
+      if (!names.has(podUid)) continue;
+      const before = this.#pods.get(podUid);
+      const periods = this.#readPeriods(this.#hierarchy + path);
+      const isThrottled = [...periods].some(
+        ([group, count]) => count - (before?.periods.get(group) ?? count) > halfOfPeriods,
+      );
+      const isReported = isThrottled === before?.wasThrottled ? isThrottled : (before?.isReported ?? false);
+      pods.set(podUid, { periods, wasThrottled: isThrottled, isReported });
+    }
+    this.#pods = pods;
+    this.#scannedAtMs = nowMs;
+    return [...pods].flatMap(([uid, { isReported }]) => (isReported ? (names.get(uid) ?? []) : []));
+  }
+
+  #readPeriods(pod: string): ReadonlyMap<string, number> {
+    const groups = [pod, ...this.#files.listDirectories(pod).map((container) => `${pod}/${container}`)];
+    return new Map(groups.map((group) => [group, fieldOf(this.#files.read(`${group}/cpu.stat`), 'nr_throttled')]));
+  }
+}

@@ -1,0 +1,66 @@
+/** Findings about machines that run, but that Kubernetes reports as NotReady or with another bad condition. */
+import type { FindingDraft } from '../finder.js';
+import { conditionEffects } from './node-conditions.js';
+import { append, type ReportedMachine } from './reported-machines.js';
+
+/** A record names only about a hundred machines, so from this number on a fault counts as common in any cluster. */
+const manyMachines = 50;
+
+/** A fault that most machines of a cluster share is one finding. */
+export function nodeConditionFindings(machines: readonly ReportedMachine[]): FindingDraft[] {
+  const byFault = new Map<string, ReportedMachine[]>();
+  for (const machine of machines)
+    if (machine.state === 'not-ready' || machine.state === 'condition')
+      append(byFault, `${machine.scope} ${machine.state} ${typeOf(machine)}`, machine);
+  return [...byFault.values()].flatMap((group): FindingDraft[] => {
+    const isCommon = (count: number): boolean =>
+      count >= manyMachines || (count >= 2 && count > (group[0]?.scopeSize ?? 0) / 2);
+    const overdue = group.filter(({ isOverdue }) => isOverdue).sort((a, b) => a.sinceMs - b.sinceMs);
+    const [first] = overdue;
+    if (first !== undefined && isCommon(overdue.length)) return [commonFinding(first, group.length)];
+    return overdue.flatMap((machine) => {
+      const alive = machine.nodes.find(({ state }) => state === 'alive');
+      // The other machines will be overdue in a moment, and the common finding then sends the notification.
+      return alive === undefined ? [] : { ...machineFinding(machine, alive.id), isQuiet: isCommon(group.length) };
+    });
+  });
+}
+
+function typeOf({ state, reason }: ReportedMachine): string {
+  return state === 'condition' ? reason : 'NotReady';
+}
+
+function machineFinding(machine: ReportedMachine, subject: string): FindingDraft {
+  const { name, state, reason, sinceMs } = machine;
+  const common = { subject, since: new Date(sinceMs).toISOString(), evidence: { machine: name } };
+  if (state === 'not-ready') {
+    const text = `runs, but Kubernetes reports NotReady${reason && `: ${reason}`}`;
+    return { ...common, cause: 'machine-not-ready', severity: 'critical', text };
+  }
+  const effect = conditionEffects.get(reason);
+  return {
+    ...common,
+    cause: 'machine-condition',
+    id: `machine-condition:${reason}`,
+    severity: effect === undefined ? 'warning' : 'critical',
+    text: `Kubernetes reports ${reason}${effect === undefined ? '' : `: ${effect}`}`,
+  };
+}
+
+function commonFinding(first: ReportedMachine, count: number): FindingDraft {
+  const { cause, severity, since } = machineFinding(first, '');
+  const type = typeOf(first);
+  const isListComplete = count < manyMachines;
+  const share = count >= first.scopeSize ? 'all' : `${isListComplete ? '' : 'at least '}${count} of ${first.scopeSize}`;
+  const phrase = `reports ${type} on ${share} machines`;
+  return {
+    subject: { type: 'network', nodes: [], name: 'Kubernetes' },
+    cause,
+    id: `${cause}:${type}:${first.scope}`,
+    severity,
+    text: `Kubernetes ${phrase}`,
+    phrases: [phrase, phrase],
+    since,
+    evidence: { condition: type, affected: count, machines: first.scopeSize },
+  };
+}

@@ -1,0 +1,42 @@
+/** Which conditions of a Node object are faults. Kubernetes does not say whether `True` is good or bad for a type. */
+import type { ClusterMachine } from './cluster.js';
+
+/** What follows for the pods of the machine, for the types of the kubelet and of network plugins. */
+export const conditionEffects: ReadonlyMap<string, string> = new Map([
+  ['DiskPressure', 'the kubelet evicts pods to free disk space'],
+  ['MemoryPressure', 'the kubelet evicts pods to free memory'],
+  ['PIDPressure', 'the kubelet evicts pods to free process ids'],
+  ['NetworkUnavailable', 'the pod network of the machine is not set up'],
+]);
+
+/** `False` is the fault for these types, such as `KernelReady` of Amazon EKS. */
+const goodWhenTrue = /(?:Ready|Healthy|Available)$/;
+/** These types state facts: a role in K3s and RKE2, and notices of GKE and AKS. */
+const informational = /^(?:EtcdIsVoter|SysctlChanged|Swap|VMEventScheduled|Deprecated.*)$/;
+const namesFault = /Pressure|Unavailable|Unhealthy|Problem|Deadlock|Read[Oo]nly|Frequent|Corrupt|Fail|Error/;
+const maxPerMachine = 4;
+
+/** Returns the bad conditions, such as `DiskPressure` or `KernelReady=False`, by the name of the machine. */
+export function badConditionsOf(machines: readonly ClusterMachine[]): ReadonlyMap<string, readonly string[]> {
+  const counts = new Map<string, { isTrue: number; isFalse: number }>();
+  for (const { type, isTrue } of machines.flatMap(({ conditions = [] }) => conditions)) {
+    const count = counts.get(type) ?? { isTrue: 0, isFalse: 0 };
+    count[isTrue ? 'isTrue' : 'isFalse'] += 1;
+    counts.set(type, count);
+  }
+  const isBad = (type: string, isTrue: boolean): boolean => {
+    if (informational.test(type)) return false;
+    if (goodWhenTrue.test(type)) return !isTrue;
+    // An unknown type that several machines have, and that is true on all of them, describes a property and not a fault.
+    const { isTrue: trueCount = 0, isFalse: falseCount = 0 } = counts.get(type) ?? {};
+    return isTrue && (namesFault.test(type) || trueCount === 1 || falseCount > 0);
+  };
+  return new Map(
+    machines.map(({ name, conditions = [] }) => [
+      name,
+      conditions
+        .flatMap(({ type, isTrue }) => (isBad(type, isTrue) ? `${type}${isTrue ? '' : '=False'}` : []))
+        .slice(0, maxPerMachine),
+    ]),
+  );
+}
