@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { NodeSummary, NodeResponse, NodesResponse, SelfResponse } from '@starling/contract';
 import { freePorts } from '../../services/cli/src/cluster/free-ports.js';
 import { createTestAuthority, type IssuedLeaf, type TestAuthority } from '../support/authority.js';
-import { probesOff } from '../support/probes-off.mjs';
+import { apartFromMachine, probesOff } from '../support/probes-off.mjs';
 import { runOnExit } from '../support/run-on-exit.js';
 import { eventually } from '../support/eventually.js';
 import { sumOfMetric } from '../support/exposition.js';
@@ -54,7 +54,7 @@ export class NodeProcess {
     this.program = given;
     this.#client = client;
     const [command = '', ...args] = [...given.prefix, given.node, given.script ?? nodeProgram];
-    const probes = given.script === undefined ? { STARLING_PROBES: 'false' } : probesOff(given.script);
+    const probes = given.script === undefined ? apartFromMachine : probesOff(given.script);
     this.#child = spawn(command, args, {
       env: { PATH: process.env['PATH'] ?? '', NODE_ENV: 'production', ...probes, ...given.settings },
       stdio: ['ignore', 'pipe', 'pipe'],

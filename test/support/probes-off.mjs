@@ -1,19 +1,27 @@
 import { spawnSync } from 'node:child_process';
 
-/** @type {Map<string, boolean>} */
-const hasProbesByScript = new Map();
+/**
+ * The settings that keep a node apart from the machine of the tests. The node must not probe the resolvers of the machine,
+ * and its findings must not name the packages, ports and mounts that change there while the tests run.
+ */
+export const apartFromMachine = { STARLING_PROBES: 'false', STARLING_CHANGES: 'false' };
+
+/** @type {Map<string, string>} */
+const helpByScript = new Map();
 
 /**
- * Returns the settings that keep a program from probing the resolvers of this machine. Gateways and the nodes of releases
- * without probes reject the setting, so the program is asked whether it has the setting.
+ * Returns the part of `apartFromMachine` that a program knows. Gateways and the nodes of earlier releases reject the other
+ * settings, so the program is asked which settings it has.
  * @param {string} script
  * @returns {Record<string, string>}
  */
 export function probesOff(script) {
-  if (!hasProbesByScript.has(script)) {
+  if (!helpByScript.has(script)) {
     const { stdout, status } = spawnSync(process.execPath, [script, '--help'], { env: {}, encoding: 'utf8' });
     if (status === null) throw new Error(`${script} --help did not run to its end`);
-    hasProbesByScript.set(script, stdout.includes('STARLING_PROBES'));
+    helpByScript.set(script, stdout);
   }
-  return hasProbesByScript.get(script) === true ? { STARLING_PROBES: 'false' } : {};
+  return Object.fromEntries(
+    Object.entries(apartFromMachine).filter(([name]) => helpByScript.get(script)?.includes(name)),
+  );
 }

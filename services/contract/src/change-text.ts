@@ -3,15 +3,15 @@ import { printable } from './printable.js';
 import type { Finding } from './types.js';
 
 /**
- * Returns clauses such as `4 min before: postgresql-16 was upgraded`. A clause names the machine of a change unless the
- * reader can see only one machine. Pass `isInGroup` if the clauses follow the names of several machines.
+ * Returns clauses such as `4 min before: postgresql-16 was upgraded`, for findings of one cause that are shown together.
+ * The changes are those of the first finding that has any. A clause names its machine unless all findings are about it.
  */
-export function describeChangesBefore(
-  { node, since, changes = [], shared }: Pick<Finding, 'node' | 'since' | 'changes' | 'shared'>,
-  isInGroup = false,
-): string[] {
+export function describeChangesBefore(findings: readonly Finding[]): string[] {
+  const finding = findings.find(({ changes }) => changes !== undefined) ?? findings[0];
+  if (finding === undefined) return [];
+  const { since, changes = [], shared } = finding;
   const clauses = changes.map((change) => {
-    const place = change.node !== '' && (isInGroup || change.node !== node) ? `, on ${change.name}` : '';
+    const place = change.node !== '' && findings.some(({ node }) => node !== change.node) ? `, on ${change.name}` : '';
     const minutes = Math.round((Date.parse(since ?? change.time) - Date.parse(change.time)) / 60_000);
     return `${minutes >= 1 ? `${minutes} min` : 'just'} before${place}: ${change.text}`;
   });

@@ -70,8 +70,7 @@ export function describeGroup([first, ...others]: readonly [Finding, ...Finding[
   const since = first.since === null ? '' : `, since ${timeOf(first.since, now)}`;
   const names = [...new Set(others.map(({ name }) => name))].filter((name) => name !== first.name);
   const also = names.length === 0 ? [] : [`also ${listOf(names)}`];
-  const changed = [first, ...others].find(({ changes }) => changes !== undefined) ?? first;
-  return [`${first.sentence}${since}`, ...also, ...describeChangesBefore(changed, names.length > 0)].join('; ');
+  return [`${first.sentence}${since}`, ...also, ...describeChangesBefore([first, ...others])].join('; ');
 }
 
 /** `node-2` comes before `node-10`. */

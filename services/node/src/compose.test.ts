@@ -38,6 +38,7 @@ it('leaves the network before it closes the API, whose clients could delay that'
       STARLING_LISTEN: '127.0.0.1:0',
       STARLING_METRICS_LISTEN: '127.0.0.1:0',
       STARLING_PROBES: 'false',
+      STARLING_CHANGES: 'false',
       STARLING_LOG_LEVEL: 'fatal',
     },
     [],

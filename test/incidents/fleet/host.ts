@@ -51,6 +51,8 @@ export class Host {
       STARLING_DATA_DIR: `${diskPath}/starling`,
       STARLING_TEXTFILES: `${diskPath}/metrics`,
       STARLING_CERTIFICATE_DIR: folder,
+      // All hosts see the packages and units of the real machine, whose changes would appear in their findings.
+      STARLING_CHANGES: 'false',
       ...options.settings,
     };
   }

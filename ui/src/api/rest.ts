@@ -1,6 +1,8 @@
 /** Requests to the HTTP API of the gateway. */
 import {
   paths,
+  type apiRoutes,
+  type ChangesResponse,
   type ConnectionsResponse,
   type DecodedRecordResponse,
   type EventsResponse,
@@ -118,6 +120,10 @@ export const fetchHistory = (
   );
 export const fetchNodes = (from: string | null) => request<NodesResponse>(urlOf(paths.nodes, from, withoutDeprecated));
 export const fetchEvents = (from: string | null) => request<EventsResponse>(urlOf(paths.events, from, { from: '24h' }));
+/** Importing the route itself would add the schemas of all routes to the first load. */
+const changesPath: (typeof apiRoutes)['listChanges']['path'] = '/v1/changes';
+export const fetchChanges = (id: string, from: string | null) =>
+  request<ChangesResponse>(urlOf(changesPath, from, { node: id, from: '366d' }));
 export const fetchDecodedRecord = (id: string, kind: string, from: string | null) =>
   request<DecodedRecordResponse>(urlOf(paths.decodedRecord(id, kind), from));
 export const fetchLinks = (from: string | null) => request<NetworkResponse>(urlOf(paths.network, from));

@@ -5,6 +5,7 @@ import type { AttentionItem } from '../domain/attention.js';
 import { formatCount, formatSince } from '../domain/format.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
+import ChangesBefore from './ChangesBefore.vue';
 import SeverityIcon from './SeverityIcon.vue';
 import SilenceNote from './SilenceNote.vue';
 
@@ -46,6 +47,7 @@ function open({ key, nodes: [first, ...others] }: AttentionItem) {
             ><strong class="title">{{ wordsOf(item).title }}</strong
             ><span class="secondary">{{ wordsOf(item).text }}</span>
             <SilenceNote :findings="network.findings.value.filter(({ cause }) => cause === item.key)" />
+            <ChangesBefore :findings="network.findings.value.filter(({ cause }) => cause === item.key)" />
           </span>
           <span class="traits secondary truncate">{{ item.traits.join(', ') }}</span>
           <span class="since secondary"

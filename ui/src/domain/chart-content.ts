@@ -18,6 +18,12 @@ export interface PlotBand extends Period {
   readonly label: string;
 }
 
+/** A change of the machine, such as an upgrade. */
+export interface PlotTick {
+  readonly atMs: number;
+  readonly text: string;
+}
+
 export interface PlotContent {
   readonly chart: Chart;
   readonly period: Period;
@@ -25,6 +31,7 @@ export interface PlotContent {
   readonly lines: readonly PlotLine[];
   readonly bands: readonly PlotBand[];
   readonly thresholds: readonly number[];
+  readonly ticks: readonly PlotTick[];
   /** Whether the values are the ages of times, in seconds. */
   readonly isAge: boolean;
 }
@@ -43,6 +50,7 @@ export interface ChartFacts {
   readonly median: Series | undefined;
   readonly findings: readonly Finding[];
   readonly incidents: readonly NodeIncident[];
+  readonly changes?: readonly PlotTick[];
 }
 
 /** Incidents that explain a gap in every chart. */
@@ -78,6 +86,7 @@ export function contentOf(chart: Chart, facts: ChartFacts): PlotContent {
   return {
     chart: isTime ? { ...chart, title: `${chart.title}: age`, name: '', unit: 's' } : chart,
     ...{ period: facts.period, timesMs, lines, thresholds, bands: bandsOf(chart, facts), isAge: isTime },
+    ticks: (facts.changes ?? []).filter(({ atMs }) => atMs >= facts.period.fromMs && atMs <= facts.period.toMs),
   };
 }
 

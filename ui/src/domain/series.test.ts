@@ -34,7 +34,8 @@ it.each([
   [[], '15m'],
   [[5, 30], '1h'],
   [[60], '6h'],
-  [[9_000], '24h'],
+  [[1_400], '24h'],
+  [[9_000], '7d'],
 ])('shows problems that began %j minutes ago in the range %s', (minutes, range) =>
   expect(
     fittingRange(

@@ -57,11 +57,15 @@ export function withoutPauses(series: Series, intervalMs: number): Series {
 }
 
 const minute = 60_000;
+const day = 1_440 * minute;
 export const chartRanges = {
   '15m': { text: '15 min', ms: 15 * minute },
   '1h': { text: '1 h', ms: 60 * minute },
   '6h': { text: '6 h', ms: 360 * minute },
-  '24h': { text: '24 h', ms: 1_440 * minute },
+  '24h': { text: '24 h', ms: day },
+  '7d': { text: '7 d', ms: 7 * day },
+  '30d': { text: '30 d', ms: 30 * day },
+  '1y': { text: '1 y', ms: 365 * day },
 } as const;
 export type ChartRange = keyof typeof chartRanges;
 export const chartRangeNames = Object.keys(chartRanges) as ChartRange[];
@@ -69,7 +73,9 @@ export const chartRangeNames = Object.keys(chartRanges) as ChartRange[];
 /** The shortest range that shows how the machine was before the oldest of these times. */
 export function fittingRange(timesMs: readonly number[], nowMs: number): ChartRange {
   const ageMs = nowMs - Math.min(nowMs, ...timesMs);
-  return chartRangeNames.find((name) => 0.8 * chartRanges[name].ms >= ageMs) ?? '24h';
+  // Only the last day has fine values, so it is kept for as long as it shows the time at all.
+  if (ageMs > day) return '7d';
+  return chartRangeNames.find((name) => chartRanges[name].ms <= day && 0.8 * chartRanges[name].ms >= ageMs) ?? '24h';
 }
 
 /** A zoom that is long enough to hold some values. */

@@ -1,7 +1,7 @@
 /** The past values of one machine, and the median of the others for some of its metrics. */
 import type { HistoryResponse, MetricInfo } from '@starling/contract';
 import { fetchHistory, isNotFound } from '../api/rest.js';
-import { medianOfOthers, type Series, seriesOf, withoutPauses } from '../domain/series.js';
+import { chartRanges, medianOfOthers, type Series, seriesOf, withoutPauses } from '../domain/series.js';
 import { maxAgeMs, type Period } from '../domain/view-history.js';
 import { pageTimeMs } from './clock.js';
 import { type Network, useNetwork } from './network.js';
@@ -28,7 +28,9 @@ const pastIntervalMs = 3_600_000;
 
 function agesOf({ spanMs, endMs }: HistoryWindow): [startAgeMs: number, endAgeMs: number] {
   const endAgeMs = endMs === null ? 0 : Math.max(0, pageTimeMs() - endMs);
-  return [Math.min(endAgeMs + spanMs, maxAgeMs), endAgeMs];
+  // A short range stays within the last day if it can, since older values are much coarser.
+  const isWithinDay = spanMs <= maxAgeMs && endAgeMs < maxAgeMs;
+  return [Math.min(endAgeMs + spanMs, isWithinDay ? maxAgeMs : chartRanges['1y'].ms), endAgeMs];
 }
 
 /** The time between two values of a metric, milliseconds. A slow one is in every tenth sample. */

@@ -28,21 +28,21 @@ export const history = defineCommand({
   group: 'Network',
   summary: 'show past metrics or events, also of missing nodes',
   details: 'With a node, it shows the metrics of that node. Without, it shows one metric of all nodes.',
-  examples: ['history node-7 --since 2h', 'history --events --since 7d'],
+  examples: ['history node-7 --since 2h', 'history node-7 --since 1y --csv', 'history --events --since 7d'],
   arguments: { node: { help: 'the name of one node, or the beginning of its id' } },
   flags: {
     ...queryFlags,
     metric: { value: 'id', help: `only this metric; without a node, ${defaultMetric} by default` },
     since: {
       value: 'duration',
-      help: 'how far back to look, or a time such as "05:30 UTC"; for metrics, 1h by default and at most 24h',
+      help: 'how far back to look, or a time such as "05:30 UTC"; for metrics, 1h by default and at most 1y',
     },
     events: { help: 'list what happened: problems, restarts, and nodes that were missing' },
     json: { help: 'print JSON' },
     csv: { help: 'print CSV' },
   },
   async run({ node, url, dir, from, metric, since: sinceText, events, json, csv }): Promise<number> {
-    const since = sinceText === undefined ? undefined : readSince(sinceText, events ? 7 : 1);
+    const since = sinceText === undefined ? undefined : readSince(sinceText, events ? 7 : 366);
     if (events && metric !== undefined) throw new UsageError('--events lists what happened, and takes no --metric.');
     if (json && csv) throw new UsageError('Choose either --json or --csv.');
     const base = await gatewayUrl(url, dir);

@@ -15,7 +15,8 @@ import { readBoolean, setting } from '@starling/runtime';
 import { conditionsKind } from '../conditions/record.js';
 import { consumerSettings, publishesNames } from '../consumers/setting.js';
 import { openSystemFiles } from '../consumers/system-files.js';
-import type { Feature, Reading } from '../feature.js';
+import { latestMachineScan } from '../expectations/latest-scan.js';
+import type { Feature } from '../feature.js';
 import { addressesOf } from './addresses.js';
 import { changeHandlers } from './handlers.js';
 import { JournalPublisher } from './journal-publisher.js';
@@ -49,7 +50,6 @@ export const changesFeature: Feature<typeof settings> = {
     const stored = (await file.read(parseState)) ?? emptyState;
     const { bootId, kernel, system } = readSystemFacts(openSystemFiles(root));
     const workloads = new RunningWorkloads(root);
-    let completeReadings: readonly Reading[] = [];
     const observer = new MachineObserver(
       {
         root,
@@ -57,8 +57,10 @@ export const changesFeature: Feature<typeof settings> = {
         uptimeMs: () => 1_000 * uptime(),
         lists: {
           workloads: () => workloads.list(),
-          ports: () => null,
-          mounts: () => mountsOf(completeReadings),
+          ports: () =>
+            latestMachineScan(self)?.ports.map(({ name, owner }) => ({ key: name, subject: name, detail: owner })) ??
+            null,
+          mounts: () => latestMachineScan(self)?.mounts.map((path) => ({ key: path, subject: path })) ?? null,
           // A container has addresses of its own, which are not those of the machine.
           addresses: () => (root === '' ? readAddresses() : null),
         },
@@ -106,24 +108,13 @@ export const changesFeature: Feature<typeof settings> = {
         publisher.update(observer.journal.changes, clock.now().monotonicMs, true);
         await save();
       }),
-      onReadings: (readings, isComplete) => {
-        if (!isComplete) return;
-        completeReadings = readings;
-        void update(false);
+      onReadings: (_readings, isComplete) => {
+        if (isComplete) void update(false);
       },
       stop: save,
     };
   },
 };
-
-/** Every local file system has this series, even one that the node may not enter. Returns null before the first reading. */
-function mountsOf(readings: readonly Reading[]): PresentThing[] | null {
-  const mountpoints = readings.flatMap(({ metric }) =>
-    metric.name === 'starling.filesystem.read_only' ? (metric.attributes['system.filesystem.mountpoint'] ?? []) : [],
-  );
-  const ofMachine = mountpoints.filter((path) => !/\/(?:kubelet|docker|containers|containerd|lxd|incus)\//.test(path));
-  return mountpoints.length === 0 ? null : ofMachine.map((path) => ({ key: path, subject: path }));
-}
 
 /** Returns null where a sandbox forbids the netlink socket that lists the interfaces. */
 function readAddresses(): PresentThing[] | null {

@@ -13,7 +13,7 @@ const unitDirectories = [
 ];
 /** Units that serve one command, connection or login, and the helpers of systemd that start on demand and end when idle. */
 const passingUnitPattern =
-  /^(?:run-[a-z]?[0-9a-f]+[-.]|.*@\d+-|user-runtime-dir@|(?:serial-|auto)?getty@|anacron\.|packagekit\.|fwupd\.|systemd-(?:hostnamed|timedated|localed)\.|starling-node\.)/;
+  /^(?:run-[a-z]?[0-9a-f]+[-.]|.*@\d+-\d|user-runtime-dir@|(?:serial-|auto)?getty@|anacron\.|packagekit\.|fwupd\.|systemd-(?:hostnamed|timedated|localed)\.|starling-node\.)/;
 /** Kubernetes writes generated suffixes without vowels. */
 const suffix = '[bcdfghjklmnpqrstvwxz2456789]';
 /** The Job of a CronJob has the minute of its schedule in its name. */
@@ -56,7 +56,7 @@ export class RunningWorkloads {
       if (identity !== undefined) identities.set(instance, identity);
       if (identity === undefined || identity === null) continue;
       const sibling = things.get(identity.key);
-      const createdMs = stats.birthtimeMs || stats.mtimeMs;
+      const createdMs = stats.mtimeMs;
       things.set(identity.key, {
         ...(sibling !== undefined && (sibling.createdMs ?? 0) > createdMs ? sibling : identity),
         subject: identity.key,

@@ -40,7 +40,7 @@ export function writeValues(writer: Writer, values: Values): Writer {
     .u8(isLinear ? scales.linear : scales.logarithmic)
     .svarint(exponent)
     .svarint(base);
-  return writer.blob(Uint8Array.from(values, byteOf));
+  return writer.blob(new Uint8Array(values.map(byteOf)));
 }
 
 /** Checks and skips a series. Returns a function that decodes it, since most readers of a record need only one series. */

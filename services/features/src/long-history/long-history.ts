@@ -3,13 +3,15 @@ import type { Now } from '@starling/gossip';
 import type { FeatureContext, Reading, StoredFile } from '../feature.js';
 import { parseFile, serializeHistory } from '../history/history-store.js';
 import { LongRecorder } from './long-recorder.js';
-import { fitLongRecap, longKinds, type LongRecap, type LongSpan, longSpans } from './record.js';
+import { fitLongRecap, longKinds, type LongRecap, type LongSpan, longSpans, maxLongRecapBytes } from './record.js';
 
 export interface LongHistoryOptions extends Pick<FeatureContext, 'publish' | 'clock'> {
   readonly file: StoredFile;
   /** From 0 to 1. The phase keeps the nodes of a network from publishing together. */
   readonly phase: number;
   readonly nodeCount: () => number;
+  /** The size of all other records that this node publishes at present. */
+  readonly otherRecordBytes: () => number;
 }
 
 export const longHistoryFile = {
@@ -27,6 +29,8 @@ const savePeriodMs = hourMs / 2;
 const maxNodes = { toBegin: 200, toContinue: 220 } as const;
 /** A node knows the size of the network this long after its start. */
 const settleMs = 60_000;
+/** The long history takes only the room that the other records of a node leave below this size (PROTOCOL 4.2, 8.8). */
+const maxReportBytes = 98_304;
 const spans = Object.keys(longSpans) as LongSpan[];
 
 interface SavedHistory {
@@ -94,7 +98,7 @@ export class LongHistory {
 
   /** A restart supersedes all records of a node, so a node that shared its history publishes it again at once. */
   #publishIfDue({ monotonicMs, wallMs }: Now): void {
-    const { phase, nodeCount, publish } = this.#options;
+    const { phase, nodeCount, otherRecordBytes, publish } = this.#options;
     const wasShared = this.#isShared;
     if (monotonicMs - this.#startedAtMs >= settleMs)
       this.#isShared = nodeCount() <= (wasShared ? maxNodes.toContinue : maxNodes.toBegin);
@@ -104,7 +108,8 @@ export class LongHistory {
       if (this.#isShared === wasShared && period === this.#publishedPeriods.get(span)) continue;
       this.#publishedPeriods.set(span, period);
       const whole = this.recap(span);
-      const recap = this.#isShared ? fitLongRecap(whole) : { ...whole, series: [] };
+      const maxBytes = Math.min(maxLongRecapBytes, (maxReportBytes - otherRecordBytes()) / spans.length);
+      const recap = this.#isShared ? fitLongRecap(whole, maxBytes) : { ...whole, series: [] };
       // An empty record is needed only to replace a record with values.
       if (recap.series.length > 0) this.#spansWithValues.add(span);
       else if (!this.#spansWithValues.delete(span)) continue;

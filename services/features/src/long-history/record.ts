@@ -28,20 +28,20 @@ export interface LongRecap {
 }
 
 export const maxLongSeries = 64;
-const maxRecordBytes = 13_500;
+export const maxLongRecapBytes = 13_500;
 const headerBytes = 16;
 const maxValues = longSpans.year.count;
 /** To make room for more series, this many neighbouring intervals become one. */
 const mergeFactors = [1, 2, 3, 4, 6];
 const maxTimeMs = 8e15;
 
-/** Returns the finest version of the recap that fits in a record. If no version fits, the last series are left out. */
-export function fitLongRecap(recap: LongRecap): LongRecap {
+/** Returns the finest version of the recap that fits in `maxBytes`. If no version fits, the last series are left out. */
+export function fitLongRecap(recap: LongRecap, maxBytes = maxLongRecapBytes): LongRecap {
   const fittingSeries = (factor: number): LongSeries[] => {
     let bytes = headerBytes;
     return recap.series.slice(0, maxLongSeries).filter(({ metric, means }) => {
       bytes += 2 + encodeUtf8(metric).length + 2 * (packedOverheadBytes + Math.ceil(means.length / factor));
-      return bytes <= maxRecordBytes;
+      return bytes <= maxBytes;
     });
   };
   const factor = mergeFactors.find((candidate) => fittingSeries(candidate).length === recap.series.length) ?? 6;
@@ -104,7 +104,7 @@ function longRecapKind(name: LongSpan, number: number, summary: string): RecordK
     name,
     number,
     summary,
-    maxBytes: maxRecordBytes,
+    maxBytes: maxLongRecapBytes,
     examples: [
       { endMs: stepMs, stepMs, series: [] },
       { endMs: 1_795_478_400_000, stepMs, series },

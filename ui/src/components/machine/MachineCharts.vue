@@ -12,10 +12,12 @@ import { chartRangeNames, chartRanges, fittingRange, zoomedPeriod } from '../../
 import type { NodeIncident } from '../../domain/timeline-entries.js';
 import type { Period } from '../../domain/view-history.js';
 import { pageTimeMs } from '../../stores/clock.js';
+import { useMachineChanges } from '../../stores/machine-changes.js';
 import { useMachineHistory, useMedians } from '../../stores/machine-history.js';
 import { useNetwork } from '../../stores/network.js';
 import type { NodeDetails } from '../../stores/node-detail.js';
 import { usePage } from '../../stores/page.js';
+import ChangeList from './ChangeList.vue';
 import ChartCard from './ChartCard.vue';
 
 const props = defineProps<{
@@ -55,6 +57,7 @@ const timeWindow = () =>
 const history = useMachineHistory(nodeId, timeWindow, () =>
   charts.value.flatMap(({ lines }) => lines.map(({ metric }) => metric)),
 );
+const changes = useMachineChanges(nodeId);
 
 /** Details, findings and incidents are new objects every second. The charts are drawn again only when this changes. */
 const form = computed(() =>
@@ -75,7 +78,7 @@ const medians = useMedians(nodeId, timeWindow, () =>
 
 const contents = shallowRef<readonly PlotContent[]>([]);
 watch(
-  [form, history.answer, medians.answer],
+  [form, history.answer, medians.answer, changes.answer],
   () => {
     const { value: answer } = history.answer;
     const definitions = new Map([...(answer?.metrics ?? []), ...(props.details.newest.value?.metrics ?? [])]);
@@ -83,7 +86,9 @@ watch(
     const { findings, incidents } = props;
     contents.value = charts.value.flatMap((chart) => {
       const median = medians.answer.value?.get(comparedLine(chart) ?? '');
-      return answer === null ? [] : contentOf(chart, { ...answer, median, findings, incidents });
+      return answer === null
+        ? []
+        : contentOf(chart, { ...answer, median, findings, incidents, changes: changes.answer.value ?? [] });
     });
   },
   { immediate: true },
@@ -126,6 +131,8 @@ function reasonOf({ chart, period }: PlotContent): string {
   const ended = endedMs.value;
   if (ended !== null && ended < period.fromMs)
     return `No values since ${formatSince(ended, pageTimeMs())}, its last record.`;
+  if (period.toMs - period.fromMs > chartRanges['24h'].ms + shortHistoryMs && cards.value.length > 0)
+    return 'Nodes keep no month and year of these values.';
   const isTooOld = pageTimeMs() - Math.min(period.toMs, ended ?? period.toMs) > shortHistoryMs;
   return isTooOld && cards.value.length > 0
     ? 'Nodes keep these values for 15 minutes only.'
@@ -141,9 +148,13 @@ function noteOf({ content, firstMs }: (typeof cards.value)[number]): string {
     .join(', ');
 }
 
+/** A time before the last day has its date instead of its seconds. */
+const formatMoment = (atMs: number): string =>
+  pageTimeMs() - atMs > chartRanges['24h'].ms ? formatSince(atMs, pageTimeMs()) : formatTimeOfDay(atMs);
+
 const timeText = computed(() => {
-  if (cursorMs.value !== null) return `Values at ${formatTimeOfDay(cursorMs.value)}`;
-  if (zoom.value !== null) return `${formatTimeOfDay(zoom.value.fromMs)} to ${formatTimeOfDay(zoom.value.toMs)}`;
+  if (cursorMs.value !== null) return `Values at ${formatMoment(cursorMs.value)}`;
+  if (zoom.value !== null) return `${formatMoment(zoom.value.fromMs)} to ${formatMoment(zoom.value.toMs)}`;
   if (page.pastMs !== null) return `Up to ${formatSince(page.pastMs, network.nowMs.value)}`;
   return isCropped.value ? `Values begin at ${formatSince(oldestMs.value, network.nowMs.value)}` : '';
 });
@@ -183,6 +194,12 @@ defineExpose({
       The charts are not up to date. {{ history.error.value }}
     </p>
     <p v-else-if="history.answer.value === null" class="muted status loading">Loading ...</p>
+    <ChangeList
+      v-if="history.answer.value !== null"
+      :changes="changes.answer.value ?? []"
+      :period="history.answer.value.period"
+      :cursor-ms="cursorMs"
+    />
     <div ref="grid" class="grid">
       <ChartCard
         v-for="card in cards"

@@ -10,6 +10,7 @@ import { incidentsOf, ongoingProblems } from '../../domain/timeline-entries.js';
 import { useNetwork } from '../../stores/network.js';
 import { useNodeDetail } from '../../stores/node-detail.js';
 import { usePage } from '../../stores/page.js';
+import ChangesBefore from '../ChangesBefore.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 import SilenceNote from '../SilenceNote.vue';
 import StateIcon from '../StateIcon.vue';
@@ -82,6 +83,7 @@ const areDetailsDue = useTimeout(detailsDelayMs);
             <span v-if="finding.since !== null" class="secondary"
               >since {{ formatSince(Date.parse(finding.since), network.shownMs.value) }}</span
             >
+
             <SilenceNote :findings="[finding]" />
             <button v-if="charts?.has(finding)" type="button" class="link" @click="charts?.show(finding)">
               Show chart
@@ -89,7 +91,7 @@ const areDetailsDue = useTimeout(detailsDelayMs);
             <ForgetButton
               v-if="finding === findings[0] && known && isDown(known.node.state) && page.pastMs === null"
               :node-id="nodeId"
-              :name="name"
+              :name="name" /><ChangesBefore :findings="[finding]"
           /></span>
         </li>
       </ul>

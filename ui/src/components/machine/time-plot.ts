@@ -2,7 +2,7 @@
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
 import type { PlotContent, PlotLine } from '../../domain/chart-content.js';
-import { formatQuantity, formatTimeOfDay } from '../../domain/format.js';
+import { formatDateTime, formatQuantity, formatTimeOfDay } from '../../domain/format.js';
 import { wholeSeconds } from '../../domain/page-url.js';
 import { roundCeiling } from '../../domain/series.js';
 import type { Period } from '../../domain/view-history.js';
@@ -81,8 +81,7 @@ export class TimePlot {
       axes: [
         {
           ...{ ...axis, size: 22, gap: 4, space: 64, grid: { show: false } },
-          values: (_, times, _axis, _space, stepMs) =>
-            times.map((atMs) => formatTimeOfDay(atMs).slice(0, stepMs < 60_000 ? 8 : 5)),
+          values: (_, times, _axis, _space, stepMs) => times.map((atMs) => axisTime(atMs, stepMs)),
         },
         {
           ...{ ...axis, size: 68, gap: 6, grid: { stroke: this.#read('--border'), width: 1 } },
@@ -93,7 +92,7 @@ export class TimePlot {
       series: [{}, ...this.#content.lines.map((line, i) => this.#series(line, isFilled && i === 0))],
       hooks: {
         drawClear: [(plot) => this.#drawBands(plot)],
-        draw: [(plot) => this.#drawThresholds(plot)],
+        draw: [(plot) => this.#drawThresholds(plot), (plot) => this.#drawTicks(plot)],
         setCursor: [
           (plot) => {
             const { left = -1, event } = plot.cursor;
@@ -141,6 +140,27 @@ export class TimePlot {
     ctx.restore();
   }
 
+  /** Each change is a triangle above the plot, and a faint line through it. */
+  #drawTicks(plot: uPlot): void {
+    const { ctx, bbox } = plot;
+    const size = 4 * devicePixelRatio;
+    ctx.save();
+    ctx.fillStyle = this.#read('--accent');
+    for (const { atMs } of this.#content.ticks) {
+      const x = Math.round(plot.valToPos(atMs, 'x', true));
+      if (x < bbox.left || x > bbox.left + bbox.width) continue;
+      ctx.globalAlpha = 0.3;
+      ctx.fillRect(x, bbox.top, devicePixelRatio, bbox.height);
+      ctx.globalAlpha = 1;
+      ctx.beginPath();
+      ctx.moveTo(x - size, bbox.top - 1.75 * size);
+      ctx.lineTo(x + size, bbox.top - 1.75 * size);
+      ctx.lineTo(x, bbox.top);
+      ctx.fill();
+    }
+    ctx.restore();
+  }
+
   #drawThresholds(plot: uPlot): void {
     const { ctx, bbox } = plot;
     ctx.save();
@@ -156,6 +176,14 @@ export class TimePlot {
     }
     ctx.restore();
   }
+}
+
+/** Returns `2026-11`, `11-24`, `14:10` or `14:10:05`, by the distance between two labels. */
+function axisTime(atMs: number, stepMs: number): string {
+  const dayMs = 86_400_000;
+  if (stepMs < dayMs) return formatTimeOfDay(atMs).slice(0, stepMs < 60_000 ? 8 : 5);
+  const dateTime = formatDateTime(new Date(atMs).toISOString());
+  return stepMs < 28 * dayMs ? dateTime.slice(5, 10) : dateTime.slice(0, 7);
 }
 
 function loneIndexes(values: ArrayLike<number | null | undefined>): number[] {

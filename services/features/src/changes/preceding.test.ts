@@ -1,0 +1,174 @@
+import { describeGroup, type Finding, type NodeStatus } from '@starling/contract';
+import { describe, expect, it } from 'vitest';
+import { completeFinding, type FindingDraft, finderViewOf } from '../finder.js';
+import { JournalPublisher } from './journal-publisher.js';
+import { withPrecedingChanges } from './preceding.js';
+import { type Change, type ChangeType, type Journal, journalKind, makeChange } from './record.js';
+
+const startMs = Date.UTC(2026, 11, 22, 6, 12);
+const now = new Date(startMs + 60_000).toISOString();
+
+/** A change that happened this many minutes before the fault began. */
+const before = (minutes: number, type: ChangeType, subject = '', detail = ''): Change =>
+  makeChange(type, startMs - minutes * 60_000, subject, detail);
+
+interface Machine extends Partial<Journal> {
+  readonly fault?: string;
+  readonly status?: Partial<NodeStatus>;
+}
+
+/** Returns the sentences of the findings, by the name of their subject. The id of each node is its name. */
+function sentencesOf(
+  machines: Readonly<Record<string, Machine>>,
+  extra: readonly FindingDraft[] = [],
+): Record<string, string> {
+  const entries = Object.entries(machines);
+  const nodes = entries.map(
+    ([name, { status }]) => ({ id: name, name, state: 'alive', labels: {}, version: '1', ...status }) as NodeStatus,
+  );
+  const journalOf = (node: string): Uint8Array =>
+    journalKind.encode({ isObserving: true, kernel: '6.8.0-51', system: 'Debian 12', changes: [], ...machines[node] });
+  const view = finderViewOf({
+    asOf: { node: 'a', name: 'a', time: now },
+    nodes,
+    record: (kind, node) => kind.decode(journalOf(node)) ?? undefined,
+  });
+  const drafts = entries.flatMap(([name, { fault }]) => (fault === undefined ? [] : draftOf(name, fault)));
+  const findings = [...drafts, ...extra].map((draft) => completeFinding(draft, view));
+  const describeOne = (finding: Finding): string =>
+    describeGroup([finding], now).replace(/^.*, since 06:12 UTC(?:; )?/, '');
+  return Object.fromEntries(
+    withPrecedingChanges(findings, view).map((finding) => [finding.name, describeOne(finding)]),
+  );
+}
+
+function draftOf(subject: FindingDraft['subject'], text: string): FindingDraft {
+  const since = new Date(startMs).toISOString();
+  return { subject, cause: 'fault', severity: 'critical', phrases: ['fails', 'fail'], text, since };
+}
+
+describe('a finding of one machine', () => {
+  it('names the changes of its own machine from the 15 minutes before it began', () => {
+    const changes = [
+      before(16, 'upgraded', 'old'),
+      before(4, 'upgraded', 'postgresql-16'),
+      before(-0.5, 'restarted', 'late.service'),
+    ];
+    expect(
+      sentencesOf({
+        a: { fault: 'missing', changes, status: { state: 'failed' } },
+        b: { changes: [before(1, 'boot')] },
+      }),
+    ).toEqual({ a: '4 min before: postgresql-16 was upgraded' });
+  });
+
+  it('names at most two changes, and prefers the named consumer and then a change of software', () => {
+    const changes = [
+      before(12, 'started', 'worker.service'),
+      before(9, 'upgraded', 'openssl'),
+      before(2, 'restarted', 'nginx.service'),
+      before(1, 'mounted', '/mnt'),
+    ];
+    expect(
+      sentencesOf({ a: { fault: '96 % of the memory is in use; most: worker.service, 11 GiB', changes } }),
+    ).toEqual({
+      a: '9 min before: openssl was upgraded; 12 min before: worker.service was started',
+    });
+  });
+
+  it('does not name the closing of a port before the finding about that port', () => {
+    const changes = [before(0.4, 'port-closed', '5432', 'postgres'), before(0.4, 'stopped', 'postgresql.service')];
+    expect(sentencesOf({ a: { fault: 'port 5432 (postgres) has stopped listening', changes } })).toEqual({
+      a: 'just before: postgresql.service stopped',
+    });
+  });
+
+  it('corrects the times of a machine whose clock is wrong', () => {
+    const status = { clockOffsetSeconds: 3_600 };
+    expect(sentencesOf({ a: { fault: 'x', status, changes: [before(-57, 'boot')] } })).toEqual({
+      a: '3 min before: the machine was rebooted',
+    });
+  });
+
+  it('names a mark of the network and a mark of its machine, whichever node took them', () => {
+    const changes = [before(5, 'mark', 'deploy 42'), before(2, 'mark', 'new \u202econfig', 'a')];
+    expect(sentencesOf({ a: { fault: 'x' }, b: { fault: 'x' }, c: { changes, isObserving: false } })).toEqual({
+      a: '2 min before: "new \ufffdconfig" was marked; 5 min before: "deploy 42" was marked',
+      b: '5 min before: "deploy 42" was marked',
+    });
+  });
+
+  it('calls the first pod of a Deployment a rollout if an older version stopped elsewhere', () => {
+    const a = { fault: 'x', changes: [before(3, 'started', 'shop/web', 'new')] };
+    const stopOf = (revision: string): Machine => ({ changes: [before(2, 'stopped', 'shop/web', revision)] });
+    expect(sentencesOf({ a, b: stopOf('old') })).toEqual({ a: '3 min before: shop/web was rolled out' });
+    expect(sentencesOf({ a, b: stopOf('new') })).toEqual({ a: '3 min before: shop/web was started' });
+  });
+});
+
+it('a finding about a service names the changes of the machines and workloads that it mentions, and no others', () => {
+  const about = (name: string, text: string): FindingDraft => draftOf({ type: 'network', nodes: [], name }, text);
+  const machines = {
+    'db-1': { changes: [before(4, 'upgraded', 'postgresql-16')] },
+    'db-10': { changes: [before(2, 'rollout', 'shop/web'), before(1, 'rollout', 'shop/web-admin')] },
+  };
+  expect(
+    sentencesOf(machines, [about('database', 'tcp://db-1:5432 refuses'), about('shop/web', 'has no ready pod')]),
+  ).toEqual({
+    database: '4 min before, on db-1: postgresql-16 was upgraded',
+    'shop/web': '2 min before, on db-10: shop/web was rolled out',
+  });
+});
+
+describe('machines with the same fault', () => {
+  const rebooted = { fault: 'loses packets', kernel: '6.8.0-52', changes: [before(200, 'kernel', '6.8.0-52')] };
+  const three = (machine: Machine): Record<string, Machine> => ({ a: machine, b: machine, c: machine });
+
+  it('name a change that only they had, even hours before', () => {
+    expect(sentencesOf({ ...three(rebooted), d: {} })['a']).toBe(
+      'all 3, and no other machine, were rebooted into kernel 6.8.0-52 today',
+    );
+  });
+
+  it('name a shared change once, and one further change', () => {
+    const changes = [before(9, 'boot'), before(5, 'upgraded', 'openssl', '3.1'), before(2, 'mounted', '/mnt')];
+    expect(sentencesOf({ a: { fault: 'x', changes }, b: { fault: 'x', changes }, c: {} })['a']).toBe(
+      'both, and no other machine, had this change today: openssl was upgraded; 9 min before: the machine was rebooted',
+    );
+  });
+
+  it('name a trait that only they have', () => {
+    expect(sentencesOf({ ...three({ fault: 'x', system: 'Ubuntu 24.04' }), d: {} })['a']).toBe(
+      'all 3, and no other machine, run Ubuntu 24.04',
+    );
+  });
+
+  it.each<[string, Record<string, Machine>]>([
+    ['a healthy machine has run that kernel for longer', { d: { kernel: '6.8.0-52' }, e: {} }],
+    ['the changes of a healthy machine are unknown', { d: { isObserving: false }, e: {} }],
+    ['one of them lacks the change', { d: { fault: 'loses packets' }, e: {} }],
+    ['no machine is healthy', {}],
+  ])('name nothing if %s', (_case, others) => {
+    expect(sentencesOf({ ...three(rebooted), ...others })['a']).toBe('');
+  });
+});
+
+it.each([10, 1_000, 10_000])(
+  'the journals of %i machines that change all the time cost a node at most 1 kB/s',
+  (nodeCount) => {
+    const sizes: number[] = [];
+    const publisher = new JournalPublisher({
+      header: { isObserving: true, kernel: '6.8.0-51', system: 'Debian 12' },
+      showsNames: true,
+      nodeCount: () => nodeCount,
+      publish: (kind, value) => sizes.push(kind.encode(value).length),
+    });
+    const changes = Array.from({ length: 40 }, (_, i) => before(i, 'restarted', `worker-${i}.service`));
+    const seconds = 20 * nodeCount;
+    for (let second = 0; second < seconds; second += seconds / 200) publisher.update([...changes], 1_000 * second);
+    const firstBurstBytes = 4 * journalKind.maxBytes;
+    const bytesPerSecond = ((sizes.reduce((sum, size) => sum + size) - firstBurstBytes) * nodeCount) / seconds;
+    expect(bytesPerSecond).toBeLessThanOrEqual(1_000);
+    expect(bytesPerSecond).toBeGreaterThan(800);
+  },
+);

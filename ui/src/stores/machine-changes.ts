@@ -1,0 +1,24 @@
+/** The journal of one machine, with the marks of the whole network. */
+import { printable } from '@starling/contract';
+import { fetchChanges, isNotFound } from '../api/rest.js';
+import type { PlotTick } from '../domain/chart-content.js';
+import { pageTimeOf } from '../domain/timeline.js';
+import { pageTimeMs } from './clock.js';
+import { usePage } from './page.js';
+import { type Poll, usePoll } from './poll.js';
+
+/** The answer lists the changes oldest first, on the page clock. A journal is short, so all of it is requested. */
+export function useMachineChanges(nodeId: string): Poll<readonly PlotTick[]> {
+  const page = usePage();
+  return usePoll({
+    wanted: () => nodeId,
+    intervalMs: () => 10_000,
+    request: () =>
+      fetchChanges(nodeId, page.from).then(
+        ({ asOf, changes }) =>
+          changes.map(({ time, text }) => ({ atMs: pageTimeOf(time, asOf, pageTimeMs()) ?? 0, text: printable(text) })),
+        // The answering node is too old to know this route.
+        (error: unknown) => (isNotFound(error) ? [] : Promise.reject(error as Error)),
+      ),
+  });
+}
