@@ -1,7 +1,7 @@
 /** Names what uses this machine: in the texts of its conditions, and in a record while somebody watches it. */
 import { existsSync } from 'node:fs';
 import type { Feature } from '../feature.js';
-import { FailedUnits, listFailedUnits } from './failed-units.js';
+import { FailedUnits, listFailedUnits, unmeasuredReading } from './failed-units.js';
 import { ConsumerMonitor } from './monitor.js';
 import { consumersKind, type TopConsumers } from './record.js';
 import { consumerSettings as settings, publishesNames } from './setting.js';
@@ -9,6 +9,10 @@ import { openSystemFiles } from './system-files.js';
 
 /** How long a kill at a limit is reported, unless the rule `out-of-memory` has a time. */
 const defaultKillSeconds = 3_600;
+const offReasons = {
+  auto: 'the node runs in a container and sees only its own processes; mount /proc and /sys of the machine, and set STARLING_HOST_ROOT',
+  false: 'it is switched off',
+} as const;
 
 export const consumersFeature: Feature<typeof settings> = {
   settings,
@@ -17,6 +21,7 @@ export const consumersFeature: Feature<typeof settings> = {
     const monitor = new ConsumerMonitor(openSystemFiles(root), isEnabled);
     const hasSystemd = isEnabled && root === '' && existsSync('/run/systemd/system');
     const units = hasSystemd ? new FailedUnits(listFailedUnits) : null;
+    const notices = isEnabled ? [] : [unmeasuredReading('consumers', offReasons[consumers === 'auto' ? 'auto' : 'false'])];
     let published: TopConsumers | null = null;
     return {
       onReadings: (readings) => {
@@ -27,6 +32,7 @@ export const consumersFeature: Feature<typeof settings> = {
       readings: () => [
         ...monitor.readings(clock.now(), 1_000 * (rule('out-of-memory')?.overSeconds ?? defaultKillSeconds)),
         ...(units?.readings(clock.now().monotonicMs) ?? []),
+        ...notices,
       ],
       explainCondition: (_rule, { name }) => monitor.explain(name, clock.now()),
     };
