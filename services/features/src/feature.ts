@@ -7,6 +7,7 @@ import type { ApiServerProbe } from './cluster-health/api-server.js';
 import type { Rule } from './conditions/rules.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from './history/record.js';
+import type { LongRecap, LongSpan } from './long-history/record.js';
 import type { Cluster } from './machines/cluster.js';
 import type { Links } from './mesh/links.js';
 import type { PolicyInForce } from './policy/policy.js';
@@ -100,6 +101,8 @@ export interface KnownNetwork {
   record<Value>(kind: RecordKind<Value>, node: NodeId): Value | undefined;
   /** Calls `listener` with each new readable record of this kind. */
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void;
+  /** Lets the API show the long history of this machine, which the node does not publish in a large network. */
+  provideOwnLongHistory(read: (span: LongSpan) => LongRecap): void;
   /** The last recap of the node that this one replaces, dated by the clock of this node; null if none is known. */
   predecessor(): { readonly nodeId: NodeId; readonly recap: Recap } | null;
 }

@@ -11,3 +11,4 @@ export { restartsFeature } from './restarts/node.js';
 export { silencesFeature } from './silences/node.js';
 export { revocationsFeature } from './revocations/node.js';
 export { changesFeature } from './changes/node.js';
+export { longHistoryFeature } from './long-history/node.js';

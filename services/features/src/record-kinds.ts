@@ -15,3 +15,6 @@ export { revocationsAppliedKind, revocationsKind } from './revocations/record.js
 export { outagesKind } from './membership/flapping.js';
 export { hostedChecksKind, votesKind } from './checks/record.js';
 export { policyKind, policyStatusKind } from './policy/record.js';
+export { journalKind } from './changes/record.js';
+export { recapDetailKind } from './history/recap-detail.js';
+export { monthKind, yearKind } from './long-history/record.js';

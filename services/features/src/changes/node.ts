@@ -53,7 +53,13 @@ export const changesFeature: Feature<typeof settings> = {
     const observer = new MachineObserver(
       {
         root,
-        facts: () => ({ bootId, kernel, name: self.name, version: self.version, policy: '' }),
+        facts: () => ({
+          bootId,
+          kernel,
+          name: self.name,
+          version: self.version,
+          policy: context.policy()?.version ?? '',
+        }),
         uptimeMs: () => 1_000 * uptime(),
         lists: {
           workloads: () => workloads.list(),

@@ -25,6 +25,8 @@ export interface PublisherOptions {
   readonly publish: FeatureContext['publish'];
   /** From 0 to 1. It keeps nodes that start or fail together from publishing together. */
   readonly phase: number;
+  /** The room that the other records of this node leave for the detail of a recap; unlimited if absent. */
+  readonly roomBytes?: (() => number) | undefined;
 }
 
 export interface PublisherInput {
@@ -86,8 +88,10 @@ export class HistoryPublisher {
   }
 
   #publishRecap(step: number, recap: Recap, isScheduled: boolean): void {
-    const { publish, phase } = this.#options;
-    const detail = recapDetailOf(recap);
+    const { publish, phase, roomBytes } = this.#options;
+    const wanted = recapDetailOf(recap);
+    const lacksRoom = wanted.series.length > 0 && (roomBytes?.() ?? Infinity) < recapDetailKind.maxBytes;
+    const detail = lacksRoom ? { ...wanted, series: [] } : wanted;
     // An empty detail is published once, so that other nodes can drop the previous one.
     const isDetailNeeded = detail.series.length > 0 || this.#hasPublishedDetail;
     this.#hasPublishedDetail = detail.series.length > 0;

@@ -11,7 +11,7 @@ import { IncidentLog } from './incident-log.js';
 import { Recorder } from './recorder.js';
 import { chooseSeries, fullestFileSystems } from './series-choice.js';
 
-export interface HistoryOptions extends Pick<PublisherOptions, 'publish' | 'phase'> {
+export interface HistoryOptions extends Pick<PublisherOptions, 'publish' | 'phase' | 'roomBytes'> {
   readonly files: HistoryFiles;
   readonly clock: { now(): Now };
   /** The last recap of the node that this one replaces, dated by the clock of this node; null if none is known. */
@@ -42,13 +42,13 @@ const maxSearchMs = limits.retentionMs;
 
 /** Never rejects: without the file and a predecessor, the past begins now. */
 export async function openHistory(options: HistoryOptions): Promise<History> {
-  const { clock, predecessor, version, publish, phase } = options;
+  const { clock, predecessor, version, publish, phase, roomBytes } = options;
   const store = new HistoryStore(options.files);
   const saved = await store.read();
   const start = clock.now();
   let recorder = new Recorder(mainMetrics, saved, start);
   let log = new IncidentLog(saved, version, start.wallMs);
-  let publisher = new HistoryPublisher({ publish, phase });
+  let publisher = new HistoryPublisher({ publish, phase, roomBytes });
   /** The last step that publisher and store have seen. A restart supersedes the last recap, so a past goes out at once. */
   let step = saved === null ? 0 : -1;
   let oldNodes = new Set<NodeId>();
@@ -92,7 +92,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     const { nodeId, recap } = found;
     recorder = new Recorder(mainMetrics, { ...recap, predecessor: { nodeId, ownSteps: 0 } }, now);
     log = new IncidentLog(recap, version, Math.round(now.wallMs - now.monotonicMs + start.monotonicMs));
-    publisher = new HistoryPublisher({ publish, phase });
+    publisher = new HistoryPublisher({ publish, phase, roomBytes });
     step = -1;
     selectSeries([]);
   };

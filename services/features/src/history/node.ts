@@ -1,5 +1,6 @@
 import { conditionsKind } from '../conditions/record.js';
 import type { Feature } from '../feature.js';
+import { roomForYieldingRecords } from '../record-room.js';
 import { openHistory } from './history.js';
 import { incrementKind } from './increment.js';
 
@@ -13,6 +14,7 @@ export const historyFeature: Feature = {
       publish,
       // The first byte of the id sets the time of republishing (PROTOCOL 8.8).
       phase: Number.parseInt(self.id.slice(2, 6), 16) / 0x1_0000,
+      roomBytes: () => roomForYieldingRecords({ network, self }),
       clock,
       predecessor: () => network.predecessor(),
       version: self.version,

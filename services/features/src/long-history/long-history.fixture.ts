@@ -20,7 +20,7 @@ export class VirtualMachine {
   wallMs: number;
   monotonicMs = 0;
   nodeCount = 10;
-  otherRecordBytes = 20_000;
+  roomBytes = 70_000;
   custom: readonly string[] = [];
   readonly file = new MemoryFile();
   /** The current records of the node, by the name of their kind. */
@@ -40,7 +40,7 @@ export class VirtualMachine {
       phase: 0.3,
       clock: { now: () => ({ monotonicMs: this.monotonicMs, wallMs: this.wallMs }) },
       nodeCount: () => this.nodeCount,
-      otherRecordBytes: () => this.otherRecordBytes,
+      roomBytes: () => this.roomBytes,
       publish: (kind, value) => {
         const payload = kind.encode(value);
         this.records.set(kind.name, payload);

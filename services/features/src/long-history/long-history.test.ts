@@ -127,7 +127,7 @@ describe('publishing', () => {
   });
 
   it('leaves the room of an origin to its other records', () => {
-    machine.otherRecordBytes = 98_000;
+    machine.roomBytes = 304;
     machine.run(dayMs, 2 * hourMs, () => ['/', '/a', '/b'].map(disk));
     expect(machine.shown('month')?.series).toHaveLength(1);
   });

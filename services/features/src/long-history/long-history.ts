@@ -10,8 +10,8 @@ export interface LongHistoryOptions extends Pick<FeatureContext, 'publish' | 'cl
   /** From 0 to 1. The phase keeps the nodes of a network from publishing together. */
   readonly phase: number;
   readonly nodeCount: () => number;
-  /** The size of all other records that this node publishes at present. */
-  readonly otherRecordBytes: () => number;
+  /** The room that the other records of this node leave for the month and the year together. */
+  readonly roomBytes: () => number;
 }
 
 export const longHistoryFile = {
@@ -29,8 +29,6 @@ const savePeriodMs = hourMs / 2;
 const maxNodes = { toBegin: 200, toContinue: 220 } as const;
 /** A node knows the size of the network this long after its start. */
 const settleMs = 60_000;
-/** The long history takes only the room that the other records of a node leave below this size (PROTOCOL 4.2, 8.8). */
-const maxReportBytes = 98_304;
 const spans = Object.keys(longSpans) as LongSpan[];
 
 interface SavedHistory {
@@ -98,7 +96,7 @@ export class LongHistory {
 
   /** A restart supersedes all records of a node, so a node that shared its history publishes it again at once. */
   #publishIfDue({ monotonicMs, wallMs }: Now): void {
-    const { phase, nodeCount, otherRecordBytes, publish } = this.#options;
+    const { phase, nodeCount, roomBytes, publish } = this.#options;
     const wasShared = this.#isShared;
     if (monotonicMs - this.#startedAtMs >= settleMs)
       this.#isShared = nodeCount() <= (wasShared ? maxNodes.toContinue : maxNodes.toBegin);
@@ -108,7 +106,7 @@ export class LongHistory {
       if (this.#isShared === wasShared && period === this.#publishedPeriods.get(span)) continue;
       this.#publishedPeriods.set(span, period);
       const whole = this.recap(span);
-      const maxBytes = Math.min(maxLongRecapBytes, (maxReportBytes - otherRecordBytes()) / spans.length);
+      const maxBytes = Math.min(maxLongRecapBytes, roomBytes() / spans.length);
       const recap = this.#isShared ? fitLongRecap(whole, maxBytes) : { ...whole, series: [] };
       // An empty record is needed only to replace a record with values.
       if (recap.series.length > 0) this.#spansWithValues.add(span);

@@ -1,0 +1,61 @@
+/**
+ * Answers "is this normal?" with a month and a year of history, without a server.
+ *
+ * Each node keeps means and maxima of its main series in two rings, as RRDtool does: 30 days by 2 hours, and 366 days by
+ * 1 day. It saves the rings in a file, and publishes each as one signed record. Anti-entropy brings these records to
+ * every node, so a node that joins today can draw the year of a machine that died yesterday. Above 200 members the
+ * records would take too much memory on every node, so each node then answers only for its own machine.
+ *
+ *     starling history db-1 --since 1y --csv
+ */
+import { limits, type NodeId } from '@starling/gossip';
+import { checkReadings } from '../checks/readings.js';
+import type { Feature } from '../feature.js';
+import { recapDetailKind } from '../history/recap-detail.js';
+import { roomForYieldingRecords } from '../record-room.js';
+import { LongHistory, longHistoryFile } from './long-history.js';
+import { longKinds, type LongSpan } from './record.js';
+
+const noCustomMetrics: readonly string[] = [];
+
+export const longHistoryFeature: Feature = {
+  start: async (context) => {
+    const { self, network, publish, storage, clock } = context;
+    const history = await LongHistory.open({
+      file: storage(longHistoryFile),
+      phase: Number.parseInt(self.id.slice(6, 10), 16) / 0x1_0000,
+      nodeCount: () => network.nodeCount(),
+      roomBytes: () => roomForYieldingRecords(context) - recapDetailKind.maxBytes,
+      publish,
+      clock,
+    });
+    network.provideOwnLongHistory((span) => history.recap(span));
+
+    // A node without a file may replace a node of the same name. The records of that node arrive one by one.
+    const searchEndMs = clock.now().monotonicMs + limits.retentionMs;
+    const awaitedSpans = new Set<LongSpan>(history.hadFile ? [] : ['month', 'year']);
+    let predecessor: NodeId | undefined;
+    const continuePredecessor = (): void => {
+      if (clock.now().monotonicMs > searchEndMs) return awaitedSpans.clear();
+      predecessor ??= network.predecessor()?.nodeId;
+      for (const span of awaitedSpans) {
+        const recap = predecessor === undefined ? undefined : network.record(longKinds[span], predecessor);
+        if (recap === undefined) continue;
+        awaitedSpans.delete(span);
+        history.adopt(span, recap);
+      }
+    };
+    return {
+      onReadings: (readings, isComplete) => {
+        if (awaitedSpans.size > 0) continuePredecessor();
+        const policy = context.policy();
+        const hasChecks = isComplete && policy !== null && policy.checks.length > 0;
+        history.record(
+          hasChecks ? [...readings, ...checkReadings(context)] : readings,
+          policy?.history ?? noCustomMetrics,
+        );
+      },
+      stop: () => history.save(),
+    };
+  },
+};

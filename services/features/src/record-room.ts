@@ -1,0 +1,18 @@
+/** The room for the records that give way to all others, since the records of one node have a size limit (PROTOCOL 4.2). */
+import { limits } from '@starling/gossip/format';
+import type { FeatureContext } from './feature.js';
+import type { RecordKind } from './record-kind.js';
+import * as listedKinds from './record-kinds.js';
+
+/** These kinds only refine or extend the history, so a node shortens or omits them when it has no room. */
+export const yieldingKinds: readonly string[] = ['recap-detail', 'month', 'year'];
+
+/** Returns the bytes that the other records of this node leave. It encodes them all, so call it rarely. */
+export function roomForYieldingRecords({ network, self }: Pick<FeatureContext, 'network' | 'self'>): number {
+  let bytes = limits.maxOriginBytes - 2 * limits.maxBundleBytes;
+  for (const kind of Object.values<RecordKind>(listedKinds)) {
+    const value = yieldingKinds.includes(kind.name) ? undefined : network.record(kind, self.id);
+    if (value !== undefined) bytes -= kind.encode(value).length;
+  }
+  return bytes;
+}
