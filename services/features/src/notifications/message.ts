@@ -1,5 +1,5 @@
 /** What a receiver gets, and its wording. */
-import { describeGroup, type Finding, resolvedText, timeOf } from '@starling/contract';
+import { describeGroup, type Finding, formatSpan, incidentIdOf, resolvedText, timeOf } from '@starling/contract';
 
 export interface MessageItem {
   readonly finding: Finding;
@@ -12,6 +12,10 @@ export interface MessageItem {
   readonly occurrence?: number | undefined;
   /** Whether an earlier message has announced this occurrence, as when a warning becomes critical. */
   readonly isUpdate?: boolean | undefined;
+  /** How long a resolved problem lasted; absent if this sender did not see its end. */
+  readonly durationSeconds?: number | undefined;
+  /** Whether the finding of a resolved problem has its worst value instead of its last value. */
+  readonly isPeak?: boolean | undefined;
   /** Only in a reminder: the labels of its alert, which may no longer be those that the finding would get. */
   readonly labels?: Readonly<Record<string, string>>;
 }
@@ -61,7 +65,8 @@ const beginnings: Readonly<Record<string, string>> = {
 };
 
 /** Such as `node-4: /data is 97.1 % full, since 14:20 UTC (zone b)`. */
-export function sentenceOf({ finding, status, zone, note }: MessageItem, now: Date): string {
+export function sentenceOf(item: MessageItem, now: Date): string {
+  const { finding, status, zone, note, isPeak, durationSeconds } = item;
   const place =
     zone === undefined || finding.subject.type === 'zone' ? '' : ` (${/^zone\b/i.test(zone) ? zone : `zone ${zone}`})`;
   const sentence = `${describeGroup([finding], now.toISOString())}${place}`;
@@ -69,7 +74,11 @@ export function sentenceOf({ finding, status, zone, note }: MessageItem, now: Da
   const beginning = beginnings[note ?? ''];
   if (beginning !== undefined) return `${beginning}: ${sentence}`;
   const problem = describeGroup([{ ...finding, sentence: finding.text }], now.toISOString());
-  return resolvedText(`${finding.name}${place}`, problem);
+  return [
+    resolvedText(`${finding.name}${place}`, problem),
+    ...(isPeak === true ? ['That was the worst value'] : []),
+    ...(durationSeconds === undefined ? [] : [`The problem lasted ${formatSpan(durationSeconds)}`]),
+  ].join('. ');
 }
 
 /** One escaped line for each problem, as many as fit, and then the number of the others. */
@@ -97,13 +106,18 @@ export function chatTextOf(message: Notification, context: MessageContext, forma
   return [...linesOf(message, context.now, { ...format, maxBytes }), footer].join('\n');
 }
 
-/** The page, with the node selected if the message is about one. Null if the address of the page is not set. */
-export function linkOf({ items }: Pick<Notification, 'items'>, { pageUrl }: MessageContext): string | null {
+/**
+ * Returns the address of the incident if the message is about one problem, and otherwise of its node or of the overview. The
+ * web UI of an earlier release ignores the incident and shows the node. Null if the address of the web UI is not set.
+ */
+export function linkOf({ items }: Pick<Notification, 'items'>, { pageUrl, now }: MessageContext): string | null {
   if (pageUrl === null) return null;
   const url = new URL(pageUrl);
-  const { node } = items[0].finding;
+  const { node, key, since } = items[0].finding;
   if (node !== '' && items.every(({ finding, note }) => finding.node === node && note !== 'removed'))
     url.searchParams.set('node', node);
+  if (items.length === 1 && items[0].note !== 'test')
+    url.searchParams.set('incident', incidentIdOf(key, since === null ? now.getTime() : Date.parse(since)));
   return url.href;
 }
 

@@ -5,6 +5,7 @@
 import { type Finding, printable } from '@starling/contract';
 import type { MemberState, NodeId } from '@starling/gossip';
 import { causeOf } from '../causes.js';
+import { measuredValueOf, withWorstOf } from '../incidents/incident.js';
 import type { MessageItem } from './message.js';
 import {
   type CountsByKey,
@@ -24,6 +25,8 @@ export interface SubjectNode {
 
 export interface NetworkProblems {
   readonly findings: readonly Finding[];
+  /** The present Unix time. */
+  readonly wallMs: number;
   /** Undefined for an unknown node. */
   readonly nodeOf: (node: NodeId) => SubjectNode | undefined;
   /** Adds the present silences to remembered findings. */
@@ -44,6 +47,8 @@ export interface Announcement extends MessageItem {
 export interface KnownProblem {
   /** The newest one. */
   readonly finding: Finding;
+  /** The finding with its worst value; absent while the newest value is the worst. */
+  readonly worst?: Finding | undefined;
   readonly zone?: string | undefined;
   /** The incarnation of its node when the finding was last seen. */
   readonly incarnation?: number | undefined;
@@ -62,6 +67,8 @@ interface Problem {
   /** When people were told of its last beginnings. */
   toldAtMs: readonly number[];
   wasTold: boolean;
+  /** Whether this process has seen the finding. Otherwise the problem may have ended long ago. */
+  wasSeen?: true;
 }
 
 export const notificationTimes = {
@@ -141,7 +148,9 @@ export class NotificationPlan {
     const dueGroups = new Set(waiting.filter(({ dueMs }) => dueMs <= nowMs).map(({ group }) => group));
     const later = waiting.filter(({ group }) => !dueGroups.has(group));
     this.nextDueMs = later.reduce((soonest, { dueMs }) => Math.min(soonest, dueMs), Number.POSITIVE_INFINITY);
-    return waiting.filter(({ group }) => dueGroups.has(group)).map(({ problem }) => this.#announce(problem, network));
+    return waiting
+      .filter(({ group }) => dueGroups.has(group))
+      .map(({ problem }) => this.#announce(problem, network, nowMs));
   }
 
   #add(known: KnownProblem, nowMs: number): Problem {
@@ -166,7 +175,10 @@ export class NotificationPlan {
     const before = existing?.known.finding;
     const wasSilenced = before?.silence !== undefined || existing?.known.wasSilenced === true;
     const want = (key: string): void => void wanted.set(key, wanted.get(key) ?? nowMs);
-    problem.known = known;
+    const isNewOccurrence = problem.state === 'over' && !problem.wasTold;
+    const worst = isNewOccurrence ? finding : withWorstOf(problem.known.worst ?? problem.known.finding, finding);
+    problem.known = worst === finding ? known : { ...known, worst };
+    problem.wasSeen = true;
     this.#setState(problem, 'active', nowMs);
     if (finding.silence !== undefined) {
       if (before?.silence === undefined) this.#counts.reset(keys.unsilenced, nowMs);
@@ -231,13 +243,14 @@ export class NotificationPlan {
     return Math.min(Math.max(sinceMs, this.#lastSuspectAtMs), sinceMs + notificationTimes.maxSuspectWaitMs);
   }
 
-  #announce(problem: Problem, network: NetworkProblems): Announcement {
+  #announce(problem: Problem, network: NetworkProblems, nowMs: number): Announcement {
     const { keys, wanted, known } = problem;
     const { finding, zone } = known;
     if (problem.state === 'over') {
       const told = [keys.begun, keys.critical].filter((key) => this.#counts.isTold(key));
       const note = isRemoved(known, network) ? 'removed' : undefined;
-      return { finding, zone, note, status: 'ended', counts: this.#counts.queue(told, 'ended') };
+      const summary = note === undefined ? summaryOf(problem, network.wallMs - (nowMs - problem.changedAtMs)) : {};
+      return { finding, zone, note, status: 'ended', counts: this.#counts.queue(told, 'ended'), ...summary };
     }
     const isUnsilenced = wanted.has(keys.unsilenced) && !this.#counts.isTold(keys.unsilenced);
     const flaps = !problem.wasTold && problem.toldAtMs.length === flapCount - 1;
@@ -245,6 +258,18 @@ export class NotificationPlan {
     const counts = this.#counts.queue([...wanted.keys()], 'begun');
     return { finding, zone, note, status: 'begun', counts, ...(problem.wasTold && { isUpdate: true }) };
   }
+}
+
+/** Returns the worst value and the duration of a problem that ended at this Unix time. */
+function summaryOf({ known: { finding, worst = finding }, wasSeen }: Problem, endMs: number): Partial<MessageItem> {
+  const durationMs = endMs - Date.parse(finding.since ?? '');
+  // Receivers match the end of an alert with its start by the severity, so the severity stays the last one.
+  const { text, sentence, evidence } = worst;
+  const isPeak = measuredValueOf(worst) !== measuredValueOf(finding);
+  return {
+    ...(isPeak && { finding: { ...finding, text, sentence, evidence }, isPeak }),
+    ...(wasSeen && durationMs >= 0 && { durationSeconds: Math.round(durationMs / 1_000) }),
+  };
 }
 
 /** A finding about a zone or the network does not depend on the state of single nodes. */

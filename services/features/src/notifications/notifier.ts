@@ -188,6 +188,7 @@ export class Notifier {
     const { wallMs } = clock.now();
     const problems = {
       findings: findings().filter((finding) => this.#outlets.some(({ sink }) => isFor(sink, finding))),
+      wallMs,
       rankOf: (cause: string) => this.#turns.rank(cause),
       ...{ nodeOf, withSilences, ruleWindowMs },
     };

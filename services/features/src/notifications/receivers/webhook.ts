@@ -11,18 +11,20 @@ export const webhook: Receiver = {
   mayAnswerWithPage: true,
   request: (message, context) => {
     const { items } = message;
-    const [{ status, finding }] = items;
+    const [{ status, finding: first }] = items;
     const link = linkOf(message, context);
     const lines = linesOf(message, context.now, { maxBytes: 3_500, escape, omitsSeverity: true });
     const listed = items.slice(0, maxFindings);
     const findingsOf = (isSelected: (item: MessageItem) => boolean): object[] =>
-      listed.filter(isSelected).map((item) => ({ ...item.finding, zone: item.zone, note: item.note }));
+      listed
+        .filter(isSelected)
+        .map(({ finding, zone, note, durationSeconds }) => ({ ...finding, zone, note, durationSeconds }));
     return jsonRequest({
       text: [...lines, ...(link === null ? [] : [link])].join('\n'),
       status,
       cluster: context.cluster,
       sender: context.sender,
-      severity: finding.severity,
+      severity: first.severity,
       link,
       findings: findingsOf((item) => item.status === status),
       missed: findingsOf((item) => item.status !== status),
