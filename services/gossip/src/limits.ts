@@ -234,7 +234,7 @@ export const limits = {
   restoreGracePeriods: 60,
   /** Minimum from failed to archived, in protocol periods. */
   minFailedPeriods: 3,
-  /** How long the records of a member that failed or shut down are kept for display, after its last heartbeat. */
+  /** How long the records of a member that failed or shut down are kept after its last heartbeat, while a node without `keeps-absent` is present. */
   failedRetentionMs: 604_800_000,
   /** Members that failed longer than `retentionMs` ago. */
   maxFailedOrigins: 1_024,

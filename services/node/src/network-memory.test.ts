@@ -116,7 +116,7 @@ it.each(['', '{"bundles":', '{}', '{"bundles":[{"createdAtMs":"1","bytes":""}],"
   },
 );
 
-it('publishes dismissals again after a restart, for 7 days', async () => {
+it('publishes dismissals again after a restart, also weeks later', async () => {
   learn(0);
   const memory = await start();
   memory.dismiss([failed.id, toyKey(21, 2).id]);
@@ -125,9 +125,20 @@ it('publishes dismissals again after a restart, for 7 days', async () => {
   await memory.stop();
   await (await start()).stop();
   expect(published()).toEqual([[dismissal], [dismissal]]);
-  vi.setSystemTime(Date.now() + limits.failedRetentionMs);
+  vi.setSystemTime(Date.now() + 4 * limits.failedRetentionMs);
   await start();
-  expect(published().slice(2)).toEqual([[]]);
+  expect(published().slice(2)).toEqual([[dismissal]]);
+});
+
+it.each([
+  ['an hour', hourMs, 1],
+  ['eight days', 192 * hourMs, 0],
+])('restores a machine that died a month ago only after a short stop: %s', async (_name, stoppedMs, restored) => {
+  learn(-720 * hourMs);
+  await (await start()).stop();
+  vi.setSystemTime(Date.now() + stoppedMs);
+  await start();
+  expect(inputs.filter(({ type }) => type === 'records-restored')).toHaveLength(restored);
 });
 
 it('dismisses nodes that were replaced or removed', async () => {

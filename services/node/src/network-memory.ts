@@ -54,6 +54,8 @@ interface Memory {
   readonly dismissals: readonly SavedDismissal[];
   /** The origins of `bundles` that had failed. Earlier releases do not write it. */
   readonly failed?: readonly NodeId[] | undefined;
+  /** When the file was written, Unix time. Earlier releases do not write it. */
+  readonly savedAtMs?: number | undefined;
 }
 
 export const memoryFile = { name: 'nodes.json', maxBytes: 8_000_000, content: 'records of other nodes' } as const;
@@ -97,11 +99,12 @@ export class NetworkMemory {
   /** Call it before the engine starts, so that its first view has the nodes of the last one. Never rejects. */
   async start(): Promise<void> {
     const { file, sampleIntervalMs } = this.#options;
-    const { bundles = [], dismissals = [], failed } = (await file.read(parseMemory)) ?? {};
+    const { bundles = [], dismissals = [], failed, savedAtMs } = (await file.read(parseMemory)) ?? {};
     for (const bundle of bundles) {
       const origin = originOf(bundle);
       this.#unrestored.set(origin, [...(this.#unrestored.get(origin) ?? []), bundle]);
     }
+    this.#dropOutdated(savedAtMs);
     this.#failedBefore = new Set(failed ?? this.#unrestored.keys());
     this.#dismissals = [...dismissals, ...this.#dismissals];
     if (this.#dismissals.length > 0) this.#publishDismissals();
@@ -175,6 +178,14 @@ export class NetworkMemory {
     return !this.#isCatchingUp && this.#budgetLeft >= this.#savedLength;
   }
 
+  /** A node that was off for long cannot know which of its absent nodes have been retired. Its peers tell it the others. */
+  #dropOutdated(savedAtMs = Number.NEGATIVE_INFINITY): void {
+    const oldestMs = this.#options.clock.now().wallMs - limits.failedRetentionMs;
+    if (savedAtMs >= oldestMs) return;
+    for (const [id, bundles] of this.#unrestored)
+      if (bundles.every(({ createdAtMs }) => createdAtMs < oldestMs)) this.#unrestored.delete(id);
+  }
+
   #after(delayMs: number, act: () => void): void {
     const timer = setTimeout(() => {
       this.#timers.delete(timer);
@@ -194,8 +205,8 @@ export class NetworkMemory {
   }
 
   #publishDismissals(): void {
-    const expiredMs = this.#options.clock.now().wallMs - limits.failedRetentionMs;
-    this.#dismissals = this.#dismissals.filter(({ atMs }) => atMs > expiredMs).slice(-limits.maxDismissals);
+    // Dismissals do not expire, since a node that was cut off for weeks still remembers the dismissed nodes.
+    this.#dismissals = this.#dismissals.slice(-limits.maxDismissals);
     const payload = encodeBundleReferences(this.#dismissals);
     this.#options.feed({ type: 'records-submitted', records: [{ kind: kinds.dismissals, payload }] });
   }
@@ -235,7 +246,8 @@ export class NetworkMemory {
   #save(): Promise<void> {
     this.#saveIsDue = this.#haveMembersChanged = false;
     this.#savedAtMs = this.#options.clock.now().monotonicMs;
-    const memory: Memory = { ...this.#nodesToSave(), dismissals: this.#dismissals };
+    const savedAtMs = Math.round(this.#options.clock.now().wallMs);
+    const memory: Memory = { ...this.#nodesToSave(), dismissals: this.#dismissals, savedAtMs };
     const text = `${JSON.stringify(memory)}\n`;
     this.#savedLength = text.length;
     this.#budget.spend(text.length, this.#savedAtMs);
@@ -289,7 +301,7 @@ function originOf(bundle: SavedBundle): NodeId {
 /** @throws Error with a message for people */
 function parseMemory(text: string): Memory {
   const isNumber = (value: unknown) => Number.isSafeInteger(value);
-  const { bundles, dismissals, failed } = JSON.parse(text) as Partial<Memory>;
+  const { bundles, dismissals, failed, savedAtMs } = JSON.parse(text) as Partial<Memory>;
   const isValid =
     Array.isArray(bundles) &&
     bundles.every(({ createdAtMs, bytes }) => isNumber(createdAtMs) && typeof bytes === 'string') &&
@@ -299,5 +311,5 @@ function parseMemory(text: string): Memory {
       ({ nodeId, incarnation, sequence, atMs }) => isNodeId(nodeId) && [incarnation, sequence, atMs].every(isNumber),
     );
   if (!isValid) throw new Error('The file is damaged');
-  return { bundles, dismissals, failed };
+  return { bundles, dismissals, failed, savedAtMs: isNumber(savedAtMs) ? savedAtMs : undefined };
 }

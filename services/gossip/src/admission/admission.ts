@@ -32,6 +32,7 @@ import {
   isHistorical,
   isOwnEarlierBundle,
   plausibleAgeMs,
+  uncappedAgeMs,
   type ReceivedBundle,
 } from './bundle-checks.js';
 import type { CredentialRegistry } from './credential-registry.js';
@@ -116,7 +117,8 @@ export class Admission {
     const decoded = decodeBundle(bytes, id);
     if (!decoded.ok) return this.#reject(received, id, decoded.reason);
     const bundle = decoded.value;
-    const ageMs = plausibleAgeMs(received.ageMs, bundle, origin, this.#context.nowMs);
+    const statedAgeMs = uncappedAgeMs(received.ageMs, bundle, this.#context.now.wallMs);
+    const ageMs = plausibleAgeMs(statedAgeMs, bundle, origin, this.#context.nowMs);
     const arrival = ageMs === received.ageMs ? received : { ...received, ageMs };
     const pending: PendingVerification = {
       arrival,

@@ -45,6 +45,11 @@ export function isHistorical(
   return ageMs > limits.maxSampleAgeMs && (bundle.has(kinds.sample) || bundle.has(kinds.farewell));
 }
 
+/** A message cannot state an age above `maxAgeMs`, so the timestamp gives the age of a bundle that is older (PROTOCOL 7.6). */
+export function uncappedAgeMs(ageMs: number, bundle: DecodedBundle, wallMs: number): number {
+  return ageMs === limits.maxAgeMs ? Math.max(ageMs, wallMs - bundle.timeMs) : ageMs;
+}
+
 /**
  * The age that the peer states, but at most what the timestamps of the origin allow: a bundle dated 5 s after the newest stored
  * one is 5 s younger. So no peer can make a live origin look dead by a false age (PROTOCOL 7.6).
@@ -87,8 +92,7 @@ export function findRejectionReason(
     // A revoked origin is always unknown, because it was removed (PROTOCOL 5.14).
     if (context.revoked.has(bundle.origin, null)) return 'revoked';
     // Check 6. Uses the measured age. Timestamps, even future ones, cause no rejection: clocks may be wrong (PROTOCOL 5.12).
-    const maxAgeMs = isHistorical ? limits.failedRetentionMs : limits.maxSampleAgeMs;
-    if (isReceived && bundle.has(kinds.sample) && ageMs > maxAgeMs) return 'too-old';
+    if (isReceived && !isHistorical && bundle.has(kinds.sample) && ageMs > limits.maxSampleAgeMs) return 'too-old';
     // Check 7.
     if (origins.isForgotten(bundle.origin, bundle.incarnation, bundle.sequence)) return 'departed';
     if (origins.isFull) return 'too-many-origins';

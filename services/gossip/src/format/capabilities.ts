@@ -21,6 +21,8 @@ export const protocolCapabilities = {
   holdsBundles: 'holds-bundles',
   /** The node wakes the network when its API is read, and starts roll calls (PROTOCOL 8.15, 8.16). */
   wakes: 'wakes',
+  /** The node keeps absent members beyond `failedRetentionMs`, and admits their old bundles (PROTOCOL 8.3). */
+  keepsAbsent: 'keeps-absent',
   /** The node may be quiet, and publishes at once when it is woken. */
   quiet: 'quiet',
 } as const;

@@ -11,6 +11,7 @@ import { aliveForMs, limits, untilTickMs } from '../limits.js';
 import type { Context } from '../state/context.js';
 import type { Origin, StoredBundle } from '../state/origin.js';
 import { compareLossReport } from './lost-peers.js';
+import { Retention } from './retention.js';
 
 export interface FailureDetectorListener {
   /** These origins became suspect. Perhaps only their newest bundles are missing here. */
@@ -36,6 +37,7 @@ interface Heartbeat {
 export class FailureDetector {
   readonly #context: Context;
   readonly #listener: FailureDetectorListener;
+  readonly #retention: Retention;
   /** Until then no member becomes suspect, since this process was stalled. */
   #graceUntilMs = 0;
   /** When this node was last without any peer. */
@@ -50,6 +52,7 @@ export class FailureDetector {
   constructor(context: Context, listener: FailureDetectorListener) {
     this.#context = context;
     this.#listener = listener;
+    this.#retention = new Retention(context);
   }
 
   start(): void {
@@ -253,7 +256,7 @@ export class FailureDetector {
         origin.deadlineMs = this.#retainUntil(origin);
         return;
       case 'failed':
-        if (origin.isArchived) return this.#listener.onExpired(origin);
+        if (origin.isArchived) return this.#onRetentionEnded(origin);
         this.#listener.onArchived(origin);
         origin.deadlineMs = this.#retainUntil(origin);
         return;
@@ -274,9 +277,15 @@ export class FailureDetector {
   #onLeftDeadline(origin: Origin): void {
     const farewell = origin.bundles[0];
     origin.deadlineMs = origin.heartbeatCreatedAtMs + limits.failedRetentionMs;
-    if (farewell === undefined || isRetirement(farewell.bundle) || origin.deadlineMs <= this.#context.nowMs)
-      this.#listener.onExpired(origin);
-    else this.#listener.onArchived(origin);
+    if (farewell === undefined || isRetirement(farewell.bundle)) return this.#listener.onExpired(origin);
+    this.#listener.onArchived(origin);
+    if (origin.deadlineMs <= this.#context.nowMs) this.#onRetentionEnded(origin);
+  }
+
+  /** Keeps an absent origin until it is dismissed, unless an older node would reject its bundles in every round of repair. */
+  #onRetentionEnded(origin: Origin): void {
+    if (this.#retention.isLimited()) this.#listener.onExpired(origin);
+    else origin.deadlineMs = this.#context.nowMs + limits.retentionMs;
   }
 
   /**
