@@ -83,6 +83,13 @@ function readBadLink(reader: Reader): FaultyLink[] {
   return fault === undefined ? [] : [{ peer, fault }];
 }
 
+/** The list is optional. Bytes that are no such list belong to a later release. */
+function readMoved(reader: Reader): NodeId[] {
+  const count = reader.remaining > 0 ? reader.u8() : 0;
+  if (count > linkLimits.moved || reader.remaining < count * nodeIdBytes) return [];
+  return Array.from({ length: count }, () => toHex(reader.bytes(nodeIdBytes)));
+}
+
 function encode(report: LinkReport): Uint8Array {
   const writer = new Writer().varint(durationSteps(report.lagMs));
   writeTotals(writer, report);
@@ -111,8 +118,7 @@ function decode(payload: Uint8Array): LinkReport | null {
     ...readTotals(reader),
   }));
   const bad = Array.from({ length: reader.varintUpTo(linkLimits.badLinks) }, () => readBadLink(reader)).flat();
-  const movedCount = reader.remaining > 0 ? reader.u8() : 0;
-  const moved = Array.from({ length: Math.min(movedCount, linkLimits.moved) }, () => toHex(reader.bytes(nodeIdBytes)));
+  const moved = readMoved(reader);
   return reader.failed ? null : { ...totals, lagMs, zones, bad, ...(moved.length > 0 && { moved }) };
 }
 
