@@ -39,6 +39,8 @@ export const paths = {
   gateway: '/v1/gateway',
   /** Gateway only: the connections of its targets. */
   connections: '/v1/connections',
+  /** Gateway only: how the views of its targets differ, as in a partition. */
+  disagreement: '/v1/disagreement',
   /** Gateway only. POST with the token signs a browser in, DELETE signs it out. */
   session: '/v1/session',
   /** Gateway only. */

@@ -20,6 +20,7 @@ export * from './incidents/stored-incidents.js';
 export * from './notifications/record.js';
 export * from './finder.js';
 export { describeRefusal } from './membership/refusals.js';
+export * from './mesh/other-sides.js';
 export { rejectionAdvice } from './membership/rejections.js';
 export { describeRestart } from './restarts/findings.js';
 export * from './restarts/record.js';

@@ -13,6 +13,7 @@ import {
 } from '@starling/contract';
 import { gatewayLimits } from './gateway-limits.js';
 import { sampleOf } from './sample-of.js';
+import { sidesOf } from './sides.js';
 import type { Target } from './target.js';
 
 export interface ComparisonOptions {
@@ -28,6 +29,9 @@ export interface ComparisonOptions {
 
 type ComparedNode = Pick<NodeSummary, 'id' | 'name' | 'state' | 'stateSinceSeconds'>;
 
+/** The most sides of a partition whose findings are passed on. */
+const maxSides = 4;
+
 const isNodesResponse = compileValidator(schemas.nodesResponse);
 
 export class Comparison {
@@ -38,6 +42,7 @@ export class Comparison {
   #other: Target | null = null;
   /** When the nodes may be compared again, on the clock of `performance.now()`. */
   #dueMs = 0;
+  #requested: Promise<Disagreement | null> | null = null;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
@@ -48,6 +53,11 @@ export class Comparison {
 
   get disagreement(): Disagreement | null {
     return this.#disagreement;
+  }
+
+  /** Compares the views now, for a client without a stream. Requests that overlap share one comparison. */
+  request(): Promise<Disagreement | null> {
+    return (this.#requested ??= this.#compareOnce().finally(() => (this.#requested = null)));
   }
 
   stop(): void {
@@ -79,10 +89,24 @@ export class Comparison {
     if (typeof ownDigest !== 'string' || other === undefined) return this.#report(null, null);
     if (own === this.#own && performance.now() < this.#dueMs) return;
     this.#own = own;
-    const [ownView, otherView] = await Promise.all([viewOf(own), viewOf(other)]);
-    if (ownView === null || otherView === null) return this.#report(null, null);
-    this.#dueMs = performance.now() + gatewayLimits.compareNodesIntervalMs * Math.max(1, ownView.nodes.length / 1_000);
-    this.#report(other, disagreementOf({ name: own.name, ...ownView }, { name: other.name, ...otherView }));
+    const { disagreement, nodeCount } = await compareViews([
+      own,
+      other,
+      ...targetsWithNewDigest(asked, digests, [ownDigest, digests[asked.indexOf(other)]]),
+    ]);
+    if (nodeCount === null) return this.#report(null, null);
+    this.#dueMs = performance.now() + gatewayLimits.compareNodesIntervalMs * Math.max(1, nodeCount / 1_000);
+    this.#report(other, disagreement);
+  }
+
+  async #compareOnce(): Promise<Disagreement | null> {
+    const { targets, shown, random } = this.#options;
+    const own = shown();
+    const others = targets.all.filter((target) => target !== own);
+    const asked = sampleOf(others, gatewayLimits.maxConnectionTargets, random);
+    const [ownDigest, ...digests] = await Promise.all([own, ...asked].map(digestOf));
+    const differing = targetsWithNewDigest(asked, digests, [ownDigest]);
+    return differing.length === 0 ? null : (await compareViews([own, ...differing])).disagreement;
   }
 
   #report(other: Target | null, disagreement: Disagreement | null): void {
@@ -93,13 +117,35 @@ export class Comparison {
   }
 }
 
+/** Returns one target for each digest that is not among the known digests. `digests` has the order of `targets`. */
+function targetsWithNewDigest(
+  targets: readonly Target[],
+  digests: readonly (string | null)[],
+  known: readonly (string | null | undefined)[],
+): Target[] {
+  const isNew = (digest: string | null = null, i: number): boolean =>
+    digest !== null && !known.includes(digest) && digests.indexOf(digest) === i;
+  return targets.filter((_, i) => isNew(digests[i], i));
+}
+
+/** Compares the view of the first target with the other views. `nodeCount` is null if there are no two views to compare. */
+async function compareViews(
+  targets: readonly Target[],
+): Promise<{ readonly disagreement: Disagreement | null; readonly nodeCount: number | null }> {
+  const [own, ...answers] = await Promise.all(targets.slice(0, maxSides).map(viewOf));
+  const others = answers.filter((view) => view !== null);
+  if (!own || others.length === 0) return { disagreement: null, nodeCount: null };
+  const found = others.map((other) => disagreementOf(own, other)).find((disagreement) => disagreement !== null);
+  return { disagreement: found ? { ...found, sides: sidesOf([own, ...others]) } : null, nodeCount: own.nodes.length };
+}
+
 async function digestOf(target: Target): Promise<string | null> {
   return (await target.readSelf())?.node.view ?? null;
 }
 
-async function viewOf(target: Target): Promise<NodesResponse | null> {
+async function viewOf(target: Target): Promise<(NodesResponse & { readonly name: string }) | null> {
   const answer = await target.read(paths.nodes);
-  return isNodesResponse(answer) ? (answer as NodesResponse) : null;
+  return isNodesResponse(answer) ? { ...(answer as NodesResponse), name: target.name } : null;
 }
 
 interface ComparedView {

@@ -178,6 +178,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     { schema: { querystring } },
     connectionCollector(targets, () => performance.now()),
   );
+  app.get(paths.disagreement, { schema: { querystring } }, async () => ({ disagreement: await comparison.request() }));
   app.get(paths.trust, { schema: { querystring } }, (): TrustResponse => certificates.roots.toResponse());
   addProxy(app, selectedBy, failover);
   addStreamRoute(httpApp, {

@@ -32,7 +32,7 @@ it('requests the targets once, and then follows the updates of the gateway', asy
   expect(targets()).toEqual(['node-1', 'node-3']);
 });
 
-it('says that a missing zone is running while the gateway sees one of its nodes report', () => {
+it('says that a missing zone is cut off while the gateway sees one of its nodes report', () => {
   rig = new NetworkRig();
   const nodes = [nodeOf(0), nodeOf(1, { state: 'failed' }), nodeOf(2, { state: 'failed' })];
   const zone = findingOf('', 'zone-unreachable:b', {
@@ -41,15 +41,24 @@ it('says that a missing zone is running while the gateway sees one of its nodes 
     phrases: ['is cut off or down', 'are cut off or down'],
   });
   rig.receive(JSON.stringify({ ...snapshotOf(nodes), findings: [zone] }));
-  const headlineIfRunning = (name: string) => {
-    const differences = [{ shownState: 'failed', otherState: 'alive', count: 1, names: [name] }];
-    const disagreement = { shown: 'node-0', other: name, since: '2026-11-24T12:00:00Z', total: 1, differences };
+  const headlineIfRunning = (number: number) => {
+    const sides = [{ name: 'far', reporting: [idOf(number)], findings: [] }];
+    const disagreement = {
+      shown: 'node-0',
+      other: 'far',
+      since: '2026-11-24T12:00:00Z',
+      total: 1,
+      differences: [],
+      sides,
+    };
     rig.receive(JSON.stringify({ type: 'disagreement', disagreement }));
     return headlineOf(nodes, rig.network.findings.value, String);
   };
-  expect(headlineIfRunning('node-9')).toBe('The network needs attention: b is cut off or down.');
-  expect(headlineIfRunning('node-2')).toBe('The network needs attention: b is running but cut off.');
-  expect(rig.network.attention.value).toMatchObject([{ title: 'b is running but cut off', text: 'both are missing' }]);
+  expect(headlineIfRunning(9)).toBe('The network needs attention: b is cut off or down.');
+  expect(headlineIfRunning(2)).toBe('The network needs attention: b is cut off.');
+  expect(rig.network.attention.value).toMatchObject([
+    { title: 'b is cut off', text: 'node-2 is running, but out of reach of node-0' },
+  ]);
 });
 
 it('reports a node that is no longer a target as unreachable', async () => {

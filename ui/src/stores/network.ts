@@ -16,7 +16,7 @@ import {
   type ShallowRef,
 } from 'vue';
 import { type Finding, sortFindings } from '@starling/contract';
-import { findingsOf } from '@starling/features';
+import { findingsOf, withOtherSides } from '@starling/features';
 import type { Disagreement, Fallback, GatewayStatus, StreamMessage, UpstreamStatus } from '@starling/contract';
 import { fetchGateway, fetchNodesAt, noAnswerText } from '../api/rest.js';
 import { openStream, type Stream } from '../api/stream.js';
@@ -36,7 +36,6 @@ import {
 import { usefulLabels } from '../domain/node-groups.js';
 import { matcher } from '../domain/node-rows.js';
 import { stabilizeRoutes, type StableRoute } from '../domain/routes.js';
-import { withRunningZones } from '../domain/running-zones.js';
 import { listTargets, type TargetOption } from '../domain/targets.js';
 import { type DatedEvent, emptyTimeline, withEvents, withSnapshotEvents, type Timeline } from '../domain/timeline.js';
 import { ongoingProblems, timelineEntries, type TimelineEntry } from '../domain/timeline-entries.js';
@@ -279,9 +278,12 @@ export function provideNetwork(): Network {
       ? fallback.value?.shown || target.value || 'the designated node'
       : nameOf(newest.value, newest.value.asOf.node),
   );
-  const presentFindings = computed(() =>
-    withRunningZones(findingsIn(newest.value), disagreement.value, (id) => newest.value?.nodes.get(id)?.node.name),
-  );
+  const presentFindings = computed(() => {
+    const { value: now } = newest;
+    if (now === null || disagreement.value === null) return findingsIn(now);
+    const snapshot = { asOf: now.asOf, nodes: [...now.nodes.values()].map(({ node }) => node) };
+    return sortFindings(withOtherSides(findingsIn(now), snapshot, disagreement.value));
+  });
   const findings = computed(() => (view.value === newest.value ? presentFindings.value : findingsIn(view.value)));
   const findingsByNode = computed(() => {
     const byNode = new Map<string, Finding[]>();

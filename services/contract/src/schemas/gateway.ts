@@ -1,5 +1,6 @@
 /** JSON Schemas of what the gateway itself sends. */
 import { object } from '../object-schema.js';
+import { finding } from './finding.js';
 import { nodeId } from './node.js';
 import { peer } from './peers.js';
 
@@ -63,21 +64,48 @@ export const fallbackMessage = object({ type: { const: 'fallback' }, fallback: c
 const comparedState = { type: 'string', enum: ['alive', 'suspect', 'failed', 'left', 'unknown'] } as const;
 
 /** Two targets have different views: one sees nodes as alive or suspect that the other does not. */
-export const disagreement = object({
-  shown: { type: 'string', description: 'Name of the target that is shown by default' },
-  other: { type: 'string', description: 'Name of the target with another view' },
-  since: { type: 'string', format: 'date-time' },
-  total: { type: 'integer', description: 'Number of nodes about which they disagree' },
-  differences: {
-    type: 'array',
-    items: object({
-      shownState: comparedState,
-      otherState: comparedState,
-      count: { type: 'integer' },
-      names: { type: 'array', items: { type: 'string' }, maxItems: 5 },
-    }),
-    description: 'The nodes by their states in the two views',
+export const disagreement = object(
+  {
+    shown: { type: 'string', description: 'Name of the target that is shown by default' },
+    other: { type: 'string', description: 'Name of the target with another view' },
+    since: { type: 'string', format: 'date-time' },
+    total: { type: 'integer', description: 'Number of nodes about which they disagree' },
+    differences: {
+      type: 'array',
+      items: object({
+        shownState: comparedState,
+        otherState: comparedState,
+        count: { type: 'integer' },
+        names: { type: 'array', items: { type: 'string' }, maxItems: 5 },
+      }),
+      description: 'The nodes by their states in the two views',
+    },
+    sides: {
+      type: 'array',
+      items: object({
+        name: { type: 'string', description: 'Name of a target on this side' },
+        reporting: {
+          type: 'array',
+          items: nodeId,
+          description: 'The nodes that report on this side, but not on all sides',
+        },
+        findings: {
+          type: 'array',
+          items: finding,
+          maxItems: 1_000,
+          description: 'The worst findings of this side about nodes that do not report on all sides',
+        },
+      }),
+      description:
+        'One entry for each different view, at most four. The first entry is the view that is shown by default',
+    },
   },
+  ['sides'],
+);
+
+/** Gateway only. */
+export const disagreementResponse = object({
+  disagreement: { anyOf: [disagreement, { type: 'null' }], description: 'Null while the targets that answer agree' },
 });
 
 /** Gateway to browser: null when all views agree again. */

@@ -54,6 +54,7 @@ describe('the API over mutual TLS', () => {
       paths.stream,
       paths.gateway,
       paths.connections,
+      paths.disagreement,
       paths.session,
       paths.trust,
     ]);

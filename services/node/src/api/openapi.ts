@@ -44,6 +44,13 @@ const gatewayPaths = {
       responses: { 200: success(schemas.connectionsResponse) },
     },
   },
+  [paths.disagreement]: {
+    get: {
+      operationId: 'getDisagreement',
+      summary: 'Gateway only: how the views of its targets differ, with the findings of each side of a partition',
+      responses: { 200: success(schemas.disagreementResponse) },
+    },
+  },
   [paths.session]: {
     get: {
       operationId: 'getSession',

@@ -1,0 +1,63 @@
+import { type Finding, headlineOf, type NodeStatus, sortFindings } from '@starling/contract';
+import { expect, it } from 'vitest';
+import { sidesOf } from '../../../gateway/src/sides.js';
+import { finderViewOf } from '../finder.js';
+import { findingsOf } from '../status-findings.js';
+import { mergeMissingZones } from './findings.js';
+import { withOtherSides } from './other-sides.js';
+
+const splitAt = '2026-12-22T14:00:00Z';
+const full = { id: 'filesystem-full:/', severity: 'critical', since: splitAt, text: '/ is 99.0 % full' };
+
+/** Hosts 1 to 3 are split from hosts 4 to 6. After the split, host-5 has died and host-6 has filled its disk. */
+function viewOf(viewer: 1 | 4, hasZones: boolean) {
+  const nodes = [1, 2, 3, 4, 5, 6].map((number) => {
+    const isNear = number < 4 === viewer < 4;
+    const labels = hasZones ? { zone: number < 4 ? 'zone-a' : 'zone-b' } : {};
+    const node = { id: `${number}`, name: `host-${number}`, labels, incarnation: 1, sequence: isNear ? 90 : 50 };
+    if (!isNear) return { ...node, state: 'failed', missingSince: splitAt };
+    if (number === 5) return { ...node, state: 'failed', missingSince: '2026-12-22T14:05:00Z' };
+    return { ...node, state: 'alive', ...(number === 6 && { conditions: [full] }) };
+  }) as NodeStatus[];
+  const view = { name: `host-${viewer}`, asOf: { node: `${viewer}`, name: `host-${viewer}`, time: splitAt }, nodes };
+  return { ...view, findings: mergeMissingZones(findingsOf(view), finderViewOf(view)) };
+}
+
+function joinedFindings(viewer: 1 | 4, hasZones: boolean): Finding[] {
+  const view = viewOf(viewer, hasZones);
+  const sides = sidesOf([viewOf(1, hasZones), viewOf(4, hasZones)]);
+  const disagreement = { shown: 'host-1', other: 'host-4', since: splitAt, total: 5, differences: [], sides };
+  return sortFindings(withOtherSides(view.findings, view, disagreement));
+}
+
+const sentencesOf = (findings: readonly Finding[]) => findings.map(({ sentence }) => sentence).sort();
+
+it('a gateway that reaches both sides of a partition shows the death and the full disk on the far side', () => {
+  const findings = joinedFindings(1, true);
+  expect(sentencesOf(findings)).toEqual([
+    'host-5: missing',
+    'host-6: / is 99.0 % full',
+    'zone-b is cut off: host-4 and host-6 are running, but out of reach of host-1',
+  ]);
+  expect(headlineOf(viewOf(1, true).nodes, findings, () => 'noon')).toBe(
+    'The network needs attention (since noon): zone-b is cut off. ' +
+      '2 of 6 nodes need attention (since noon): host-6 has a full disk and host-5 is missing.',
+  );
+});
+
+it('the view of the far side gets no finding twice, and none about itself from the near side', () => {
+  expect(sentencesOf(joinedFindings(4, true))).toEqual([
+    'host-5: missing',
+    'host-6: / is 99.0 % full',
+    'zone-a is cut off: host-1, host-2 and host-3 are running, but out of reach of host-4',
+  ]);
+});
+
+it('without zones, a host that runs on the far side is cut off, and only the dead host is missing', () => {
+  expect(sentencesOf(joinedFindings(1, false))).toEqual([
+    'host-4: running, but cut off from host-1',
+    'host-5: missing',
+    'host-6: / is 99.0 % full',
+    'host-6: running, but cut off from host-1',
+  ]);
+});

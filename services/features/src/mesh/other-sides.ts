@@ -1,0 +1,73 @@
+/**
+ * In a partition, a node sees the nodes of the other side as missing and knows nothing of their problems. A gateway that
+ * reaches both sides passes on what each side reports, and the web UI and `starling status` join the findings here.
+ */
+import { type Disagreement, type Finding, listOf, type NodeStatus } from '@starling/contract';
+import { causeOf, isAbsence } from '../causes.js';
+import { finderViewOf, type NetworkSnapshot, withText } from '../finder.js';
+
+type Side = NonNullable<Disagreement['sides']>[number];
+
+/** Returns the ids of the nodes that do not report in this view, but on another side of the partition. */
+export function runningElsewhere(view: NetworkSnapshot, disagreement: Disagreement | null): ReadonlySet<string> {
+  const reporting = new Set(otherSidesOf(view, disagreement).flatMap((side) => side.reporting));
+  return new Set(view.nodes.flatMap(({ id, state }) => (reporting.has(id) && isUnreached(state) ? id : [])));
+}
+
+/** Adds the findings of the other sides to the findings of the view, and rewords the absences of nodes that run. Not sorted. */
+export function withOtherSides(
+  findings: readonly Finding[],
+  view: NetworkSnapshot,
+  disagreement: Disagreement | null,
+): readonly Finding[] {
+  const sides = otherSidesOf(view, disagreement);
+  if (sides.length === 0) return findings;
+  const running = runningElsewhere(view, disagreement);
+  const { nameOf } = finderViewOf(view);
+  const own = findings.flatMap((finding) => rewordIfRunning(finding, running, nameOf(view.asOf.node), nameOf));
+  const byKey = new Map(own.map((finding) => [finding.key, finding]));
+  const states = new Map(view.nodes.map(({ id, state }) => [id, state]));
+  const isNews = (finding: Finding): boolean =>
+    finding.subject.nodes.every((id) =>
+      isAbsence(finding) && finding.cause !== 'crash-loop'
+        ? isUnreached(states.get(id)) && !running.has(id)
+        : states.get(id) !== 'alive',
+    );
+  for (const finding of sides.flatMap((side) => side.findings).filter(isNews)) {
+    const known = byKey.get(finding.key);
+    if (known === undefined || hasNewerRecord(finding, known)) byKey.set(finding.key, finding);
+  }
+  return [...byKey.values()];
+}
+
+/** The web UI may show the view of a node on any side. */
+function otherSidesOf({ asOf }: NetworkSnapshot, disagreement: Disagreement | null): readonly Side[] {
+  return disagreement?.sides?.filter(({ reporting }) => !reporting.includes(asOf.node)) ?? [];
+}
+
+function isUnreached(state: NodeStatus['state'] | undefined): boolean {
+  return state === 'suspect' || state === 'failed';
+}
+
+/** The side that heard from an absent node last knows best when and why the node stopped. */
+function hasNewerRecord({ evidence: a }: Finding, { evidence: b }: Finding): boolean {
+  return (Number(a['incarnation']) - Number(b['incarnation']) || Number(a['sequence']) - Number(b['sequence'])) > 0;
+}
+
+function rewordIfRunning(
+  finding: Finding,
+  running: ReadonlySet<string>,
+  viewer: string,
+  nameOf: (node: string) => string,
+): Finding[] {
+  const nodes = finding.subject.nodes.filter((id) => running.has(id));
+  if (nodes.length === 0) return [finding];
+  if (finding.cause === 'silent') return [];
+  const [phrase, pluralPhrase] = causeOf('cut-off').phrases;
+  if (finding.cause === 'missing')
+    return [withText({ ...finding, cause: 'cut-off', phrase, pluralPhrase }, `running, but cut off from ${viewer}`)];
+  if (finding.cause !== 'zone-unreachable') return [finding];
+  const names = listOf(nodes.map(nameOf).sort());
+  const text = `${finding.name} ${phrase}: ${names} ${nodes.length === 1 ? 'is' : 'are'} running, but out of reach of ${viewer}`;
+  return [withText({ ...finding, phrase, pluralPhrase }, text)];
+}

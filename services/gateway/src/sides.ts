@@ -1,0 +1,24 @@
+/** What each side of a partition knows that another side may lack. */
+import { type Disagreement, type Finding, type NodeStatus, schemas } from '@starling/contract';
+
+export interface SideView {
+  /** The name of the target. */
+  readonly name: string;
+  readonly nodes: readonly Pick<NodeStatus, 'id' | 'state'>[];
+  /** The worst findings come first. A node that is too old to compute findings omits them. */
+  readonly findings?: readonly Finding[] | undefined;
+}
+
+/** Returns, for each view, the nodes that do not report in all views but do in this view, and the findings about such nodes. */
+export function sidesOf(views: readonly SideView[]): NonNullable<Disagreement['sides']> {
+  const { maxItems } = schemas.disagreement.properties.sides.items.properties.findings;
+  const alive = views.map(({ nodes }) => new Set(nodes.flatMap(({ id, state }) => (state === 'alive' ? id : []))));
+  const isAliveEverywhere = (id: string): boolean => alive.every((ids) => ids.has(id));
+  return views.map(({ name, findings = [] }, i) => ({
+    name,
+    reporting: [...(alive[i] ?? [])].filter((id) => !isAliveEverywhere(id)),
+    findings: findings
+      .filter(({ subject: { nodes } }) => nodes.length > 0 && !nodes.some(isAliveEverywhere))
+      .slice(0, maxItems),
+  }));
+}
