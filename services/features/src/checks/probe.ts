@@ -70,8 +70,10 @@ export function probe(check: Check, options: ProbeOptions): Promise<ProbeResult>
 class Probe {
   readonly #check: Check;
   readonly #options: ProbeOptions;
-  /** Aborted when the probe ends, which closes its sockets. */
+  /** Aborted when the probe ends, which cancels its DNS queries. */
   readonly #end = new AbortController();
+  /** A TLS socket closes its TCP socket. Destroying the TCP socket first, in a callback of TLS, crashes Node.js 20. */
+  #socket: Socket | null = null;
   #step: keyof typeof steps = 'dns';
   #status = 0;
   #certificate: CertificateDates | null = null;
@@ -90,6 +92,7 @@ class Probe {
     const outcome = await Promise.race([this.#probeTarget().catch((error) => this.#outcomeOf(error)), timeout]);
     clearTimeout(timer);
     this.#end.abort();
+    this.#socket?.destroy();
     const durationMs = Math.round(performance.now() - startedAtMs);
     return { outcome, status: this.#status, durationMs, certificate: this.#certificate };
   }
@@ -165,7 +168,7 @@ class Probe {
   }
 
   #whenReady(socket: Socket, event: 'connect' | 'secureConnect'): Promise<void> {
-    this.#end.signal.addEventListener('abort', () => socket.destroy());
+    this.#socket = socket;
     return new Promise((resolve, reject) => socket.once(event, resolve).on('error', reject));
   }
 

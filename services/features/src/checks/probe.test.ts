@@ -1,0 +1,207 @@
+/** Every probe goes to a server on loopback that the test has started. No name is sent to a resolver of the machine. */
+import { createSocket } from 'node:dgram';
+import { createServer as createHttpServer, type RequestListener } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { createSecureContext } from 'node:tls';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { createTestAuthority, type LeafOptions } from '../../../../test/support/authority.js';
+import { validPolicy } from '../policy/policy.fixture.js';
+import { maxBodyBytes, probe, type ProbeOptions } from './probe.js';
+import type { ProbeResult } from './record.js';
+
+const authority = await createTestAuthority();
+const trusted = createSecureContext({ ca: authority.root });
+const dayMs = 86_400_000;
+
+async function run(definition: object, changes: Partial<ProbeOptions> = {}): Promise<ProbeResult> {
+  const [check] = (await validPolicy({ checks: { test: { timeout: '30s', ...definition } } })).checks;
+  return probe(check!, {
+    userAgent: 'Starling/test',
+    secureContext: () => trusted,
+    resolveHost: async () => ['127.0.0.1'],
+    isAllowedAddress: () => true,
+    ...changes,
+  });
+}
+const outcomeOf = async (...args: Parameters<typeof run>) => (await run(...args)).outcome;
+
+async function listen(server: Server): Promise<string> {
+  const sockets: Socket[] = [];
+  server.on('connection', (socket) => sockets.push(socket.on('error', () => undefined)));
+  onTestFinished(() => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+const serve = async (listener: RequestListener) => `http://${await listen(createHttpServer(listener))}`;
+
+describe('HTTP', () => {
+  it('a probe sends one GET with the name, the path and the query of the URL, on a new connection each time', async () => {
+    const requests: string[] = [];
+    const ports = new Set<number | undefined>();
+    const origin = await serve(({ method, url, headers, socket }, response) => {
+      requests.push(`${method} ${headers.host?.split(':')[0]} ${url} ${headers['user-agent']}`);
+      ports.add(socket.remotePort);
+      response.writeHead(204).end();
+    });
+    const url = `${origin.replace('127.0.0.1', 'Shop.test')}/health?deep=1#top`;
+    expect([await run({ url }), await run({ url })]).toMatchObject(Array(2).fill({ outcome: 'passed', status: 204 }));
+    expect(requests).toEqual(Array(2).fill('GET shop.test /health?deep=1 Starling/test'));
+    expect(ports.size).toBe(2);
+  });
+
+  it('only the listed statuses pass', async () => {
+    const origin = await serve(({ url = '' }, response) => response.writeHead(Number(url.slice(1))).end());
+    expect(await run({ url: `${origin}/502` })).toMatchObject({ outcome: 'wrong-status', status: 502 });
+    expect(await outcomeOf({ url: `${origin}/401`, status: [200, 401] })).toBe('passed');
+    expect(await outcomeOf({ url: `${origin}/200`, status: 401 })).toBe('wrong-status');
+  });
+
+  it('a redirect is followed only on request, at most five times, and only to HTTP', async () => {
+    const paths: string[] = [];
+    const origin = await serve(({ url = '' }, response) => {
+      paths.push(url);
+      const location = { '/old': '/new', '/loop': '/loop', '/file': 'file:///missing' }[url];
+      response.writeHead(location === undefined ? 200 : 302, { ...(location && { location }) }).end();
+    });
+    expect(await run({ url: `${origin}/old` })).toMatchObject({ outcome: 'wrong-status', status: 302 });
+    expect(await outcomeOf({ url: `${origin}/old`, redirects: true })).toBe('passed');
+    expect(await outcomeOf({ url: `${origin}/file`, redirects: true })).toBe('bad-redirect');
+    expect(await outcomeOf({ url: `${origin}/loop`, redirects: true })).toBe('bad-redirect');
+    expect(paths).toEqual(['/old', '/old', '/new', '/file', ...Array<string>(6).fill('/loop')]);
+  });
+
+  it('the text is found across chunks, and only in the first mebibyte of an endless body', async () => {
+    const origin = await serve(({ url }, response) => {
+      response.write('x'.repeat(url === '/late' ? maxBodyBytes - 2 : 10));
+      response.write('grü');
+      response.write('n');
+    });
+    expect(await outcomeOf({ url: origin, contains: 'grün' })).toBe('passed');
+    expect(await outcomeOf({ url: `${origin}/late`, contains: 'grün' })).toBe('content-missing');
+  });
+
+  it('a server that hangs, closes or speaks another protocol fails in the phase of the status', async () => {
+    const outcomeFrom = async (onSocket: (socket: Socket) => void, timeout = '30s') =>
+      outcomeOf({ url: `http://${await listen(createServer(onSocket))}`, timeout });
+    expect(await outcomeFrom(() => undefined, '500ms')).toMatch(/^(response|connect)-timeout$/);
+    expect(await outcomeFrom((socket) => socket.end())).toBe('no-http');
+    expect(await outcomeFrom((socket) => socket.write('SSH-2.0-test\r\n'))).toBe('no-http');
+  });
+
+  it('a body that breaks off fails in the phase of the content', async () => {
+    const answer = 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf';
+    const address = await listen(createServer((socket) => socket.once('data', () => socket.end(answer))));
+    expect(await outcomeOf({ url: `http://${address}`, contains: 'ok' })).toBe('content-cut');
+  });
+});
+
+describe('connections', () => {
+  it('a TCP check passes while the server listens, and is refused after the server has closed', async () => {
+    const server = createServer();
+    const url = `tcp://${await listen(server)}`;
+    expect(await outcomeOf({ url })).toBe('passed');
+    server.close();
+    expect(await outcomeOf({ url })).toBe('refused');
+  });
+
+  it('a probe asks the guard after each resolution, also after a redirect', async () => {
+    const paths: string[] = [];
+    const origin = await serve(({ url = '' }, response) => {
+      paths.push(url);
+      response.writeHead(302, { location: '/second' }).end();
+    });
+    const answers = [true, false];
+    const guard = { isAllowedAddress: () => answers.shift() ?? false };
+    expect(await outcomeOf({ url: `${origin}/first`, redirects: true }, guard)).toBe('address-forbidden');
+    expect(paths).toEqual(['/first']);
+  });
+
+  it.each([
+    ['ENOTFOUND', 'name-unknown'],
+    ['ESERVFAIL', 'dns-failed'],
+    ['EMFILE', 'pending'],
+  ])('the resolver error %s gives the outcome %s', async (code, outcome) => {
+    const resolveHost = () => Promise.reject(Object.assign(new Error(code), { code }));
+    expect(await outcomeOf({ url: 'http://shop.test' }, { resolveHost })).toBe(outcome);
+  });
+
+  it('a resolver that never answers ends with the timeout of the check', async () => {
+    const resolveHost = () => new Promise<never>(() => undefined);
+    expect(await outcomeOf({ url: 'http://shop.test', timeout: '10ms' }, { resolveHost })).toBe('dns-timeout');
+  });
+});
+
+describe('TLS', () => {
+  const wholeSeconds = (days: number) => new Date(1_000 * Math.floor((Date.now() + days * dayMs) / 1_000));
+  async function serveTls(options: LeafOptions, issuer = authority) {
+    const requests: unknown[] = [];
+    const leaf = await issuer.issue([], { ips: ['127.0.0.1'], ...options });
+    const server = createHttpsServer(leaf, ({ url }, response) => response.end(String(requests.push(url))));
+    return { address: await listen(server), requests, server };
+  }
+
+  it('a valid certificate passes with its dates, and a renewed certificate is seen at once', async () => {
+    const [first, second] = [wholeSeconds(0.1), wholeSeconds(0.2)];
+    const { address, server } = await serveTls({ notAfter: first });
+    const expected = (notAfter: Date) => ({ outcome: 'passed', certificate: { notAfterMs: notAfter.getTime() } });
+    expect(await run({ url: `https://${address}`, contains: '1' })).toMatchObject(expected(first));
+    server.setSecureContext(await authority.issue([], { ips: ['127.0.0.1'], notAfter: second }));
+    expect(await run({ url: `tls://${address}` })).toMatchObject(expected(second));
+  });
+
+  it('an issuer that ends before the server certificate gives the date', async () => {
+    const { address } = await serveTls({ notAfter: wholeSeconds(90) });
+    expect((await run({ url: `tls://${address}` })).certificate?.notAfterMs).toBeLessThan(Date.now() + 2 * dayMs);
+  });
+
+  it('an expired certificate fails with its date, and gets no request', async () => {
+    const notAfter = wholeSeconds(-2);
+    const { address, requests } = await serveTls({ notBefore: wholeSeconds(-90), notAfter });
+    expect(await run({ url: `https://${address}` })).toMatchObject({
+      outcome: 'certificate-expired',
+      certificate: { notAfterMs: notAfter.getTime() },
+    });
+    expect(requests).toEqual([]);
+  });
+
+  it('a certificate of another CA or for another name fails, and so does a server without TLS', async () => {
+    const foreign = await serveTls({}, await createTestAuthority('Other root'));
+    expect(await outcomeOf({ url: `https://${foreign.address}` })).toBe('certificate-untrusted');
+    const misnamed = await serveTls({ ips: ['127.0.0.2'] });
+    expect(await outcomeOf({ url: `https://${misnamed.address}` })).toBe('certificate-name');
+    expect([...foreign.requests, ...misnamed.requests]).toEqual([]);
+    const plain = await serve((_, response) => response.end());
+    expect(await outcomeOf({ url: plain.replace('http', 'https') })).toBe('tls-failed');
+  });
+});
+
+describe('DNS', () => {
+  /** Answers `shop.test` with 10.0.0.17, `broken.test` with SERVFAIL, `mute.test` not at all, and others with NXDOMAIN. */
+  async function serveDns(): Promise<string> {
+    const socket = createSocket('udp4').on('message', (query, { port, address }) => {
+      if (query.includes('mute')) return;
+      const question = query.subarray(12, query.indexOf(0, 12) + 5);
+      const isKnown = query.includes('shop');
+      const code = isKnown ? 0 : query.includes('broken') ? 2 : 3;
+      const header = [...query.subarray(0, 2), 0x81, 0x80 | code, 0, 1, 0, Number(isKnown), 0, 0, 0, 0];
+      const answer = isKnown ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 60, 0, 4, 10, 0, 0, 17] : [];
+      socket.send(Uint8Array.of(...header, ...question, ...answer), port, address);
+    });
+    onTestFinished(() => void socket.close());
+    await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
+    return `dns://127.0.0.1:${socket.address().port}`;
+  }
+
+  it('a DNS check tells a right answer from a wrong one, an unknown name, a failure and silence', async () => {
+    const server = await serveDns();
+    expect(await outcomeOf({ url: `${server}/shop.test`, contains: '10.0.0.17' })).toBe('passed');
+    expect(await outcomeOf({ url: `${server}/shop.test`, contains: '10.0.0.1' })).toBe('content-missing');
+    expect(await outcomeOf({ url: `${server}/other.test` })).toBe('name-unknown');
+    expect(await outcomeOf({ url: `${server}/broken.test` })).toBe('dns-failed');
+    expect(await outcomeOf({ url: `${server}/mute.test`, timeout: '50ms' })).toBe('dns-timeout');
+  });
+});
