@@ -56,6 +56,8 @@ export class OwnChecks {
       earlierVoteOf: (check) => this.#earlierVoteOf(check),
       onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
     });
+    // The record must be in the first bundle: a machine that has just returned still explains the failure of its checks.
+    this.#publishHostedChecks();
     // The saved results do not count as votes. Their certificate dates keep a warning from resolving during the restart.
     if (saved !== null && saved.votes.length > 0 && policy() !== null)
       publish(votesKind, { ...saved, votes: saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const })) });
@@ -112,7 +114,7 @@ export class OwnChecks {
   }
 
   #publishHostedChecks(): void {
-    const checks = (this.#policy?.checks ?? []).filter(({ target }) => /^[\d.]+$|:/.test(target.host));
+    const checks = (this.#options.policy()?.checks ?? []).filter(({ target }) => /^[\d.]+$|:/.test(target.host));
     const addresses = checks.length === 0 ? [] : this.#options.ownAddresses().map(canonicalIp);
     const hosted = checks.filter(({ target }) => addresses.includes(canonicalIp(target.host))).map(({ id }) => id);
     if (isDeepStrictEqual(hosted, this.#hostedChecks)) return;
