@@ -3,7 +3,9 @@
  * and archives with Node.js inside, images as OCI archives, the chart, a list of the packages in each image (SBOM) and checksums. It publishes nothing, and prints the
  * commands that do.
  *
- *     npm run release -- --registry ghcr.io/example
+ *     npm run release -- --registry ghcr.io/example --platforms linux/amd64,linux/arm64 --tag v0.2.0
+ *
+ * Without `--platforms`, the images are for the CPU of this machine. `--tag` only checks that a git tag names the version.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -14,7 +16,13 @@ import { parseArgs } from 'node:util';
 import { buildPackages } from './services/cli/packaging/build.mjs';
 import { fail, requirePackages, root, step } from './services/cli/setup.mjs';
 
-const { values } = parseArgs({ options: { registry: { type: 'string', default: 'localhost' } } });
+const { values } = parseArgs({
+  options: {
+    registry: { type: 'string', default: 'localhost' },
+    platforms: { type: 'string' },
+    tag: { type: 'string' },
+  },
+});
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
 /** Target in the Dockerfile, and the workspace with its packages. */
 const images = { node: 'services/node', ui: 'services/gateway' };
@@ -52,12 +60,16 @@ To publish it:
 ${Object.keys(images)
   .map(
     (target) =>
-      `  skopeo copy oci-archive:release/starling-${target}-${version}.oci.tar docker://${values.registry}/starling-${target}:${version}\n`,
+      `  skopeo copy --all oci-archive:release/starling-${target}-${version}.oci.tar docker://${values.registry}/starling-${target}:${version}\n`,
   )
   .join('')}  helm push release/starling-${version}.tgz oci://${values.registry}/charts
 `);
 
 function requireRelease() {
+  if (values.tag !== undefined && values.tag !== `v${version}`)
+    fail(`The tag ${values.tag} does not name the version in package.json. Push the tag v${version} instead.`);
+  if (values.platforms?.split(',').some((platform) => !['linux/amd64', 'linux/arm64'].includes(platform)))
+    fail(`--platforms takes linux/amd64, linux/arm64, or both with a comma between, not "${values.platforms}".`);
   for (const field of [`version: ${version}`, `appVersion: "${version}"`])
     if (!chart.split('\n').includes(field))
       fail(`charts/starling/Chart.yaml lacks "${field}", the version in package.json.`);
@@ -70,6 +82,11 @@ function requireRelease() {
 }
 
 function buildWithDocker(target, name, file) {
+  if (values.platforms !== undefined) {
+    const options = [`--platform=${values.platforms}`, '--provenance=false', `--output=type=oci,dest=${file}`];
+    step(`Building ${name}`, 'docker', ['buildx', 'build', ...options, `--target=${target}`, `--tag=${name}`, '.']);
+    return;
+  }
   step(`Building ${name}`, 'docker', ['build', '--quiet', `--target=${target}`, `--tag=${name}`, '.']);
   // Since version 25, this is an OCI layout.
   step(`Saving ${file}`, 'docker', ['save', `--output=${file}`, name]);
@@ -77,6 +94,14 @@ function buildWithDocker(target, name, file) {
 
 function buildWithBuildah(target, name, file) {
   const options = ['--quiet', '--layers', '--pull=false', '--network=host'];
+  if (values.platforms !== undefined) {
+    // A manifest of an earlier run would keep its images.
+    spawnSync('buildah', ['manifest', 'rm', name], { stdio: 'ignore' });
+    const platforms = [`--platform=${values.platforms}`, `--manifest=${name}`];
+    step(`Building ${name}`, 'buildah', ['build', ...options, ...platforms, `--target=${target}`, '.']);
+    step(`Saving ${file}`, 'buildah', ['manifest', 'push', '--quiet', '--all', name, `oci-archive:${file}:${version}`]);
+    return;
+  }
   step(`Building ${name}`, 'buildah', ['build', ...options, `--target=${target}`, `--tag=${name}`, '.']);
   step(`Saving ${file}`, 'buildah', ['push', '--quiet', name, `oci-archive:${file}:${version}`]);
 }

@@ -5,6 +5,7 @@
 #
 # The images are pushed to REGISTRY, such as registry.example.com/team. Clusters of kind, k3d and minikube need none, nor do those
 # that share the images of Docker. NAMESPACE (starling) and BUILDER (docker; also podman) can be set.
+# The images are built for the CPUs of the cluster's machines, or for PLATFORMS, such as linux/amd64,linux/arm64.
 set -euo pipefail
 root=$(dirname "${BASH_SOURCE[0]}")/..
 namespace=${NAMESPACE:-starling} builder=${BUILDER:-docker} registry=localhost
@@ -15,6 +16,24 @@ for program in "$builder" kubectl helm; do command -v "$program" >/dev/null || f
 context=$(kubectl config current-context)
 [[ $registry != localhost || $context =~ ^(kind-|k3d-|(minikube|docker-desktop|rancher-desktop|orbstack|colima)$) ]] ||
   fail "The cluster $context must pull the images from a registry. Name one: $0 registry.example.com/team"
+
+cluster_platforms() { # prints those of linux/amd64 and linux/arm64 that the cluster has, separated by a comma
+  local architectures architecture supported=()
+  architectures=$(kubectl get nodes --selector kubernetes.io/os=linux \
+    --output 'jsonpath={range .items[*]}{.status.nodeInfo.architecture}{"\n"}{end}') && [ -n "$architectures" ] ||
+    fail "The machines of $context cannot be listed. Name their CPUs: PLATFORMS=linux/amd64,linux/arm64 $0 ..."
+  for architecture in $(sort -u <<<"$architectures"); do
+    case $architecture in
+      amd64 | arm64) supported+=("linux/$architecture") ;;
+      *) echo "Starling has no image for $architecture, so machines with that CPU get no node." >&2 ;;
+    esac
+  done
+  [ ${#supported[@]} -gt 0 ] || fail "The cluster $context has no machine with amd64 or arm64."
+  (IFS=,; echo "${supported[*]}")
+}
+platforms=${PLATFORMS:-$(cluster_platforms)}
+[[ $registry != localhost || $platforms != *,* ]] ||
+  fail "Images for several CPUs ($platforms) need a registry. Name one: $0 registry.example.com/team"
 
 archive=$(mktemp)
 trap 'rm -f "$archive"' EXIT
@@ -27,12 +46,26 @@ deliver() { # image
   esac
 }
 
+build_failed() {
+  fail "The image $1 could not be built for $platforms, so nothing was installed. For a CPU other than that of this computer,
+$builder needs QEMU; for several CPUs, Docker needs buildx: https://docs.docker.com/build/building/multi-platform/"
+}
+build_and_deliver() { # target image
+  local options=(--platform "$platforms" --target "$1")
+  if [[ $platforms != *,* ]]; then
+    "$builder" build "${options[@]}" --tag "$2" "$root" || build_failed "$2"
+    deliver "$2"
+  elif [[ $builder == *podman ]]; then
+    "$builder" build "${options[@]}" --manifest "$2" "$root" || build_failed "$2"
+    "$builder" manifest push --all "$2" "docker://$2"
+  else
+    "$builder" buildx build "${options[@]}" --tag "$2" --push "$root" || build_failed "$2"
+  fi
+}
+
 # A new tag each time, because machines do not pull a tag that they have.
 tag=$(sed -n 's/^appVersion: "\(.*\)"/\1/p' "$root/charts/starling/Chart.yaml")-$(date -u +%Y%m%d%H%M%S)
-for target in node ui; do
-  "$builder" build --target $target --tag "$registry/starling-$target:$tag" "$root"
-  deliver "$registry/starling-$target:$tag"
-done
+for target in node ui; do build_and_deliver $target "$registry/starling-$target:$tag"; done
 
 kubectl get namespace "$namespace" >/dev/null 2>&1 || kubectl create namespace "$namespace"
 kubectl label namespace "$namespace" --overwrite pod-security.kubernetes.io/enforce=privileged
