@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   selector:
     matchLabels:
@@ -32,7 +32,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   selector:
     matchLabels:
@@ -56,7 +56,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   groups:
     - name: "starling.starling"
@@ -194,7 +194,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
     grafana_dashboard: "1"
 data:
   starling.json: |

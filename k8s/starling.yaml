@@ -16,7 +16,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 description: A full machine must still have its node, and evict it last.
 # The highest value below the classes of Kubernetes itself, which some providers reserve by a quota.
 value: 1000000000
@@ -31,7 +31,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   podSelector:
     matchLabels:
@@ -66,7 +66,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 # Only the container that needs the token mounts it.
 automountServiceAccountToken: false
 ---
@@ -81,7 +81,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 data:
   targets: "*=https://starling-gossip.starling.svc.cluster.local:9741"
 ---
@@ -94,7 +94,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   # Zone and pool of the own machine. Three nodes also watch which machines exist, are being removed or are not ready.
   - apiGroups: [""]
@@ -114,7 +114,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -134,7 +134,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   - apiGroups: [cert-manager.io]
     resources: [certificaterequests]
@@ -159,7 +159,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   # On how many machines a node should run.
   - apiGroups: [apps]
@@ -181,7 +181,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -201,7 +201,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -222,7 +222,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   clusterIP: None
   # Nodes must find each other before they are ready.
@@ -247,7 +247,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   ipFamilyPolicy: SingleStack
   ipFamilies: [IPv4]
@@ -271,7 +271,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   type: ClusterIP
   ipFamilyPolicy: SingleStack
@@ -296,7 +296,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   minReadySeconds: 0
   revisionHistoryLimit: 5
@@ -342,7 +342,7 @@ spec:
       initContainers:
         # The kubelet creates the directory for root, and a volume of the type hostPath ignores fsGroup.
         - name: identity
-          image: localhost/starling-node:0.1.0
+          image: localhost/starling-node:0.2.0
           imagePullPolicy: IfNotPresent
           command: [chown, "1000:1000", /var/lib/starling]
           securityContext:
@@ -360,7 +360,7 @@ spec:
         # The group 0 may enter the folders of the kubelet. The user differs from that of the node, which therefore cannot use this process.
         - name: mount-helper
           restartPolicy: Always
-          image: localhost/starling-node:0.1.0
+          image: localhost/starling-node:0.2.0
           imagePullPolicy: IfNotPresent
           command: [node, --max-semi-space-size=1, --input-type=module, --eval]
           args:
@@ -413,7 +413,7 @@ spec:
             - {name: machine, mountPath: /host, readOnly: true, mountPropagation: HostToContainer}
       containers:
         - name: node
-          image: localhost/starling-node:0.1.0
+          image: localhost/starling-node:0.2.0
           imagePullPolicy: IfNotPresent
           # `kubectl describe pod` then shows the last line of a node that cannot start, which has the reason.
           terminationMessagePolicy: FallbackToLogsOnError
@@ -567,7 +567,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   replicas: 1
   revisionHistoryLimit: 5
@@ -600,7 +600,7 @@ spec:
         kubernetes.io/os: linux
       containers:
         - name: ui
-          image: localhost/starling-ui:0.1.0
+          image: localhost/starling-ui:0.2.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -684,7 +684,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   secretName: "starling-ca-a"
   isCA: true
@@ -713,7 +713,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   secretName: "starling-anchor-a"
   dnsNames: [anchor.invalid]
@@ -738,7 +738,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   secretName: "starling-ui-tls"
   uris:
@@ -765,7 +765,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   selfSigned: {}
 ---
@@ -779,7 +779,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   ca:
     secretName: "starling-ca-a"
@@ -793,7 +793,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -856,7 +856,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -921,7 +921,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   policyName: "starling.starling-certificate-requests"
   validationActions: [Deny]
@@ -939,7 +939,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   policyName: "starling.starling-authority"
   validationActions: [Deny]

@@ -14,6 +14,7 @@ export * from './printable.js';
 export * from './problems.js';
 export * from './quantities.js';
 export * from './tcp-reasons.js';
+export * from './versions.js';
 export * from './zones.js';
 export { differenceTexts, disagreementText, fallbackText } from './viewpoints.js';
 export { compileValidator } from './schema-validator.js';

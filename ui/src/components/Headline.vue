@@ -7,6 +7,7 @@ import { summarizeAges } from '../domain/network-view.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import Hint from './Hint.vue';
+import MixedVersions from './MixedVersions.vue';
 
 const network = useNetwork();
 const page = usePage();
@@ -35,6 +36,7 @@ const age = computed(() => {
         {{ parts[0] }}<span class="causes">{{ parts[1] }}</span>
       </h1>
     </div>
+    <MixedVersions />
     <span class="secondary age">{{ age }}</span>
     <Hint />
   </div>

@@ -2,11 +2,13 @@
 import {
   compareNames,
   describeGroup,
+  describeMixedVersions,
   fallbackText,
   type Finding,
   formatSpan,
   type GatewayStatus,
   groupByCause,
+  groupByVersion,
   headlineOf,
   listOf,
   type NodeSummary,
@@ -79,11 +81,13 @@ export function formatStatus(
   ]);
   const sorted = [...nodes].sort(compareNames);
   const omitted = Math.max(0, nodes.length - rows);
+  const versions = describeMixedVersions(groupByVersion(nodes));
   return [
     `${headlineOf(nodes, findings, (iso) => timeOf(iso, asOf.time))}\n`,
     ...(attention.length === 0 ? [] : ['\n', ...attention]),
     `\n${tableOf(sorted.slice(0, rows))}`,
     omitted === 0 ? '' : `... and ${omitted} more (--all shows them)\n`,
+    versions === null ? '' : `\n${versions}\n`,
     `\nAs seen by ${printable(asOf.name)} at ${printable(asOf.time)}; ${agreement.agreeing} of ${agreement.total} views agree\n`,
   ].join('');
 }

@@ -1,0 +1,44 @@
+/** Which versions of Starling the nodes run, so that an operator sees which nodes still need an upgrade. */
+import { listOf } from './finding-text.js';
+import { printable } from './printable.js';
+import type { NodeSummary } from './types.js';
+
+export interface VersionGroup {
+  readonly version: string;
+  /** The names of the nodes that run the version. */
+  readonly names: readonly string[];
+}
+
+/** The number of versions that a sentence names. Each node states its own version, so there could be thousands. */
+const maxNamedVersions = 4;
+const collator = new Intl.Collator('en', { numeric: true });
+
+/**
+ * Groups the running nodes by version, newest version first. Absent nodes do not count, since nobody knows with which
+ * version they will return. Neither do nodes whose version has not arrived yet.
+ */
+export function groupByVersion(nodes: readonly Pick<NodeSummary, 'name' | 'state' | 'version'>[]): VersionGroup[] {
+  const namesByVersion = new Map<string, string[]>();
+  for (const { name, state, version } of nodes) {
+    if (version === '' || state === 'failed' || state === 'left') continue;
+    const names = namesByVersion.get(version) ?? [];
+    names.push(name);
+    namesByVersion.set(version, names);
+  }
+  return [...namesByVersion]
+    .map(([version, names]) => ({ version, names }))
+    .sort((a, b) => collator.compare(b.version, a.version));
+}
+
+/** Returns `Versions are mixed: 0.2.0 on 8 nodes; 0.1.0 on web-1 and web-2.`, or null unless the versions differ. */
+export function describeMixedVersions(groups: readonly VersionGroup[]): string | null {
+  if (groups.length < 2) return null;
+  const parts = groups.slice(0, maxNamedVersions).map(({ version, names }, position) => {
+    // The nodes with an older version are named, since they need the upgrade.
+    const isCounted = position === 0 && names.length > 1;
+    return `${version} on ${isCounted ? `${names.length.toLocaleString('en')} nodes` : listOf([...names].sort(collator.compare))}`;
+  });
+  const omitted = groups.length - parts.length;
+  if (omitted > 0) parts.push(`and ${omitted} more`);
+  return printable(`Versions are mixed: ${parts.join('; ')}.`);
+}

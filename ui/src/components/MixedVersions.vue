@@ -1,0 +1,26 @@
+<script setup lang="ts">
+/** Says that the nodes run different versions. A click searches for the nodes that lack the newest version. */
+import { describeMixedVersions, groupByVersion } from '@starling/contract';
+import { computed } from 'vue';
+import { useNetwork } from '../stores/network.js';
+import { usePage } from '../stores/page.js';
+
+const network = useNetwork();
+const page = usePage();
+
+const groups = computed(() => groupByVersion([...(network.view.value?.nodes.values() ?? [])].map(({ node }) => node)));
+const sentence = computed(() => describeMixedVersions(groups.value));
+</script>
+
+<template>
+  <button
+    v-if="sentence !== null"
+    type="button"
+    class="link"
+    data-testid="mixed-versions"
+    :title="`${sentence} Click to show the older nodes.`"
+    @click="page.search = `-${groups[0]?.version}`"
+  >
+    {{ groups.length }} versions
+  </button>
+</template>
