@@ -2,6 +2,7 @@
 export { clusterHealthFeature } from './cluster-health/node.js';
 export { conditionsFeature } from './conditions/node.js';
 export { consumersFeature } from './consumers/node.js';
+export { containersFeature } from './containers/node.js';
 export { historyFeature } from './history/node.js';
 export { machinesFeature } from './machines/node.js';
 export { membershipFeature } from './membership/node.js';
