@@ -7,5 +7,6 @@ node:
   # The machines share one kernel with all other tests.
   rules: { cpu-busy: false, io-pressure: false, memory-pressure: false }
 ui:
+  replicas: 1
   livenessProbe: { timeoutSeconds: 30 }
   nodeSelector: { kubernetes.io/hostname: node-1 }

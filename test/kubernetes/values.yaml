@@ -6,6 +6,7 @@ node:
     requests: { cpu: 50m, memory: 64Mi }
     limits: { memory: 384Mi }
 ui:
+  replicas: 1
   resources:
     requests: { cpu: 50m, memory: 64Mi }
     limits: { memory: 256Mi }

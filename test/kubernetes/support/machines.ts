@@ -4,7 +4,10 @@ import { kubectl, run } from './kubectl.js';
 const tool = process.env['STARLING_TEST_CLUSTER'];
 export const machinesSkipReason = tool === undefined ? ' (skipped: STARLING_TEST_CLUSTER is not set)' : '';
 
-export async function machine(verb: 'add' | 'shutdown' | 'remove' | 'run', ...args: string[]): Promise<string> {
+export async function machine(
+  verb: 'add' | 'start' | 'stop' | 'shutdown' | 'remove' | 'run',
+  ...args: string[]
+): Promise<string> {
   const { status, stdout, stderr } = await run(tool ?? '', ['machine', verb, ...args]);
   if (status !== 0) throw new Error(`machine ${verb} ${args.join(' ')}: ${stderr}`);
   return stdout;

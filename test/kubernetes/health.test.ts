@@ -1,0 +1,340 @@
+/**
+ * Faults of DNS, Services, the API server and cert-manager, on one installation of the default DaemonSet. These faults would
+ * hit every other test, so ci.sh runs this file alone. The file leaves the cluster with node-1 to node-3 in working order.
+ */
+import { join } from 'node:path';
+import type { Finding, NodesResponse } from '@starling/contract';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type Chat, openChat } from './support/chat.js';
+import {
+  blockApiServer,
+  bypassKubeProxy,
+  dropDns,
+  fillDisk,
+  type Repair,
+  stopDeployments,
+  stopForwarding,
+} from './support/cluster-faults.js';
+import { chart, helm, kubectl, list, type Pod, run } from './support/kubectl.js';
+import { apply, machine, machinesSkipReason, shopPod } from './support/machines.js';
+import { type Forward, portForward } from './support/port-forward.js';
+import { release, removeNamespace, waitForRollout } from './support/release.js';
+import { waitUntil } from './support/wait-until.js';
+
+const namespace = 'starling-health';
+const isAlone = process.env['STARLING_TEST_ALONE'] === 'true';
+const skipReason = machinesSkipReason || (isAlone ? '' : ' (skipped: STARLING_TEST_ALONE is not true)');
+const three = ['node-1', 'node-2', 'node-3'];
+const repairs: Repair[] = [];
+const addedMachines: string[] = [];
+let chat: Chat;
+let forward: Forward | undefined;
+
+const inNamespace = (...args: string[]) => kubectl(['--namespace', namespace, ...args]);
+const until = (what: string, findMissing: () => Promise<string | null>) => waitUntil(what, findMissing, 180_000);
+
+async function stage(fault: Promise<Repair>): Promise<Repair> {
+  const repair = await fault;
+  repairs.push(repair);
+  return repair;
+}
+
+async function addMachine(name: string): Promise<void> {
+  addedMachines.push(name);
+  await machine('add', name);
+}
+
+async function podOn(name: string, component = 'node'): Promise<Pod> {
+  const selectors = [
+    '--selector',
+    `app.kubernetes.io/component=${component}`,
+    '--field-selector',
+    `spec.nodeName=${name}`,
+  ];
+  const [pod] = await list<Pod>('pods', namespace, ...selectors);
+  if (pod === undefined) throw new Error(`no pod on ${name}`);
+  return pod;
+}
+
+/** Asks the web UI on node-1. */
+async function network(): Promise<Required<NodesResponse>> {
+  if (forward === undefined) {
+    const opened = await portForward(namespace, (await podOn('node-1', 'ui')).metadata.name, 8080);
+    if (forward === undefined) forward = opened;
+    else opened.close();
+  }
+  const used = forward;
+  const answer = await fetch(`${used.origin}/v1/nodes`, { signal: AbortSignal.timeout(15_000) }).catch(
+    (error: unknown) => {
+      // kubectl ends at the first connection that fails.
+      used.close();
+      if (forward === used) forward = undefined;
+      throw error;
+    },
+  );
+  if (!answer.ok) throw new Error(`${answer.status} ${await answer.text()}`);
+  return (await answer.json()) as Required<NodesResponse>;
+}
+
+/** Waits until the findings that match `about` are exactly one, with this sentence, and returns that finding. */
+async function untilOnly(about: (finding: Finding) => boolean, sentence: RegExp): Promise<Finding | undefined> {
+  let found: Finding[] = [];
+  await until(`the finding ${sentence}`, async () => {
+    const { findings } = await network();
+    found = findings.filter(about);
+    return found.length === 1 && sentence.test(found[0]?.sentence ?? '')
+      ? null
+      : findings.map((finding) => finding.sentence).join(' | ');
+  });
+  return found[0];
+}
+
+const ofCause = (wanted: string) => (finding: Finding) => finding.cause === wanted;
+const ofProbes = (name: string) => (finding: Finding) =>
+  finding.name === name && /^cluster-|^machine-not-ready/.test(finding.cause);
+
+function untilMessage(message: RegExp): Promise<number> {
+  return until(`the message ${message}`, async () =>
+    chat.texts.some((text) => message.test(text)) ? null : chat.texts.join(' | '),
+  );
+}
+
+/** Waits until these nodes are alive, and every probe of each works. */
+function untilHealthy(names: readonly string[]): Promise<number> {
+  return until(`all probes of ${names.join()} work`, async () => {
+    const { nodes, findings } = await network();
+    const works = (name: string): boolean => {
+      const node = nodes.find((candidate) => candidate.name === name && candidate.state === 'alive');
+      const probes = Object.entries(node?.values ?? {}).filter(([id]) =>
+        id.startsWith('starling.kubernetes.probe.failing'),
+      );
+      return probes.length === 3 && probes.every(([, value]) => value === 0);
+    };
+    const left = [
+      ...names.filter((name) => !works(name)),
+      ...findings.flatMap(({ cause }) => (cause.startsWith('cluster-') ? cause : [])),
+    ];
+    return left.length === 0 ? null : left.join();
+  });
+}
+
+/** Returns the address of the chat with a host name that only cluster DNS knows. */
+async function nameChat(): Promise<string> {
+  const url = new URL(chat.url);
+  const metadata = { name: 'chat', namespace, labels: { 'kubernetes.io/service-name': 'chat' } };
+  const ports = [{ port: Number(url.port) }];
+  await apply(
+    { apiVersion: 'v1', kind: 'Service', metadata, spec: { clusterIP: 'None', ports } },
+    {
+      apiVersion: 'discovery.k8s.io/v1',
+      kind: 'EndpointSlice',
+      metadata,
+      addressType: 'IPv4',
+      ports,
+      endpoints: [{ addresses: [url.hostname] }],
+    },
+  );
+  url.hostname = `chat.${namespace}.svc.cluster.local`;
+  return url.href;
+}
+
+function setCondition(name: string, type: string, status: string): Promise<string> {
+  const patch = JSON.stringify({ status: { conditions: [{ type, status, reason: 'Test' }] } });
+  return kubectl(['patch', 'node', name, '--subresource', 'status', '--patch', patch]);
+}
+
+describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`, () => {
+  beforeAll(async () => {
+    chat = await openChat();
+    await apply(...[namespace, 'shop'].map((name) => ({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } })));
+    const values = [
+      '--values',
+      join(import.meta.dirname, 'health.yaml'),
+      '--set',
+      `node.notify.addresses={${await nameChat()}}`,
+    ];
+    await helm(['install', release, chart, '--namespace', namespace, ...values]);
+    await waitForRollout(namespace, `deployment/${release}-ui`);
+    await untilHealthy(three);
+    await apply(
+      shopPod('crasher', 'node-1', 'exit 1'),
+      shopPod('slow', 'node-1', 'while :; do :; done', { resources: { limits: { cpu: '10m' } } }),
+    );
+  });
+
+  afterAll(async () => {
+    forward?.close();
+    chat?.close();
+    for (const repair of repairs.reverse()) await repair().catch(() => undefined);
+    await Promise.all(addedMachines.map((name) => machine('remove', name).catch(() => undefined)));
+    await Promise.all([removeNamespace(namespace), removeNamespace('shop')]);
+  });
+
+  it('a rolling restart of CoreDNS, a short outage of the API server and a new machine cause no notification', async () => {
+    const repair = await stage(blockApiServer('machine*', 'reject with tcp reset'));
+    await until('a probe has failed', async () => {
+      const records = await fetch(`${forward?.origin}/v1/nodes/node-1/records/cluster-health`);
+      return (await records.text()).includes('"failing"') ? null : 'none has';
+    });
+    await repair();
+    const template = {
+      metadata: { annotations: { restartedAt: new Date().toISOString() } },
+      spec: { nodeSelector: { 'kubernetes.io/hostname': 'node-1' } },
+    };
+    await kubectl([
+      '--namespace',
+      'kube-system',
+      'patch',
+      'deployment',
+      'coredns',
+      '--patch',
+      JSON.stringify({ spec: { template } }),
+    ]);
+    await Promise.all([waitForRollout('kube-system', 'deployment/coredns'), addMachine('new-1')]);
+    await untilHealthy([...three, 'new-1']);
+    expect(
+      chat.texts.filter((text) => /DNS|resolve names|API server|Service addr|not monitored|Kubernetes/.test(text)),
+    ).toEqual([]);
+  });
+
+  describe.concurrent('with a different fault on each machine', () => {
+    it('the pods of one machine have no DNS', async () => {
+      const repair = await stage(dropDns('node-2'));
+      await untilOnly(ofProbes('node-2'), /^node-2: pods cannot resolve names; the other machines can$/);
+      await untilMessage(/node-2.*pods cannot resolve names/);
+      await repair();
+    });
+
+    it('a machine without the rules of kube-proxy has one finding, and none about DNS', async () => {
+      const repair = await stage(bypassKubeProxy('node-3'));
+      await untilOnly(ofProbes('node-3'), /^node-3: Service addresses do not work/);
+      await untilMessage(/node-3.*Service addresses do not work/);
+      await repair();
+    });
+
+    it('a condition of node-problem-detector is a finding', async () => {
+      await setCondition('node-1', 'KernelDeadlock', 'True');
+      const repair = await stage(Promise.resolve(() => setCondition('node-1', 'KernelDeadlock', 'False')));
+      await untilOnly(
+        ({ id }) => id === 'machine-condition:KernelDeadlock',
+        /^node-1: Kubernetes reports KernelDeadlock$/,
+      );
+      await repair();
+    });
+
+    it('a filling disk is reported before the evictions, and the node outlasts the workloads', async () => {
+      const before = await podOn('new-1');
+      await apply(shopPod('victim', 'new-1', 'sleep 3600'));
+      await kubectl(['--namespace', 'shop', 'wait', 'pod/victim', '--for=condition=Ready', '--timeout=120s']);
+      await fillDisk('new-1', 0.83);
+      await untilOnly(ofCause('kubelet-disk'), /^new-1: \/var\/lib is 8[234](\.\d)? % full/);
+      // The kubelets of this cluster evict at 99 %, after they have deleted unused images.
+      await until('the workload is evicted', async () => {
+        await fillDisk('new-1', 0.998);
+        const reason = await kubectl([
+          '--namespace',
+          'shop',
+          'get',
+          'pod',
+          'victim',
+          '--output',
+          'jsonpath={.status.reason}',
+        ]);
+        return reason === 'Evicted' ? null : 'it runs';
+      });
+      await untilOnly(({ id }) => id === 'machine-condition:DiskPressure', /^new-1: Kubernetes reports DiskPressure/);
+      const evicted = await untilOnly(ofCause('pod-evicted'), /^new-1: the kubelet has evicted shop\/victim$/);
+      expect(evicted?.isQuiet).toBe(true);
+      const { metadata, status } = await podOn('new-1');
+      expect([metadata.uid, status.phase]).toEqual([before.metadata.uid, 'Running']);
+    });
+
+    it('a new machine that gets no certificate names cert-manager', async () => {
+      const repair = await stage(stopDeployments('cert-manager'));
+      await addMachine('new-2');
+      await untilOnly(
+        ofCause('machine-without-node'),
+        /^new-2: not monitored: its pod gets no certificate from cert-manager$/,
+      );
+      await Promise.all([machine('remove', 'new-2'), repair()]);
+    });
+  });
+
+  it('a crashing and a throttled container are shown with their machine, without a notification', async () => {
+    await untilOnly(ofCause('container-crash-loop'), /^node-1: .*shop\/crasher \(main\).* in a loop$/);
+    await untilOnly(ofCause('container-throttled'), /^node-1: shop\/slow is throttled/);
+    expect(chat.texts.filter((text) => /in a loop|throttled|has evicted/.test(text))).toEqual([]);
+    await untilHealthy(three);
+  });
+
+  describe.concurrent('while CoreDNS is down and node-3 has lost the API server', () => {
+    it('the web UI names DNS, a receiver with a host name gets the message, and a replaced pod rejoins', async () => {
+      const repair = await stage(stopDeployments('kube-system', 'coredns'));
+      await untilOnly(ofCause('cluster-dns'), /^cluster DNS fails on all machines$/);
+      await untilMessage(/cluster DNS fails on/);
+      const before = (await network()).nodes.find(({ name }) => name === 'node-2');
+      const kill = 'for p in /proc/[0-9]*; do grep -qs "dist/main[.]js" $p/cmdline && kill -9 ${p#/proc/}; done';
+      await Promise.all([
+        inNamespace('delete', 'pod', (await podOn('node-2')).metadata.name),
+        run('kubectl', [
+          '--namespace',
+          namespace,
+          'exec',
+          (await podOn('node-1', 'ui')).metadata.name,
+          '--',
+          'sh',
+          '-c',
+          kill,
+        ]),
+      ]);
+      await until('the restarted web UI shows that node-2 is back', async () => {
+        const { state, incarnation = 0 } = (await network()).nodes.find(({ id }) => id === before?.id) ?? {};
+        return state === 'alive' && incarnation > (before?.incarnation ?? 0) ? null : `${state}`;
+      });
+      expect((await podOn('node-1', 'ui')).status.containerStatuses?.[0]?.restartCount).toBeGreaterThan(0);
+      await repair();
+    });
+
+    it('the machine that is NotReady has one finding, with its cause', async () => {
+      const repair = await stage(blockApiServer('machine3', 'drop'));
+      await untilOnly(
+        ({ name, id }) => name === 'node-3' && id === 'machine-not-ready',
+        /^node-3: runs, but Kubernetes reports NotReady: it cannot reach the API server$/,
+      );
+      await repair();
+    });
+  });
+
+  it('an API server that no machine reaches is one finding', async () => {
+    await untilHealthy(three);
+    const repair = await stage(blockApiServer('machine*', 'reject with tcp reset'));
+    await untilOnly(ofCause('cluster-api-server'), /^the API server is unavailable to all machines$/);
+    await repair();
+  });
+
+  it('a machine with a broken pod network is up according to Kubernetes', async () => {
+    const repair = await stage(stopForwarding('node-2'));
+    await untilOnly(ofCause('missing'), /^node-2: up according to Kubernetes, but its pods are unreachable$/);
+    await repair();
+  });
+
+  it('the other web UI, and the command in any pod, answer when the machine of a web UI has died', async () => {
+    await machine('stop', 'node-2');
+    await stage(Promise.resolve(() => machine('start', 'node-2')));
+    forward?.close();
+    forward = undefined;
+    await untilOnly(ofCause('missing'), /^node-2: /);
+    for (const { metadata } of [await podOn('node-3'), await podOn('node-1', 'ui')]) {
+      const { status, stdout, stderr } = await run('kubectl', [
+        '--namespace',
+        namespace,
+        'exec',
+        metadata.name,
+        '--',
+        'starling',
+        'status',
+      ]);
+      expect([status, stdout], stderr).toEqual([3, expect.stringMatching(/^node-1 +reporting/m)]);
+    }
+  });
+});
