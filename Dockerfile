@@ -15,8 +15,8 @@ FROM packages AS build
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
 RUN npx tsc -b services/* && npm run build -w ui
-# Node and gateway are one bundle each, which takes less memory.
-RUN rm -r services/node/dist services/gateway/dist && node services/cli/bundle.mjs node gateway && \
+# Node, gateway and command are one bundle each, which takes less memory.
+RUN rm -r services/node/dist services/gateway/dist services/cli/dist && node services/cli/bundle.mjs node gateway cli && \
     for service in node gateway; do mv services/$service/dist/bundle.js services/$service/dist/main.js; done
 
 # The binary of the QUIC library, the only package outside the bundles. On arm64 the folder stays empty.
@@ -32,6 +32,12 @@ ENV NODE_ENV=production
 ENV MALLOC_ARENA_MAX=1
 WORKDIR /app
 COPY package.json ./
+# The command `starling`, so that `kubectl exec` into any pod answers.
+COPY services/cli/package.json services/cli/setup.mjs services/cli/
+COPY services/cli/bin services/cli/bin
+COPY services/cli/packaging/starling-in-image /usr/local/bin/starling
+COPY --from=build /app/services/cli/dist services/cli/dist
+COPY --from=build /app/services/runtime/dist/open-files.js services/runtime/dist/
 
 FROM runtime AS node
 COPY --from=node-packages /app/node_modules node_modules
