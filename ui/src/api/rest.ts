@@ -1,8 +1,11 @@
 /** Requests to the HTTP API of the gateway. */
 import {
+  pageOriginHeader,
   paths,
   type apiRoutes,
   type ChangesResponse,
+  streamKeyHeader,
+  tokenHeader,
   type ConnectionsResponse,
   type DecodedRecordResponse,
   type EventsResponse,
@@ -27,6 +30,9 @@ export const withoutDeprecated = { deprecated: 'false' } as const;
 export const noAnswerText = 'The gateway does not answer.';
 /** Emits `required` when the gateway asks for its token. */
 export const tokenRequests = new EventTarget();
+
+/** The query field that opens the stream behind a proxy that changes `Host`. It is empty until the gateway sends a key. */
+export const streamKeyField: { key?: string } = {};
 
 /** Its message is meant for the user. */
 export class GatewayApiError extends Error {
@@ -54,7 +60,7 @@ async function request<T>(url: string, method = 'GET', headers: Readonly<Record<
   try {
     response = await fetch(url, {
       method,
-      headers: { accept: 'application/json', ...headers },
+      headers: { accept: 'application/json', [pageOriginHeader]: globalThis.origin, ...headers },
       redirect: 'manual',
       signal: AbortSignal.timeout(timeoutMs),
     });
@@ -62,9 +68,11 @@ async function request<T>(url: string, method = 'GET', headers: Readonly<Record<
   } catch (cause) {
     throw new GatewayApiError(noAnswerText, { cause });
   }
+  const streamKey = response.headers.get(streamKeyHeader);
+  if (streamKey !== null) streamKeyField.key = streamKey;
   const body = parseJson(text);
   const needsToken = (body as Partial<Problem> | null)?.type === 'urn:starling:problem:token-required';
-  if (needsToken && headers['authorization'] === undefined) {
+  if (needsToken && headers[tokenHeader] === undefined) {
     tokenRequests.dispatchEvent(new Event('required'));
     throw new GatewayApiError('Sign in, then try again.');
   }
@@ -131,8 +139,7 @@ export const fetchConnections = () => request<ConnectionsResponse>(urlOf(paths.c
 export const fetchRevocations = (from: string | null) => request<RevocationsResponse>(urlOf(paths.revocations, from));
 export const fetchRecord = (id: string, from: string | null) => request<RecordResponse>(urlOf(paths.record(id), from));
 export const fetchSession = () => request<Session>(urlOf(paths.session, null));
-export const signIn = (token: string) =>
-  request<Session>(urlOf(paths.session, null), 'POST', { authorization: `Bearer ${token}` });
+export const signIn = (token: string) => request<Session>(urlOf(paths.session, null), 'POST', { [tokenHeader]: token });
 export const signOut = () => request<Session>(urlOf(paths.session, null), 'DELETE');
 export const fetchSilences = (from: string | null) => request<SilencesResponse>(urlOf(paths.silences, from));
 export const addSilence = (fields: Readonly<Record<string, string>>, from: string | null) =>
