@@ -79,7 +79,7 @@ function assembleDebian(folder, program, processor) {
   cpSync(join(root, 'LICENSE'), join(folder, 'usr/share/doc/starling/copyright'));
   for (const unit of ['starling-node.service', 'starling-gateway.service'])
     cpSync(join(import.meta.dirname, unit), join(folder, 'usr/lib/systemd/system', unit));
-  for (const script of ['postinst', 'prerm', 'postrm']) {
+  for (const script of ['preinst', 'postinst', 'prerm', 'postrm']) {
     cpSync(join(import.meta.dirname, script), join(folder, 'DEBIAN', script));
     chmodSync(join(folder, 'DEBIAN', script), 0o755);
   }
@@ -89,7 +89,7 @@ function assembleDebian(folder, program, processor) {
     `Architecture: ${processors[processor].debian}`,
     'Maintainer: The Starling project',
     `Installed-Size: ${Number.parseInt(run('du', '-sk', folder))}`,
-    'Depends: libc6 (>= 2.28), libstdc++6',
+    'Depends: libc6 (>= 2.28), libstdc++6, init-system-helpers',
     'Recommends: dbus',
     'Suggests: openssh-client',
     'Section: admin',

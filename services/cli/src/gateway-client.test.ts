@@ -85,7 +85,9 @@ describe('fetchFrom', () => {
     const url = await serve((_, reply) =>
       reply.writeHead(502).end(JSON.stringify(problem('node-unreachable', 'node-1: it does not answer.'))),
     );
-    await expect(ask(url)).rejects.toThrow('node-1: it does not answer. To ask another node, use --from.');
+    await expect(ask(url)).rejects.toThrow(
+      /^node-1: it does not answer. Any other host can answer.* To ask another node, use --from.$/,
+    );
   });
 
   it.each([

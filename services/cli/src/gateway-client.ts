@@ -11,6 +11,8 @@ import { CommandError, UsageError } from './usage.js';
 /** A POST request may wait for a receiver of notifications. */
 const timeoutsMs = { GET: 10_000, POST: 15_000 } as const;
 
+const anyHostAdvice = 'Any other host can answer: run the command there, without --url.';
+
 /** The flags of every command that asks a gateway; `gatewayUrl` and `queryFor` take their values. */
 export const gatewayFlags = {
   url: {
@@ -108,7 +110,7 @@ export async function fetchFrom<T>(
     if (/CERT/.test(reason)) throw new CommandError(`The certificate of ${url} is not valid: ${reason}.`);
     const advice = /WRONG_VERSION|PACKET_LENGTH/.test(reason)
       ? 'It does not speak TLS: use http://.'
-      : 'Is the gateway running?';
+      : `Is the gateway running? ${anyHostAdvice}`;
     throw new CommandError(`${url} does not answer: ${reason}. ${advice}`);
   }
   const answer = parseJson(text);
@@ -127,7 +129,7 @@ function errorOf({ type, detail }: Problem): CommandError {
       `${text} The node or the gateway may be too old for this command: ask another node with --from.`,
     );
   const isUnreachable = type === problem('node-unreachable', '').type;
-  return new CommandError(isUnreachable ? `${text} To ask another node, use --from.` : text);
+  return new CommandError(isUnreachable ? `${text} ${anyHostAdvice} To ask another node, use --from.` : text);
 }
 
 /** The error of `fetch` itself says only "fetch failed"; the reason is in its cause. */

@@ -33,6 +33,7 @@ import {
   type ValidSettingValues,
   variableOf,
 } from '@starling/runtime';
+import { type ApiSettings, apiSettingDefinitions, apiSettingsOf } from './api-settings.js';
 import { StartError } from './errors.js';
 import { readCollectorNames } from './telemetry/telemetry.js';
 import { withoutQuery } from './telemetry/user-sources.js';
@@ -87,14 +88,7 @@ const ownSettings = {
     readIps,
     'Addresses of this machine or pod, separated by commas. Unless `ADVERTISE` is set, the first one of the same family as `LISTEN` is advertised, with the port of `LISTEN`.',
   ),
-  apiListen: setting('API_LISTEN', '127.0.0.1:9741', readHostPort, 'API (HTTPS with mutual TLS).'),
-  apiPlaintext: setting('API_PLAINTEXT', 'false', readBoolean, 'API without TLS; only on a loopback address.'),
-  apiConnectionsForMembers: setting(
-    'API_CONNECTIONS_FOR_MEMBERS',
-    'false',
-    readBoolean,
-    'Lets every certificate of the network read who is connected to whom (`/v1/peers`, `via`, `hops`). Otherwise only gateways and the certificate of this node can.',
-  ),
+  ...apiSettingDefinitions,
   deprecatedFields: setting(
     'DEPRECATED_FIELDS',
     'true',
@@ -299,7 +293,7 @@ export interface Settings {
   readonly listen: HostPort;
   readonly transport: ValidValues['transport'];
   readonly advertise: Address | null;
-  readonly api: { readonly listen: HostPort; readonly plaintext: boolean; readonly connectionsForMembers: boolean };
+  readonly api: ApiSettings;
   readonly deprecatedFields: boolean;
   readonly metricsListen: HostPort;
   readonly dataDir: string;
@@ -358,11 +352,7 @@ export function readSettings(
     listen: valid.listen,
     transport: valid.transport,
     advertise: advertise === null ? null : formatHostPort(advertise),
-    api: {
-      listen: valid.apiListen,
-      plaintext: valid.apiPlaintext,
-      connectionsForMembers: valid.apiConnectionsForMembers,
-    },
+    api: apiSettingsOf(valid, valid.listen, environment, args),
     deprecatedFields: valid.deprecatedFields,
     metricsListen: valid.metricsListen,
     dataDir: valid.dataDir,

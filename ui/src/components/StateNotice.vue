@@ -45,6 +45,12 @@ const others = computed(() => {
     ['unreachable', 'stale', 'cut-off'].includes(state) || (state === 'reconnecting' && !network.view.value);
   return isUseful ? alternatives(network.targets.value, network.target.value) : [];
 });
+/** With a single target, the page has no other view to offer. */
+const detail = computed(() => {
+  const { state, detail: text } = status.value;
+  if (text === null || state !== 'unreachable' || others.value.length > 0) return text;
+  return `${text} Any other host can answer: run "starling status" there, or add it to STARLING_GATEWAY_TARGETS.`;
+});
 
 const titles = {
   connecting: 'Connecting',
@@ -77,7 +83,7 @@ const titles = {
     </template>
   </Notice>
   <Notice v-else-if="network.view.value === null" :title="titles[status.state]">
-    {{ status.detail }}
+    {{ detail }}
     <template #actions>
       <button v-for="{ name } in others" :key="name" type="button" class="button" @click="network.showViewOf(name)">
         View from {{ name }}
@@ -85,7 +91,7 @@ const titles = {
     </template>
   </Notice>
   <p v-else-if="status.detail !== null" class="line" :class="status.state">
-    <span>{{ status.detail }}</span>
+    <span>{{ detail }}</span>
     <button v-for="{ name } in others" :key="name" type="button" class="button" @click="network.showViewOf(name)">
       View from {{ name }}
     </button>

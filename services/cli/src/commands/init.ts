@@ -1,6 +1,6 @@
 /** `starling init`: creates the operator's folder. */
 import { defineCommand } from '../command.js';
-import { networkSettingsError } from '../hosts/invitation.js';
+import { networkSettingsError, newNetworkSettings } from '../hosts/invitation.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import { commandName } from '../installation.js';
 import { CommandError, commandExitCodes, UsageError } from '../usage.js';
@@ -43,11 +43,12 @@ export const init = defineCommand({
       cluster: cluster ?? given?.cluster ?? 'starling',
       seeds: seeds === undefined ? (given?.seeds ?? []) : withPorts(seeds),
       operatorKeys: existing?.operatorKeys ?? [],
+      settings: given === null ? newNetworkSettings : given.settings,
     };
     const error = networkSettingsError(network);
     if (error !== null) throw new UsageError(`Cannot create the network: ${error}.`);
     if (old !== null) folder.inherit(old);
-    if (existing === null) await folder.create(network.cluster, network.seeds);
+    if (existing === null) await folder.create(network.cluster, network.seeds, network.settings);
     else folder.saveNetwork(network);
     const lines = [
       `${folder.path} ${existing === null ? 'now has' : 'keeps'} the keys of the network ${network.cluster}.`,

@@ -39,7 +39,7 @@ export const invite = defineCommand({
     folder.network();
     const order = { name, labels, days: Number(days ?? Number.POSITIVE_INFINITY) };
     if (ssh === undefined) return printInvitation(folder, order, page);
-    const [nodeKey = Buffer.alloc(0), pageKey = null] = requestKeys(ssh, page);
+    const [nodeKey = Buffer.alloc(0), pageKey = null] = await requestKeys(ssh, page);
     return joinRemotely(ssh, formatInvitation(await folder.invite({ ...order, nodeKey, pageKey })));
   },
 });

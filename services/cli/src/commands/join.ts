@@ -1,12 +1,13 @@
 /** `starling join`: turns this machine into a host of the network. */
 import { createReadStream } from 'node:fs';
+import { listOf } from '@starling/contract';
 import { decodeText } from '@starling/runtime';
 import { defineCommand } from '../command.js';
 import { isFileError } from '../files.js';
 import { HostFolder, systemDataFolder, systemMetricsFolder } from '../hosts/host-folder.js';
 import { type CheckedInvitation, checkInvitation, installInvitation, prepareKey } from '../hosts/install.js';
 import { type Invitation, labelsError, maxInvitationBytes, parseInvitation } from '../hosts/invitation.js';
-import { checkUnit, prepareSystem, requireSystemd, startUnit } from '../hosts/systemd.js';
+import { checkUnit, prepareSystem, requireRunnableProgram, requireSystemd, startUnit } from '../hosts/systemd.js';
 import { waitForPeer } from '../hosts/wait-for-peer.js';
 import { commandName } from '../installation.js';
 import { CommandError, commandExitCodes, UsageError } from '../usage.js';
@@ -35,7 +36,7 @@ export const joinCommand = defineCommand({
     const invitation = checkInvitation(host, { ...given, labels: labels ?? given.labels }, Date.now());
     if (dir === undefined) return joinSystem(host, invitation);
     const hadJoined = host.has('node');
-    const hasChanged = installInvitation(host, invitation, { group: null, defaults: {} });
+    const hasChanged = installInvitation(host, invitation, { group: null, defaults: {}, onNotice: printLine });
     process.stdout.write(`${host.path} has the files of ${invitation.name}. Run: ${commandName()} node --dir ${dir}\n`);
     if (hadJoined && hasChanged)
       process.stdout.write('If it runs already, restart it: its settings may have changed.\n');
@@ -47,18 +48,31 @@ export const joinCommand = defineCommand({
 
 async function joinSystem(host: HostFolder, invitation: CheckedInvitation): Promise<number> {
   const defaults = { STARLING_DATA_DIR: systemDataFolder, STARLING_TEXTFILES: systemMetricsFolder };
-  const hasChanged = installInvitation(host, invitation, { group: prepareSystem(), defaults });
+  const group = prepareSystem();
+  requireRunnableProgram();
+  const hasChanged = installInvitation(host, invitation, { group, defaults, onNotice: printLine });
   startUnit('node', hasChanged);
   if (host.has('gateway')) startUnit('gateway', hasChanged);
   const exitCode = await waitForPeer(host, () => checkUnit('node'));
   if (host.has('gateway')) {
     checkUnit('gateway');
-    const { STARLING_GATEWAY_LISTEN: address = '127.0.0.1:8080' } = host.settings('gateway');
+    const { STARLING_GATEWAY_LISTEN: address = '127.0.0.1:8080', STARLING_GATEWAY_TARGETS: targets = '' } =
+      host.settings('gateway');
     process.stdout.write(
       `The page is at http://${address} on ${invitation.name}. Its token is in ${host.tokenFile}.\n`,
     );
+    const others = targets
+      .split(',')
+      .slice(1)
+      .map((target) => target.replace(/.*=https:\/\//, ''));
+    if (others.length > 0)
+      printLine(`If this node fails, the page asks ${listOf(others)}. Firewalls must let that pass (TCP).`);
   }
   return exitCode;
+}
+
+function printLine(line: string): void {
+  process.stdout.write(`${line}\n`);
 }
 
 function printNewKeys(host: HostFolder, programs: string, isSystem: boolean): number {

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readTextFile } from '@starling/runtime';
+import { ownAddresses, seedsAsTargets } from './addresses.js';
 import { parseSettingsFile, type Variables } from './settings-file.js';
 
 export const systemFolder = '/etc/starling';
@@ -78,8 +79,15 @@ export class HostFolder {
   }
 
   #gatewayDefaults(): Variables {
+    const {
+      STARLING_NAME: name = 'node',
+      STARLING_SEEDS: seeds = '',
+      STARLING_API_REMOTE: remote,
+    } = this.variables('node');
+    // All hosts of a network get this setting from their invitations, so the seeds have it too.
+    const others = remote === 'true' ? seedsAsTargets(seeds, name, ownAddresses()) : [];
     return {
-      STARLING_GATEWAY_TARGETS: `${this.variables('node')['STARLING_NAME'] ?? 'node'}=${this.apiUrl()}`,
+      STARLING_GATEWAY_TARGETS: [`${name}=${this.apiUrl()}`, ...others].join(','),
       ...(existsSync(this.tokenFile) && { STARLING_GATEWAY_TOKEN_FILE: this.tokenFile }),
     };
   }

@@ -12,6 +12,7 @@ import {
 import { makeFolder, writeFileAtomically } from '../files.js';
 import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';
+import { listenAddressOf, ownAddresses } from './addresses.js';
 import { type HostFolder, type HostProgram, readIfPresent } from './host-folder.js';
 import type { Invitation, InvitedLeaf } from './invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from './keys.js';
@@ -28,12 +29,15 @@ export interface InstallOptions {
   readonly group: number | null;
   /** Settings of the node that are written unless its file has them. */
   readonly defaults: Variables;
+  /** Gets a sentence for each setting of the host that the invitation changes, or would have changed. */
+  readonly onNotice?: (sentence: string) => void;
 }
 
-const defaultPort = 9_740;
 const defaultCluster = 'starling';
 /** In the trust directory. Each invitation replaces it. */
 const rootsFile = 'ca.crt';
+/** Begins the comment by which `join` tells the seeds of an invitation from seeds that a user has set. */
+const invitedSeedsMark = '# Seeds of the last invitation: ';
 
 /** Makes a key that stays on this host until its certificate arrives. Returns the public key, base64. */
 export function prepareKey(host: HostFolder, program: HostProgram): string {
@@ -77,7 +81,7 @@ export function checkInvitation(host: HostFolder, invitation: Invitation, nowMs:
 
 /** Never touches the data folder, which has the identity. Returns whether a file has changed. */
 export function installInvitation(host: HostFolder, invitation: CheckedInvitation, options: InstallOptions): boolean {
-  const { cluster, name, seeds, operatorKeys, labels, roots, node, page } = invitation;
+  const { cluster, roots, node, page } = invitation;
   const changes: boolean[] = [];
   const write = (path: string, text: string, access: 'public' | 'secret'): void => {
     const secretMode = options.group === null ? 0o600 : 0o640;
@@ -89,6 +93,7 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
     leaf: Required<InvitedLeaf>,
     defaults: Variables,
     own: Variables,
+    finish: (text: string) => string = (text): string => text,
   ): void => {
     const folder = host.settings(program)['STARLING_CERTIFICATE_DIR'] ?? '';
     write(join(folder, 'tls.key'), leaf.key, 'secret');
@@ -98,22 +103,18 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
     const missing = Object.fromEntries(Object.entries(defaults).filter(([variable]) => !(variable in present)));
     const file = host.settingsFile(program);
     // Users add notification addresses, which are secrets.
-    write(file, updateSettingsFile(readIfPresent(file), { ...own, ...missing }), 'secret');
+    write(file, finish(updateSettingsFile(readIfPresent(file), { ...own, ...missing })), 'secret');
   };
   // Read first, so that a damaged file is reported before anything has changed.
   host.variables('gateway');
   write(join(host.settings('node')['STARLING_TRUST_DIR'] ?? '', rootsFile), roots, 'public');
+  const addresses = ownAddresses();
   writeProgram(
     'node',
     node,
-    { STARLING_LISTEN: listenAddressOf(invitation), ...options.defaults },
-    {
-      STARLING_CLUSTER: cluster,
-      STARLING_NAME: name,
-      STARLING_SEEDS: seeds.join(','),
-      STARLING_OPERATOR_KEYS: operatorKeys.join(','),
-      ...(labels !== '' && { STARLING_LABELS: labels }),
-    },
+    { STARLING_LISTEN: listenAddressOf(invitation, addresses), ...options.defaults, ...invitation.settings },
+    invitedSettings(host, invitation, addresses, options.onNotice),
+    (text) => withInvitedSeeds(text, invitation.seeds.join(',')),
   );
   if (page !== undefined) {
     if (!existsSync(host.tokenFile)) write(host.tokenFile, `${randomBytes(24).toString('base64url')}\n`, 'secret');
@@ -122,12 +123,46 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
   return changes.includes(true);
 }
 
-/** The port of the seed with the name of this host, or else the one that all seeds have. */
-export function listenAddressOf({ name, seeds }: Pick<Invitation, 'name' | 'seeds'>): string {
-  const own = seeds.filter((seed) => seed.startsWith(`${name}:`) || seed.startsWith(`${name}.`));
-  const ports = new Set((own.length > 0 ? own : seeds).map((seed) => seed.split(':').at(-1)));
-  const port = ports.size === 1 ? [...ports].join('') : defaultPort;
-  return `${seeds.some((seed) => seed.startsWith('[')) ? '[::]' : '0.0.0.0'}:${port}`;
+/** Returns the settings that the invitation sets even if the host has them. Seeds that a user has changed are kept. */
+function invitedSettings(
+  host: HostFolder,
+  { cluster, name, seeds, operatorKeys, labels }: Invitation,
+  addresses: readonly string[],
+  onNotice: InstallOptions['onNotice'],
+): Variables {
+  const present = host.variables('node');
+  const lines = readIfPresent(host.settingsFile('node')).split('\n');
+  const invitedBefore = lines.find((line) => line.startsWith(invitedSeedsMark))?.slice(invitedSeedsMark.length);
+  const { STARLING_SEEDS: presentSeeds, STARLING_LISTEN: listen = '' } = present;
+  const hasOwnSeeds =
+    presentSeeds !== undefined && invitedBefore !== undefined && presentSeeds !== invitedBefore.trim();
+  if (hasOwnSeeds && presentSeeds !== seeds.join(','))
+    onNotice?.(
+      `STARLING_SEEDS keeps your own value. To use the seeds of the invitation, ${seeds.join(',')}, delete that line.`,
+    );
+  // Earlier releases wrote an IPv4 address on hosts that have only IPv6.
+  const lacksIpv4 = addresses.length > 0 && addresses.every((address) => address.includes(':'));
+  const invited: Variables = {
+    STARLING_CLUSTER: cluster,
+    STARLING_NAME: name,
+    ...(!hasOwnSeeds && { STARLING_SEEDS: seeds.join(',') }),
+    STARLING_OPERATOR_KEYS: operatorKeys.join(','),
+    ...(labels !== '' && { STARLING_LABELS: labels }),
+    ...(lacksIpv4 && listen.startsWith('0.0.0.0:') && { STARLING_LISTEN: listen.replace('0.0.0.0', '[::]') }),
+  };
+  for (const [variable, value] of Object.entries(invited))
+    if ((present[variable] || value) !== value)
+      onNotice?.(`${variable} changes from ${present[variable]} to ${value}.`);
+  return invited;
+}
+
+function withInvitedSeeds(text: string, seeds: string): string {
+  const lines = text.split('\n');
+  const index = lines.findIndex((line) => line.startsWith(invitedSeedsMark));
+  // A new comment goes above the setting.
+  const at = index === -1 ? lines.findIndex((line) => line.includes('STARLING_SEEDS')) : index;
+  lines.splice(at, index === -1 ? 0 : 1, invitedSeedsMark + seeds);
+  return lines.join('\n');
 }
 
 function ownChain(host: HostFolder): X509Certificate[] {

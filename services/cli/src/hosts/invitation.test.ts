@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../main.js';
+import { listenAddressOf } from './addresses.js';
 import { HostFolder } from './host-folder.js';
-import { checkInvitation, installInvitation, listenAddressOf, prepareKey } from './install.js';
+import { checkInvitation, installInvitation, , prepareKey } from './install.js';
 import { formatInvitation, type Invitation, parseInvitation } from './invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from './keys.js';
 import { OperatorFolder } from './operator-folder.js';
@@ -113,7 +114,7 @@ describe('A joined host', () => {
     [['a:7000', 'web.example.com:7001'], '0.0.0.0:7001'],
     [['a:7000', '[2001:db8::1]:7001'], '[::]:9740'],
   ])('with the seeds %j listens on %s', (seeds, address) => {
-    expect(listenAddressOf({ name: 'web', seeds })).toBe(address);
+    expect(listenAddressOf({ name: 'web', seeds }, [])).toBe(address);
   });
 
   it('reads quotes and comments in its settings, and names a bad line without quoting it', () => {

@@ -1,5 +1,6 @@
 /** An invitation: all that a host needs to join, as text that survives a mail. */
 import { createHash } from 'node:crypto';
+import { printable } from '@starling/contract';
 import { descriptorError, isClusterName, isNodeId } from '@starling/gossip/format';
 import { parseSeeds, readLabels } from '@starling/runtime';
 import { CommandError } from '../usage.js';
@@ -9,7 +10,15 @@ export interface NetworkSettings {
   readonly cluster: string;
   readonly seeds: readonly string[];
   readonly operatorKeys: readonly string[];
+  /** Further settings of every node, by variable. `join` writes those that the host's file lacks. */
+  readonly settings?: Readonly<Record<string, string>> | undefined;
 }
+
+/** Settings that a new network gets. They are not defaults, because they would change what a released network does. */
+export const newNetworkSettings: Readonly<Record<string, string>> = {
+  STARLING_API_REMOTE: 'true',
+  STARLING_API_ACTIONS_FOR_MEMBERS: 'false',
+};
 
 /** PEM. */
 export interface InvitedLeaf {
@@ -47,7 +56,16 @@ export function labelsError(text: string): string | null {
 }
 
 /** Returns what is wrong with the settings, or null. They come from a file, so their types are not certain. */
-export function networkSettingsError({ cluster, seeds, operatorKeys }: Partial<NetworkSettings>): string | null {
+export function networkSettingsError({
+  cluster,
+  seeds,
+  operatorKeys,
+  settings,
+}: Partial<NetworkSettings>): string | null {
+  // The value is left out of the message, since it may be a secret.
+  for (const [variable, value] of Object.entries<unknown>(settings ?? {}))
+    if (!/^STARLING_[A-Z\d_]+$/.test(variable) || typeof value !== 'string' || /["'\\\p{Cc}]|\s#/u.test(value))
+      return `the setting ${printable(variable)} needs a name that begins with STARLING_, and a text without quotes as its value`;
   if (typeof cluster !== 'string' || !isClusterName(cluster))
     return 'the cluster needs a name of 1 to 63 characters (a-z, 0-9, and hyphens inside)';
   if (!isTextList(operatorKeys) || !operatorKeys.every(isNodeId)) return 'an operator key has 64 hexadecimal digits';

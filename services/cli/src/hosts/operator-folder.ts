@@ -58,7 +58,7 @@ export class OperatorFolder {
   }
 
   /** Creates the keys that are missing, and never replaces one. network.json comes last, so a failed call can be repeated. */
-  async create(cluster: string, seeds: readonly string[]): Promise<void> {
+  async create(cluster: string, seeds: readonly string[], settings?: NetworkSettings['settings']): Promise<void> {
     makeFolder(this.file('trust'), 0o700);
     // Two roots in one network must differ in their names.
     const { certificate } = ['ca.key', 'ca.crt'].some((name) => existsSync(this.file(name)))
@@ -70,7 +70,7 @@ export class OperatorFolder {
         writeFileAtomically(this.file(name), pemOfKey(generateKeyPairSync('ed25519').privateKey), 0o600);
       return this.signer(name).id;
     });
-    this.saveNetwork({ cluster, seeds, operatorKeys });
+    this.saveNetwork({ cluster, seeds, operatorKeys, settings });
   }
 
   /** Takes over the roots of `old` and its public operator keys. Call it before `create`. @throws CommandError */
@@ -124,7 +124,7 @@ export class OperatorFolder {
 
   /** Signs the certificates and records them. The result contains no private key. */
   async invite({ name, labels, days, nodeKey, pageKey }: InvitationOrder): Promise<Invitation> {
-    const { cluster, seeds, operatorKeys: ownKeys } = this.network();
+    const { cluster, seeds, operatorKeys: ownKeys, settings } = this.network();
     const operatorKeys = [...ownKeys, ...this.#oldOperatorKeys()];
     const root = await readRoot(this.path, null);
     const trusted = await readRoots(this.file('trust'), '--dir').catch((error: Error) => {
@@ -150,6 +150,7 @@ export class OperatorFolder {
     const roots = new Set([ownRoot, ...trusted.certificates].map(({ x509 }) => x509.toString()));
     return {
       ...{ cluster, seeds, operatorKeys, name, labels },
+      ...(settings && { settings }),
       roots: [...roots].join(''),
       node: { certificate: node.x509.toString() },
       ...(page && { page: { certificate: page.x509.toString() } }),

@@ -7,8 +7,9 @@ import { isLoopbackName } from '@starling/contract';
 import { flagOf, readHostPort, readVariable, variableOf } from '@starling/runtime';
 import { runServer } from '../run-server.js';
 import { CommandError, UsageError } from '../usage.js';
-import { HostFolder, type HostProgram } from './host-folder.js';
+import { HostFolder, type HostProgram, readIfPresent } from './host-folder.js';
 import { seedTargetsOf } from './seed-check.js';
+import { describeRepeatedVariables } from './settings-file.js';
 
 const resolveTimeoutMs = 3_000;
 /** The exit codes of a node that did not start: a resource in use, no permission, invalid settings. */
@@ -29,6 +30,8 @@ export async function runInFolder(program: HostProgram, script: string, args: re
     const hint = program === 'node' ? '"join --dir" writes it' : '"join" writes it for an invitation with --page';
     throw new CommandError(`${host.settingsFile(program)} does not exist: ${hint}.`);
   }
+  const file = host.settingsFile(program);
+  for (const warning of describeRepeatedVariables(readIfPresent(file), file)) process.stderr.write(`${warning}\n`);
   // Without the quotes, the program would take the rest of such a value for a comment.
   for (const [name, value] of Object.entries(host.settings(program)))
     process.env[name] ||= /\s#/.test(value) ? `"${value}"` : value;
@@ -80,7 +83,9 @@ async function advertiseOwnAddress(args: readonly string[]): Promise<void> {
   const valueOf = (name: string): string => settingOf(name, args);
   const listen = readHostPort(valueOf('LISTEN') || '0.0.0.0:9740');
   if (valueOf('ADVERTISE') + valueOf('ADVERTISE_IPS') !== '' || !listen.ok) return;
-  const types = { '0.0.0.0': ['udp4'], '::': ['udp6', 'udp4'] } as const;
+  // More hosts lack IPv6 than IPv4, so a host with both advertises IPv4, unless a seed is written as an IPv6 address.
+  const bothTypes = valueOf('SEEDS').includes('[') ? (['udp6', 'udp4'] as const) : (['udp4', 'udp6'] as const);
+  const types = { '0.0.0.0': ['udp4'], '::': bothTypes } as const;
   if (listen.value.host !== '0.0.0.0' && listen.value.host !== '::') return;
   const seeds = seedTargetsOf(valueOf('SEEDS'));
   const found = await Promise.all(

@@ -4,7 +4,7 @@ import { CommandError } from '../usage.js';
 
 export type Variables = Readonly<Record<string, string>>;
 
-const assignment = /^\s*([A-Za-z_]\w*)\s*=(.*)$/;
+const assignment = /^\s*(?:export\s+)?([A-Za-z_]\w*)\s*=(.*)$/;
 
 /** Errors never quote a line, which may contain a secret. @throws CommandError */
 export function parseSettingsFile(text: string, path: string): Variables {
@@ -18,6 +18,21 @@ export function parseSettingsFile(text: string, path: string): Variables {
     variables[name] = read.value;
   }
   return variables;
+}
+
+/** Describes each variable that the file sets to different values. The values are left out, since they may be secrets. */
+export function describeRepeatedVariables(text: string, path: string): string[] {
+  const earlier = new Map<string, { readonly line: number; readonly value: string }>();
+  const warnings: string[] = [];
+  for (const [index, line] of text.split('\n').entries()) {
+    const [, name, value = ''] = assignment.exec(line) ?? [];
+    if (name === undefined) continue;
+    const before = earlier.get(name);
+    if (before !== undefined && before.value !== value.trim())
+      warnings.push(`${path}, line ${before.line} has no effect, because line ${index + 1} sets ${name} again.`);
+    earlier.set(name, { line: index + 1, value: value.trim() });
+  }
+  return warnings;
 }
 
 /** Sets these variables, and keeps all other lines. */

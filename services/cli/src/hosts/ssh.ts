@@ -1,46 +1,98 @@
 /** Runs `starling join` on another host, through the user's own ssh and its configuration. */
-import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { createPublicKey } from 'node:crypto';
 import { printable } from '@starling/contract';
 import { leafKeyType } from '@starling/runtime/certificates';
 import { CommandError, commandExitCodes } from '../usage.js';
 
-/** The shell of the host expands this. It is a constant: all that users type travels on standard input. */
-const remoteJoin = `sh -c 'exec $([ "$(id -u)" = 0 ] || echo sudo -n) starling join "$@"' sh`;
-const commandNotFound = 127;
+const exitCodes = { noSudo: 125, notFound: 127, sshFailed: 255 } as const;
+/** Size limit of the output that is kept to explain a failure. */
+const maxKeptCharacters = 65_536;
+
+/**
+ * The shell of the host expands this script. It is a constant: all that users type travels on standard input. The script finds
+ * starling before it calls sudo, whose own PATH lacks /usr/local/bin on RHEL. A login without a terminal does not load nvm,
+ * so the script looks into nvm's folders too. The script is one line without "!", so that tcsh and fish pass it on unchanged.
+ */
+const remoteScript = [
+  'for d in /usr/local/bin "$HOME"/.nvm/versions/node/*/bin; do PATH=$PATH:$d; done',
+  `s=$(command -v starling) || exit ${exitCodes.notFound}`,
+  'PATH=$(dirname "$s"):$PATH',
+  'set -- "$s" join "$@"',
+  'n=$(command -v node)',
+  'if [ "$n" = /usr/bin/node ]; then :; elif head -n 1 "$s" | grep -q "env node"; then set -- "${n:-node}" "$@"; fi',
+  'if [ "$(id -u)" = 0 ]; then exec "$@"; fi',
+  `command -v sudo >/dev/null || exit ${exitCodes.noSudo}`,
+  'exec sudo -n "$@"',
+].join('; ');
+
+interface SshResult {
+  readonly status: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
 
 /** Lets the host make its keys. Returns the public ones, DER: that of the node, then that of the gateway. */
-export function requestKeys(destination: string, hasPage: boolean): Buffer[] {
-  const { stdout, status } = ssh(destination, `--make-keys ${hasPage ? 'node,gateway' : 'node'}`, '');
-  if (status !== 0) throw failure(destination, status);
+export async function requestKeys(destination: string, hasPage: boolean): Promise<Buffer[]> {
+  const result = await ssh(destination, `--make-keys ${hasPage ? 'node,gateway' : 'node'}`, '', false);
   // Login scripts may print other lines.
-  const keys = [...stdout.matchAll(/^key (\S+)$/gm)].map(([, key = '']) => Buffer.from(key, 'base64'));
-  if (keys.length !== (hasPage ? 2 : 1) || !keys.every(isLeafKey))
-    throw new CommandError(`${destination} did not answer with its public keys. Is "starling" there this program?`);
-  return keys;
+  const keys = [...result.stdout.matchAll(/^key (\S+)$/gm)].map(([, key = '']) => Buffer.from(key, 'base64'));
+  if (result.status === 0 && keys.length === (hasPage ? 2 : 1) && keys.every(isLeafKey)) return keys;
+  // A cloud image answers a login as root on standard output, with the name of the right user.
+  process.stderr.write(printableLines(result.stdout));
+  if (result.status !== 0) throw failure(destination, result);
+  throw new CommandError(`${destination} did not answer with its public keys. Is "starling" there this program?`);
 }
 
 /** Shows what the host says, and returns its exit code. */
-export function joinRemotely(destination: string, invitation: string): number {
-  const { stdout, status } = ssh(destination, '-', invitation);
-  process.stdout.write(printableLines(stdout));
-  if (status === commandExitCodes.done || status === commandExitCodes.unhealthy) return status;
-  throw failure(destination, status);
+export async function joinRemotely(destination: string, invitation: string): Promise<number> {
+  const result = await ssh(destination, '-', invitation, true);
+  if (result.status === commandExitCodes.done || result.status === commandExitCodes.unhealthy) return result.status;
+  throw failure(destination, result);
 }
 
-function ssh(destination: string, args: string, input: string): SpawnSyncReturns<string> {
-  const result = spawnSync('ssh', ['-T', '--', destination, `${remoteJoin} ${args}`], { input, encoding: 'utf8' });
-  if (result.pid === 0) throw new CommandError(`Cannot run ssh: ${result.error?.message}. Install the OpenSSH client.`);
-  process.stderr.write(printableLines(result.stderr));
-  return result;
+/** Passes on standard error as it arrives, because ssh may print a login address there and then wait. */
+function ssh(destination: string, args: string, input: string, showsOutput: boolean): Promise<SshResult> {
+  const child = spawn('ssh', ['-T', '--', destination, `sh -c '${remoteScript}' sh ${args}`]);
+  let stdout = '';
+  let stderr = '';
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    stdout = (stdout + text).slice(-maxKeptCharacters);
+    if (showsOutput) process.stdout.write(printableLines(text));
+  });
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    stderr = (stderr + text).slice(-maxKeptCharacters);
+    process.stderr.write(printableLines(text));
+  });
+  // If ssh ends before it has read the input, its exit code tells why.
+  child.stdin.on('error', () => undefined).end(input);
+  return new Promise((resolve, reject) => {
+    child.once('error', ({ message }) =>
+      reject(new CommandError(`Cannot run ssh: ${message}. Install the OpenSSH client.`)),
+    );
+    child.once('close', (status) => resolve({ status, stdout, stderr }));
+  });
 }
 
-function failure(destination: string, status: number | null): CommandError {
-  return new CommandError(
-    status === commandNotFound
-      ? `${destination} lacks starling or sudo. Install the package there first.`
-      : `${destination} has not joined, for the reason above. It needs a login as root, or sudo without a password.`,
-  );
+/** Names the step that failed: the login, the search for the program, sudo, or `join` itself. */
+function failure(destination: string, { status, stdout, stderr }: SshResult): CommandError {
+  const [, user] = /login as the user "([\w.-]+)"/i.exec(stdout + stderr) ?? [];
+  const needsRoot = 'It needs a login as root, or sudo without a password.';
+  if (user !== undefined)
+    return new CommandError(
+      `${destination} allows no such login. Use --ssh ${destination.replace(/^(ssh:\/\/)?(?:.*@)?/, `$1${user}@`)}`,
+    );
+  if (status === exitCodes.sshFailed)
+    return new CommandError(`ssh to ${destination} failed, for the reason above. Try "ssh ${destination}" first.`);
+  if (status === exitCodes.noSudo) return new CommandError(`${destination} has no sudo. ${needsRoot}`);
+  if (status === exitCodes.notFound)
+    return new CommandError(
+      `${destination} lacks starling, or the Node.js that runs it. Install the package there first.`,
+    );
+  if (/^sudo: (?!unable to resolve)|is not in the sudoers|is not allowed to/m.test(stderr))
+    return new CommandError(`${destination} has not joined, because sudo failed there. ${needsRoot}`);
+  const reason = (stdout + stderr).trim() === '' ? `and gave no reason (exit code ${status})` : 'for the reason above';
+  return new CommandError(`${destination} has not joined, ${reason}.`);
 }
 
 function printableLines(text: string): string {

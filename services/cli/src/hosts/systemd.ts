@@ -1,7 +1,7 @@
 /** The user, folders and units of a host that runs Starling under systemd. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { writeFileAtomically } from '../files.js';
 import { packageRoot } from '../installation.js';
 import { CommandError } from '../usage.js';
@@ -9,6 +9,8 @@ import { type HostProgram, readIfPresent, systemMetricsFolder } from './host-fol
 
 /** Where the Debian package installs the program. It brings the units too. */
 const debianRoot = '/usr/lib/starling';
+const cliFolder = join(packageRoot, 'services', 'cli');
+const script = join(cliFolder, 'bin', 'starling.mjs');
 const writtenMark = '# Written by "starling join". Change it with "systemctl edit".\n';
 
 /** @throws CommandError */
@@ -27,11 +29,41 @@ export function prepareSystem(): number {
   return Number(run('id', '-g', 'starling'));
 }
 
+/** Checks that the user of the units can run this installation, which fails for Node.js from nvm in /root. @throws CommandError */
+export function requireRunnableProgram(): void {
+  if (packageRoot === debianRoot) return;
+  const advice =
+    'Install the Debian package or the archive, which bring their own Node.js, or install Node.js and Starling for all users';
+  const hidden = [process.execPath, script].find((path) => /^\/(?:var\/)?tmp\//.test(path));
+  if (hidden !== undefined)
+    throw new CommandError(`The service has its own /tmp, so it cannot run ${hidden}. ${advice}.`);
+  const user = { uid: Number(run('id', '-u', 'starling')), gid: Number(run('id', '-g', 'starling')) };
+  const { status, error } = spawnSync(process.execPath, [script, '--version'], { ...user, cwd: '/', env: {} });
+  if (status === 0) return;
+  const closed = firstClosedPath(process.execPath) ?? firstClosedPath(script);
+  const reason =
+    closed === null
+      ? `it cannot run ${script} (${error?.message ?? `exit code ${status}`})`
+      : `it may not open ${closed}`;
+  throw new CommandError(`The service runs as the user starling, but ${reason}. ${advice}.`);
+}
+
+/** Returns the outermost part of a path that other users may not enter or read, or null. */
+function firstClosedPath(path: string): string | null {
+  if (path === '/') return null;
+  const status = statSync(path);
+  return firstClosedPath(dirname(path)) ?? ((status.mode & (status.isDirectory() ? 0o001 : 0o004)) === 0 ? path : null);
+}
+
 /** Enables the unit and starts it. It is restarted only if it or its settings have changed. */
 export function startUnit(program: HostProgram, hasChanged: boolean): void {
-  const isNew = packageRoot !== debianRoot && writeFileAtomically(unitFile(program), unitText(program), 0o644);
+  // A unit that was written for another installation would override the unit of the Debian package.
+  const isNew =
+    packageRoot === debianRoot
+      ? removeWrittenUnit(program)
+      : writeFileAtomically(unitFile(program), unitText(program), 0o644);
   run('systemctl', 'daemon-reload');
-  run('systemctl', 'enable', unitOf(program));
+  run('systemctl', isNew && packageRoot === debianRoot ? 'reenable' : 'enable', unitOf(program));
   // A unit that waits for its next attempt counts as started.
   const isKept = !hasChanged && !isNew && stateOf(program) === 'running';
   if (!isKept) run('systemctl', 'restart', unitOf(program));
@@ -49,8 +81,15 @@ export function checkUnit(program: HostProgram): void {
 export function removeUnit(program: HostProgram): void {
   if (run('systemctl', 'show', '--value', '--property=LoadState', unitOf(program)) === 'not-found') return;
   run('systemctl', 'disable', '--now', unitOf(program));
-  if (readIfPresent(unitFile(program)).startsWith(writtenMark)) rmSync(unitFile(program));
+  removeWrittenUnit(program);
   run('systemctl', 'daemon-reload');
+}
+
+/** Returns whether there was a unit that `join` has written. */
+function removeWrittenUnit(program: HostProgram): boolean {
+  const isWritten = readIfPresent(unitFile(program)).startsWith(writtenMark);
+  if (isWritten) rmSync(unitFile(program));
+  return isWritten;
 }
 
 function unitOf(program: HostProgram): string {
@@ -67,10 +106,9 @@ function stateOf(program: HostProgram): string {
 
 /** The unit of the Debian package, with the paths of this installation. */
 function unitText(program: HostProgram): string {
-  const cli = join(packageRoot, 'services', 'cli');
   const quote = (path: string): string => JSON.stringify(path).replaceAll('%', '%%');
-  const command = `${quote(process.execPath)} --max-semi-space-size=4 ${quote(join(cli, 'bin', 'starling.mjs'))}`;
-  const unit = readFileSync(join(cli, 'packaging', unitOf(program)), 'utf8');
+  const command = `${quote(process.execPath)} --max-semi-space-size=4 ${quote(script)}`;
+  const unit = readFileSync(join(cliFolder, 'packaging', unitOf(program)), 'utf8');
   return writtenMark + unit.replace('=/usr/bin/starling', () => `=${command}`);
 }
 
