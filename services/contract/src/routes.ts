@@ -155,10 +155,20 @@ type Routes = typeof apiRoutes;
 type Names<Route, Part extends string> = Route extends Record<Part, infer Parameters> ? keyof Parameters : never;
 type Answer<Id extends keyof Routes> = FromSchema<Routes[Id]['response']>;
 
+/** The holder of the certificate with which a request was sent. */
+export interface ApiClient {
+  /** The path of the certificate's URI, such as `gateway/web-1`. */
+  readonly name: string;
+  /** The id of the certificate's key, as a revocation names it. */
+  readonly key: string;
+}
+
 /** One function for each route. It throws a `ProblemError` to reject the request. */
 export type RouteHandlers = {
   readonly [Id in keyof Routes]: (request: {
     readonly params: Readonly<Record<Names<Routes[Id], 'params'>, string>>;
     readonly query: Readonly<Partial<Record<Names<Routes[Id], 'query'>, string>>>;
+    /** Present for a POST request over TLS. */
+    readonly client?: ApiClient | undefined;
   }) => Answer<Id> | Promise<Answer<Id>>;
 };

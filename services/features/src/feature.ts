@@ -49,8 +49,8 @@ export interface FeatureContext<Settings = unknown> {
   readonly retire: (nodes: readonly NodeId[]) => void;
   /** Marks the farewell of this process as final, so that other nodes do not expect it back. It does not stop the node. */
   readonly retireSelf: () => void;
-  /** What a revoked node has signed must no longer count. Call it at each use. */
-  readonly isRevoked: (node: NodeId) => boolean;
+  /** What a revoked node has signed, or a revoked key has asked for, must no longer count. Call it at each use. */
+  readonly isRevoked: (nodeOrKeyId: string) => boolean;
   /** Replaces the nodes and keys that the engine, the transport and the API reject. */
   readonly setRevoked: (revoked: RevokedIds) => void;
   /** Measurements of the connections of this node, and probes of the paths to its peers. */

@@ -117,6 +117,7 @@ async function startParts(base: NodeBase, seeds: readonly Seed[], onStop: (stop:
       onViewed: (node) => driver.feed({ type: 'node-watched', node }),
       onRead: () => driver.feed({ type: 'network-watched' }),
       showsConnectionsToMembers: settings.api.connectionsForMembers,
+      allowsActionsOfMembers: settings.api.actionsForMembers,
       revoked,
       listen: settings.api.listen,
       tls: () => (settings.api.plaintext ? null : certificates.current()),

@@ -147,3 +147,18 @@ describe('The command revoke', () => {
     expect(signed()).toMatchObject([{ node: null, key }]);
   });
 });
+
+it('The spare key signs a revocation that a copy of the folder has made only with --adopt', async () => {
+  const { folder, revoke, signed } = await setUp();
+  const honest = 'ef'.repeat(32);
+  await revoke(honest);
+  // The thief's copy of the folder has the same key, and its own record.
+  folder.saveRevocations([]);
+  await revoke(stolen);
+  expect(folder.revocations().map(({ node }) => node)).toEqual([stolen]);
+  renameSync(folder.file('spare-operator.key'), folder.file('operator.key'));
+  expect((await revoke(stolen)).output).toMatch(/did not make these revocations.*\n {2}efefefef/);
+  expect(signed().map(({ node }) => node)).toEqual([stolen]);
+  await revoke(stolen, '--adopt');
+  expect(signed().map(({ node }) => node)).toEqual([stolen, honest]);
+});

@@ -49,9 +49,10 @@ export const revoke = defineCommand({
       help: 'revoke the key of this certificate under that name, such as a gateway of another authority',
     },
     all: { help: 'also revoke a host that has returned under a revoked name' },
+    adopt: { help: 'also sign the revocations that another copy of this folder has made' },
     ...operatorFlags,
   },
-  async run({ name, url, from, certificate, all, dir }): Promise<number> {
+  async run({ name, url, from, certificate, all, adopt, dir }): Promise<number> {
     const folder = new OperatorFolder(dir);
     const network = folder.network();
     const signer = folder.signer();
@@ -60,6 +61,8 @@ export const revoke = defineCommand({
     let answer = await exchangeRevocations(gateway, from);
     const present = verifiedEntries(answer, network);
     const revoked = mergeRevocations(folder.revocations(), revocationsIn(present));
+    // A thief may have signed with a copy of the operator key. Signing such revocations again would make them permanent.
+    const own = adopt ? revoked : folder.revocations();
     // The key alone expels a node, so an unreadable record must not stop the command.
     const nodes = await fetchKeyedNodes(gateway, from, (error, node) =>
       process.stderr.write(
@@ -72,16 +75,16 @@ export const revoke = defineCommand({
         : targetsOfKey(name, key, nodes);
     if (key === null && !all) checkNameIsNotReused(name, targets, revoked);
     const nowMs = Date.now();
-    const added = targets
-      .filter((target) => !isCoveredBy(revoked, target))
-      .map((target) => ({ ...target, atMs: nowMs }));
-    const wanted = mergeRevocations(revoked, added);
+    const added = targets.filter((target) => !isCoveredBy(own, target)).map((target) => ({ ...target, atMs: nowMs }));
+    const wanted = mergeRevocations(own, added);
+    const foreign = revoked.filter((revocation) => !isCoveredBy(wanted, revocation));
     // Read first: the answering node may drop a silence that other nodes keep.
-    const warnings = await silenceWarnings(gateway, from, nodes, wanted);
+    const warnings = await silenceWarnings(gateway, from, nodes, [...wanted, ...foreign]);
     const plan = { cluster: network.cluster, signer, listId: folder.listIdOf(signer), present, nowMs };
     for (const entry of planEntries(wanted, plan)) answer = await exchangeRevocations(gateway, from, entry);
     folder.saveRevocations(wanted);
     process.stdout.write([...targets.map((target) => describeTarget(target, nodes)), ...warnings].join(''));
+    if (foreign.length > 0) process.stdout.write(describeForeign(foreign));
     for (const other of nodes.filter(({ id, name: own }) => own === name && !targets.some(({ node }) => node === id)))
       process.stdout.write(`Not revoked: node ${other.id.slice(0, 16)}, which has the same name but another key\n`);
     if (targets.some(({ node }) => node === answer.asOf.node)) {
@@ -160,4 +163,11 @@ function describeTarget({ name, node, key }: RevocationTarget, nodes: readonly K
     : 'but no key, because the node is not listed';
   const keyText = key === null ? withoutKey : `key ${key.slice(0, 16)}`;
   return `Revoked ${printable(name)}: ${node === null ? '' : `node ${node.slice(0, 16)}, `}${keyText}\n`;
+}
+
+function describeForeign(revocations: readonly Revocation[]): string {
+  const lines = revocations.map(
+    ({ name, node, key }) => `  ${printable(name)} (${(key ?? node ?? '').slice(0, 16)})\n`,
+  );
+  return `This folder did not make these revocations, and has not signed them:\n${lines.join('')}They end when nodes stop accepting the operator key that signed them. To keep all of them, repeat the command with --adopt.\n`;
 }

@@ -1,5 +1,6 @@
 /** `starling silence`: mutes notifications for a time, and lists and cancels silences. */
 import { listOf, paths, printable, printableJson, schemas, type SilencesResponse, timeOf } from '@starling/contract';
+import { formatDuration, parseDuration } from '@starling/runtime';
 import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
 import { commandName } from '../installation.js';
@@ -34,15 +35,20 @@ export const silenceCommand = defineCommand({
     const given = Object.entries({ ...flags, node: action === 'add' ? node : undefined }).filter(
       (field): field is [string, string] => field[1] !== undefined,
     );
-    checkUsage(action, id, Object.fromEntries(given));
+    const fields = Object.fromEntries(given);
+    checkUsage(action, id, fields);
+    // Older nodes read only one spelling of a duration.
+    const durationMs = parseDuration(fields['for'] ?? '');
+    if (durationMs !== null) fields['for'] = formatDuration(durationMs);
     const path = action === 'cancel' ? paths.cancelSilence(encodeURIComponent(id ?? '')) : paths.silences;
     const answer = await fetchFrom<SilencesResponse>(
       await gatewayUrl(url, dir),
-      `${path}${queryFor(from, Object.fromEntries(given))}`,
+      `${path}${queryFor(from, fields)}`,
       schemas.silencesResponse,
       action === 'list' ? 'GET' : 'POST',
     );
     process.stdout.write(json ? `${printableJson(answer)}\n` : formatSilences(action, answer));
+    if (answer.doubt !== undefined) process.stderr.write(`${printable(answer.doubt)}\n`);
     if (action !== 'cancel' && answer.oldSenders.length > 0)
       process.stderr.write(
         `Too old to obey silences, and still sending: ${printable(listOf(answer.oldSenders))}. Upgrade these senders.\n`,
@@ -62,19 +68,23 @@ function checkUsage(action: Action, id: string | undefined, fields: Readonly<Rec
   if (action !== 'add') return;
   if (!fields['node'] && !fields['label'] && !fields['rule'])
     throw new UsageError('silence needs a node, --label or --rule; or "list" or "cancel".');
+  // An unset variable of a shell would otherwise widen the silence to all nodes or all rules.
+  const empty = ['node', 'label', 'rule'].find((name) => fields[name] === '');
+  if (empty !== undefined) throw new UsageError(`The ${empty} is empty. To match any ${empty}, leave it out.`);
   if (fields['for'] === undefined) throw new UsageError('silence needs --for, such as --for 2h.');
 }
 
 export function formatSilences(action: Action, { asOf, silences }: SilencesResponse): string {
   if (silences.length === 0) return 'Nothing is silenced.\n';
-  const lines = silences.map(({ id, node, label, rule, reason, by, until, findings }) => {
+  const lines = silences.map(({ id, node, label, rule, reason, by, requestedBy, until, findings }) => {
     const subject = [node, label && `label ${label}`, rule && `rule ${rule}`]
       .filter((part) => part !== null)
       .join(', ');
     const matches = `${findings.length} ${findings.length === 1 ? 'finding' : 'findings'} now`;
     const details = `${subject} until ${timeOf(until, asOf.time)}${reason === '' ? '' : `: ${reason}`} (${matches})`;
     if (action === 'cancel') return [`Cancelled the silence of ${subject}. What is still wrong is announced.`];
-    if (action === 'list') return [`${id}  ${details}, taken by ${by}`];
+    if (action === 'list')
+      return [`${id}  ${details}, taken by ${by}${requestedBy === undefined ? '' : ` for ${requestedBy}`}`];
     return [`Silenced ${details}.`, `To end it earlier: ${commandName()} silence cancel ${id}`];
   });
   return `${lines.flat().map(printable).join('\n')}\n`;

@@ -83,6 +83,20 @@ describe('The list of revocations', () => {
   const plan = (wanted: Revocation[], present: readonly ReplicatedEntry[], listId = 'aaaaaaaa', by = signer) =>
     planEntries(wanted, { cluster: 'c', signer: by, listId, present, nowMs: 1.8e12 });
 
+  it('is signed again by the spare key when it is nearly full', () => {
+    const set = newSet();
+    const spare = newSigner();
+    const all = Array.from({ length: 180 }, (_, n) => revocation(n));
+    for (const entry of plan(all, [])) set.add(entry, 0);
+    for (const entry of plan(all, set.current(0), 'bbbbbbbb', spare)) expect(set.add(entry, 0)).toBeNull();
+    expect(revocationsIn(set.current(0).filter((entry) => entry.signer === spare.id))).toEqual(all);
+  });
+
+  it('takes nothing from an entry that another key has signed under the name of this folder', () => {
+    const planted = plan([revocation(1)], [], 'aaaaaaaa', newSigner());
+    expect(revocationsIn(plan([revocation(2)], planted))).toEqual([revocation(2)]);
+  });
+
   it('holds 190 hosts that were revoked one by one, in entries that fit in a URL', () => {
     const set = newSet();
     const all = Array.from({ length: 190 }, (_, n) => revocation(n));

@@ -38,6 +38,8 @@ export interface EntryPlan {
 const minIdDigits = 8;
 /** An entry travels in a URL, which must stay below the 8 kB that servers take. */
 const maxValueBytes = 3_000;
+/** Keys and signatures of the five entries that a full list needs. */
+const entryOverheadBytes = 700;
 
 /**
  * The nodes and keys that a person means by `text`. The names of invitations come first, because a node can call itself anything.
@@ -112,18 +114,32 @@ export function planEntries(wanted: readonly Revocation[], plan: EntryPlan): Rep
   const { cluster, signer, listId, present, nowMs } = plan;
   const signed = present.filter((entry) => entry.signer === signer.id);
   const done = new Set(revocationsIn(signed).map(subjectOfRevocation));
-  const missing = wanted.filter((one) => !done.has(subjectOfRevocation(one)));
+  let missing = wanted.filter((one) => !done.has(subjectOfRevocation(one)));
+  const sign = (key: string, list: readonly Revocation[]): ReplicatedEntry => {
+    const previous = present.find((entry) => entry.key === key);
+    const draft = { key, expiresAtMs: null, value: encodeRevocations(list) };
+    return signEntry({ cluster, kind: revocationsKind }, draft, signer, { previous, nowMs });
+  };
   const entries: ReplicatedEntry[] = [];
+  // If the lists of two operator keys do not fit side by side, the entries of the other key are replaced in place.
+  const neededBytes = revocationsKind.encode(present).length + encodeRevocations(missing).length + entryOverheadBytes;
+  for (const entry of neededBytes > revocationsKind.maxBytes ? present : []) {
+    const subjects = new Set(revocationsIn([entry]).map(subjectOfRevocation));
+    const list = missing.filter((one) => subjects.has(subjectOfRevocation(one)));
+    if (entry.signer === signer.id || list.length === 0 || list.length < subjects.size) continue;
+    entries.push(sign(entry.key, list));
+    missing = missing.filter((one) => !list.includes(one));
+  }
   for (let part = 0; missing.length > 0; part++) {
     const key = `${listId}/${part}`;
     const previous = present.find((entry) => entry.key === key);
+    // Another key may have signed an entry under this name, whose content must not get this signer's signature.
+    if (previous !== undefined && previous.signer !== signer.id) continue;
     const list = decodeRevocations(previous?.value ?? new Uint8Array(0)) ?? [];
     const countBefore = list.length;
     while (missing.length > 0 && encodeRevocations([...list, ...missing.slice(0, 1)]).length <= maxValueBytes)
       list.push(...missing.splice(0, 1));
-    if (list.length === countBefore) continue;
-    const draft = { key, expiresAtMs: null, value: encodeRevocations(list) };
-    entries.push(signEntry({ cluster, kind: revocationsKind }, draft, signer, { previous, nowMs }));
+    if (list.length > countBefore) entries.push(sign(key, list));
   }
   return entries;
 }

@@ -10,26 +10,38 @@ const silenceFields = {
   reason: { type: 'string' },
   by: { type: 'string', description: 'Name of the node that took the silence' },
   signer: nodeId,
+  requestedBy: { type: 'string', description: 'Certificate that asked for the silence, such as `gateway/web-1`' },
   since: { type: 'string', format: 'date-time' },
   until: { type: 'string', format: 'date-time' },
 } as const;
 
 /** It mutes the notifications about some findings. */
-export const silence = object(silenceFields);
+export const silence = object(silenceFields, ['requestedBy']);
 
-export const silencesResponse = object({
-  asOf,
-  silences: {
-    type: 'array',
-    items: object({
-      ...silenceFields,
-      findings: { type: 'array', items: { type: 'string' }, description: 'Keys of the present findings that match' },
-    }),
-    description: 'All that are in force, or the one that was added or cancelled',
+export const silencesResponse = object(
+  {
+    asOf,
+    silences: {
+      type: 'array',
+      items: object(
+        {
+          ...silenceFields,
+          findings: {
+            type: 'array',
+            items: { type: 'string' },
+            description: 'Keys of the present findings that match',
+          },
+        },
+        ['requestedBy'],
+      ),
+      description: 'All that are in force, or the one that was added or cancelled',
+    },
+    oldSenders: {
+      type: 'array',
+      items: { type: 'string' },
+      description: 'Names of the senders that are too old to obey silences',
+    },
+    doubt: { type: 'string', description: 'Why the added silence may not do what was meant' },
   },
-  oldSenders: {
-    type: 'array',
-    items: { type: 'string' },
-    description: 'Names of the senders that are too old to obey silences',
-  },
-});
+  ['doubt'],
+);

@@ -29,6 +29,8 @@ export interface EntrySigner {
 export interface ReplicatedKind extends RecordKind<readonly ReplicatedEntry[]> {
   /** From the version of an entry to its expiry; null if entries may last for ever. */
   readonly maxLifetimeMs: number | null;
+  /** If the entries do not fit, those of the signer with the most bytes go first. Set it if every member may sign. */
+  readonly isSharedFairly?: true;
 }
 
 export const maxEntryKeyBytes = 128;
@@ -39,7 +41,9 @@ const signatureBytes = 64;
 
 /** Defines a kind for the list in record-kinds.ts. All its entries together have at most `maxBytes`, by default 14,000. */
 export function replicatedKind(
-  definition: Pick<ReplicatedKind, 'name' | 'number' | 'summary' | 'maxLifetimeMs'> & { readonly maxBytes?: number },
+  definition: Pick<ReplicatedKind, 'name' | 'number' | 'summary' | 'maxLifetimeMs' | 'isSharedFairly'> & {
+    readonly maxBytes?: number;
+  },
 ): ReplicatedKind {
   const example = { key: 'key', version: 1, expiresAtMs: 2, value: Uint8Array.of(3), signer: '0e'.repeat(nodeIdBytes) };
   return {
@@ -90,13 +94,21 @@ export function hasValidKey({ key }: ReplicatedEntry): boolean {
   return key !== '' && encodeUtf8(key).length <= maxEntryKeyBytes;
 }
 
-/** The first entries that fit in one record. */
+/** Returns the entries that fit in one record, in the given order. Earlier entries are preferred. */
 export function fittingEntries(kind: ReplicatedKind, entries: readonly ReplicatedEntry[]): ReplicatedEntry[] {
-  let bytes = 1;
-  return entries.slice(0, maxEntries).filter((entry) => {
-    bytes += writeEntry(new Writer(), entry).length;
-    return bytes <= kind.maxBytes;
+  const bytesBySigner = new Map<string, number>();
+  const ranked = entries.map((entry) => {
+    const bytes = writeEntry(new Writer(), entry).length;
+    const signerBytes = (bytesBySigner.get(entry.signer) ?? 0) + bytes;
+    bytesBySigner.set(entry.signer, signerBytes);
+    return { entry, bytes, signerBytes };
   });
+  // In this order the signers take turns, so each signer keeps at least an equal share.
+  if (kind.isSharedFairly === true) ranked.sort((a, b) => a.signerBytes - b.signerBytes);
+  let totalBytes = 1;
+  const fitting = ranked.slice(0, maxEntries).filter(({ bytes }) => (totalBytes += bytes) <= kind.maxBytes);
+  const kept = new Set(fitting.map(({ entry }) => entry));
+  return entries.filter((entry) => kept.has(entry));
 }
 
 function writeUnsigned(writer: Writer, entry: Omit<ReplicatedEntry, 'signature'>): Writer {

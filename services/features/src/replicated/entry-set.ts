@@ -35,7 +35,10 @@ export class EntrySet {
     return this.#entries;
   }
 
-  /** Adds a new entry, unless that would displace another. Returns null if it was added or is stored already. */
+  /**
+   * Adds a new entry, unless that would displace another. In a kind that is shared fairly, the entry may displace entries of a
+   * signer with a larger share. Returns null if it was added or is stored already.
+   */
   add(entry: ReplicatedEntry, nowMs: number): EntryRejection | null {
     return this.#insert(entry, nowMs, false);
   }
@@ -58,8 +61,13 @@ export class EntrySet {
     const all = [...current.filter((other) => other !== stored), entry].sort((a, b) => (a.key < b.key ? -1 : 1));
     const fitting = fittingEntries(this.#rules.kind, all);
     const isFull = fitting.length < all.length;
-    if (!isFull || (mayDisplace && fitting.includes(entry))) this.#entries = fitting;
-    return isFull ? 'full' : null;
+    const isWithinShare =
+      this.#rules.kind.isSharedFairly === true &&
+      all.every((one) => one.signer !== entry.signer || fitting.includes(one));
+    const isStored = !isFull || isWithinShare || (mayDisplace && fitting.includes(entry));
+    if (isStored) this.#entries = fitting;
+    // A merge reports every dropped entry, so that the node logs the loss.
+    return isFull && (mayDisplace || !isStored) ? 'full' : null;
   }
 
   #check(entry: ReplicatedEntry, nowMs: number): EntryRejection | null {

@@ -9,12 +9,13 @@ type NamedNode = Pick<NodeStatus, 'id' | 'name' | 'labels'>;
 /** The rule `missing` also matches these causes: nobody knows in advance how an absence will be reported. */
 const otherAbsences: ReadonlySet<string> = new Set(['shut-down', 'zone-unreachable']);
 
-/** Those that are not cancelled, the one that ends last first. */
-export function silencesOf(entries: readonly ReplicatedEntry[]): Silence[] {
+/** Returns the silences that are neither cancelled nor requested with a revoked key. The silence that ends last comes first. */
+export function silencesOf(entries: readonly ReplicatedEntry[], isRevoked: (keyId: string) => boolean): Silence[] {
   return entries
     .flatMap(({ key, version, expiresAtMs, value, signer }) => {
       const silence = decodeSilence(value);
       if (silence === null || expiresAtMs === null) return [];
+      if (silence.client !== undefined && isRevoked(silence.client.key)) return [];
       return {
         id: printable(key),
         node: silence.node || null,
@@ -23,6 +24,7 @@ export function silencesOf(entries: readonly ReplicatedEntry[]): Silence[] {
         reason: printable(silence.reason),
         by: printable(silence.by),
         signer,
+        ...(silence.client && { requestedBy: printable(silence.client.name) }),
         since: new Date(version).toISOString(),
         until: new Date(expiresAtMs).toISOString(),
       };

@@ -1,4 +1,4 @@
-import type { Finding, NodeStatus, RouteHandlers } from '@starling/contract';
+import type { ApiClient, Finding, NodeStatus, RouteHandlers } from '@starling/contract';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
 import type { FeatureContext } from '../feature.js';
@@ -61,7 +61,8 @@ async function start(file = { text: '' }) {
     feature.review?.(findings, finderViewOf({ asOf, nodes: statuses() })) ?? [];
   return {
     ...{ id: self.id, now, revoked, reviewed, published: () => published },
-    add: async (query: Query) => handlers.addSilence({ params: {}, query: { for: '2h', ...query } }),
+    add: async (query: Query, client?: ApiClient) =>
+      handlers.addSilence({ params: {}, client, query: { for: '2h', ...query } }),
     cancel: async (id = '') => handlers.cancelSilence({ params: { id }, query: {} }),
     muted: () => reviewed().flatMap(({ key, silence }) => (silence === undefined ? [] : key)),
     receive: (from: string, entries: readonly ReplicatedEntry[]) => {
@@ -115,8 +116,11 @@ it.each<[Query, RegExp]>([
   [{ node: 'web-2' }, /No node is named "web-2"/],
   [{ label: 'zone=c' }, /No node has the label zone=c/],
   [{ label: 'zone' }, /key=value/],
+  [{ rule: 'filesytem-full:/data' }, /did you mean filesystem-full/],
+  [{ rule: 'Memory_Used' }, /did you mean memory-used/],
+  [{ rule: 'missing,cpu-busy' }, /add a silence for each rule/],
   [{ rule: 'missing', for: '8d' }, /between 1s and 7d/],
-  [{ rule: 'missing', for: '2 hours' }, /such as 30m or 2h/],
+  [{ rule: 'missing', for: '2' }, /such as 30m or 2h/],
   [{ rule: 'missing', reason: 'é'.repeat(129) }, /reason is longer than 256 bytes/],
 ])('%o is rejected', async (query, reason) => {
   await expect((await start()).add(query)).rejects.toThrow(reason);
@@ -131,7 +135,33 @@ it('a silence for which there is no room is rejected, and displaces none', async
   expect(node.published().length).toBeGreaterThan(90);
 });
 
+it('a silence of a rule that no node has yet is accepted with a doubt', async () => {
+  const node = await start();
+  expect((await node.add({ rule: 'orders-stuck' })).doubt).toContain('No rule or cause is named "orders-stuck"');
+  expect((await node.add({ rule: 'cpu-busy' })).doubt).toBeUndefined();
+});
+
 describe('another node', () => {
+  it('ends a silence when the member that asked the author for it is revoked', async () => {
+    const [author, node] = [await start(), await start()];
+    const client = { name: 'leaf/web-3', key: 'c3'.repeat(16) };
+    expect((await author.add({ node: 'web-1', rule: 'missing' }, client)).silences[0]?.requestedBy).toBe('leaf/web-3');
+    node.receive(author.id, author.published());
+    expect(node.muted()).toEqual(['web/missing']);
+    node.revoked.add(client.key);
+    expect(node.muted()).toEqual([]);
+  });
+
+  it('keeps its own silences, and can add more, when one member fills the list', async () => {
+    const [filler, node] = [await start(), await start()];
+    for (let i = 0; i < 10; i++) await node.add({ node: 'web-1' });
+    for (let i = 0; i < 40; i++) await filler.add({ rule: 'cpu-busy', reason: 'x'.repeat(256) }).catch(String);
+    node.receive(filler.id, filler.published());
+    await node.add({ node: 'db-1', reason: 'x'.repeat(256) });
+    expect(node.published().filter(({ signer }) => signer === node.id)).toHaveLength(11);
+    expect(node.published().length).toBeGreaterThan(30);
+  });
+
   it('keeps a silence across its restart, when nobody knows the author', async () => {
     const file = { text: '' };
     const [author, node] = [await start(), await start(file)];

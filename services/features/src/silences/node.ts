@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { ProblemError, type RouteHandlers, type Silence, type SilencesResponse } from '@starling/contract';
+import { causes } from '../causes.js';
+import { rulesKind } from '../conditions/rules-record.js';
 import type { Feature, FeatureContext } from '../feature.js';
 import { finderViewOf } from '../finder.js';
 import { notificationsKind } from '../notifications/record.js';
@@ -8,15 +10,18 @@ import { type Replica, replicate } from '../replicated/node.js';
 import { attachSilences, silencesOf } from './findings.js';
 import { encodeSilence, silencesKind } from './record.js';
 import { readSilenceRequest } from './request.js';
+import { checkRuleName } from './rule-names.js';
 import { admittedSigners } from './signers.js';
 
 export const silencesFeature: Feature = {
   start: async (context) => {
     const replica = await openReplica(context);
     return {
-      review: (findings, { nodes }) => attachSilences(findings, silencesOf(replica.entries()), nodes),
+      review: (findings, { nodes }) =>
+        attachSilences(findings, silencesOf(replica.entries(), context.isRevoked), nodes),
       reviewStage: 'silence',
-      withSilences: (findings) => attachSilences(findings, silencesOf(replica.entries()), context.network.statuses()),
+      withSilences: (findings) =>
+        attachSilences(findings, silencesOf(replica.entries(), context.isRevoked), context.network.statuses()),
       handlers: silenceHandlers(context, replica),
       stop: () => replica.stop(),
     };
@@ -73,24 +78,37 @@ function silenceHandlers(context: FeatureContext, replica: Replica): Partial<Rou
         : `${rejection}: check the clock of ${self.name}.`,
     );
   };
-  const current = (): Silence[] => silencesOf(replica.entries());
+  const current = (): Silence[] => silencesOf(replica.entries(), context.isRevoked);
   return {
     listSilences: () => answer(current()),
-    addSilence: async ({ query }) => {
+    addSilence: async ({ query, client }) => {
       const { durationMs, ...value } = readSilenceRequest(query, network.statuses());
+      const doubt = checkRuleName(value.rule, knownRuleNames(context));
       const key = randomBytes(4).toString('hex');
       const expiresAtMs = Math.floor(clock.now().wallMs + durationMs);
-      await put({ key, expiresAtMs, value: encodeSilence({ ...value, by: self.name }) });
-      log.info({ silence: key, ...value, until: new Date(expiresAtMs).toISOString() }, 'Silence added');
-      return answer(current().filter(({ id }) => id === key));
+      await put({ key, expiresAtMs, value: encodeSilence({ ...value, by: self.name, client }) });
+      log.info(
+        { silence: key, ...value, client: client?.name, until: new Date(expiresAtMs).toISOString() },
+        'Silence added',
+      );
+      return { ...answer(current().filter(({ id }) => id === key)), ...(doubt !== null && { doubt }) };
     },
-    cancelSilence: async ({ params: { id } }) => {
+    cancelSilence: async ({ params: { id }, client }) => {
       const silence = current().find((one) => one.id === id);
       if (silence === undefined)
         throw new ProblemError('unknown-silence', `There is no silence ${id}. It may have ended.`);
       await put({ key: id, expiresAtMs: Date.parse(silence.until), value: encodeSilence(null) });
-      log.info({ silence: id }, 'Silence cancelled');
+      log.info({ silence: id, client: client?.name }, 'Silence cancelled');
       return answer([silence]);
     },
   };
+}
+
+function knownRuleNames({ network, findings }: FeatureContext): Set<string> {
+  const rules = network.statuses().flatMap(({ id }) => network.record(rulesKind, id)?.rules ?? []);
+  return new Set([
+    ...causes.keys(),
+    ...rules.map(({ name }) => name),
+    ...findings().flatMap(({ cause, id }) => [cause, id]),
+  ]);
 }

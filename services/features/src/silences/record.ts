@@ -1,5 +1,6 @@
 /** Silences: replicated entries that mute the notifications about some findings for a time (PROTOCOL 4.15). */
-import { Reader, Writer } from '@starling/gossip/format';
+import type { ApiClient } from '@starling/contract';
+import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import { replicatedKind } from '../replicated/entries.js';
 
 export const maxSilenceMs = 7 * 86_400_000;
@@ -11,6 +12,7 @@ export const silencesKind = replicatedKind({
   number: 23,
   summary: 'Silences, which mute notifications. Any node may repeat those of others.',
   maxLifetimeMs: maxSilenceMs,
+  isSharedFairly: true,
 });
 
 /** The value of an entry. A finding must match all of `node`, `label` and `rule` that are not empty. */
@@ -24,8 +26,11 @@ export interface SilenceValue {
   readonly reason: string;
   /** The name of the node that signed it, which others may have forgotten. */
   readonly by: string;
+  /** The client that asked the signer for the silence. The silence ends when the client's key is revoked. */
+  readonly client?: ApiClient | undefined;
 }
 
+const keyIdBytes = 16;
 const states = { cancelled: 0, active: 1 } as const;
 
 /** Null stands for a cancellation. */
@@ -33,6 +38,10 @@ export function encodeSilence(value: SilenceValue | null): Uint8Array {
   if (value === null) return Uint8Array.of(states.cancelled);
   const writer = new Writer().u8(states.active);
   for (const text of [value.node, value.label, value.rule, value.reason, value.by]) writer.text(text);
+  if (value.client !== undefined)
+    writer
+      .text(truncateText(value.client.name, maxSilenceTextBytes))
+      .bytes(fromHex(value.client.key) ?? new Uint8Array(keyIdBytes));
   return writer.finish();
 }
 
@@ -42,5 +51,8 @@ export function decodeSilence(bytes: Uint8Array): SilenceValue | null {
   if (reader.u8() !== states.active) return null;
   const text = (): string => reader.text(maxSilenceTextBytes);
   const value = { node: text(), label: text(), rule: text(), reason: text(), by: text() };
-  return reader.failed || value.node + value.label + value.rule === '' ? null : value;
+  if (reader.failed || value.node + value.label + value.rule === '') return null;
+  // The silences of older releases end here.
+  const client = { name: text(), key: toHex(reader.bytes(keyIdBytes)) };
+  return reader.failed ? value : { ...value, client };
 }

@@ -6,7 +6,7 @@ import { maxSilenceMs, maxSilenceTextBytes, type SilenceValue } from './record.j
 
 type Query = Readonly<Partial<Record<'node' | 'label' | 'rule' | 'for' | 'reason', string>>>;
 
-export interface SilenceRequest extends Omit<SilenceValue, 'by'> {
+export interface SilenceRequest extends Omit<SilenceValue, 'by' | 'client'> {
   readonly durationMs: number;
 }
 

@@ -7,6 +7,7 @@ import {
   catchingUpHeader,
   healthCheckHeader,
   isLoopbackName,
+  paths,
   ProblemError,
   type RouteHandlers,
   soleUri,
@@ -16,6 +17,7 @@ import type { HostPort } from '@starling/runtime';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { checkLoopbackHost, createHttpApp, listen } from '@starling/runtime/http';
 import type { NetworkReader } from '../network-reader.js';
+import { requireTrustedClient } from './client-identity.js';
 import { maySeeConnections, withoutConnections } from './connection-privacy.js';
 import type { DeprecatedFields } from './deprecated-fields.js';
 import { apiLimits } from './api-limits.js';
@@ -34,6 +36,8 @@ export interface ApiOptions extends NodeHandlerOptions {
   readonly deprecated?: DeprecatedFields | undefined;
   /** Otherwise only a gateway and the certificate of this node can read its connections. */
   readonly showsConnectionsToMembers?: boolean;
+  /** If false, only a gateway and the certificate of this node can change something. */
+  readonly allowsActionsOfMembers?: boolean;
   /** The keys of clients that an operator has revoked. */
   readonly revoked?: { hasLeaf(leaf: Uint8Array | undefined): boolean; onChange(listener: () => void): void };
   readonly listen: HostPort;
@@ -96,6 +100,11 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     else if (bodyBytes > apiLimits.maxBodyBytes)
       done(new ProblemError('too-large', `The API accepts no request bodies; this one has ${bodyBytes} bytes.`));
     else done();
+  });
+  app.addHook('preHandler', async ({ method, routeOptions, raw }) => {
+    // The signature of the operator authorizes a revocation.
+    if (options.allowsActionsOfMembers === false && method === 'POST' && routeOptions.url !== paths.revocations)
+      requireTrustedClient(raw.socket, options.tls()?.chainPem);
   });
   app.addHook('preHandler', (request, reply, done) => {
     if (request.headers[healthCheckHeader] === undefined) options.onRead?.();

@@ -1,8 +1,10 @@
 import {
+  type ApiClient,
   type NodeResponse,
   type NodesResponse,
   paths,
   type PeersResponse,
+  type RouteHandlers,
   type SnapshotMessage,
 } from '@starling/contract';
 import { expect, it } from 'vitest';
@@ -41,4 +43,22 @@ it.each(['gateway/page', `node/${selfId}`])('%s learns who is connected', async 
 
 it('a setting shows the connections to members', async () => {
   expect(await tracesFor('leaf/web-2', true)).not.toContain(false);
+});
+
+it.each([
+  ['leaf/web-2', true, 'leaf/web-2'],
+  ['leaf/web-2', false, undefined],
+  ['gateway/page', false, 'gateway/page'],
+  [`node/${selfId}`, false, `node/${selfId}`],
+])('%s, with actions of members set to %s, acts as %s', async (uri, allowsActionsOfMembers, name) => {
+  let client: ApiClient | undefined;
+  const addSilence: RouteHandlers['addSilence'] = (request) => {
+    client = request.client;
+    return { asOf: rig.view.asOf(), silences: [], oldSenders: [] };
+  };
+  await rig.open({ allowsActionsOfMembers, handlers: { addSilence } });
+  const tls = rig.clientTls(await rig.authority.issue([`spiffe://starling/${uri}`]));
+  const { status } = await rig.request(paths.silences, { ...tls, method: 'POST' });
+  expect([status, client?.name]).toEqual([name === undefined ? 403 : 200, name]);
+  expect((await rig.request(paths.nodes, tls)).status).toBe(200);
 });

@@ -21,6 +21,10 @@ export class RevocationFilter {
     return this.#nodes.has(id);
   }
 
+  hasKey(keyId: string): boolean {
+    return this.#keys.has(keyId);
+  }
+
   /** `leaf` is DER. */
   hasLeaf(leaf: Uint8Array | undefined): boolean {
     const decoded = leaf === undefined || this.#keys.size === 0 ? null : decodeCertificate(leaf);

@@ -113,7 +113,7 @@ function featureContext(
     retire: (nodes) => memory.dismiss(nodes),
     retireSelf: () => driver.retireWithFarewell(),
     // The engine knows the keys of nodes, but never counts this node as revoked.
-    isRevoked: (node) => revoked.hasNode(node) || engine.isRevoked(node),
+    isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
     setRevoked: (ids) => revoked.replace(ids),
     links: linksOf(base, { driver }, certificates),
     storage: (file) => new StateFile({ ...file, dataDir, log }),
