@@ -13,3 +13,5 @@ export { silencesFeature } from './silences/node.js';
 export { revocationsFeature } from './revocations/node.js';
 export { changesFeature } from './changes/node.js';
 export { longHistoryFeature } from './long-history/node.js';
+export { checksFeature } from './checks/node.js';
+export { policyFeature } from './policy/node.js';
