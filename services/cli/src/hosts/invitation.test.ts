@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../main.js';
 import { listenAddressOf } from './addresses.js';
 import { HostFolder } from './host-folder.js';
-import { checkInvitation, installInvitation, , prepareKey } from './install.js';
+import { checkInvitation, installInvitation, prepareKey } from './install.js';
 import { formatInvitation, type Invitation, parseInvitation } from './invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from './keys.js';
 import { OperatorFolder } from './operator-folder.js';
