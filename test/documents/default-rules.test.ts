@@ -5,15 +5,19 @@ import { certificateMetric } from '../../services/features/src/conditions/node.j
 import { defaultRules, type Rules } from '../../services/features/src/conditions/rules.js';
 import { FailedUnits } from '../../services/features/src/consumers/failed-units.js';
 import { KillLog } from '../../services/features/src/consumers/kill-log.js';
+import { expectationCauses } from '../../services/features/src/expectations/causes.js';
 import type { Reading } from '../../services/features/src/feature.js';
 import { sharedNameReadings } from '../../services/features/src/membership/shared-name.js';
 import { thresholdsOf } from '../../services/features/src/mesh/node.js';
 import { readingOfSink } from '../../services/features/src/notifications/node.js';
+import { resourceCauses } from '../../services/features/src/resources/causes.js';
 import { Machine } from '../../services/node/src/telemetry/machine.fixture.js';
 import { openTelemetry } from '../../services/node/src/telemetry/telemetry.js';
 
 const rules = Object.entries(defaultRules as Rules);
 const linkRules = rules.filter(([, { metric }]) => metric.startsWith('starling.link.'));
+/** The tests of these features evaluate their default rules on made-up machines. */
+const testedElsewhere = new Set([...Object.keys(expectationCauses), ...Object.keys(resourceCauses)]);
 const machine = new Machine();
 const measured: Reading[] = [];
 
@@ -55,7 +59,9 @@ beforeAll(async () => {
 afterAll(() => machine.remove());
 
 // The tests of `starling job` compare the rules about jobs with the file that the command writes.
-it.each(rules.filter((rule) => !linkRules.includes(rule) && !rule[0].startsWith('job-')))(
+it.each(
+  rules.filter((rule) => !linkRules.includes(rule) && !testedElsewhere.has(rule[0]) && !rule[0].startsWith('job-')),
+)(
   'the default rule %s judges a series that a node measures, with the attributes of its text',
   (_, { metric, text }) => {
     const reading = measured.find((one) => one.metric.name === metric && one.value !== undefined);

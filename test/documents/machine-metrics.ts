@@ -43,6 +43,17 @@ export const meanings: Readonly<Record<string, string>> = {
   'system.process.count': 'Processes of the machine',
   'starling.thread.count': 'Threads of the machine',
   'starling.open_file.count': 'Open files of the machine',
+  'starling.kernel.limit.utilization': 'Used share of each [limit of the kernel](../resources.md#limits-of-the-kernel)',
+  'system.paging.utilization': 'Used share of the swap space',
+  'starling.swap.shortage_ratio':
+    'Used share of the swap space while less than a fifth of the memory is available; otherwise 0',
+  'starling.swap.thrashed_pages':
+    'Pages swapped in while as many were swapped out, on kernels without pressure figures',
+  'starling.cpu.steal_ratio': 'Share of the CPU time that the hypervisor gave to other machines',
+  'starling.memory.uncorrected_errors': 'Errors that ECC memory could not correct since the boot, if there are any',
+  'starling.memory.corrected_errors': 'Errors that ECC memory has corrected since the boot, if there are any',
+  'starling.bond.links_down': 'Links of a bond that are down, if there are any',
+  'starling.zfs.pool.utilization': 'Used share of each ZFS pool with several datasets, without snapshots and volumes',
   'starling.system.info': 'Always 1, with the operating system, the kernel and the architecture as attributes',
   'system.uptime': 'Seconds since the machine started',
   'hw.temperature': 'The highest temperature of each kind of sensor',

@@ -99,6 +99,18 @@ const references: Readonly<Record<string, readonly [reference: () => number, all
   'system.process.count': [() => run('ps', '-e', '--no-headers').trim().split('\n').length, 3],
   'starling.thread.count': [() => run('ps', '-eL', '--no-headers').trim().split('\n').length, 3],
   'starling.open_file.count': [() => Number(read('/proc/sys/fs/file-nr').split('\t')[0]), 32],
+  'starling.kernel.limit.utilization{limit="threads"}': [
+    () =>
+      run('ps', '-eL', '--no-headers').trim().split('\n').length /
+      Math.min(...['threads-max', 'pid_max'].map((name) => Number(read(`/proc/sys/kernel/${name}`)))),
+    0.001,
+  ],
+  'system.paging.utilization': [
+    () => {
+      const [, total, used] = run('free', '-b').split('\n')[2]?.trim().split(/ +/) ?? [];
+      return Number(used) / Number(total);
+    },
+  ],
   'system.uptime': [() => Number(read('/proc/uptime').split(' ')[0])],
   'system.filesystem.usage{system.filesystem.mountpoint="/"': [() => rootSpace('avail')],
   'system.filesystem.utilization{system.filesystem.mountpoint="/"}': [
@@ -128,7 +140,7 @@ const references: Readonly<Record<string, readonly [reference: () => number, all
 
 /** Not on every machine, or without another way to measure it. */
 const withoutReference =
-  /^(?:system\.cpu\.utilization|nodejs\.|hw\.|container\.|starling\.(?:container|source|system)\.|starling\.pressure\.disk|.*mountpoint="\/.|.*system\.device=)/;
+  /^(?:system\.cpu\.utilization|nodejs\.|hw\.|container\.|starling\.(?:container|source|system|swap|bond|zfs)\.|starling\.cpu\.steal|.*corrected_errors|starling\.kernel(?!.*"threads")|starling\.pressure\.disk|.*mountpoint="\/.|.*system\.device=)/;
 
 interface Comparison {
   readonly id: string;

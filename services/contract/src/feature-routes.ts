@@ -2,6 +2,7 @@
  * The routes that have a file of their own, one line for each file. Such a file declares path, schema and types together.
  * It exports only types and routes, and the name of a route is its operation id.
  */
+export * from './routes/expectations.js';
 export * from './routes/incidents.js';
 export * from './routes/peers.js';
 export * from './routes/changes.js';

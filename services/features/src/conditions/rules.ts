@@ -48,6 +48,16 @@ export const faultMetrics: ReadonlySet<string> = new Set([
   'starling.source.failed',
   'starling.source.unmeasured',
   'starling.series.omitted',
+  'starling.port.closed',
+  'starling.port.stalled',
+  'starling.mount.missing',
+  'starling.mount.failing',
+  'starling.route.missing',
+  'starling.dns.failing',
+  'starling.interface.slowed',
+  'starling.systemd.unit_restarting',
+  'starling.process.limit.utilization',
+  'starling.time_left',
 ]);
 
 /** A feature declares a default rule as the `rule` of a cause. */

@@ -2,6 +2,7 @@
 import type { Now } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.js';
+import { MemoryGrowth } from './growth.js';
 import { KillLog } from './kill-log.js';
 import type { MachineKills } from './oom-kills.js';
 import type { Resource, TopConsumers } from './record.js';
@@ -19,7 +20,7 @@ const plentyOfMemory = 0.8;
 /** By the name of a metric, so that the rules of users are explained too. */
 const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
   [/^(?:system\.cpu\.(?:utilization|load_average)|starling\.pressure\.cpu)/, 'cpu'],
-  [/^(?:system\.(?:memory|paging)|starling\.pressure\.memory|starling\.memory\.\w*oom_kills)/, 'memory'],
+  [/^(?:system\.(?:memory|paging)|starling\.swap|starling\.pressure\.memory|starling\.memory\.\w*oom_kills)/, 'memory'],
   [/^(?:system\.disk|starling\.pressure\.(?:io|disk))/, 'io'],
 ];
 
@@ -30,6 +31,7 @@ export class ConsumerMonitor {
   readonly #kills = new KillLog();
   readonly #explainedAtMs = new Map<string, number>();
   readonly #meter: UsageMeter;
+  readonly #growth = new MemoryGrowth();
   #top: TopConsumers | null = null;
   /** The usage of the whole machine over the same time as `#top`. */
   #usage: MachineUsage | null = null;
@@ -82,6 +84,11 @@ export class ConsumerMonitor {
     return this.#top === null || this.#usage === null ? undefined : describeCulprit(resource, this.#top, this.#usage);
   }
 
+  /** Such as `growing: shop.service`, for the forecast of the memory. */
+  explainGrowth(): string | undefined {
+    return this.#growth.describe();
+  }
+
   #countKills(): MachineKills {
     const text = this.#files.read('/proc/vmstat');
     const before = this.#totalKills;
@@ -102,6 +109,8 @@ export class ConsumerMonitor {
     this.#kills.add(scan?.kills ?? unexplained, monotonicMs);
     this.#top = scan === undefined ? null : { measuredMs: Math.round(wallMs), ...scan.top };
     this.#usage = scan === undefined ? null : this.#meter.measure(monotonicMs);
+    if (scan !== undefined)
+      this.#growth.add(scan.top.memory, this.#usage?.memory ?? 0, this.#meter.memory().totalBytes);
     this.#scannedAtMs = monotonicMs;
     this.#scans += 1;
   }

@@ -23,6 +23,8 @@ export interface Expectation {
 }
 
 export interface ExpectationList {
+  /** The kinds that the node observes. */
+  readonly kinds: readonly ExpectationKind[];
   readonly expectations: readonly Expectation[];
   /** The number of expectations that did not fit in the record. The node watches them too. */
   readonly omitted: number;
@@ -31,14 +33,14 @@ export interface ExpectationList {
 export const maxNameBytes = 96;
 const maxOwnerBytes = 48;
 const maxRecordBytes = 4_096;
-/** Room for the two counts that precede the expectations. */
-const headerBytes = 8;
+/** Room for the kinds and the two counts that precede the expectations. */
+const headerBytes = 10;
 
 export function expectationId({ kind, name }: Pick<Expectation, 'kind' | 'name'>): string {
   return `${kind}:${name}`;
 }
 
-function encodeList({ expectations, omitted }: ExpectationList): Uint8Array {
+function encodeList({ kinds, expectations, omitted }: ExpectationList): Uint8Array {
   let bytes = headerBytes;
   const encoded = expectations
     .map(({ kind, state, name, owner }) =>
@@ -50,7 +52,11 @@ function encodeList({ expectations, omitted }: ExpectationList): Uint8Array {
         .finish(),
     )
     .filter(({ length }) => (bytes += length) <= maxRecordBytes);
-  const writer = new Writer().varint(omitted + expectations.length - encoded.length).varint(encoded.length);
+  const kindBits = kinds.reduce((bits, kind) => bits | (1 << expectationKinds.indexOf(kind)), 0);
+  const writer = new Writer()
+    .varint(kindBits)
+    .varint(omitted + expectations.length - encoded.length)
+    .varint(encoded.length);
   for (const item of encoded) writer.bytes(item);
   return writer.finish();
 }
@@ -58,6 +64,8 @@ function encodeList({ expectations, omitted }: ExpectationList): Uint8Array {
 /** An expectation whose kind or state comes from a later release counts as omitted. */
 function decodeList(payload: Uint8Array): ExpectationList | null {
   const reader = new Reader(payload);
+  const kindBits = reader.varintUpTo(2 ** 30);
+  const kinds = expectationKinds.filter((_, position) => (kindBits & (1 << position)) !== 0);
   const omitted = reader.varintUpTo(1_000_000);
   const count = reader.varintUpTo(maxRecordBytes);
   const expectations: Expectation[] = [];
@@ -68,7 +76,7 @@ function decodeList(payload: Uint8Array): ExpectationList | null {
     const owner = reader.text(maxOwnerBytes);
     if (kind !== undefined && state !== undefined) expectations.push({ kind, name, owner, state });
   }
-  return reader.failed ? null : { expectations, omitted: omitted + count - expectations.length };
+  return reader.failed ? null : { kinds, expectations, omitted: omitted + count - expectations.length };
 }
 
 export const expectationsKind: RecordKind<ExpectationList> = {
@@ -77,8 +85,9 @@ export const expectationsKind: RecordKind<ExpectationList> = {
   summary: 'The ports, mounts, routes, resolvers and links that the machine is expected to have, and their states.',
   maxBytes: maxRecordBytes,
   examples: [
-    { expectations: [], omitted: 0 },
+    { kinds: [], expectations: [], omitted: 0 },
     {
+      kinds: ['port', 'mount', 'link'],
       expectations: [
         { kind: 'port', name: '443', owner: 'nginx', state: 'missing' },
         { kind: 'mount', name: '/größe', owner: '', state: 'working' },

@@ -6,6 +6,7 @@ import type { Mount } from '../proc.js';
 import { gauge, type Measurement, type Rank, rounding, unmeasurable } from '../reading.js';
 import type { Outcome, SourceReport } from '../source.js';
 import { volumeOf } from '../volumes.js';
+import { measureZfsPools } from '../zfs-pools.js';
 
 const maxFileSystems = 2_048;
 /** Of so many file systems, the utilization is published before the series of users; of fewer, all series. */
@@ -33,6 +34,7 @@ export const filesystem: Collector = {
       local.sort((a, b) => Number(a.outcome.state === 'unmeasured') - Number(b.outcome.state === 'unmeasured'));
       const collected: Collected = [
         ...local.flatMap((answer, i) => measurementsOf(answer, i, canFillUp(answer.mount))),
+        ...measureZfsPools(local.flatMap(({ mount, outcome: { value } }) => (value ? { mount, space: value } : []))),
         ...answers.flatMap((answer) => reportOf(answer, canFillUp(answer.mount))),
       ];
       const reason = `only the first ${maxFileSystems} of ${all.length} file systems are measured`;

@@ -1,0 +1,69 @@
+/** `starling expected` lists what machines are expected to have, and `starling retire` ends an expectation. */
+import {
+  apiRoutes,
+  compareNames,
+  type ExpectationsResponse,
+  listOf,
+  printable,
+  printableJson,
+} from '@starling/contract';
+import { defineCommand } from '../command.js';
+import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { formatTable } from '../table.js';
+import { commandExitCodes } from '../usage.js';
+
+const { listExpectations, retireExpectation } = apiRoutes;
+
+export const expected = defineCommand({
+  name: 'expected',
+  group: 'Network',
+  summary: 'list the ports, mounts, routes, resolvers and links that machines are expected to have',
+  examples: ['expected', 'expected web-1'],
+  arguments: { node: { help: 'the name of a node or the beginning of its id; by default all' } },
+  flags: { json: { help: 'print JSON' }, ...queryFlags },
+  async run({ node, json, url, dir, from }): Promise<number> {
+    const path = `${listExpectations.path}${queryFor(from, node === undefined ? {} : { node })}`;
+    const answer = await fetchFrom<ExpectationsResponse>(await gatewayUrl(url, dir), path, listExpectations.response);
+    process.stdout.write(json ? `${printableJson(answer)}\n` : formatExpectations(answer));
+    return commandExitCodes.done;
+  },
+});
+
+export const retire = defineCommand({
+  name: 'retire',
+  group: 'Network',
+  summary: 'stop expecting a port, a mount, the default route, DNS or the speed of a link on one machine',
+  details: 'If the port or mount returns and stays, it is expected again. To retire a whole machine, use "forget".',
+  examples: ['retire web-1 8080', 'retire web-1 nginx', 'retire db-1 /mnt/old', 'retire lab-3 dns'],
+  arguments: {
+    node: { help: 'the name of a node or the beginning of its id', required: true },
+    what: { help: 'a port, the owner of ports, a mount point, an interface, "route" or "dns"', required: true },
+  },
+  flags: queryFlags,
+  async run({ node, what, url, dir, from }): Promise<number> {
+    const path = `${retireExpectation.path}${queryFor(from, { node, what })}`;
+    const { nodes } = await fetchFrom<ExpectationsResponse>(
+      await gatewayUrl(url, dir),
+      path,
+      retireExpectation.response,
+      'POST',
+    );
+    for (const { name, expectations } of nodes) {
+      const retired = listOf(expectations.map((expectation) => `${expectation.kind} ${expectation.name}`));
+      process.stdout.write(`${printable(`${name} stops expecting ${retired} as soon as the request reaches it.`)}\n`);
+    }
+    return commandExitCodes.done;
+  },
+});
+
+export function formatExpectations({ nodes }: ExpectationsResponse): string {
+  const rows = [...nodes]
+    .sort(compareNames)
+    .flatMap((node) => [
+      ...node.expectations.map(({ kind, name, owner, state }) => [node.name, kind, name, owner || '-', state]),
+      ...(node.omitted === 0 ? [] : [[node.name, '-', `${node.omitted} more`, '-', '-']]),
+    ]);
+  if (rows.length === 0)
+    return 'Nothing is expected. Nodes of earlier releases and nodes with STARLING_EXPECTATIONS=false have no expectations.\n';
+  return formatTable([['NODE', 'KIND', 'NAME', 'OWNER', 'STATE'], ...rows.map((row) => row.map(printable))]);
+}

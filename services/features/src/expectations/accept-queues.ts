@@ -1,0 +1,64 @@
+/**
+ * Finds services that listen but no longer accept connections, such as a frozen process or a process without free file
+ * descriptors. The queue of a busy service is often not empty either, so its length alone proves little. The proof is that
+ * the same connection is still waiting half a minute later.
+ */
+import type { Listener } from './sockets.js';
+
+/** The full table of connections is expensive, so it is read only after a queue has not shrunk for this long. */
+const firstLookMs = 20_000;
+const stalledMs = 60_000;
+const minBetweenLooksMs = 30_000;
+/** A connection that its client has reset stays in the queue but leaves the table. A queue this long needs no proof. */
+const longQueue = 16;
+
+interface Suspicion {
+  readonly sinceMs: number;
+  waiting: number;
+  firstLook?: { readonly atMs: number; readonly peers: ReadonlySet<string> };
+  isConfirmed: boolean;
+}
+
+export class AcceptQueues {
+  readonly #readWaitingPeers: () => Promise<ReadonlyMap<number, readonly string[]>>;
+  #suspicions = new Map<string, Suspicion>();
+
+  constructor(readWaitingPeers: () => Promise<ReadonlyMap<number, readonly string[]>>) {
+    this.#readWaitingPeers = readWaitingPeers;
+  }
+
+  get hasOpenSuspicion(): boolean {
+    return [...this.#suspicions.values()].some(({ isConfirmed }) => !isConfirmed);
+  }
+
+  /** Returns the number of waiting connections for a stalled port, null for a port that works, and otherwise undefined. */
+  waitingAt(name: string): number | null | undefined {
+    const suspicion = this.#suspicions.get(name);
+    if (suspicion === undefined) return null;
+    return suspicion.isConfirmed ? suspicion.waiting : undefined;
+  }
+
+  async update(listeners: readonly Listener[], nowMs: number): Promise<void> {
+    const previous = this.#suspicions;
+    let peersByPort: ReadonlyMap<number, readonly string[]> | undefined;
+    this.#suspicions = new Map();
+    for (const { name, port, waiting } of listeners) {
+      const suspicion: Suspicion = previous.get(name) ?? { sinceMs: nowMs, waiting, isConfirmed: false };
+      if (waiting === 0 || waiting < suspicion.waiting) continue;
+      suspicion.waiting = waiting;
+      const { sinceMs, firstLook, isConfirmed } = suspicion;
+      const isLookDue =
+        firstLook === undefined
+          ? nowMs - sinceMs >= firstLookMs
+          : nowMs - sinceMs >= stalledMs && nowMs - firstLook.atMs >= minBetweenLooksMs;
+      if (isLookDue && !isConfirmed) {
+        peersByPort ??= await this.#readWaitingPeers();
+        const peers = peersByPort.get(port) ?? [];
+        if (firstLook === undefined) suspicion.firstLook = { atMs: nowMs, peers: new Set(peers) };
+        else if (waiting >= longQueue || peers.some((peer) => firstLook.peers.has(peer))) suspicion.isConfirmed = true;
+        else continue;
+      }
+      this.#suspicions.set(name, suspicion);
+    }
+  }
+}

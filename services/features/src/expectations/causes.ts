@@ -1,0 +1,64 @@
+/** The default rules about what a machine is expected to have. Their series exist only during and after a fault. */
+import type { Causes } from '../cause.js';
+
+export const expectationCauses: Causes = {
+  'port-closed': {
+    class: 'service',
+    phrases: ['has a service that stopped listening', 'have services that stopped listening'],
+    meaning:
+      'A port that used to listen has been closed for 90 s, and systemd does not say that somebody stopped its unit.',
+    advice: 'Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.',
+    rule: { metric: 'starling.port.closed', above: 0, critical: 0, text: 'port {port} {reason}' },
+  },
+  'port-stalled': {
+    class: 'service',
+    phrases: ['has a service that accepts no connections', 'have services that accept no connections'],
+    meaning: 'A port listens, but connections have been waiting in its accept queue for a minute.',
+    advice: 'Check whether the service is frozen, overloaded or out of file descriptors. `ss -ltnp` shows the queue.',
+    rule: { metric: 'starling.port.stalled', above: 0, critical: 0, text: 'port {port} {reason}' },
+  },
+  'unit-restarting': {
+    class: 'service',
+    phrases: ['has a systemd unit in a restart loop', 'have systemd units in restart loops'],
+    meaning: 'A service keeps ending, and systemd keeps restarting the service without ever calling it failed.',
+    advice: 'Read `journalctl -u <unit>` to find out why the service ends.',
+    rule: { metric: 'starling.systemd.unit_restarting', above: 0, text: '{unit} keeps restarting ({reason})' },
+  },
+  'mount-missing': {
+    class: 'machine',
+    phrases: ['has lost a mount', 'have lost mounts'],
+    meaning:
+      'A file system that used to be mounted is not mounted, so programs write to the disk below its mount point.',
+    advice: 'Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.',
+    rule: { metric: 'starling.mount.missing', above: 0, critical: 0, text: '{mountpoint} is no longer mounted' },
+  },
+  'mount-failing': {
+    class: 'machine',
+    phrases: ['has a broken file system', 'have broken file systems'],
+    meaning: 'A mounted file system answers with errors, as XFS does after it has shut down.',
+    advice: 'Read `dmesg`, and check the disk. Then unmount the file system, repair it and mount it again.',
+    rule: { metric: 'starling.mount.failing', above: 0, critical: 0, text: '{mountpoint} {reason}' },
+  },
+  'route-missing': {
+    class: 'machine',
+    phrases: ['has lost its default route', 'have lost their default routes'],
+    meaning: 'The machine used to have a default route, and has had none for a minute.',
+    advice:
+      'Check `ip route` and the DHCP client. If the route is gone on purpose, run `starling retire <node> route`.',
+    rule: { metric: 'starling.route.missing', above: 0, critical: 0, text: 'The default route ({family}) is gone' },
+  },
+  'dns-failing': {
+    class: 'service',
+    phrases: ['cannot resolve names', 'cannot resolve names'],
+    meaning: 'The name servers in /etc/resolv.conf used to answer, and none of them has answered for a minute.',
+    advice: 'Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.',
+    rule: { metric: 'starling.dns.failing', above: 0, critical: 0, text: 'DNS has stopped working: {reason}' },
+  },
+  'link-slowed': {
+    class: 'machine',
+    phrases: ['has a network link that became slower', 'have network links that became slower'],
+    meaning: 'A network interface has negotiated a lower speed than it had before.',
+    advice: 'Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.',
+    rule: { metric: 'starling.interface.slowed', above: 0, text: '{interface} {reason}' },
+  },
+};

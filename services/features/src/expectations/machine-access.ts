@@ -1,0 +1,94 @@
+/** Everything that the observers ask of the machine. Files vanish at any moment, so an error gives an empty result. */
+import { execFile } from 'node:child_process';
+import { closeSync, constants, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
+import { StringDecoder } from 'node:string_decoder';
+
+export interface MachineAccess {
+  /** Reads until `isEnough` accepts the newest chunk. Returns null if the file cannot be read or exceeds 4 MiB. */
+  read(path: string, isEnough?: (chunk: string) => boolean): string | null;
+  /** Reads without blocking the node: for large files, and for files behind which a driver may wait. */
+  readAsync(path: string): Promise<string | null>;
+  list(path: string): readonly string[];
+  readLink(path: string): string;
+  modifiedMs(path: string): number | null;
+  /** Returns the error code of `stat`, or null if the call succeeds. */
+  statError(path: string): Promise<string | null>;
+  /** Returns the output of a program, or null if the program is absent, has failed or would not see the machine. */
+  run(program: string, args: readonly string[]): Promise<string | null>;
+}
+
+const buffer = Buffer.allocUnsafe(65_536);
+const maxFileBytes = 4 * 1_024 * 1_024;
+const programTimeoutMs = 5_000;
+
+/** `root` is prepended to every path of the machine. */
+export function openMachineAccess(root: string): MachineAccess {
+  // In a container, /proc/self has the network and the mounts of the container, and process 1 has those of the machine.
+  const pathsOf = (path: string): string[] => {
+    const ofFirstProcess = root === '' ? path : path.replace(/^\/proc\/(?:self\/(?=mountinfo)|(?=net\/))/, '/proc/1/');
+    return [...new Set([root + ofFirstProcess, root + path])];
+  };
+  return {
+    read: (path, isEnough) =>
+      pathsOf(path).reduce<string | null>((text, file) => text ?? attempt(() => readUntil(file, isEnough), null), null),
+    readAsync: async (path) => {
+      let text: string | null = null;
+      for (const file of pathsOf(path)) text ??= await readFile(file, 'utf8').catch(() => null);
+      return text;
+    },
+    list: (path) => attempt(() => readdirSync(root + path), []),
+    readLink: (path) => attempt(() => readlinkSync(root + path), ''),
+    modifiedMs: (path) => attempt(() => statSync(root + path, { throwIfNoEntry: false })?.mtimeMs ?? null, null),
+    statError: (path) =>
+      stat(root + path).then(
+        () => null,
+        (error: unknown) => (error as NodeJS.ErrnoException).code ?? 'unknown',
+      ),
+    run: (program, args) => (root === '' ? runProgram(program, args) : Promise.resolve(null)),
+  };
+}
+
+function readUntil(path: string, isEnough?: (chunk: string) => boolean): string | null {
+  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    const decoder = new StringDecoder('utf8');
+    let text = '';
+    while (text.length <= maxFileBytes) {
+      const count = readSync(file, buffer, 0, buffer.length, null);
+      const chunk = decoder.write(buffer.subarray(0, count));
+      text += chunk;
+      if (count === 0 || isEnough?.(chunk) === true) return text;
+    }
+    return null;
+  } finally {
+    closeSync(file);
+  }
+}
+
+function runProgram(program: string, args: readonly string[]): Promise<string | null> {
+  const env = { PATH: `${process.env['PATH'] ?? '/usr/bin'}:/usr/bin:/bin:/usr/sbin:/sbin`, LC_ALL: 'C' };
+  return new Promise((resolve) => {
+    // A process in uninterruptible sleep does not end when it is killed, so the answer must not wait for its end.
+    const deadline = setTimeout(() => resolve(null), 2 * programTimeoutMs).unref();
+    const options = { env, timeout: programTimeoutMs, maxBuffer: maxFileBytes };
+    const finish = (output: string | null): void => {
+      clearTimeout(deadline);
+      resolve(output);
+    };
+    try {
+      execFile(program, args, options, (error, output) => finish(error === null ? output : null));
+    } catch {
+      // Node.js throws at once if the machine lacks the memory for a new process.
+      finish(null);
+    }
+  });
+}
+
+function attempt<T>(act: () => T, fallback: T): T {
+  try {
+    return act();
+  } catch {
+    return fallback;
+  }
+}

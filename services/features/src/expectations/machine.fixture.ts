@@ -1,0 +1,196 @@
+/** A made-up machine with systemd, and a monitor with the default rules that runs on it in virtual time. */
+import { ConditionMonitor } from '../conditions/condition-monitor.js';
+import { defaultRules } from '../conditions/rules.js';
+import type { Reading } from '../feature.js';
+import type { DnsResult } from '../probes/dns.js';
+import type { MachineAccess } from './machine-access.js';
+import { ExpectationMonitor } from './monitor.js';
+import { expectationKinds } from './record.js';
+import { parseStoredExpectations, type StoredExpectations } from './stored.js';
+import type { UnitProperties } from './systemd.js';
+
+export interface Socket {
+  readonly cgroup?: string;
+  readonly program?: string;
+  readonly isLoopback?: boolean;
+  /** The source ports of the connections that wait to be accepted. */
+  readonly waiting?: readonly number[];
+}
+
+const hex = (value: number, digits: number): string => value.toString(16).toUpperCase().padStart(digits, '0');
+const stepMs = 10_000;
+export const defaultRoute = 'Iface\tDestination\neth0\t00000000\t0100000A\t0003\t0\t0\t100\t00000000\t0\t0\t0\n';
+
+export class MadeUpMachine {
+  readonly files = new Map([
+    ['/proc/sys/kernel/random/boot_id', 'boot-0'],
+    ['/proc/net/route', defaultRoute],
+    ['/etc/resolv.conf', 'nameserver 192.0.2.53\n'],
+    ['/etc/passwd', 'root:x:0:0::/root:/bin/sh\n'],
+    ['/etc/fstab', ''],
+  ]);
+  readonly links = new Map<string, string>();
+  /** The part of a line of mountinfo after the two ids, by mount point. */
+  readonly mounts = new Map([['/', '8:1 / / rw - ext4 /dev/sda1 rw']]);
+  readonly brokenMounts = new Set<string>();
+  readonly units = new Map<string, UnitProperties>();
+  readonly ports = new Map<number, Socket & { readonly inode: number }>();
+  /** The text of each condition that fired, and `Resolved: <id>` for each condition that ended. */
+  readonly messages: string[] = [];
+  systemState = 'running';
+  showsOwners = true;
+  dns: DnsResult = { ok: true };
+  dnsQueries = 0;
+  programRuns = 0;
+  nowMs = 0;
+  monitor!: ExpectationMonitor;
+  #conditions: ConditionMonitor | undefined;
+  #saved: StoredExpectations | null = null;
+  #counter = 0;
+  #unitsChangedAt = 0;
+
+  listen(port: number, socket: Socket = {}): void {
+    this.ports.set(port, { inode: this.ports.get(port)?.inode ?? ++this.#counter, ...socket });
+  }
+
+  mount(path: string, { device = '8:17', type = 'xfs' } = {}): void {
+    this.mounts.set(path, `${device} / ${path} rw - ${type} none rw`);
+  }
+
+  startUnit(unit: string, ports: readonly number[], properties: UnitProperties = {}): void {
+    this.units.set(unit, {
+      ActiveState: 'active',
+      ActiveEnterTimestampMonotonic: String(this.nowMs * 1_000),
+      ...properties,
+    });
+    this.#unitsChangedAt = ++this.#counter;
+    this.links.set(`/run/systemd/units/invocation:${unit}`, String(this.#counter));
+    for (const port of ports) this.listen(port, { cgroup: `/system.slice/${unit}` });
+  }
+
+  endUnit(unit: string, properties: UnitProperties = { ActiveState: 'inactive' }): void {
+    this.units.set(unit, properties);
+    this.#unitsChangedAt = ++this.#counter;
+    this.links.delete(`/run/systemd/units/invocation:${unit}`);
+    for (const [port, { cgroup }] of this.ports) if (cgroup === `/system.slice/${unit}`) this.ports.delete(port);
+  }
+
+  /** Starts the node, or starts it again with what it has stored. */
+  startNode(): void {
+    if (this.#conditions !== undefined)
+      this.#saved = parseStoredExpectations(JSON.stringify({ ...this.monitor.save(), retirements: [] }));
+    this.monitor = new ExpectationMonitor(
+      {
+        machine: this.#access(),
+        kinds: expectationKinds,
+        saved: this.#saved,
+        showsOwners: this.showsOwners,
+        isRuleOn: () => true,
+        queryDns: async () => {
+          this.dnsQueries += 1;
+          return this.dns;
+        },
+        systemMonotonicMs: () => this.nowMs,
+      },
+      this.nowMs,
+    );
+    this.#conditions = new ConditionMonitor(defaultRules, {
+      saved: this.#conditions?.save() ?? null,
+      explain: (_rule, { attributes: { unit = '' } }) => [this.monitor.describePortsOf(unit) ?? []].flat(),
+    });
+  }
+
+  /** No unit and no port is running afterwards. */
+  reboot(): void {
+    for (const unit of this.units.keys()) this.endUnit(unit);
+    this.ports.clear();
+    this.files.set('/proc/sys/kernel/random/boot_id', `boot-${++this.#counter}`);
+    this.startNode();
+  }
+
+  /** Returns the messages of this time. `eachStep` is called every 10 s. */
+  async run(seconds: number, eachStep?: (step: number) => void): Promise<string[]> {
+    const before = this.messages.length;
+    for (let step = 0; step < (seconds * 1_000) / stepMs; step++) {
+      eachStep?.(step);
+      const readings = [...this.#failedUnits(), ...this.monitor.readings(this.nowMs)];
+      const changes = this.#conditions?.update(readings, true, {
+        monotonicMs: this.nowMs,
+        wallMs: 1.8e12 + this.nowMs,
+      });
+      this.messages.push(
+        ...(changes?.begun.map(({ text }) => text) ?? []),
+        ...(changes?.ended.map(({ id }) => `Resolved: ${id}`) ?? []),
+      );
+      this.monitor.noteFailedUnits(readings);
+      if (this.monitor.isScanDue(this.nowMs)) await this.monitor.scan(this.nowMs);
+      this.nowMs += stepMs;
+    }
+    return this.messages.slice(before);
+  }
+
+  #failedUnits(): Reading[] {
+    const failed = [...this.units].filter(([, { ActiveState }]) => ActiveState === 'failed');
+    return failed.map(([unit]) => ({
+      metric: { name: 'starling.systemd.unit_failed', attributes: { unit }, unit: '', type: 'gauge', exponent: 0 },
+      value: 1,
+    }));
+  }
+
+  #read(path: string): string | null {
+    if (path === '/proc/self/mountinfo') return [...this.mounts.values()].map((line) => `1 1 ${line}\n`).join('');
+    if (path !== '/proc/net/tcp') return this.files.get(path) ?? null;
+    const line = (local: string, peer: string, state: string, queue: number, inode: number): string =>
+      `   0: ${local} ${peer} ${state} 00000000:${hex(queue, 8)} 00:00000000 00000000     0        0 ${inode} 1 0\n`;
+    const listeners = [...this.ports].map(([port, { isLoopback, waiting = [], inode }]) =>
+      line(
+        `${isLoopback === true ? '0100007F' : '00000000'}:${hex(port, 4)}`,
+        '00000000:0000',
+        '0A',
+        waiting.length,
+        inode,
+      ),
+    );
+    const connections = [...this.ports].flatMap(([port, { waiting = [] }]) =>
+      waiting.map((peer) => line(`0100000A:${hex(port, 4)}`, `0200000A:${hex(peer, 4)}`, '01', 0, 0)),
+    );
+    return [...listeners, ...connections].join('');
+  }
+
+  #run(program: string, args: readonly string[]): string {
+    this.programRuns += 1;
+    if (program === 'ss') {
+      const lines = [...this.ports.values()].map(({ program: name, inode, cgroup }) =>
+        ['tcp LISTEN', name && `users:(("${name}",pid=1,fd=3))`, `ino:${inode}`, cgroup && `cgroup:${cgroup}`].join(
+          ' ',
+        ),
+      );
+      return lines.join('\n');
+    }
+    if (args.includes('--property=SystemState')) return `SystemState=${this.systemState}\n`;
+    if (args[0] === 'list-sockets') return '';
+    if (args[0] === 'list-units')
+      return [...this.units]
+        .map(([unit, { SubState }]) =>
+          SubState === 'auto-restart' ? `${unit} loaded activating auto-restart X\n` : '',
+        )
+        .join('');
+    const blocks = args
+      .slice(args.indexOf('--') + 1)
+      .map((unit) => Object.entries({ Id: unit, ...this.units.get(unit) }));
+    return blocks.map((block) => block.map(([name, value]) => `${name}=${value}\n`).join('')).join('\n');
+  }
+
+  #access(): MachineAccess {
+    return {
+      read: (path) => this.#read(path),
+      readAsync: async (path) => this.#read(path),
+      list: (path) =>
+        [...this.links.keys()].flatMap((link) => (link.startsWith(`${path}/`) ? link.slice(path.length + 1) : [])),
+      readLink: (path) => this.links.get(path) ?? '',
+      modifiedMs: () => this.#unitsChangedAt,
+      statError: async (path) => (this.brokenMounts.has(path) ? 'EIO' : null),
+      run: async (program, args) => this.#run(program, args),
+    };
+  }
+}

@@ -1,0 +1,184 @@
+import { describe, expect, it } from 'vitest';
+import { choose } from './handlers.js';
+import { defaultRoute, MadeUpMachine } from './machine.fixture.js';
+import { type Expectation, expectationKinds, expectationsKind } from './record.js';
+import { describeScope } from './scope.js';
+import { parseStoredExpectations } from './stored.js';
+
+const noAnswer = { ok: false, isAnswered: false, reason: 'no answer' } as const;
+
+async function start(prepare?: (machine: MadeUpMachine) => void): Promise<MadeUpMachine> {
+  const machine = new MadeUpMachine();
+  prepare?.(machine);
+  machine.startNode();
+  await machine.run(300);
+  return machine;
+}
+
+describe('a mount', () => {
+  it('is reported when it is gone, also after a reboot', async () => {
+    const machine = await start((first) => first.mount('/my\\040data'));
+    machine.mounts.delete('/my\\040data');
+    machine.reboot();
+    expect(await machine.run(150)).toEqual(['/my data is no longer mounted']);
+  });
+
+  it('is reported when it answers with I/O errors, even if it is new', async () => {
+    const machine = await start();
+    machine.mount('/data');
+    machine.brokenMounts.add('/data');
+    expect(await machine.run(60)).toEqual(['/data answers with I/O errors']);
+  });
+
+  it.each<[string, string, (machine: MadeUpMachine) => unknown]>([
+    [
+      'a USB disk',
+      '/mnt/backup',
+      ({ links }) => links.set('/sys/dev/block/8:17', '../../devices/pci0/usb2/2-1/sdb/sdb1'),
+    ],
+    [
+      'an encrypted USB disk',
+      '/mnt/backup',
+      ({ links }) => links.set('/sys/dev/block/8:17/slaves/sdc', '').set('/sys/class/block/sdc', '../../usb1/1-1/sdc'),
+    ],
+    ['an automount', '/net/files', (machine) => machine.mount('/net', { type: 'autofs' })],
+    ['a mount on demand', '/backup', ({ files }) => files.set('/etc/fstab', 'LABEL=b\t/backup/ xfs ro,noauto 0 0\r\n')],
+    ['a volume of a pod', '/var/lib/kubelet/pods/1/volumes/data', () => undefined],
+    ['a disk of a desktop', '/media/ada/stick', () => undefined],
+  ])('of %s is never expected', async (_, path, prepare) => {
+    const machine = await start((first) => {
+      prepare(first);
+      first.mount(path);
+    });
+    machine.mounts.delete(path);
+    expect(await machine.run(600)).toEqual([]);
+  });
+
+  it('is forgotten when it is also removed from /etc/fstab, and reported while it is listed', async () => {
+    const machine = await start((first) => {
+      first.files.set('/etc/fstab', 'LABEL=a /a xfs defaults\nLABEL=b /b xfs defaults\n');
+      for (const path of ['/a', '/b']) first.mount(path);
+    });
+    machine.files.set('/etc/fstab', '# LABEL=a /a xfs defaults\nLABEL=b /b xfs defaults\n');
+    for (const path of ['/a', '/b']) machine.mounts.delete(path);
+    expect(await machine.run(600)).toEqual(['/b is no longer mounted']);
+  });
+
+  it('is not reported while the table of mounts cannot be read', async () => {
+    const machine = await start((first) => first.mount('/data'));
+    machine.mounts.clear();
+    expect(await machine.run(600)).toEqual([]);
+  });
+});
+
+describe('the network of a machine', () => {
+  it('loses its default route: that is one message, although DNS fails too', async () => {
+    const machine = await start();
+    machine.files.set('/proc/net/route', 'Iface\n*\t00000000\t00000000\t0201\t0\t0\t0\t00000000\t0\t0\t0\n');
+    machine.dns = noAnswer;
+    expect(await machine.run(120)).toEqual(['The default route (IPv4) is gone']);
+    expect(await machine.run(600)).toEqual([]);
+    machine.files.set('/proc/net/route', defaultRoute);
+    machine.dns = { ok: true };
+    expect(await machine.run(120)).toEqual(['Resolved: route-missing:IPv4']);
+  });
+
+  it('with IPv6 alone loses its default route', async () => {
+    const zeros = '0'.repeat(32);
+    const route = (flags: string, device: string): string =>
+      `${zeros} 00 ${zeros} 00 ${zeros} 00000400 00000001 00000000 ${flags}     ${device}\n`;
+    const machine = await start(({ files }) =>
+      files.set('/proc/net/route', 'Iface\n').set('/proc/net/ipv6_route', route('00450003', 'eth0')),
+    );
+    machine.files.set('/proc/net/ipv6_route', route('00200200', 'lo'));
+    expect(await machine.run(120)).toEqual(['The default route (IPv6) is gone']);
+  });
+
+  it('loses its resolver, which was asked once a minute', async () => {
+    const machine = await start();
+    expect(machine.dnsQueries).toBe(5);
+    await machine.run(10);
+    machine.dns = noAnswer;
+    expect(await machine.run(160)).toEqual(['DNS has stopped working: no answer']);
+  });
+
+  it('causes no message if it never had DNS or a route, or if a resolver says that the name does not exist', async () => {
+    const isolated = await start((first) => {
+      first.dns = noAnswer;
+      first.files.set('/proc/net/route', 'Iface\n');
+    });
+    const internal = await start();
+    internal.dns = { ok: false, isAnswered: true, reason: 'the name does not exist' };
+    expect([...(await isolated.run(7_200)), ...(await internal.run(600))]).toEqual([]);
+  });
+
+  it('has a link that becomes slower, until the new speed is accepted', async () => {
+    const speed = '/sys/class/net/eth0/speed';
+    const machine = await start(({ links, files }) => {
+      links.set('/sys/class/net/eth0', '../../devices/pci0/net/eth0');
+      files.set(speed, '1000\n');
+    });
+    for (const passing of ['-1', '10', '1000']) {
+      machine.files.set(speed, passing);
+      await machine.run(50);
+    }
+    expect(machine.messages).toEqual([]);
+    machine.files.set(speed, '100\n');
+    machine.reboot();
+    expect(await machine.run(120)).toEqual(['eth0 runs at 100 Mbit/s instead of 1 Gbit/s']);
+    machine.monitor.retire('link:eth0');
+    expect(await machine.run(600)).toEqual(['Resolved: link-slowed:eth0']);
+  });
+});
+
+const expectations: Expectation[] = [
+  { kind: 'port', name: '80', owner: 'nginx', state: 'working' },
+  { kind: 'port', name: '443', owner: 'nginx', state: 'working' },
+  { kind: 'port', name: '3000', owner: 'node', state: 'new' },
+  { kind: 'mount', name: '/data', owner: '', state: 'working' },
+  { kind: 'dns', name: 'resolvers', owner: '', state: 'working' },
+];
+
+it.each([
+  ['443', ['443']],
+  ['port 443/tcp', ['443']],
+  ['nginx.service', ['80', '443']],
+  ['/data/', ['/data']],
+  ['dns', ['resolvers']],
+])('a person who retires "%s" means %j', (what, names) => {
+  expect(choose('web-1', expectations, what).map(({ name }) => name)).toEqual(names);
+});
+
+it('a request to retire something unknown or ambiguous is rejected with the choices', () => {
+  expect(() => choose('web-1', expectations, '444')).toThrow('web-1 does not expect "444". Choose one of port:80');
+  expect(() => choose('web-1', expectations, 'port')).toThrow('web-1 has several expectations of the kind port');
+});
+
+it('the scope names what is watched, what is not, and that nobody is notified', () => {
+  const list = { kinds: expectationKinds, expectations, omitted: 0 };
+  expect(describeScope({ lists: [list, list, undefined], checks: 0, senders: 0 }).text).toBe(
+    'Watched: CPU, memory, disks, 4 ports, 2 mounts, DNS on 2 nodes. ' +
+      'Not watched: ports on 1 node, mounts on 1 node, what services answer (no checks). No node sends notifications.',
+  );
+  expect(describeScope({ lists: [list], checks: 1, senders: 1 }).text).toBe(
+    'Watched: CPU, memory, disks, 2 ports, 1 mount, DNS, 1 check. Not watched: what services without a check answer.',
+  );
+});
+
+it('a record counts the expectations that do not fit', () => {
+  const many = Array.from({ length: 1_000 }, (): Expectation => ({
+    kind: 'port',
+    name: '10000',
+    owner: 'ü'.repeat(99),
+    state: 'working',
+  }));
+  const payload = expectationsKind.encode({ kinds: ['port'], expectations: many, omitted: 0 });
+  const decoded = expectationsKind.decode(payload);
+  expect(payload.length).toBeLessThanOrEqual(expectationsKind.maxBytes);
+  expect((decoded?.expectations.length ?? 0) + (decoded?.omitted ?? 0)).toBe(1_000);
+});
+
+it.each(['', 'null', '{}', '{"kinds":[],"loops":[],"retirements":[],"entries":[{"name":1,"traits":{}}]}'])(
+  'the damaged file %j is rejected, so that the node keeps it',
+  (text) => expect(() => parseStoredExpectations(text)).toThrow(),
+);

@@ -1,0 +1,192 @@
+/** Runs the observers, keeps the ledger, and turns its faults into series for the default rules. It has no timer. */
+import { listOf } from '@starling/contract';
+import { metricId, type MetricDefinition } from '@starling/gossip';
+import type { Reading } from '../feature.js';
+import type { DnsQuery, DnsResult } from '../probes/dns.js';
+import type { MachineScan } from './latest-scan.js';
+import { type Entry, Ledger } from './ledger.js';
+import type { MachineAccess } from './machine-access.js';
+import { MountObserver } from './mounts.js';
+import { linkObserver, ResolverObserver, routeObserver } from './network.js';
+import type { Observer } from './observer.js';
+import { PortObserver } from './ports.js';
+import type { Expectation, ExpectationKind } from './record.js';
+import type { StoredExpectations } from './stored.js';
+import { Systemd } from './systemd.js';
+import { type RestartLoop, UnitWatcher } from './unit-watcher.js';
+
+export interface MonitorOptions {
+  readonly machine: MachineAccess;
+  /** The kinds that this node observes. */
+  readonly kinds: readonly ExpectationKind[];
+  readonly saved: StoredExpectations | null;
+  /** Whether the names of units, programs and users may be published. */
+  readonly showsOwners: boolean;
+  readonly isRuleOn: (name: string) => boolean;
+  readonly queryDns: (query: DnsQuery) => Promise<DnsResult>;
+  /** The clock of systemd's monotonic timestamps. */
+  readonly systemMonotonicMs: () => number;
+}
+
+const scanIntervalMs = 30_000;
+/** The time between scans while an absence or a stalled port awaits its confirmation. */
+const hurriedIntervalMs = 10_000;
+/** The series of a fault stays this long with the value 0, so that its rule notices a fault that keeps returning. */
+const afterFaultMs = 30 * 60_000;
+/** The most series of one metric. A node publishes 16 conditions, and counts the others. */
+const maxSeries = 32;
+
+/** By kind: the attribute that holds the name, and the metrics for the states `missing` and `failing`. */
+const seriesByKind: Readonly<Record<ExpectationKind, { attribute: string; missing: string; failing: string }>> = {
+  port: { attribute: 'port', missing: 'starling.port.closed', failing: 'starling.port.stalled' },
+  mount: { attribute: 'mountpoint', missing: 'starling.mount.missing', failing: 'starling.mount.failing' },
+  route: { attribute: 'family', missing: 'starling.route.missing', failing: 'starling.route.missing' },
+  dns: { attribute: '', missing: 'starling.dns.failing', failing: 'starling.dns.failing' },
+  link: { attribute: 'interface', missing: 'starling.interface.slowed', failing: 'starling.interface.slowed' },
+};
+
+export class ExpectationMonitor {
+  readonly #options: MonitorOptions;
+  readonly #ledger: Ledger;
+  readonly #units: UnitWatcher;
+  readonly #observers: readonly Observer[];
+  /** By the id of a metric: the series that have had a fault, and when they last had it. */
+  readonly #recentFaults = new Map<string, { readonly metric: MetricDefinition; readonly atMs: number }>();
+  #failedUnits: ReadonlySet<string> = new Set();
+  #nextScanMs = Number.NEGATIVE_INFINITY;
+  #isScanning = false;
+
+  constructor(options: MonitorOptions, nowMs: number) {
+    const { machine, kinds, saved, queryDns } = options;
+    const bootId = machine.read('/proc/sys/kernel/random/boot_id')?.trim() ?? '';
+    const systemd = new Systemd(machine);
+    const ledger = new Ledger(
+      bootId,
+      saved && {
+        kinds: saved.kinds.filter((kind) => kinds.includes(kind)),
+        entries: saved.entries.filter(({ kind }) => kinds.includes(kind)),
+      },
+    );
+    const units = new UnitWatcher(systemd, saved?.loops ?? [], nowMs);
+    this.#options = options;
+    this.#ledger = ledger;
+    this.#units = units;
+    this.#observers = [
+      new PortObserver({ ...options, systemd, units, bootId, isUnitReported: (unit) => this.#isUnitReported(unit) }),
+      new MountObserver(machine),
+      routeObserver(machine),
+      linkObserver(machine),
+      new ResolverObserver(machine, queryDns, () => ledger.hasAbsence('route') && options.isRuleOn('route-missing')),
+    ].filter(({ kind }) => kinds.includes(kind));
+  }
+
+  isScanDue(nowMs: number): boolean {
+    return !this.#isScanning && nowMs >= this.#nextScanMs;
+  }
+
+  async scan(nowMs: number): Promise<MachineScan> {
+    const ledger = this.#ledger;
+    this.#isScanning = true;
+    try {
+      if (this.#options.kinds.includes('port')) await this.#units.update(nowMs);
+      for (const observer of this.#observers) {
+        const { kind } = observer;
+        const sightings = await observer.observe(ledger.entries(kind), nowMs);
+        if (sightings === null) continue;
+        const absent = ledger.absentFrom(kind, sightings);
+        const verdicts = (absent.length > 0 ? await observer.explain?.(absent) : undefined) ?? new Map<string, never>();
+        ledger.update({ kind, sightings, verdicts, nowMs });
+      }
+    } finally {
+      const isHurried = this.#observers.some(
+        (observer) => ledger.hasAbsence(observer.kind, 'working') || observer.isSuspicious?.() === true,
+      );
+      this.#nextScanMs = nowMs + (isHurried ? hurriedIntervalMs : scanIntervalMs);
+      this.#isScanning = false;
+    }
+    return {
+      ports: ledger.present('port').map(({ name, traits }) => ({ name, owner: this.#shown(traits.owner) })),
+      mounts: ledger.present('mount').map(({ name }) => name),
+    };
+  }
+
+  /** Learns from the complete readings of the machine which units have failed. */
+  noteFailedUnits(readings: readonly Reading[]): void {
+    const failed = readings.filter(
+      ({ metric, value }) => metric.name === 'starling.systemd.unit_failed' && value === 1,
+    );
+    this.#failedUnits = new Set(failed.map(({ metric }) => metric.attributes['unit'] ?? ''));
+  }
+
+  /** A healthy machine has no series. */
+  readings(nowMs: number): Reading[] {
+    const faults = [
+      ...this.#ledger.entries().flatMap((entry) => (entry.isReported ? this.#readingOf(entry) : [])),
+      ...(this.#options.showsOwners ? this.#units.loops.map(readingOfLoop) : []),
+    ];
+    for (const { metric } of faults) this.#recentFaults.set(metricId(metric), { metric, atMs: nowMs });
+    const present = new Set(faults.map(({ metric }) => metric));
+    const recovered: Reading[] = [];
+    for (const [id, { metric, atMs }] of this.#recentFaults) {
+      if (nowMs - atMs > afterFaultMs) this.#recentFaults.delete(id);
+      else if (!present.has(metric)) recovered.push({ metric, value: 0 });
+    }
+    const counts = new Map<string, number>();
+    return [...faults, ...recovered].filter(({ metric: { name } }) => {
+      counts.set(name, (counts.get(name) ?? 0) + 1);
+      return (counts.get(name) ?? 0) <= maxSeries;
+    });
+  }
+
+  /** Returns words about the closed ports of a unit, for the finding about the unit. */
+  describePortsOf(unit: string): string | undefined {
+    const closed = this.#ledger
+      .entries('port')
+      .filter(({ traits, state }) => traits.unit === unit && state === 'missing');
+    if (closed.length === 0) return undefined;
+    const ports = listOf(closed.map(({ name }) => name));
+    return closed.length === 1 ? `port ${ports} has stopped listening` : `ports ${ports} have stopped listening`;
+  }
+
+  retire(id: string): void {
+    this.#ledger.retire(id);
+    // Without its series, a condition ends at once, even if the fault has returned often.
+    this.#recentFaults.clear();
+  }
+
+  list(): Expectation[] {
+    return this.#ledger.list().map((expectation) => ({ ...expectation, owner: this.#shown(expectation.owner) }));
+  }
+
+  save(): Omit<StoredExpectations, 'retirements'> {
+    return { ...this.#ledger.save(), loops: this.#units.loops };
+  }
+
+  #shown(owner: string | undefined): string {
+    return this.#options.showsOwners ? (owner ?? '') : '';
+  }
+
+  #isUnitReported(unit: string): boolean {
+    const { isRuleOn, showsOwners } = this.#options;
+    if (this.#failedUnits.has(unit)) return isRuleOn('unit-failed');
+    return showsOwners && isRuleOn('unit-restarting') && this.#units.loops.some((loop) => loop.unit === unit);
+  }
+
+  #readingOf({ kind, name, state, fault, traits }: Entry): Reading {
+    const { attribute, missing, failing } = seriesByKind[kind];
+    const metric = gauge(state === 'failing' ? failing : missing, attribute === '' ? {} : { [attribute]: name });
+    const observer = this.#observers.find((each) => each.kind === kind);
+    const problem = state === 'failing' ? fault : (observer?.describeAbsence?.() ?? '');
+    const owner = this.#shown(traits.owner);
+    return { metric, value: 1, reason: owner === '' ? problem : `(${owner}) ${problem}` };
+  }
+}
+
+function readingOfLoop({ unit, count, result }: RestartLoop): Reading {
+  const reason = `${count} restarts${result === '' ? '' : `, last result: ${result}`}`;
+  return { metric: gauge('starling.systemd.unit_restarting', { unit }), value: 1, reason };
+}
+
+function gauge(name: string, attributes: MetricDefinition['attributes']): MetricDefinition {
+  return { name, attributes, unit: '', type: 'gauge', exponent: 0 };
+}

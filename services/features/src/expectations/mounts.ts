@@ -1,0 +1,144 @@
+/** Observes the mounts that hold data, and whether their file systems still answer. */
+import { truncateText } from '@starling/gossip/format';
+import { earnMs, type Entry, type Sighting, type Verdict } from './ledger.js';
+import type { MachineAccess } from './machine-access.js';
+import type { Observer } from './observer.js';
+import { maxNameBytes } from './record.js';
+
+interface Mount {
+  /** `major:minor` of the file system. */
+  readonly device: string;
+  /** The directory of the file system that is mounted. */
+  readonly root: string;
+  readonly path: string;
+  readonly type: string;
+  readonly source: string;
+  readonly options: string;
+}
+
+/** These file systems answer `stat` on their root from memory, so the call does not wait for a dead disk. */
+const diskType = /^(?:xfs|ext[234]|btrfs|f2fs|bcachefs|jfs)$/;
+const otherDataType =
+  /^(?:zfs|tmpfs|vfat|exfat|ntfs3?|ubifs|nfs4?|cifs|smb3|ceph|lustre|beegfs|gpfs|gfs2|ocfs2|9p|virtiofs|fuse(?:blk|\..+)?)$/;
+/** Desktops, sessions, package builders and container runtimes mount and unmount here all the time. */
+const transientPath =
+  /^\/(?:dev|proc|sys|run|media|snap|tmp|var\/(?:run|tmp|snap))(?:\/|$)|\/(?:kubelet|docker|containers|containerd|lxc|lxcfs|lxd|incus|machines|rancher|schroot|\.zfs)\//;
+const statDeadlineMs = 5_000;
+
+export class MountObserver implements Observer {
+  readonly kind = 'mount';
+  readonly #machine: MachineAccess;
+  /** The mount options by mount point. Null if /etc/fstab cannot be read. */
+  #fstab: ReadonlyMap<string, string> | null = null;
+  #automounts: readonly string[] = [];
+  #isStatPending = false;
+
+  constructor(machine: MachineAccess) {
+    this.#machine = machine;
+  }
+
+  async observe(): Promise<Sighting[] | null> {
+    const all = parseMounts(this.#machine.read('/proc/self/mountinfo') ?? '');
+    if (all.length === 0) return null;
+    this.#fstab = parseFstab(this.#machine.read('/etc/fstab'));
+    this.#automounts = all.filter(({ type }) => type === 'autofs').map(({ path }) => path);
+    const sightings = new Map<string, Sighting>();
+    for (const mount of all) {
+      if (!diskType.test(mount.type) && !otherDataType.test(mount.type)) continue;
+      const name = nameOf(mount.path);
+      const neededMs = this.#earnMsOf(mount);
+      // The sandbox of the node may put a bind mount on top of a mount of the machine.
+      if (neededMs === earnMs.never && sightings.has(name)) continue;
+      const isChecked = neededMs !== earnMs.never && diskType.test(mount.type);
+      const traits = { isConfigured: this.#fstab?.has(mount.path) === true };
+      sightings.set(name, { name, earnMs: neededMs, traits, fault: isChecked ? await this.#faultOf(mount) : null });
+    }
+    return [...sightings.values()];
+  }
+
+  async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, Verdict>> {
+    const configured = [...(this.#fstab ?? [])].flatMap(([path, options]) => (isOnDemand(options) ? [] : nameOf(path)));
+    const isRemoved = ({ name, traits }: Entry): boolean =>
+      this.#isAutomount(name) || (traits.isConfigured === true && this.#fstab !== null && !configured.includes(name));
+    return new Map(absent.filter(isRemoved).map(({ name }) => [name, 'removed']));
+  }
+
+  #earnMsOf({ device, root, path, type, source, options }: Mount): number {
+    const configured = this.#fstab?.get(path);
+    if (isOnDemand(configured ?? '') || this.#isAutomount(path)) return earnMs.never;
+    if (configured === undefined && path !== '/') {
+      // The sandbox of a systemd service consists of bind mounts, which differ when the node is started by hand.
+      const isBindMount = root !== '/' && !options.split(',').includes(`subvol=${root}`);
+      const isOfUser = /(?:^|,)user_id=[1-9]/.test(options);
+      const isOfSnapshotOrGuest = type === 'zfs' && /@|\/subvol-/.test(source);
+      if (transientPath.test(path) || isBindMount || isOfUser || isOfSnapshotOrGuest) return earnMs.never;
+    }
+    // A machine that cannot boot without its USB disk, as many single-board computers, does expect the disk.
+    const isRequired = path === '/' || (configured !== undefined && !/\bnofail\b/.test(configured));
+    if (!isRequired && this.#isOnUsb(device, source)) return earnMs.never;
+    return configured === undefined && type !== 'zfs' ? earnMs.casual : earnMs.managed;
+  }
+
+  #isAutomount(path: string): boolean {
+    return this.#automounts.some((parent) => path === parent || path.startsWith(`${parent}/`));
+  }
+
+  /** Also follows an encrypted or logical volume to its disks. Btrfs and FUSE tell their disk only as the source. */
+  #isOnUsb(device: string, source: string): boolean {
+    const machine = this.#machine;
+    const folders = [`/sys/dev/block/${device}`];
+    if (source.startsWith('/dev/'))
+      folders.push(`/sys/class/block/${(machine.readLink(source) || source).split('/').at(-1) ?? ''}`);
+    const disks = folders.flatMap((folder) => [
+      folder,
+      ...machine.list(`${folder}/slaves`).map((disk) => `/sys/class/block/${disk}`),
+    ]);
+    return disks.some((disk) => /\/usb\d*\//.test(machine.readLink(disk)));
+  }
+
+  /** XFS that has shut down still tells its free space, but fails `stat`. At most one call ever waits for a disk. */
+  async #faultOf({ path }: Mount): Promise<Sighting['fault']> {
+    if (this.#isStatPending) return undefined;
+    this.#isStatPending = true;
+    return new Promise((resolve) => {
+      const deadline = setTimeout(() => resolve(undefined), statDeadlineMs).unref();
+      void this.#machine.statError(path).then((code) => {
+        this.#isStatPending = false;
+        clearTimeout(deadline);
+        resolve(code === 'EIO' ? 'answers with I/O errors' : null);
+      });
+    });
+  }
+}
+
+function nameOf(path: string): string {
+  return truncateText(path, maxNameBytes);
+}
+
+function isOnDemand(fstabOptions: string): boolean {
+  return /(?:^|,)(?:noauto|x-systemd\.automount)(?:,|$)/.test(fstabOptions);
+}
+
+function parseMounts(mountinfo: string): Mount[] {
+  return [...mountinfo.matchAll(/^\d+ \d+ (\S+) (\S+) (\S+) .*? - (\S+) (\S*) (\S+)/gm)].map(
+    ([, device = '', root = '', path = '', type = '', source = '', options = '']) => ({
+      device,
+      root,
+      path: unescapeOctal(path),
+      type,
+      source,
+      options,
+    }),
+  );
+}
+
+function parseFstab(text: string | null): ReadonlyMap<string, string> | null {
+  if (text === null) return null;
+  const lines = [...text.matchAll(/^[ \t]*[^#\s]\S*[ \t]+(\/\S*)(?:[ \t]+\S+[ \t]+(\S+))?/gm)];
+  return new Map(lines.map(([, path = '', options = '']) => [unescapeOctal(path).replace(/(?<=.)\/+$/, ''), options]));
+}
+
+/** White space and backslashes in a path are written as octal numbers. */
+function unescapeOctal(text: string): string {
+  return text.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));
+}

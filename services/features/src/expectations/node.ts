@@ -1,0 +1,185 @@
+/**
+ * What has worked on a machine is expected to keep working, without configuration and without root.
+ *
+ * Every 30 s, observers list the listening ports, the mounts, the default route, the resolvers and the link speeds. The
+ * ledger expects what the first scan found, and newcomers that have stayed long enough; it is stored, so a service that does
+ * not return after a reboot is noticed. An absence that outlasts a grace period, and that systemd does not explain, becomes
+ * a series such as `starling.port.closed{port="443"}`. A default rule turns the series into a finding:
+ *
+ *     web-1: port 443 (nginx) has stopped listening
+ *
+ * Each node publishes its expectations in a record. `starling retire web-1 443` adds a replicated entry on any node, and
+ * web-1 drops the expectation when the entry reaches it.
+ */
+import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
+import { consumerSettings } from '../consumers/setting.js';
+import type { Feature, FeatureContext, RunningFeature, StoredFile } from '../feature.js';
+import { queryDns } from '../probes/dns.js';
+import { probeSettings } from '../probes/settings.js';
+import { type Replica, replicate } from '../replicated/node.js';
+import { expectationHandlers, retirementKey } from './handlers.js';
+import { noteMachineScan } from './latest-scan.js';
+import { openMachineAccess } from './machine-access.js';
+import { ExpectationMonitor } from './monitor.js';
+import {
+  expectationId,
+  type ExpectationKind,
+  expectationKinds,
+  expectationsKind,
+  retiredExpectationsKind,
+} from './record.js';
+import { expectationsFile, parseStoredExpectations, type StoredExpectations } from './stored.js';
+
+const settings = {
+  expectations: setting(
+    'EXPECTATIONS',
+    'true',
+    readBoolean,
+    'Expects the ports, mounts, default route, DNS and link speeds that have worked on this machine to keep working, and notices systemd units in a restart loop (docs/expectations.md). Every member can read the ports and mount points.',
+  ),
+  ...probeSettings,
+  ...consumerSettings,
+} as const;
+
+type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+
+export const expectationsFeature: Feature<typeof settings> = {
+  settings,
+  start: async (context): Promise<RunningFeature> => {
+    const kinds = observedKinds(context);
+    const file = context.storage(expectationsFile);
+    const own =
+      kinds.length === 0 ? null : new OwnExpectations(context, kinds, file, await file.read(parseStoredExpectations));
+    const retirements: Replica = await replicate(context, {
+      kind: retiredExpectationsKind,
+      maySign: (signer) => !context.isRevoked(signer) && isMember(context, signer),
+      onChange: () => own?.retire(retirements),
+    });
+    return {
+      handlers: expectationHandlers(context, retirements),
+      onReadings: (readings, isComplete) => {
+        if (isComplete) own?.monitor.noteFailedUnits(readings);
+        if (own?.monitor.isScanDue(context.clock.now().monotonicMs) === true) context.guard(() => own.scan());
+      },
+      readings: () => own?.monitor.readings(context.clock.now().monotonicMs) ?? [],
+      explainCondition: (_rule, { name, attributes: { unit = '' } }) =>
+        name.startsWith('starling.systemd.unit_') ? own?.monitor.describePortsOf(unit) : undefined,
+      stop: async () => {
+        await Promise.all([retirements.stop(), own?.stop()]);
+      },
+    };
+  },
+};
+
+/**
+ * The ports of a Kubernetes machine come and go with its pods, and a pod has its own route and resolver. So a pod observes
+ * only the hardware of its machine, and only if the pod can see that machine.
+ */
+function observedKinds({ settings: { expectations, probes }, machine: { root } }: Context): ExpectationKind[] {
+  if (!expectations || process.platform !== 'linux') return [];
+  if ('KUBERNETES_SERVICE_HOST' in process.env) return root === '' ? [] : ['mount', 'link'];
+  return expectationKinds.filter((kind) => kind !== 'dns' || probes);
+}
+
+/** The members are listed at most once a second, because a replica asks for each of its entries. */
+const membersByContext = new WeakMap<Context, { readonly ids: ReadonlySet<string>; readonly atMs: number }>();
+
+function isMember(context: Context, signer: string): boolean {
+  const { monotonicMs } = context.clock.now();
+  let members = membersByContext.get(context);
+  if (members === undefined || monotonicMs - members.atMs >= 1_000) {
+    members = { ids: new Set([context.self.id, ...context.network.statuses().map(({ id }) => id)]), atMs: monotonicMs };
+    membersByContext.set(context, members);
+  }
+  return members.ids.has(signer);
+}
+
+/** So many requests are remembered as carried out, which is more than the replicated record can hold. */
+const maxRememberedRetirements = 128;
+
+class OwnExpectations {
+  readonly monitor: ExpectationMonitor;
+  readonly #context: Context;
+  readonly #kinds: readonly ExpectationKind[];
+  readonly #file: StoredFile;
+  #retirements: readonly string[];
+  #published = '';
+  #savedKey: string;
+  #saving: Promise<void> = Promise.resolve();
+  #isStopped = false;
+
+  constructor(context: Context, kinds: readonly ExpectationKind[], file: StoredFile, saved: StoredExpectations | null) {
+    this.#context = context;
+    this.#kinds = kinds;
+    this.#file = file;
+    this.#retirements = saved?.retirements ?? [];
+    this.#savedKey = keyOf(saved);
+    this.monitor = new ExpectationMonitor(
+      {
+        machine: openMachineAccess(context.machine.root),
+        kinds,
+        saved,
+        showsOwners: context.settings.consumers !== 'false',
+        isRuleOn: (name) => context.rule(name) !== undefined,
+        queryDns,
+        systemMonotonicMs: () => Number(process.hrtime.bigint() / 1_000_000n),
+      },
+      context.clock.now().monotonicMs,
+    );
+  }
+
+  async scan(): Promise<void> {
+    const { self, clock } = this.#context;
+    noteMachineScan(self, await this.monitor.scan(clock.now().monotonicMs));
+    if (!this.#isStopped) this.#publishAndSave(false);
+  }
+
+  /** Carries out each request once, so that a port that returns can become expected again. */
+  retire(requests: Replica): void {
+    const { self, log } = this.#context;
+    const versions = new Map(requests.entries().map(({ key, version }) => [key, `${key} ${version}`]));
+    for (const id of this.monitor.list().map(expectationId)) {
+      const request = versions.get(retirementKey(self.id, id));
+      if (request === undefined || this.#retirements.includes(request)) continue;
+      this.monitor.retire(id);
+      this.#retirements = [...this.#retirements, request].slice(-maxRememberedRetirements);
+      log.info({ expectation: id }, 'Retired an expectation');
+      this.#publishAndSave(true);
+    }
+  }
+
+  /** Saves how long the newcomers have been present. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    if (this.monitor.list().some(({ state }) => state === 'new')) this.#savedKey = '';
+    this.#save();
+    await this.#saving;
+  }
+
+  #publishAndSave(isUrgent: boolean): void {
+    const expectations = this.monitor.list();
+    const text = JSON.stringify(expectations);
+    if (text !== this.#published)
+      this.#context.publish(expectationsKind, { kinds: this.#kinds, expectations, omitted: 0 }, { isUrgent });
+    this.#published = text;
+    this.#save();
+  }
+
+  #save(): void {
+    const stored: StoredExpectations = { ...this.monitor.save(), retirements: this.#retirements };
+    const key = keyOf(stored);
+    if (key === this.#savedKey) return;
+    this.#savedKey = key;
+    const text = JSON.stringify(stored);
+    this.#saving = this.#saving.then(() => this.#file.write(text));
+  }
+}
+
+/** The stored state without the values that change with every scan. */
+function keyOf(stored: StoredExpectations | null): string {
+  if (stored === null) return '';
+  const entries = stored.entries.map(({ kind, name, state, isReported, bootId, bestLevel, traits }) =>
+    [kind, name, state, isReported, bootId, bestLevel, traits.owner, traits.unit, traits.isConfigured].join(),
+  );
+  return [stored.kinds, entries, stored.loops.map(({ unit }) => unit), stored.retirements].join('\n');
+}

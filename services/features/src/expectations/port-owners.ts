@@ -1,0 +1,52 @@
+/**
+ * Finds out to whom a port belongs. On recent kernels, `ss` tells every user the control group of a socket. It tells the
+ * program only to root and to the owner of the socket. The user of a socket is always known.
+ */
+import type { Traits } from './ledger.js';
+import type { MachineAccess } from './machine-access.js';
+import type { Listener } from './sockets.js';
+import type { Systemd } from './systemd.js';
+
+export interface PortOwner {
+  readonly traits: Traits;
+  /** `session`: a person started the program. `container`: people start and stop containers without a trace. */
+  readonly origin: 'system' | 'session' | 'container';
+}
+
+/** These programs run the code of unrelated services. */
+const interpreter = /^(?:node|python|java|ruby|perl|php|dotnet|beam|deno|bun|socat|nc\b)/;
+/** These units hold the ports of all containers. */
+const containerRuntime = /^(?:docker|snap\.docker\.dockerd|podman|containerd)\.service$/;
+
+/** Returns the owners by inode. */
+export async function findOwners(
+  machine: MachineAccess,
+  systemd: Systemd,
+  listeners: readonly Listener[],
+): Promise<Map<string, PortOwner>> {
+  const output = (await machine.run('ss', ['--tcp', '--udp', '--listening', '--numeric', '-e', '-p'])) ?? '';
+  const lines = new Map(output.split('\n').map((line) => [/ ino:(\d+)/.exec(line)?.[1], line]));
+  const socketUnits = await systemd.socketUnits();
+  const users = new Map(
+    (machine.read('/etc/passwd') ?? '').split('\n').map((line) => [line.split(':')[2], line.split(':')[0]]),
+  );
+  return new Map(
+    listeners.map(({ name, inode, uid }) => {
+      const line = lines.get(inode) ?? '';
+      const group = / cgroup:(\/\S*)/.exec(line)?.[1] ?? '';
+      const unit = socketUnits.get(name) ?? /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/.exec(group)?.[1];
+      // Node.js calls its process MainThread.
+      const program = /users:\(\("([^"]+)"/.exec(line)?.[1]?.replace(/^(?:node-)?MainThread$/, 'node');
+      const owner = unit?.replace(/\.(?:service|socket)$/, '') ?? program ?? `user ${users.get(uid) ?? uid}`;
+      const service = unit ?? (program === undefined || interpreter.test(program) ? undefined : program);
+      const traits = { owner, ...(unit !== undefined && { unit }), ...(service !== undefined && { service }) };
+      return [inode, { traits, origin: originOf(group, unit ?? '', program ?? '') }];
+    }),
+  );
+}
+
+function originOf(group: string, unit: string, program: string): PortOwner['origin'] {
+  if (group.startsWith('/user.slice/')) return 'session';
+  const isContainer = /docker|libpod|machine\.slice/.test(group) || containerRuntime.test(unit);
+  return isContainer || program === 'docker-proxy' ? 'container' : 'system';
+}

@@ -1,0 +1,246 @@
+import { describe, expect, it } from 'vitest';
+import { MadeUpMachine } from './machine.fixture.js';
+
+const hour = 3_600;
+const session = '/user.slice/user-1000.slice/session-3.scope';
+const closed443 = 'port 443 (nginx) has stopped listening';
+
+/** nginx.service listens at port 443, and a program without a unit listens at port 5432. */
+async function startServer(prepare?: (machine: MadeUpMachine) => void): Promise<MadeUpMachine> {
+  const machine = new MadeUpMachine();
+  machine.startUnit('nginx.service', [443]);
+  machine.listen(5432, { program: 'postgres', isLoopback: true });
+  prepare?.(machine);
+  machine.startNode();
+  await machine.run(300);
+  return machine;
+}
+
+describe('a port that was there at the first start', () => {
+  it('is reported within 150 s when it closes, and resolved when it returns', async () => {
+    const machine = await startServer();
+    machine.ports.delete(5432);
+    expect(await machine.run(150)).toEqual(['port 5432 (postgres) has stopped listening']);
+    machine.listen(5432, { program: 'postgres' });
+    expect(await machine.run(90)).toEqual(['Resolved: port-closed:5432']);
+  });
+
+  it('is reported when its unit runs but no longer listens', async () => {
+    const machine = await startServer();
+    machine.ports.delete(443);
+    expect(await machine.run(150)).toEqual([closed443]);
+  });
+
+  it('is named by its user if nothing else is known, and not at all if names are hidden', async () => {
+    const shown = await startServer((machine) => machine.listen(80));
+    const hidden = await startServer((machine) => (machine.showsOwners = false));
+    shown.ports.delete(80);
+    hidden.ports.delete(443);
+    expect(await shown.run(150)).toEqual(['port 80 (user root) has stopped listening']);
+    expect(await hidden.run(150)).toEqual(['port 443 has stopped listening']);
+    expect(JSON.stringify(hidden.monitor.list())).not.toMatch(/nginx|postgres/);
+  });
+
+  it('is reported when it does not return after a reboot, and stays reported over a restart of the node', async () => {
+    const machine = await startServer();
+    machine.reboot();
+    machine.listen(5432);
+    expect(await machine.run(150)).toEqual([closed443]);
+    machine.startNode();
+    expect(await machine.run(600)).toEqual([]);
+  });
+
+  it('is not taken as stopped on purpose during a shutdown', async () => {
+    const machine = await startServer();
+    machine.systemState = 'stopping';
+    machine.endUnit('nginx.service');
+    await machine.run(40);
+    machine.systemState = 'running';
+    machine.reboot();
+    machine.listen(5432);
+    expect(await machine.run(150)).toEqual([closed443]);
+  });
+
+  it('adds no second finding to a failed unit', async () => {
+    const machine = await startServer();
+    machine.endUnit('nginx.service', { ActiveState: 'failed' });
+    expect(await machine.run(600)).toEqual(['Failed systemd unit: nginx.service']);
+    expect(machine.monitor.describePortsOf('nginx.service')).toBe('port 443 has stopped listening');
+  });
+
+  it('is no longer reported once it is retired, whether it is closed or still open', async () => {
+    const machine = await startServer();
+    machine.ports.delete(5432);
+    await machine.run(150);
+    machine.monitor.retire('port:5432');
+    machine.monitor.retire('port:443');
+    expect(await machine.run(2 * hour)).toEqual(['Resolved: port-closed:5432']);
+    machine.ports.delete(443);
+    expect(await machine.run(600)).toEqual([]);
+    expect(machine.monitor.list().filter(({ kind }) => kind === 'port')).toEqual([]);
+  });
+});
+
+describe('ordinary administration causes no message', () => {
+  it.each<[string, (machine: MadeUpMachine) => Promise<unknown>]>([
+    [
+      'a deployment that takes 80 s',
+      async (machine) => {
+        machine.ports.delete(5432);
+        await machine.run(80);
+        machine.listen(5432);
+      },
+    ],
+    [
+      'a unit that needs five minutes to start',
+      async (machine) => {
+        machine.endUnit('nginx.service', { ActiveState: 'activating' });
+        await machine.run(300);
+        machine.startUnit('nginx.service', []);
+        await machine.run(120);
+        machine.listen(443);
+      },
+    ],
+    [
+      'a unit that is stopped on purpose, also over a reboot',
+      async (machine) => {
+        machine.endUnit('nginx.service');
+        await machine.run(40);
+        machine.reboot();
+        machine.listen(5432);
+      },
+    ],
+    [
+      'a stopped unit whose port the kernel does not attribute',
+      async (machine) => {
+        machine.startUnit('postgresql.service', []);
+        await machine.run(300);
+        machine.endUnit('postgresql.service');
+        machine.ports.delete(5432);
+      },
+    ],
+    [
+      'a boot that takes five minutes',
+      async (machine) => {
+        machine.systemState = 'starting';
+        machine.reboot();
+        await machine.run(300);
+        machine.startUnit('nginx.service', [443]);
+        machine.listen(5432);
+      },
+    ],
+    [
+      'a service that moves to another port',
+      async (machine) => {
+        machine.listen(8443, { cgroup: '/system.slice/nginx.service' });
+        await machine.run(120);
+        machine.ports.delete(443);
+      },
+    ],
+    [
+      'a server of a developer that runs for a working day',
+      async (machine) => {
+        machine.listen(3000, { program: 'node', cgroup: session });
+        await machine.run(9 * hour);
+        machine.ports.delete(3000);
+      },
+    ],
+    [
+      'a new server that runs for 50 minutes',
+      async (machine) => {
+        machine.listen(8000, { program: 'python3' });
+        await machine.run(3_000);
+        machine.ports.delete(8000);
+      },
+    ],
+  ])('%s', async (_, administer) => {
+    const machine = await startServer();
+    await administer(machine);
+    await machine.run(2 * hour);
+    expect(machine.messages).toEqual([]);
+  });
+
+  it('random ports, tunnels and the ports of the node are not expected even at the first start', async () => {
+    const machine = await startServer((first) => {
+      first.listen(41_781, { program: 'rpc.statd' });
+      first.listen(6010, { cgroup: session, isLoopback: true });
+      first.listen(9740);
+      first.links.set('/proc/self/fd/20', `socket:[${first.ports.get(9740)?.inode}]`);
+    });
+    for (const port of [41_781, 6010, 9740]) machine.ports.delete(port);
+    expect(await machine.run(600)).toEqual([]);
+  });
+});
+
+it('a newcomer is expected after an hour, and a restart of the node does not lose that time', async () => {
+  const machine = await startServer();
+  machine.listen(6379, { program: 'redis-server' });
+  await machine.run(2_000);
+  machine.startNode();
+  await machine.run(2_000);
+  machine.ports.delete(6379);
+  expect(await machine.run(150)).toEqual(['port 6379 (redis-server) has stopped listening']);
+});
+
+it('an idle machine starts no program, and has no series', async () => {
+  const machine = await startServer();
+  machine.programRuns = 0;
+  await machine.run(hour);
+  expect([machine.programRuns, machine.monitor.readings(machine.nowMs)]).toEqual([0, []]);
+});
+
+describe('the accept queue', () => {
+  const queue = (machine: MadeUpMachine, waiting: number[]): void => machine.listen(443, { waiting });
+
+  it('shows a frozen service, also over a restart of the node', async () => {
+    const machine = await startServer();
+    queue(machine, [40_001, 40_002]);
+    expect(await machine.run(120)).toEqual(['port 443 (nginx) listens, but does not accept connections (waiting: 2)']);
+    machine.startNode();
+    expect(await machine.run(300)).toEqual([]);
+    queue(machine, []);
+    expect(await machine.run(90)).toEqual(['Resolved: port-stalled:443']);
+  });
+
+  it('of a busy service is never empty, and causes no message', async () => {
+    const machine = await startServer();
+    expect(await machine.run(hour, (step) => queue(machine, [40_000 + 2 * step, 40_001 + 2 * step]))).toEqual([]);
+  });
+});
+
+describe('a unit that systemd restarts', () => {
+  const crash = (machine: MadeUpMachine, count: number): void =>
+    machine.endUnit('nginx.service', {
+      ActiveState: 'activating',
+      SubState: 'auto-restart',
+      Result: 'exit-code',
+      NRestarts: String(count),
+    });
+
+  it('again and again is one message within three minutes, which resolves when the unit stays up', async () => {
+    const machine = await startServer();
+    expect(await machine.run(180, (step) => crash(machine, step))).toEqual([
+      expect.stringMatching(/^nginx.service keeps restarting \(\d+ restarts, last result: exit-code\)/),
+    ]);
+    expect(await machine.run(hour, (step) => crash(machine, 18 + step))).toEqual([]);
+    machine.startUnit('nginx.service', [443], { NRestarts: '400' });
+    expect(await machine.run(300)).toEqual(['Resolved: unit-restarting:nginx.service']);
+  });
+
+  it('is found although every scan sees it running', async () => {
+    const machine = await startServer();
+    const restart = (step: number): void => machine.startUnit('nginx.service', [443], { NRestarts: String(step + 1) });
+    expect(await machine.run(180, restart)).toEqual([expect.stringMatching(/^nginx.service keeps restarting/)]);
+  });
+
+  it('causes no message for a few retries, for restarts by a person, or for a worker that ends without an error', async () => {
+    const machine = await startServer();
+    await machine.run(40, (step) => crash(machine, 2 * step));
+    machine.startUnit('nginx.service', [443], { NRestarts: '8' });
+    await machine.run(900);
+    await machine.run(600, () => machine.startUnit('nginx.service', [443], { NRestarts: '0' }));
+    const properties = { ActiveState: 'activating', SubState: 'auto-restart', Result: 'success' };
+    await machine.run(600, (step) => machine.endUnit('worker.service', { ...properties, NRestarts: String(step) }));
+    expect(machine.messages).toEqual([]);
+  });
+});

@@ -1,0 +1,129 @@
+/** Observes the listening ports. The observer reads what the kernel reports, and never connects to a port. */
+import { AcceptQueues } from './accept-queues.js';
+import { earnMs, type Entry, type Sighting, type Verdict } from './ledger.js';
+import type { MachineAccess } from './machine-access.js';
+import type { Observer } from './observer.js';
+import { findOwners, type PortOwner } from './port-owners.js';
+import { type Listener, readListeners, readWaitingPeers } from './sockets.js';
+import type { Systemd, UnitProperties } from './systemd.js';
+import type { UnitWatcher } from './unit-watcher.js';
+
+export interface PortOptions {
+  readonly machine: MachineAccess;
+  readonly systemd: Systemd;
+  readonly units: UnitWatcher;
+  readonly bootId: string;
+  /** Whether a finding about this unit exists, which then names the ports of the unit. */
+  readonly isUnitReported: (unit: string) => boolean;
+  /** The clock of systemd's monotonic timestamps. */
+  readonly systemMonotonicMs: () => number;
+}
+
+/** The default range of ports that the kernel assigns at random. Some servers widen the range over their fixed ports. */
+const randomPorts = { first: 32_768, last: 60_999 } as const;
+/** systemd calls most services active at once, although they may need minutes to open their ports. */
+const unitStartMs = 150_000;
+
+export class PortObserver implements Observer {
+  readonly kind = 'port';
+  readonly #options: PortOptions;
+  readonly #queues: AcceptQueues;
+  /** By inode. Null for a socket of this node. */
+  #owners: ReadonlyMap<string, PortOwner | null> = new Map();
+  /** By the name of an absent port whose unit is unknown: the only service that ended together with the port. */
+  #guessedUnits: ReadonlyMap<string, string | undefined> = new Map();
+
+  constructor(options: PortOptions) {
+    this.#options = options;
+    this.#queues = new AcceptQueues(() => readWaitingPeers(options.machine));
+  }
+
+  isSuspicious(): boolean {
+    return this.#queues.hasOpenSuspicion;
+  }
+
+  describeAbsence(): string {
+    return 'has stopped listening';
+  }
+
+  async observe(_known: readonly Readonly<Entry>[], nowMs: number): Promise<Sighting[] | null> {
+    const listeners = this.#readFixedListeners();
+    if (listeners === null) return null;
+    await this.#updateOwners(listeners);
+    await this.#queues.update(listeners, nowMs);
+    const names = new Set(listeners.map(({ name }) => name));
+    this.#guessedUnits = new Map([...this.#guessedUnits].filter(([name]) => !names.has(name)));
+    return listeners.map(({ name, inode, isLoopbackOnly }): Sighting => {
+      const owner = this.#owners.get(inode) ?? null;
+      // A loopback port of a login session is a tunnel, a forwarded display or a development server.
+      if (owner === null || (owner.origin === 'session' && isLoopbackOnly))
+        return { name, earnMs: earnMs.never, fault: null };
+      const waiting = this.#queues.waitingAt(name);
+      return {
+        name,
+        earnMs: owner.origin === 'system' ? earnMs.managed : earnMs.casual,
+        traits: owner.traits,
+        fault: typeof waiting === 'number' ? `listens, but does not accept connections (waiting: ${waiting})` : waiting,
+      };
+    });
+  }
+
+  async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, Verdict>> {
+    const { systemd, units } = this.#options;
+    const onlyEnded = units.endedServices.length === 1 ? units.endedServices[0] : undefined;
+    const guesses = this.#guessedUnits;
+    this.#guessedUnits = new Map(absent.map(({ name }) => [name, guesses.has(name) ? guesses.get(name) : onlyEnded]));
+    const unitOf = ({ name, traits }: Entry): string | undefined => traits.unit ?? this.#guessedUnits.get(name);
+    // During a shutdown every unit looks as if it had been stopped on purpose.
+    const isInTransition = ['initializing', 'starting', 'stopping'].includes(await systemd.systemState());
+    const answers = isInTransition ? null : await systemd.show(absent.flatMap((entry) => unitOf(entry) ?? []));
+    return new Map(
+      absent.map((entry): [string, Verdict] => {
+        const unit = unitOf(entry);
+        const properties = answers?.get(unit ?? '');
+        if (unit !== undefined && properties !== undefined)
+          return [entry.name, this.#verdictOf(entry, unit, properties)];
+        if (entry.state === 'stopped') return [entry.name, 'stopped'];
+        return [entry.name, isInTransition ? 'starting' : 'unexplained'];
+      }),
+    );
+  }
+
+  #verdictOf(entry: Entry, unit: string, properties: UnitProperties): Verdict {
+    const { bootId, isUnitReported, systemMonotonicMs } = this.#options;
+    const { LoadState, ActiveState, Job = '', ActiveEnterTimestampMonotonic = '0' } = properties;
+    if (isUnitReported(unit)) return 'covered';
+    if (ActiveState === 'failed') return 'unexplained';
+    if (ActiveState === 'active')
+      return systemMonotonicMs() - Number(ActiveEnterTimestampMonotonic) / 1_000 < unitStartMs
+        ? 'starting'
+        : 'unexplained';
+    if (ActiveState !== 'inactive' || !['', '0'].includes(Job)) return 'starting';
+    if (LoadState === 'not-found' || LoadState === 'masked') return 'removed';
+    // A unit that ran before the reboot and has not started since was not stopped by anybody: it did not come back.
+    return entry.bootId === bootId || entry.state === 'stopped' ? 'stopped' : 'unexplained';
+  }
+
+  /** A port that the kernel has assigned at random is another port after the next start of its service. */
+  #readFixedListeners(): Listener[] | null {
+    const { machine } = this.#options;
+    const range = machine.read('/proc/sys/net/ipv4/ip_local_port_range')?.match(/\d+/g)?.map(Number);
+    const first = Math.max(randomPorts.first, range?.[0] ?? 0);
+    const last = range?.[1] ?? randomPorts.last;
+    return readListeners(machine)?.filter(({ port }) => port < first || port > last) ?? null;
+  }
+
+  /** Programs are started only when a new socket has appeared. */
+  async #updateOwners(listeners: readonly Listener[]): Promise<void> {
+    const { machine, systemd } = this.#options;
+    const owners = new Map(this.#owners);
+    const added = listeners.filter(({ inode }) => !owners.has(inode));
+    if (added.length > 0) {
+      const ownFiles = new Set(machine.list('/proc/self/fd').map((file) => machine.readLink(`/proc/self/fd/${file}`)));
+      const others = added.filter(({ inode }) => !ownFiles.has(`socket:[${inode}]`));
+      if (others.length > 0)
+        for (const [inode, owner] of await findOwners(machine, systemd, others)) owners.set(inode, owner);
+    }
+    this.#owners = new Map(listeners.map(({ inode }) => [inode, owners.get(inode) ?? null]));
+  }
+}

@@ -1,0 +1,43 @@
+/** Says what "All 6 nodes report." covers, so that a green answer gives no false comfort. */
+import { formatCount, type ScopeResponse } from '@starling/contract';
+import type { ExpectationKind, ExpectationList } from './record.js';
+
+export interface ScopeFacts {
+  /** The record of each node that reports; undefined for a node without expectations. */
+  readonly lists: readonly (ExpectationList | undefined)[];
+  readonly checks: number;
+  readonly senders: number;
+}
+
+export function describeScope({ lists, checks, senders }: ScopeFacts): Omit<ScopeResponse, 'asOf'> {
+  const expected = lists
+    .flatMap((list) => list?.expectations ?? [])
+    .filter(({ state }) => ['working', 'missing', 'failing'].includes(state));
+  const countOf = (wanted: ExpectationKind): number => expected.filter(({ kind }) => kind === wanted).length;
+  const nodesWithout = (kind: ExpectationKind): number =>
+    lists.filter((list) => list?.kinds.includes(kind) !== true).length;
+  const onNodes = (subject: string, count: number): string[] =>
+    count === 0 ? [] : [count === lists.length ? subject : `${subject} on ${counted(count, 'node')}`];
+  const some = (count: number, noun: string): string[] => (count === 0 ? [] : [counted(count, noun)]);
+  const omitted = lists.reduce((sum, list) => sum + (list?.omitted ?? 0), 0);
+  const watched = [
+    'CPU, memory, disks',
+    ...some(countOf('port'), 'port'),
+    ...some(countOf('mount'), 'mount'),
+    ...(omitted === 0 ? [] : [`${formatCount(omitted)} more ports or mounts`]),
+    ...onNodes('DNS', countOf('dns')),
+    ...some(checks, 'check'),
+  ];
+  const unwatched = [
+    ...onNodes('ports', nodesWithout('port')),
+    ...onNodes('mounts', nodesWithout('mount')),
+    checks === 0 ? 'what services answer (no checks)' : 'what services without a check answer',
+  ];
+  const notice = senders === 0 ? ' No node sends notifications.' : '';
+  const text = `Watched: ${watched.join(', ')}. Not watched: ${unwatched.join(', ')}.${notice}`;
+  return { ports: countOf('port'), mounts: countOf('mount'), checks, senders, text };
+}
+
+function counted(count: number, noun: string): string {
+  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+}

@@ -1,0 +1,68 @@
+/** Reads the listening sockets of the machine from /proc/net (proc_net(5)). */
+import type { MachineAccess } from './machine-access.js';
+
+/** All sockets that listen at one port. */
+export interface Listener {
+  /** `443` for TCP, and `53/udp` for UDP. */
+  readonly name: string;
+  readonly port: number;
+  readonly inode: string;
+  readonly uid: string;
+  isLoopbackOnly: boolean;
+  /** The connections that the kernel has completed and the service has not accepted. */
+  waiting: number;
+}
+
+/**
+ * A UDP client looks like a server, and often has a random port. So only these ports count: DNS, DHCP, TFTP, NTP, SNMP,
+ * HTTP/3, IPsec, syslog, OpenVPN, RADIUS and SIP.
+ */
+const udpServicePorts: ReadonlySet<number> = new Set([
+  53, 67, 69, 123, 161, 443, 500, 514, 547, 1194, 1812, 4500, 5060,
+]);
+/** The groups are the local address and port, the receive queue, the user and the inode of a socket without a peer. */
+const tcpListener = /: (\w+):(\w{4}) \w+:0000 0A \w+:(\w+) \S+ \w+ +(\d+) +\d+ (\d+)/g;
+const udpListener = /: (\w+):(\w{4}) \w+:0000 07 \w+:(\w+) \S+ \w+ +(\d+) +\d+ (\d+)/g;
+const tcpConnection = /:\w{4} (?!0A)0\w \w{8}:/;
+/** 127.0.0.0/8, also mapped into IPv6, and ::1, in the byte order of little-endian CPUs. */
+const loopbackAddress = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
+
+/** Returns null if the machine has no table of sockets. */
+export function readListeners(machine: MachineAccess): Listener[] | null {
+  // The kernel lists the listeners first. Reading on through 20,000 connections would take 100 ms.
+  const readTcp = (path: string): string | null => machine.read(path, (chunk) => tcpConnection.test(chunk));
+  const tcp = readTcp('/proc/net/tcp');
+  if (tcp === null) return null;
+  // To find that there is no IPv6 socket, the kernel would visit every IPv4 connection.
+  const hasTcp6 = machine.read('/proc/net/sockstat6')?.includes('TCP6: inuse 0\n') !== true;
+  const tcp6 = hasTcp6 ? readTcp('/proc/net/tcp6') : '';
+  const udp = `${machine.read('/proc/net/udp') ?? ''}${machine.read('/proc/net/udp6') ?? ''}`;
+  const listeners = new Map<string, Listener>();
+  const add = ([, address = '', hexPort = '', queue = '', uid = '', inode = '']: string[], isTcp: boolean): void => {
+    const port = Number.parseInt(hexPort, 16);
+    if (!isTcp && !udpServicePorts.has(port)) return;
+    const name = isTcp ? String(port) : `${port}/udp`;
+    const listener = listeners.get(name) ?? { name, port, inode, uid, isLoopbackOnly: true, waiting: 0 };
+    listener.isLoopbackOnly &&= loopbackAddress.test(address);
+    if (isTcp) listener.waiting += Number.parseInt(queue, 16);
+    listeners.set(name, listener);
+  };
+  for (const match of `${tcp}${tcp6 ?? ''}`.matchAll(tcpListener)) add(match, true);
+  for (const match of udp.matchAll(udpListener)) add(match, false);
+  return [...listeners.values()];
+}
+
+/** Returns the peers of the connections that wait to be accepted, by local port. Such a connection has no inode yet. */
+export async function readWaitingPeers(machine: MachineAccess): Promise<ReadonlyMap<number, readonly string[]>> {
+  const peers = new Map<number, string[]>();
+  for (const path of ['/proc/net/tcp', '/proc/net/tcp6']) {
+    const table = (await machine.readAsync(path)) ?? '';
+    for (const [, hexPort = '', peer = ''] of table.matchAll(/:(\w{4}) (\w+:\w{4}) 0[18] \S+ \S+ \w+ +\d+ +\d+ 0 /g)) {
+      const port = Number.parseInt(hexPort, 16);
+      const ofPort = peers.get(port) ?? [];
+      ofPort.push(peer);
+      peers.set(port, ofPort);
+    }
+  }
+  return peers;
+}

@@ -1,0 +1,36 @@
+/** The file in which expectations survive a reboot. */
+import type { StoredFileOptions } from '../feature.js';
+import type { Entry, SavedLedger } from './ledger.js';
+import { expectationKinds, expectationStates } from './record.js';
+import type { RestartLoop } from './unit-watcher.js';
+
+export interface StoredExpectations extends SavedLedger {
+  readonly loops: readonly RestartLoop[];
+  /** The requests to retire an expectation that this node has carried out, each as its key and version. */
+  readonly retirements: readonly string[];
+}
+
+export const expectationsFile: StoredFileOptions = {
+  name: 'expectations.json',
+  maxBytes: 4 * 1_024 * 1_024,
+  content: 'expectations of this machine',
+};
+
+/** Entries of a later release, with an unknown kind or state, are left out. @throws Error if the file is damaged */
+export function parseStoredExpectations(text: string): StoredExpectations {
+  const stored = JSON.parse(text) as StoredExpectations;
+  const isValid =
+    [stored.kinds, stored.entries, stored.loops, stored.retirements].every((list) => Array.isArray(list)) &&
+    stored.entries.every(isEntry) &&
+    stored.loops.every(({ unit, count }) => typeof unit === 'string' && Number.isFinite(count));
+  if (!isValid) throw new Error('The file has no readable expectations.');
+  const entries = stored.entries.filter(
+    ({ kind, state }) => expectationKinds.includes(kind) && expectationStates.includes(state),
+  );
+  return { ...stored, entries };
+}
+
+function isEntry({ name, fault, bootId, traits, presentMs, bestLevel }: Entry): boolean {
+  const texts = [name, fault, bootId, traits.owner ?? '', traits.unit ?? ''];
+  return texts.every((text) => typeof text === 'string') && [presentMs, bestLevel].every(Number.isFinite);
+}

@@ -1,0 +1,122 @@
+/**
+ * Notices the services that systemd restarts again and again. Such a unit never reaches the state `failed` if its restarts
+ * are a few seconds apart. While no unit starts or stops, an update costs one `stat`.
+ */
+import type { Systemd, UnitProperties } from './systemd.js';
+
+/** A unit is in a restart loop if so many updates within the window have found new automatic restarts. */
+const loopUpdates = 3;
+const windowMs = 10 * 60_000;
+/** A unit that retries quickly while it waits for another service is not yet in a loop. */
+const minLoopMs = 50_000;
+/** A loop has ended after three times its usual pause without a restart, but not before this time. */
+const minCalmMs = 120_000;
+/** A service that ran for less time is a job. */
+const longRunningMs = 60_000;
+/** A getty restarts after every login. */
+const restartsByDesign = /getty@|^console-getty\./;
+
+interface Restarts {
+  /** `NRestarts` in the last answer. systemd does not count the restarts that a person asks for. */
+  count: number;
+  /** The times of the updates that found new restarts. */
+  timesMs: number[];
+  changedAtMs: number;
+  isLooping: boolean;
+  /** `Result` after the last run, such as `exit-code`; empty if no update fell between two runs. */
+  result: string;
+}
+
+export interface RestartLoop {
+  readonly unit: string;
+  readonly count: number;
+  readonly result: string;
+}
+
+export class UnitWatcher {
+  readonly #systemd: Systemd;
+  readonly #restarts = new Map<string, Restarts>();
+  #runs: ReadonlyMap<string, { readonly invocation: string; readonly sinceMs: number }> | null = null;
+  #changedAtMs: number | null = null;
+  #endedServices: readonly string[] = [];
+
+  /** `looping`: the loops that this node reported before its own restart. */
+  constructor(systemd: Systemd, looping: readonly RestartLoop[], nowMs: number) {
+    this.#systemd = systemd;
+    for (const { unit, count, result } of looping)
+      this.#restarts.set(unit, { count, result, timesMs: [nowMs], changedAtMs: nowMs, isLooping: true });
+  }
+
+  get loops(): RestartLoop[] {
+    return [...this.#restarts].flatMap(([unit, { isLooping, count, result }]) =>
+      isLooping ? { unit, count, result } : [],
+    );
+  }
+
+  /** The long-running services that ended between the last two updates. */
+  get endedServices(): readonly string[] {
+    return this.#endedServices;
+  }
+
+  async update(nowMs: number): Promise<void> {
+    const changedAtMs = this.#systemd.changedAtMs();
+    this.#endedServices = [];
+    if (changedAtMs !== this.#changedAtMs) {
+      this.#changedAtMs = changedAtMs;
+      const started = this.#compareRuns(nowMs);
+      const candidates = [...this.#restarts.keys(), ...(await this.#systemd.restartingUnits()), ...started];
+      const answers = await this.#systemd.show(candidates.filter((unit) => !restartsByDesign.test(unit)));
+      for (const [unit, properties] of answers ?? []) this.#count(unit, properties, nowMs);
+    }
+    for (const [unit, restarts] of this.#restarts) {
+      const { timesMs, isLooping } = restarts;
+      const spanMs = (timesMs.at(-1) ?? 0) - (timesMs[0] ?? 0);
+      const calmMs = Math.max(minCalmMs, (3 * spanMs) / Math.max(1, timesMs.length - 1));
+      if (nowMs - restarts.changedAtMs >= (isLooping ? Math.min(calmMs, windowMs) : windowMs))
+        this.#restarts.delete(unit);
+      else restarts.isLooping ||= timesMs.length >= loopUpdates && spanMs >= minLoopMs;
+    }
+  }
+
+  /** Returns the services that have started since the previous comparison. */
+  #compareRuns(nowMs: number): string[] {
+    const previous = this.#runs;
+    const runs = new Map(
+      [...this.#systemd.invocations()].map(([unit, invocation]) => {
+        const known = previous?.get(unit);
+        const sinceMs = previous === null ? Number.NEGATIVE_INFINITY : nowMs;
+        return [unit, known?.invocation === invocation ? known : { invocation, sinceMs }];
+      }),
+    );
+    this.#runs = runs;
+    this.#endedServices = [...(previous ?? [])].flatMap(([unit, { sinceMs }]) =>
+      !runs.has(unit) && nowMs - sinceMs >= longRunningMs ? unit : [],
+    );
+    return [...runs].flatMap(([unit, { sinceMs }]) => (sinceMs === nowMs ? unit : []));
+  }
+
+  #count(unit: string, { NRestarts = '0', ActiveState, SubState, Result = '' }: UnitProperties, nowMs: number): void {
+    const count = Number(NRestarts);
+    const isWaiting = SubState?.startsWith('auto-restart') === true;
+    // A worker that ends without an error is meant to be restarted.
+    const isByDesign = isWaiting && Result === 'success';
+    if (ActiveState === 'inactive' || ActiveState === 'failed' || isByDesign || !(count > 0 || isWaiting)) {
+      this.#restarts.delete(unit);
+      return;
+    }
+    const restarts = this.#restarts.get(unit) ?? {
+      count,
+      timesMs: [],
+      changedAtMs: nowMs,
+      isLooping: false,
+      result: '',
+    };
+    if (count > restarts.count) {
+      restarts.timesMs = [...restarts.timesMs.filter((atMs) => nowMs - atMs <= windowMs), nowMs];
+      restarts.changedAtMs = nowMs;
+    }
+    restarts.count = count;
+    if (isWaiting) restarts.result = Result;
+    this.#restarts.set(unit, restarts);
+  }
+}

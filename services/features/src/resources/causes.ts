@@ -1,0 +1,116 @@
+/** The default rules about limits, forecasts, hardware and the hypervisor. */
+import type { Causes } from '../cause.js';
+
+const minute = 60;
+
+export const resourceCauses: Causes = {
+  'running-out': {
+    class: 'machine',
+    phrases: ['will soon run out of a resource', 'will soon run out of a resource'],
+    meaning: 'The use of memory, a disk or a limit has grown steadily, and will reach 100 % soon at that rate.',
+    advice: 'Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.',
+    rule: { metric: 'starling.time_left', below: 24 * 60 * minute, text: '{resource} will run out in {reason}' },
+  },
+  'kernel-limit': {
+    class: 'machine',
+    phrases: ['is near a limit of its kernel', 'are near limits of their kernels'],
+    meaning:
+      'A table or pool of the kernel is nearly full. At the limit, the kernel drops packets or fails system calls.',
+    advice:
+      'Find what uses the resource, or raise the limit with `sysctl`. docs/resources.md names the setting of each limit.',
+    rule: {
+      metric: 'starling.kernel.limit.utilization',
+      above: 0.9,
+      critical: 0.98,
+      overSeconds: minute,
+      text: "{value} of the kernel's limit of {limit} is in use",
+    },
+  },
+  'process-limit': {
+    class: 'machine',
+    phrases: ['runs a process that is at its limit', 'run processes that are at their limits'],
+    meaning: 'A process has nearly as many open files, or a service has nearly as many tasks, as its own limit allows.',
+    advice: 'Look for a leak, or raise `LimitNOFILE` or `TasksMax` of the service.',
+    rule: {
+      metric: 'starling.process.limit.utilization',
+      above: 0.95,
+      overSeconds: minute,
+      text: '{process} uses {value} of its limit of {reason}',
+    },
+  },
+  'swap-full': {
+    class: 'machine',
+    phrases: ['is running out of swap', 'are running out of swap'],
+    meaning: 'The swap space is nearly full while less than a fifth of the memory is available.',
+    advice: 'Find the process that uses most memory, or add memory or swap space.',
+    rule: {
+      metric: 'starling.swap.shortage_ratio',
+      above: 0.9,
+      overSeconds: 2 * minute,
+      text: '{value} of the swap space is in use, and little memory is available',
+    },
+  },
+  'swap-thrashing': {
+    class: 'machine',
+    phrases: ['is thrashing', 'are thrashing'],
+    meaning:
+      'The kernel keeps swapping pages both in and out. Kernels with pressure figures report `memory-pressure` instead.',
+    advice: 'Find the process that uses most memory, or add memory.',
+    rule: {
+      metric: 'starling.swap.thrashed_pages',
+      above: 500,
+      overSeconds: 2 * minute,
+      text: 'The machine is thrashing; pages swapped in and out: {value}',
+    },
+  },
+  'cpu-steal': {
+    class: 'machine',
+    phrases: ['gets too little CPU time from its hypervisor', 'get too little CPU time from their hypervisors'],
+    meaning: 'The virtual machine was ready to run, but its hypervisor gave the CPUs to other machines.',
+    advice:
+      'Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.',
+    replaces: ['cpu-busy'],
+    rule: {
+      metric: 'starling.cpu.steal_ratio',
+      above: 0.3,
+      overSeconds: 2 * minute,
+      text: 'The hypervisor withheld {value} of the CPU time in the last {over} (CPU steal)',
+    },
+  },
+  'memory-errors': {
+    class: 'machine',
+    phrases: ['has faulty memory', 'have faulty memory'],
+    meaning: 'ECC memory has had errors that it could not correct since the machine booted, so data may be damaged.',
+    advice: 'Find the module with `edac-util` or `ras-mc-ctl --error-count`, and replace the module.',
+    rule: {
+      metric: 'starling.memory.uncorrected_errors',
+      above: 0,
+      critical: 0,
+      text: 'Uncorrectable memory errors since the boot: {value}',
+    },
+  },
+  'bond-degraded': {
+    class: 'machine',
+    phrases: ['has a bond that lost a link', 'have bonds that lost a link'],
+    meaning: 'A link of a bonded network interface has been down for most of a minute.',
+    advice: 'Check the cable and the switch port of the link. `/proc/net/bonding` has the details.',
+    rule: {
+      metric: 'starling.bond.links_down',
+      above: 0.9,
+      overSeconds: minute,
+      text: '{bond} has lost a link: {reason}',
+    },
+  },
+  'zfs-pool-full': {
+    class: 'machine',
+    phrases: ['has a full ZFS pool', 'have full ZFS pools'],
+    meaning: 'The datasets of a ZFS pool together leave little free space.',
+    advice: 'Run `zfs list -o space`. Delete data or snapshots, or add disks to the pool.',
+    rule: {
+      metric: 'starling.zfs.pool.utilization',
+      above: 0.9,
+      critical: 0.97,
+      text: 'ZFS pool {pool} is {value} full',
+    },
+  },
+};

@@ -1,0 +1,129 @@
+/**
+ * Estimates when a share will reach 100 %. The same test runs over windows from three minutes to half a day:
+ *
+ * - The share must have grown in every part of the window, so one large file predicts nothing.
+ * - The growth must not slow down, so a cache that levels off predicts nothing.
+ * - The forecast reaches only twice as far ahead as the window reaches back, so a short burst predicts nothing.
+ * - The share must exceed the peaks from which it has fallen by itself, so a sawtooth predicts nothing.
+ */
+
+interface Point {
+  readonly atMs: number;
+  readonly share: number;
+}
+
+const hourMs = 3_600_000;
+/** The shortest time that one point stands for, in each of the four resolutions. */
+const stepsMs = [9_000, 60_000, 300_000, 1_200_000];
+const parts = 6;
+/** The numbers of points in a part. The longest window comes first, because its slope has the least noise. */
+const partSizes = [8, 6, 4, 3, 2];
+const maxPoints = parts * 8;
+const minWindowMs = 140_000;
+const maxHorizonMs = 12 * hourMs;
+/** Each slope between two parts must be this share of the mean slope. */
+const minSteadiness = 0.5;
+/** The slope at the end of the window must be this share of the slope at its beginning. */
+const minMomentum = 0.8;
+/** A fall by this much marks a peak. A peak is remembered a little longer than a day, for daily log rotation. */
+const peakDrop = 0.05;
+const peakMemoryMs = 26 * hourMs;
+const peakMargin = 0.02;
+/** A fall from above this share was a crash or an emergency, and says nothing about the next rise. */
+const exhaustedShare = 0.95;
+/** A longer pause between two values begins a new history. */
+const maxPauseMs = 150_000;
+
+class Resolution {
+  readonly points: Point[] = [];
+  readonly #stepMs: number;
+  #open: Point[] = [];
+  #closedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(stepMs: number) {
+    this.#stepMs = stepMs;
+  }
+
+  /** Returns the mean of the open points if the given point completes a step. */
+  add(point: Point): Point | null {
+    this.#open.push(point);
+    if (point.atMs - this.#closedAtMs < this.#stepMs) return null;
+    const mean = meanOf(this.#open);
+    this.#open = [];
+    this.#closedAtMs = point.atMs;
+    if (this.points.push(mean) > maxPoints) this.points.shift();
+    return mean;
+  }
+}
+
+export class Forecast {
+  #resolutions: readonly Resolution[] = [];
+  #newest: Point | null = null;
+  /** The highest share since the last fall. */
+  #rise = 0;
+  #peak: Point | null = null;
+
+  add(share: number, atMs: number): void {
+    if (this.#newest === null || atMs - this.#newest.atMs > maxPauseMs)
+      this.#resolutions = stepsMs.map((stepMs) => new Resolution(stepMs));
+    this.#newest = { atMs, share };
+    let point: Point | null = this.#newest;
+    for (const resolution of this.#resolutions) point &&= resolution.add(point);
+    this.#notePeak(share, atMs);
+  }
+
+  /**
+   * Returns the time until the share reaches 1, or null if the share does not grow steadily.
+   * @param isForecasting true while a forecast is reported, which relaxes the horizon so that the finding does not flap
+   */
+  timeLeftMs(isForecasting: boolean): number | null {
+    const newest = this.#newest;
+    if (newest === null || (!isForecasting && newest.share <= (this.#peak?.share ?? 0) + peakMargin)) return null;
+    for (const { points } of [...this.#resolutions].reverse())
+      for (const size of partSizes) {
+        const window = points.slice(-parts * size);
+        const windowMs = newest.atMs - (window[0]?.atMs ?? newest.atMs);
+        const slope =
+          window.length === parts * size && windowMs >= minWindowMs ? steadySlope(window, size, newest) : null;
+        const leftMs = slope === null ? Number.POSITIVE_INFINITY : Math.max(0, 1 - newest.share) / slope;
+        if (leftMs <= Math.min(2 * windowMs, maxHorizonMs) * (isForecasting ? 1.5 : 1)) return leftMs;
+      }
+    return null;
+  }
+
+  #notePeak(share: number, atMs: number): void {
+    if (this.#peak !== null && atMs - this.#peak.atMs > peakMemoryMs) this.#peak = null;
+    this.#rise = Math.max(this.#rise, share);
+    if (this.#rise - share < peakDrop) return;
+    if (this.#rise >= exhaustedShare) {
+      // The rest of this fall marks no peak either.
+      if (share < exhaustedShare - 4 * peakDrop) this.#rise = share;
+      return;
+    }
+    if (this.#rise >= (this.#peak?.share ?? 0) - peakMargin) this.#peak = { atMs, share: this.#rise };
+    this.#rise = share;
+  }
+}
+
+/** Returns the growth per millisecond, or null unless the growth is steady and still goes on. */
+function steadySlope(window: readonly Point[], partSize: number, newest: Point): number | null {
+  const means = Array.from({ length: parts }, (_, part) =>
+    meanOf(window.slice(part * partSize, (part + 1) * partSize)),
+  );
+  const slopeOf = (from: number, to: number): number => {
+    const first = means[from] as Point;
+    const last = means[to] as Point;
+    return (last.share - first.share) / (last.atMs - first.atMs);
+  };
+  const slope = slopeOf(0, parts - 1);
+  const lastMean = means[parts - 1] as Point;
+  const isSteady = slope > 0 && means.slice(1).every((_, part) => slopeOf(part, part + 1) >= minSteadiness * slope);
+  const hasMomentum = slopeOf(parts - 3, parts - 1) >= minMomentum * slopeOf(0, 2);
+  const isGoingOn = newest.share - lastMean.share >= minSteadiness * slope * (newest.atMs - lastMean.atMs);
+  return isSteady && hasMomentum && isGoingOn ? slope : null;
+}
+
+function meanOf(points: readonly Point[]): Point {
+  const mean = (field: keyof Point): number => points.reduce((sum, point) => sum + point[field], 0) / points.length;
+  return { atMs: mean('atMs'), share: mean('share') };
+}

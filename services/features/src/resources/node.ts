@@ -1,0 +1,40 @@
+/**
+ * Says how long the resources of a machine will last, and which process is at a limit of its own.
+ *
+ * The collectors measure shares: of memory, disks, swap and the limits of the kernel. This feature adds the shares of
+ * single processes, and keeps one forecast for every share (forecast.ts). While a share grows steadily towards 100 %, the
+ * series `starling.time_left` exists, and the default rule `running-out` turns the series into a finding:
+ *
+ *     shop-1: memory will run out in about 12 minutes; growing: shop.service
+ *
+ * causes.ts also has the default rules for the collectors `kernel-limits`, `swap` and `hardware`.
+ */
+import { consumerSettings } from '../consumers/setting.js';
+import { openSystemFiles } from '../consumers/system-files.js';
+import { openMachineAccess } from '../expectations/machine-access.js';
+import type { Feature } from '../feature.js';
+import { InterfaceErrors } from './interface-errors.js';
+import { openFileCounter, ProcessLimits } from './process-limits.js';
+import { TimeLeft } from './time-left.js';
+
+export const resourcesFeature: Feature<typeof consumerSettings> = {
+  settings: consumerSettings,
+  start: ({ settings: { consumers }, machine: { root }, clock }) => {
+    const machine = openMachineAccess(root);
+    const timeLeft = new TimeLeft();
+    const processLimits = new ProcessLimits(openSystemFiles(root), openFileCounter(root), consumers !== 'false');
+    const interfaceErrors = new InterfaceErrors(() => machine.read('/proc/net/dev') ?? '');
+    return {
+      onReadings: (readings, isComplete) => {
+        if (!isComplete) return;
+        timeLeft.update(readings, clock.now().monotonicMs);
+        interfaceErrors.update(readings);
+      },
+      readings: () => [...processLimits.readings(clock.now().monotonicMs), ...timeLeft.readings()],
+      explainCondition: (_rule, { name, attributes }) =>
+        name === 'system.network.errors'
+          ? interfaceErrors.describe(attributes['network.io.direction'] ?? '')
+          : undefined,
+    };
+  },
+};

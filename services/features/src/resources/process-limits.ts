@@ -1,0 +1,131 @@
+/** Finds the processes that are near their limit of open files, and the workloads that are near their limit of tasks. */
+import { readdirSync, statfsSync, statSync } from 'node:fs';
+import { formatCount } from '@starling/contract';
+import type { SystemFiles } from '../consumers/system-files.js';
+import { findWorkloads } from '../consumers/workloads.js';
+import type { Reading } from '../feature.js';
+
+interface Usage {
+  readonly name: string;
+  readonly limit: 'open files' | 'tasks';
+  readonly used: number;
+  readonly max: number;
+}
+
+/** Measures one process or workload again. Returns null if it has ended. */
+type Gauge = () => Usage | null;
+
+/** All processes are examined this often. In between, only the processes above `notableShare` are measured. */
+const scanIntervalMs = 60_000;
+const notableShare = 0.5;
+/** A lower limit is a sandbox, which is meant to be full: sshd allows its unprivileged child no further file. */
+const minLimit = 32;
+const maxSeries = 8;
+const maxProcesses = 8_192;
+const procFileSystemType = 0x9fa0;
+
+/** Returns a function that counts the open files of a process. The count is 0 if it cannot be read. */
+export function openFileCounter(root: string): (pid: string) => number {
+  const attempt = (count: () => number): number => {
+    try {
+      return count();
+    } catch {
+      return 0;
+    }
+  };
+  const sizeOf = (pid: string): number => statSync(`${root}/proc/${pid}/fd`, { throwIfNoEntry: false })?.size ?? 0;
+  // Since Linux 6.2, the size of the directory is the count, which every user may see. Only the owner may list it.
+  const tellsSize =
+    attempt(() => statfsSync(`${root}/proc`).type) === procFileSystemType && attempt(() => sizeOf('self')) > 0;
+  return (pid) => attempt(() => (tellsSize ? sizeOf(pid) : readdirSync(`${root}/proc/${pid}/fd`).length));
+}
+
+export class ProcessLimits {
+  readonly #files: SystemFiles;
+  readonly #countOpenFiles: (pid: string) => number;
+  readonly #showsNames: boolean;
+  /** The processes without open files, which are kernel threads or closed to this user. They are examined once. */
+  #skipped: ReadonlySet<string> = new Set();
+  /** By process id: the count at the last scan, for the processes that were far from their limit. */
+  #harmlessCounts: ReadonlyMap<string, number> = new Map();
+  #gauges: readonly Gauge[] = [];
+  #scannedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(files: SystemFiles, countOpenFiles: (pid: string) => number, showsNames: boolean) {
+    this.#files = files;
+    this.#countOpenFiles = countOpenFiles;
+    this.#showsNames = showsNames;
+  }
+
+  /** Processes of one name share a series, which has the highest of their shares. */
+  readings(nowMs: number): Reading[] {
+    if (nowMs - this.#scannedAtMs >= scanIntervalMs) {
+      this.#scannedAtMs = nowMs;
+      this.#gauges = [...this.#scanProcesses(), ...this.#scanWorkloads()]
+        .sort((a, b) => shareOf(b.usage) - shareOf(a.usage))
+        .slice(0, 4 * maxSeries)
+        .map(({ gauge }) => gauge);
+    }
+    const readings = new Map<string, Reading>();
+    for (const usage of this.#gauges.flatMap((gauge) => gauge() ?? []).sort((a, b) => shareOf(b) - shareOf(a))) {
+      const attributes = { process: this.#showsNames ? usage.name : 'a process', limit: usage.limit };
+      const key = `${attributes.limit} ${attributes.process}`;
+      if (readings.has(key) || readings.size >= maxSeries) continue;
+      const metric = {
+        name: 'starling.process.limit.utilization',
+        attributes,
+        unit: '1',
+        type: 'gauge',
+        exponent: -3,
+      } as const;
+      readings.set(key, { metric, value: shareOf(usage), reason: `${formatCount(usage.max)} ${usage.limit}` });
+    }
+    // A stable order keeps the descriptor of the node unchanged.
+    return [...readings].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, reading]) => reading);
+  }
+
+  #scanProcesses(): { usage: Usage; gauge: Gauge }[] {
+    const skipped = new Set<string>();
+    const harmlessCounts = new Map<string, number>();
+    const pids = this.#files.list('/proc').filter((name) => /^\d+$/.test(name));
+    const notable = pids.slice(0, maxProcesses).flatMap((pid) => {
+      const used = this.#skipped.has(pid) ? 0 : this.#countOpenFiles(pid);
+      if (used === 0) skipped.add(pid);
+      if (used < notableShare * minLimit) return [];
+      const found = this.#harmlessCounts.get(pid) === used ? [] : ifNotable(() => this.#measureProcess(pid));
+      if (found.length === 0) harmlessCounts.set(pid, used);
+      return found;
+    });
+    this.#skipped = skipped;
+    this.#harmlessCounts = harmlessCounts;
+    return notable;
+  }
+
+  #measureProcess(pid: string): Usage | null {
+    const max = Number(/^Max open files +(\d+)/m.exec(this.#files.read(`/proc/${pid}/limits`))?.[1]);
+    if (!(max >= minLimit)) return null;
+    const name = this.#files.read(`/proc/${pid}/comm`).trim() || 'a process';
+    return { name, limit: 'open files', used: this.#countOpenFiles(pid), max };
+  }
+
+  #scanWorkloads(): { usage: Usage; gauge: Gauge }[] {
+    const files = this.#files;
+    const hierarchy = files.read('/sys/fs/cgroup/cgroup.controllers') === '' ? '/sys/fs/cgroup/pids' : '/sys/fs/cgroup';
+    return findWorkloads(files, hierarchy).flatMap(({ path, name }) =>
+      ifNotable(() => {
+        const used = Number(files.read(`${hierarchy}${path}/pids.current`));
+        const max = used < notableShare * minLimit ? 0 : Number(files.read(`${hierarchy}${path}/pids.max`));
+        return max >= minLimit ? { name, limit: 'tasks', used, max } : null;
+      }),
+    );
+  }
+}
+
+function ifNotable(gauge: Gauge): { usage: Usage; gauge: Gauge }[] {
+  const usage = gauge();
+  return usage !== null && shareOf(usage) >= notableShare ? [{ usage, gauge }] : [];
+}
+
+function shareOf({ used, max }: Usage): number {
+  return Math.min(1, used / max);
+}

@@ -1,0 +1,128 @@
+import { describe, expect, it } from 'vitest';
+import { ConditionMonitor } from '../conditions/condition-monitor.js';
+import { defaultRules } from '../conditions/rules.js';
+import { MemoryGrowth } from '../consumers/growth.js';
+import type { Reading } from '../feature.js';
+import { InterfaceErrors } from './interface-errors.js';
+import { TimeLeft } from './time-left.js';
+
+const gauge = (name: string, attributes = {}): Reading['metric'] => ({
+  name,
+  attributes,
+  unit: '1',
+  type: 'gauge',
+  exponent: -3,
+});
+const memory = gauge('system.memory.utilization');
+const disk = gauge('system.filesystem.utilization', { 'system.filesystem.mountpoint': '/var' });
+const conntrack = gauge('starling.kernel.limit.utilization', { limit: 'conntrack entries' });
+/** Between -1 and 1, without a trend. */
+const noise = (minute: number): number => (Math.sin(minute * 12_989.8) * 43_758.5) % 1;
+
+/** Returns the messages of the rule `running-out`, each with its minute. */
+function messagesOf(
+  metric: Reading['metric'],
+  minutes: number,
+  shareAt: (minute: number) => number,
+  stepSeconds: number,
+) {
+  const timeLeft = new TimeLeft();
+  const conditions = new ConditionMonitor({ 'running-out': defaultRules['running-out']! });
+  const messages: { minute: number; text: string }[] = [];
+  for (let second = 0; second <= minutes * 60; second += stepSeconds) {
+    const minute = second / 60;
+    const changes = conditions.update(timeLeft.readings(), true, {
+      monotonicMs: second * 1_000,
+      wallMs: second * 1_000,
+    });
+    messages.push(...(changes?.begun ?? []).map(({ text }) => ({ minute, text })));
+    messages.push(...(changes?.ended ?? []).map(() => ({ minute, text: 'Resolved' })));
+    timeLeft.update([{ metric, value: Math.min(1, shareAt(minute)) }], second * 1_000);
+  }
+  return messages;
+}
+
+describe.each([10, 15])('with a reading every %i s', (step) => {
+  it('a leak of 20 minutes is one message at least 9 minutes before its end, with the right time', () => {
+    const leak = (minute: number) => 0.2 + 0.04 * Math.max(0, minute - 30) + 0.005 * noise(minute);
+    const [message, ...others] = messagesOf(memory, 50, leak, step);
+    const stated = Number(/^memory will run out in about (\d+) minutes$/.exec(message?.text ?? '')?.[1]);
+    expect(message?.minute).toBeLessThanOrEqual(41);
+    expect(Math.abs(50 - (message?.minute ?? 0) - stated)).toBeLessThanOrEqual(2);
+    expect(others).toEqual([]);
+  });
+
+  it('a leak in steps is found, and resolves when its service is restarted', () => {
+    const leak = (minute: number) => (minute < 25 ? 0.3 + 0.025 * Math.floor(minute) : 0.3);
+    expect(messagesOf(memory, 60, leak, step).map(({ text }) => text)).toEqual([
+      expect.stringMatching(/^memory will/),
+      'Resolved',
+    ]);
+  });
+
+  it('a disk that fills in 20 hours is one message hours before its end', () => {
+    expect(messagesOf(disk, 1_190, (minute) => 0.4 + minute / 2_000 + 0.001 * noise(minute), step)).toEqual([
+      { minute: expect.any(Number), text: 'space on /var will run out in about 10 hours' },
+    ]);
+  });
+
+  it('a limit of the kernel has a time left too', () => {
+    expect(messagesOf(conntrack, 8, (minute) => 0.5 + 0.05 * minute, step)[0]?.text).toMatch(
+      /^conntrack entries will run out in about \d minutes$/,
+    );
+  });
+
+  it('a leak that ended in a crash is found again', () => {
+    const texts = messagesOf(memory, 39, (minute) => 0.2 + 0.04 * (minute % 20), step).map(({ text }) => text);
+    expect(texts).toEqual([expect.stringMatching(/^memory will/), 'Resolved', expect.stringMatching(/^memory will/)]);
+  });
+
+  it('a sawtooth that reaches high is reported at most on its first rise', () => {
+    const messages = messagesOf(disk, 1_440, (minute) => 0.5 + 0.35 * ((minute % 60) / 60), step);
+    expect(messages.filter(({ minute }) => minute > 65)).toEqual([]);
+  });
+
+  it.each<[string, Reading['metric'], (minute: number) => number]>([
+    ['one large file', disk, (minute) => (minute < 30 ? 0.4 : 0.88)],
+    ['one large file that takes 90 s', disk, (minute) => 0.4 + 0.48 * Math.min(1, Math.max(0, minute - 30) / 1.5)],
+    ['a backup that takes a fifth of the free space', disk, (minute) => 0.7 + 0.06 * Math.min(1, minute / 20)],
+    ['a cache that levels off in minutes', memory, (minute) => 0.9 - 0.7 * Math.exp(-minute / 5)],
+    ['a cache that levels off in hours', memory, (minute) => 0.9 - 0.7 * Math.exp(-minute / 120)],
+    ['hourly log rotation', disk, (minute) => 0.7 + 0.08 * ((minute % 60) / 60)],
+    ['daily log rotation', disk, (minute) => 0.6 + 0.25 * ((minute % 1_440) / 1_440)],
+    ['garbage collection', memory, (minute) => 0.6 + 0.25 * (minute % 1)],
+    ['noise', memory, (minute) => 0.85 + 0.05 * noise(minute)],
+    ['the load of a day', memory, (minute) => 0.65 + 0.1 * Math.sin((2 * Math.PI * minute) / 1_440)],
+  ])('%s predicts nothing', (name, metric, shareAt) => {
+    expect(messagesOf(metric, /daily|day|hours/.test(name) ? 1_500 : 150, shareAt, step)).toEqual([]);
+  });
+});
+
+it('the growing consumer is named, and not the largest one or one that explains little', () => {
+  const describeGrowth = (shopBytes: (step: number) => number): string | undefined => {
+    const growth = new MemoryGrowth();
+    for (let step = 0; step < 30; step++)
+      growth.add(
+        [
+          { name: 'postgresql.service', value: 400 },
+          { name: 'shop.service', value: shopBytes(step) },
+        ],
+        500 + 10 * step,
+        1_000,
+      );
+    return growth.describe();
+  };
+  expect(describeGrowth((step) => 20 + 9 * step)).toBe('growing: shop.service');
+  expect(describeGrowth((step) => 20 + step)).toBeUndefined();
+});
+
+it('network errors name the interface that has them now', () => {
+  let table = '';
+  const errors = new InterfaceErrors(() => table);
+  const metric = gauge('system.network.errors', { 'network.io.direction': 'receive' });
+  for (const count of [0, 50, 100]) {
+    table = `  eth0: 1 1 9000 0 0 0 0 0 1 1 0\n  eth1:1 1 ${count} 0 0 0 0 0 1 1 0\n`;
+    errors.update([{ metric, value: 9_000 + count }]);
+  }
+  expect([errors.describe('receive'), errors.describe('transmit')]).toEqual(['on eth1', undefined]);
+});

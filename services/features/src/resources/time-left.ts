@@ -1,0 +1,101 @@
+/** Keeps a forecast for every share of the machine, and turns the forecasts into the series `starling.time_left`. */
+import type { MetricDefinition } from '@starling/gossip';
+import type { Reading } from '../feature.js';
+import { Forecast } from './forecast.js';
+
+interface ShareKind {
+  /** The subject of "will run out". */
+  readonly resource: (attributes: MetricDefinition['attributes']) => string;
+  /** A forecast begins between these shares. Below, growth is ordinary; above, the rule about the share itself reports. */
+  readonly from: number;
+  readonly until: number;
+}
+
+export const timeLeftMetric = 'starling.time_left';
+const mountpoint = 'system.filesystem.mountpoint';
+
+/** By the name of the metric. */
+const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
+  Object.entries<ShareKind>({
+    'system.memory.utilization': { resource: () => 'memory', from: 0.6, until: 0.95 },
+    'starling.swap.shortage_ratio': { resource: () => 'swap space', from: 0.6, until: 0.9 },
+    'system.filesystem.utilization': {
+      resource: (attributes) => `space on ${attributes[mountpoint]}`,
+      from: 0.7,
+      until: 0.9,
+    },
+    'starling.filesystem.inode.utilization': {
+      resource: (attributes) => `inodes on ${attributes[mountpoint]}`,
+      from: 0.7,
+      until: 0.9,
+    },
+    'starling.zfs.pool.utilization': { resource: ({ pool }) => `space in ZFS pool ${pool}`, from: 0.7, until: 0.9 },
+    'starling.kernel.limit.utilization': { resource: ({ limit = '' }) => limit, from: 0.6, until: 0.9 },
+    'starling.process.limit.utilization': {
+      resource: ({ limit, process }) => `${limit} of ${process}`,
+      from: 0.6,
+      until: 0.95,
+    },
+  }),
+);
+
+/** A share below this value has no history, so that a machine with many empty file systems needs no memory for them. */
+const minTrackedShare = 0.05;
+const maxShares = 128;
+/** A forecast ends when the growth has not been steady for this long, or for a tenth of the time left if that is longer. */
+const minHoldMs = 120_000;
+/** A forecast that has been reported also ends when its share falls this far below its value at the last estimate. */
+const reliefShare = 0.05;
+
+interface Tracked {
+  readonly forecast: Forecast;
+  estimate: { readonly leftMs: number; readonly atMs: number; readonly share: number } | null;
+}
+
+export class TimeLeft {
+  /** By resource. */
+  #tracked: ReadonlyMap<string, Tracked> = new Map();
+
+  /** `readings` are all that the machine has. */
+  update(readings: readonly Reading[], nowMs: number): void {
+    const tracked = new Map<string, Tracked>();
+    for (const { metric, value: share } of readings) {
+      const kind = shareKinds.get(metric.name);
+      if (kind === undefined) continue;
+      const resource = kind.resource(metric.attributes);
+      const known = this.#tracked.get(resource);
+      if (known === undefined && ((share ?? 0) < minTrackedShare || tracked.size >= maxShares)) continue;
+      const entry = known ?? { forecast: new Forecast(), estimate: null };
+      tracked.set(resource, entry);
+      if (share !== undefined) estimate(entry, kind, share, nowMs);
+    }
+    this.#tracked = tracked;
+  }
+
+  /** Only a share with a forecast has a series. */
+  readings(): Reading[] {
+    return [...this.#tracked].flatMap(([resource, { estimate: last }]): Reading[] => {
+      if (last === null) return [];
+      const metric = { name: timeLeftMetric, attributes: { resource }, unit: 's', type: 'gauge', exponent: 0 } as const;
+      return [{ metric, value: Math.round(last.leftMs / 1_000), reason: describeTime(last.leftMs) }];
+    });
+  }
+}
+
+function estimate(entry: Tracked, { from, until }: ShareKind, share: number, nowMs: number): void {
+  const last = entry.estimate;
+  entry.forecast.add(share, nowMs);
+  if (last === null && (share < from || share > until)) return;
+  const leftMs = entry.forecast.timeLeftMs(last !== null);
+  if (leftMs !== null) entry.estimate = { leftMs, atMs: nowMs, share };
+  else if (last !== null) {
+    const isOver = nowMs - last.atMs > Math.max(minHoldMs, last.leftMs / 10);
+    if (isOver || share < last.share - reliefShare) entry.estimate = null;
+  }
+}
+
+function describeTime(leftMs: number): string {
+  const minutes = Math.round(leftMs / 60_000);
+  if (minutes < 2) return 'about a minute';
+  return minutes < 100 ? `about ${minutes} minutes` : `about ${Math.round(minutes / 60)} hours`;
+}
