@@ -1,4 +1,5 @@
 # The alerts of templates/monitoring/rules.yaml, which replaces PODS with the labels of this release. docs/alerts.md says what to do.
+# For an alert name for each cause, the template repeats the first alert for each entry of causes.yaml.
 # `npm run docs` makes docs/monitoring/alerts.yaml of them, for Prometheus without Kubernetes.
 records:
   # The node of each target that is one node, which a target of /metrics/network is not: it has no starling_build_info. The value is the time of
@@ -64,7 +65,8 @@ alerts:
     severity: "{{ $labels.severity }}"
     summary: "{{ $labels.node }} is short of memory"
     description: "The kernel may soon end processes. Caches that it can free do not count as used."
-  # Not if the node in it is absent: the node or its zone has an alert then. A node stays silent only for one that is cut off, which has an alert too.
+  # This alert does not fire for a target whose node or machine is absent: the node or its zone has an alert then, or is within its grace time.
+  # A node stays silent only for a node that is cut off, which has an alert too.
   - alert: StarlingPodSilent
     expr: >-
       up{PODS} == 0 unless on (namespace, pod) (
@@ -73,7 +75,10 @@ alerts:
           or starling_node_state{PODS,state="failed"} == 1)
         or starling:target_node:timestamp{PODS} and on (namespace, zone)
           label_replace(starling_finding{PODS,cause="zone-unreachable"},
-            "zone", "$1", "problem", "zone-unreachable:(.*)"))
+            "zone", "$1", "problem", "zone-unreachable:(.*)")
+        or starling:target_node:timestamp{PODS} and on (namespace, id) starling_node_state{PODS,state="left"} == 1)
+      unless on (namespace, kubernetes_node)
+        label_replace(max by (namespace, node) (starling_node_up{PODS}) == 0, "kubernetes_node", "$1", "node", "(.*)")
     for: 2m
     severity: warning
     summary: "{{ $labels.pod }} cannot be scraped"

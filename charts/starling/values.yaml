@@ -4,6 +4,10 @@
 nameOverride: ""
 # -- Replaces release and chart name in the names of all objects
 fullnameOverride: ""
+# -- Namespace of all objects, for a chart that is part of another one. Empty: that of the release
+namespaceOverride: ""
+# -- Keep Istio, Linkerd, Kuma and Consul out of all pods. Nodes authenticate each other themselves, and a proxy would hide faults of the network
+disableSidecarInjection: false
 # -- Labels for every object. They override those of the chart, except in selectors
 commonLabels: {}
 
@@ -63,9 +67,13 @@ node:
   graceTime: ""
   # -- With `hostAccess`: name the pods and units that use most of a machine, or were killed for lack of memory. Every member of the network can read these names
   consumers: true
+  # -- With `hostAccess`: the user of the node container, unless a security context names another user than 1000. No other program should have it, because the node can reach that program's files through `/proc`. A DaemonSet that runs as 1000 changes only to a number other than this default. null: the user of the pod
+  runAsUser: 64740
   mountHelper:
     # -- With `hostAccess`: a second container measures the file systems, including PersistentVolumes. `false`: the node container mounts the root of the machine, and cannot see these volumes
     enabled: true
+    # -- Run it as root without capabilities, where only root may enter the folder of the kubelet, as on Talos and often with kubeadm
+    runAsRoot: false
     # -- Its resource requests and limits
     resources:
       requests: { cpu: 5m, memory: 16Mi }
@@ -133,7 +141,7 @@ node:
     kubernetes.io/os: linux
   # -- Tolerations of the pods. Empty: a DaemonSet tolerates all taints, a StatefulSet none
   tolerations: []
-  # -- Affinity of the pods
+  # -- Affinity of the pods. A DaemonSet also avoids the Nodes of Fargate and of virtual kubelets
   affinity: {}
   # -- StatefulSet only. How pods are spread. A constraint without a `labelSelector` gets that of the nodes
   topologySpreadConstraints:
@@ -233,7 +241,8 @@ ui:
   # -- Secrets and ConfigMaps whose keys become environment variables
   envFrom: []
   # -- Resource requests and limits; see values-production.yaml
-  resources: {}
+  resources:
+    requests: { cpu: 10m, memory: 96Mi }
   # -- Labels of the pods
   podLabels: {}
   # -- Annotations of the pods
@@ -347,6 +356,10 @@ certificates:
   requireCertManager: true
 
 monitoring:
+  # -- Everything for the Prometheus Operator and Grafana: `podMonitor`, `networkMonitor`, `rules` and `dashboard`. Prometheus then stores the metrics of each machine once, from the scrape of the network
+  enabled: false
+  # -- Labels of the monitors and the rules; kube-prometheus-stack selects only objects with `release: <its release>`
+  labels: {}
   podMonitor:
     # -- Create a PodMonitor for the Prometheus Operator
     enabled: false
@@ -373,8 +386,12 @@ monitoring:
     labels: {}
     # -- Labels of every alert; `severity` overrides that of the chart
     alertLabels: {}
+    # -- `cause`: an alert name for each cause, such as `StarlingRaidDegraded`. `shared`: most causes are `StarlingFinding`, so that one critical finding can inhibit all warnings. Empty: `shared` with `monitoring.rules.enabled`, otherwise `cause`
+    alertNames: ""
+    # -- Address of a copy of the folder `docs`, for the annotation `runbook_url`
+    manualUrl: ""
   dashboard:
-    # -- Create a ConfigMap with the Grafana dashboard
+    # -- Create a ConfigMap with the two Grafana dashboards
     enabled: false
     # -- Its labels; the sidecar of Grafana selects by them
     labels:

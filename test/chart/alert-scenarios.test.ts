@@ -11,16 +11,20 @@ import type { SettledVerdict } from '../../services/features/src/mesh/verdicts.j
 import { findingsOf } from '../../services/features/src/status-findings.js';
 import { selectFindings } from '../../services/node/src/metrics/finding-selection.js';
 import { machineExposition, networkExposition } from '../../services/node/src/metrics/network-exposition.js';
+import { findingOf } from '../support/findings.js';
 import { findObject, has, helmSkipReason, objects, root, run } from './helm.js';
 
 const skipReason = helmSkipReason || (has('promtool') ? '' : ' (skipped: no promtool on the PATH)');
 const folder = mkdtempSync(join(tmpdir(), 'starling-scenarios-'));
 const chartRules = join(folder, 'rules.yaml');
+const chartRulesByCause = join(folder, 'rules-by-cause.yaml');
 
 beforeAll(() => {
   if (skipReason !== '') return;
   const rule = findObject(objects(['--set', 'monitoring.rules.enabled=true']), 'PrometheusRule');
   writeFileSync(chartRules, stringify(rule['spec']));
+  const byCause = findObject(objects(['--set', 'monitoring.enabled=true']), 'PrometheusRule');
+  writeFileSync(chartRulesByCause, stringify(byCause['spec']));
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -97,15 +101,17 @@ describe.skipIf(skipReason !== '').each([
   {
     name: 'the chart',
     rules: chartRules,
+    rulesByCause: chartRulesByCause,
     labelsOf: (target: string): string => `namespace="demo",pod="starling-${target}"`,
   },
   {
     name: 'hosts',
     rules: join(root, 'docs', 'monitoring', 'alerts.yaml'),
+    rulesByCause: join(root, 'docs', 'monitoring', 'alerts-by-cause.yaml'),
     labelsOf: (target: string): string =>
       `job="starling${target === 'network' ? '-network' : ''}",instance="starling-${target}"`,
   },
-])(`the alerts of $name${skipReason}`, ({ rules, labelsOf }) => {
+])(`the alerts of $name${skipReason}`, ({ rules, rulesByCause, labelsOf }) => {
   function samplesOf([target, text]: Scrape): [series: string, value: string][] {
     return [...text.matchAll(/^(\w+)(?:\{(.*)\})? (\S+)$/gm)].map(([, name, labels, value = '']) => [
       `${name}{${labelsOf(target)}${labels === undefined ? '' : `,${labels}`}}`,
@@ -114,7 +120,7 @@ describe.skipIf(skipReason !== '').each([
   }
 
   /** Name, severity and node or target of each alert that has fired, followed by `(ended)` unless it still fires. */
-  function alertsOf(phases: readonly Phase[], intervalMinutes = 1): string[] {
+  function alertsOf(phases: readonly Phase[], intervalMinutes = 1, ruleFile = rules): string[] {
     const steps = phases.flatMap(([count, ...scrapes]) =>
       Array<Map<string, string>>(count).fill(new Map(scrapes.flatMap(samplesOf))),
     );
@@ -130,7 +136,7 @@ describe.skipIf(skipReason !== '').each([
     };
     const file = join(folder, 'test.yaml');
     const tests = [{ interval, input_series: input, promql_expr_test: [query] }];
-    writeFileSync(file, stringify({ rule_files: [rules], evaluation_interval: interval, tests }));
+    writeFileSync(file, stringify({ rule_files: [ruleFile], evaluation_interval: interval, tests }));
     // The test expects no samples, so promtool prints those that it got.
     const { status, stdout, stderr } = run('promtool', ['test', 'rules', file]);
     const [, got] = /got: (.*)/.exec(stdout + stderr) ?? [];
@@ -150,6 +156,32 @@ describe.skipIf(skipReason !== '').each([
     expect(
       alertsOf([before, [3, network(dead), own(dead), down(1)], [5, down('network'), own(dead), down(1)]]),
     ).toEqual([missing, 'StarlingPodSilent warning starling-network']);
+  });
+
+  it('can have a name for each cause, with one alert for each problem', () => {
+    const problems = ['raid-degraded:md0', 'memory-used', 'a-rule-of-a-user'].map((id, i) =>
+      node(2 + i, condition(id)),
+    );
+    const view = viewOf(host0, node(1, failed), ...problems);
+    expect(alertsOf([[5, network(view), own(view)]], 1, rulesByCause)).toEqual([
+      'StarlingFinding critical host-4',
+      missing,
+      'StarlingMemoryShort critical host-3',
+      'StarlingRaidDegraded critical host-2',
+    ]);
+  });
+
+  it('report a shutdown once, after its grace time, although all targets on the machine are down', () => {
+    const inGrace = viewOf(host0, node(1, { state: 'left', stopReason: 'shut-down' }), host2);
+    const overdue = { ...inGrace, findings: [findingOf('id-1', 'shut-down', { name: 'host-1' })] };
+    const targets = [down(1), ['ui-7d9f-abcde', 'up{kubernetes_node="host-1"} 0'] as const];
+    expect(
+      alertsOf([
+        before,
+        [5, network(inGrace), own(inGrace), ...targets],
+        [5, network(overdue), own(overdue), ...targets],
+      ]),
+    ).toEqual(['StarlingFinding critical host-1']);
   });
 
   it('report a dead host once, also after days', () => {

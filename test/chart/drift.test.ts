@@ -50,14 +50,14 @@ describe('without helm', () => {
   });
 
   it('the dashboard shows every metric of node and gateway', () => {
-    const dashboard = read('charts', 'starling', 'dashboards', 'starling.json');
+    const dashboard = read('charts', 'starling', 'dashboards', 'starling-internals.json');
     const own = programMetrics.filter((metric) => metric.startsWith('starling_'));
     expect(own.length).toBeGreaterThan(20);
     expect(own.filter((metric) => !dashboard.includes(metric))).toEqual([]);
   });
 
   it('dashboard and alerts use only existing metrics', () => {
-    const texts = ['dashboards/starling.json', 'alerts.yaml']
+    const texts = ['dashboards/starling.json', 'dashboards/starling-internals.json', 'alerts.yaml']
       .map((file) => read('charts', 'starling', file))
       .join('\n');
     // starling_peer_zone is a label.

@@ -17,7 +17,7 @@ describe.skipIf(helmSkipReason !== '')(
   () => {
     it.each([
       ['values-production.yaml', ['--values', `${chart}/values-production.yaml`]],
-      ['the command in docs/prometheus.md', documentedOptions('monitoring.rules.enabled=true')],
+      ['the command in docs/prometheus.md', documentedOptions('monitoring.enabled=true')],
     ])('with %s', (_, args) => {
       const all = objects(args);
       expect(findObject(all, 'PrometheusRule').metadata.name).toBe('starling');
@@ -26,15 +26,71 @@ describe.skipIf(helmSkipReason !== '')(
 
     it('with k8s/monitoring.yaml and the options in the notes', () => {
       expect(readFileSync(`${root}/k8s/monitoring.yaml`, 'utf8')).toContain('path: /metrics/network');
-      expect(notes()).toContain('--set monitoring.networkMonitor.enabled=true --set monitoring.rules.enabled=true');
+      expect(notes()).toContain('--set monitoring.enabled=true');
     });
   },
 );
 
+describe.skipIf(helmSkipReason !== '')(`monitoring.enabled${helmSkipReason}`, () => {
+  const options = [
+    '--set',
+    'monitoring.enabled=true,monitoring.labels.release=stack,node.rules.backup-old.metric=a,node.rules.backup-old.above=1',
+  ];
+  const alertsWith = (...args: string[]) => {
+    const rules = valueAt(findObject(objects(args), 'PrometheusRule'), 'spec.groups.0.rules');
+    return (rules as { alert?: string; annotations?: Record<string, string> }[]).filter(({ alert }) => alert);
+  };
+
+  it('creates the monitors, the rules and the dashboards, with the labels that Prometheus selects', () => {
+    const created = objects(options).filter(
+      ({ metadata }) => metadata.labels?.['app.kubernetes.io/component'] === 'monitoring',
+    );
+    expect(created.map(({ kind, metadata }) => `${kind} ${metadata.labels?.['release'] ?? ''}`.trim()).sort()).toEqual([
+      'ConfigMap',
+      'PodMonitor stack',
+      'PodMonitor stack',
+      'PrometheusRule stack',
+    ]);
+  });
+
+  it('keeps from a pod only what the scrape of the network lacks, or the alerts need', () => {
+    const monitor = findObject(objects(options), 'PodMonitor', 'starling');
+    const rule = valueAt(monitor, 'spec.podMetricsEndpoints.0.metricRelabelings.0') as { regex: string };
+    expect(rule).toMatchObject({ action: 'keep', sourceLabels: ['id', '__name__'] });
+    const series = [';starling_peers', 'ab;starling_finding', 'ab;starling_node_info', 'ab;system_memory_usage_bytes'];
+    expect(series.filter((text) => !new RegExp(`^(?:${rule.regex})$`).test(text))).toEqual([
+      'ab;system_memory_usage_bytes',
+    ]);
+  });
+
+  it('gives each cause and each rule of the user an alert name of its own, while the released value keeps the names', () => {
+    const names = alertsWith(...options).map(({ alert }) => alert);
+    expect(names).toEqual(expect.arrayContaining(['StarlingRaidDegraded', 'StarlingBackupOld', 'StarlingFinding']));
+    expect(new Set(names).size).toBe(names.length);
+    expect(alertsWith('--set', 'monitoring.rules.enabled=true').map(({ alert }) => alert)).not.toContain(
+      'StarlingRaidDegraded',
+    );
+  });
+
+  it('links each alert to the manual once its address is set', () => {
+    const alerts = alertsWith(...options, '--set', 'monitoring.rules.manualUrl=https://manual.example/docs/');
+    expect(
+      Object.fromEntries(alerts.map(({ alert, annotations }) => [alert, annotations?.['runbook_url']])),
+    ).toMatchObject({
+      StarlingRaidDegraded: 'https://manual.example/docs/reference/findings.md#{{ $labels.cause }}',
+      StarlingPodSilent: 'https://manual.example/docs/alerts.md#starlingpodsilent',
+    });
+  });
+});
+
 interface Dashboard {
   readonly uid: string;
   readonly title: string;
-  readonly panels: readonly { readonly targets?: readonly { readonly expr: string }[] }[];
+  readonly panels: readonly {
+    readonly type: string;
+    readonly gridPos: { readonly y: number; readonly h: number };
+    readonly targets?: readonly { readonly expr: string }[];
+  }[];
   readonly templating: { readonly list: readonly { readonly name: string; readonly current?: unknown }[] };
 }
 
@@ -65,6 +121,19 @@ describe.skipIf(helmSkipReason !== '')(`dashboard${helmSkipReason}`, () => {
       expect(queries.filter((expr) => expr.includes(metric) && !/\$pod|starling_node_info/.test(expr))).not.toEqual([]);
     },
   );
+
+  it('opens on one screen about the fleet, in which every panel follows the selected machine', () => {
+    const { panels } = dashboardOf();
+    const firstScreen = panels.slice(
+      0,
+      panels.findIndex(({ type }) => type === 'row'),
+    );
+    // A screen of 1,080 pixels shows about 22 units of Grafana's grid.
+    expect(Math.max(...firstScreen.map(({ gridPos }) => gridPos.y + gridPos.h))).toBeLessThanOrEqual(22);
+    expect(firstScreen.filter(({ targets = [] }) => !targets.some(({ expr }) => expr.includes('$machine')))).toEqual(
+      [],
+    );
+  });
 
   it('selects the namespace of its release at first', () => {
     expect(dashboardOf().templating.list.find(({ name }) => name === 'namespace')?.current).toEqual({

@@ -5,7 +5,7 @@ import { reportedLimits } from '../../services/gossip/src/limits.js';
 import { findingsPage } from './findings.js';
 import { httpApiPage } from './http-api.js';
 import { machineMetricsPage } from './machine-metrics.js';
-import { alertRules, dashboard } from './monitoring.js';
+import { alertRules, chartCauses, dashboards, withoutKubernetes } from './monitoring.js';
 import { protocolLimitsPage } from './protocol-limits.js';
 import { recordKindsPage } from './record-kinds.js';
 import { alerts, alertsPage, metricsPage, rulesPage, settingsPage } from './tables.js';
@@ -22,8 +22,13 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/http-api.md', httpApiPage],
   ['reference/protocol-limits.md', protocolLimitsPage],
   ['reference/record-kinds.md', recordKindsPage],
-  ['monitoring/alerts.yaml', alertRules],
-  ['monitoring/dashboard.json', dashboard],
+  ['monitoring/alerts.yaml', () => alertRules('shared')],
+  ['monitoring/alerts-by-cause.yaml', () => alertRules('cause')],
+  ['monitoring/dashboard.json', () => withoutKubernetes(dashboards.fleet())],
+  ['monitoring/dashboard-internals.json', () => withoutKubernetes(dashboards.internals())],
+  ['../charts/starling/causes.yaml', chartCauses],
+  ['../charts/starling/dashboards/starling.json', dashboards.fleet],
+  ['../charts/starling/dashboards/starling-internals.json', dashboards.internals],
 ])('docs/%s is what the code generates', async (name, generate) => {
   const path = join(folder, name);
   const current = await generate();

@@ -4,6 +4,10 @@
 {{- default .Chart.Name .Values.nameOverride | trunc 40 | trimSuffix "-" -}}
 {{- end -}}
 
+{{- define "starling.namespace" -}}
+{{- default .Release.Namespace .Values.namespaceOverride -}}
+{{- end -}}
+
 {{/* At most 40 characters, because a label of StatefulSet pods adds a number and a hash, and has at most 63. */}}
 {{- define "starling.fullname" -}}
 {{- $name := include "starling.name" . -}}
@@ -34,14 +38,27 @@ then maps that override commonLabels, the last one first.
 
 {{/* Labels of pods: without the version of the chart, which would replace all pods when it changes. Takes the same list as "starling.labels". */}}
 {{- define "starling.podLabels" -}}
-{{- omit (include "starling.labels" . | fromYaml) "helm.sh/chart" "app.kubernetes.io/version" | toYaml -}}
+{{- $labels := omit (include "starling.labels" . | fromYaml) "helm.sh/chart" "app.kubernetes.io/version" -}}
+{{- if (index . 0).Values.disableSidecarInjection -}}
+{{- $labels = merge $labels (dict "sidecar.istio.io/inject" "false" "istio.io/dataplane-mode" "none" "kuma.io/sidecar-injection" "disabled") -}}
+{{- end -}}
+{{- toYaml $labels -}}
+{{- end -}}
+
+{{/* The annotations of pods, with those that keep service meshes out. Takes a list: the root context, and annotations that take precedence. */}}
+{{- define "starling.podAnnotations" -}}
+{{- $annotations := deepCopy (default dict (index . 1)) -}}
+{{- if (index . 0).Values.disableSidecarInjection -}}
+{{- $annotations = merge $annotations (dict "linkerd.io/inject" "disabled" "consul.hashicorp.com/connect-inject" "false") -}}
+{{- end -}}
+{{- toYaml $annotations -}}
 {{- end -}}
 
 {{/* name, namespace and labels of an object. Takes a list: the root context, the component, the suffix of the name, and labels of its own. */}}
 {{- define "starling.metadata" -}}
 {{- $root := index . 0 -}}
 name: "{{ include "starling.fullname" $root }}{{ index . 2 }}"
-namespace: {{ $root.Release.Namespace | quote }}
+namespace: {{ include "starling.namespace" $root | quote }}
 labels:
   {{- include "starling.labels" (concat (list $root (index . 1)) (slice . 3)) | nindent 2 }}
 {{- end -}}
@@ -62,7 +79,7 @@ labels:
 {{/* Full DNS name of a service of the release. Takes a list: the root context, the suffix of its name. */}}
 {{- define "starling.host" -}}
 {{- $root := index . 0 -}}
-{{ include "starling.fullname" $root }}{{ index . 1 }}.{{ $root.Release.Namespace }}.svc.{{ $root.Values.clusterDomain }}
+{{ include "starling.fullname" $root }}{{ index . 1 }}.{{ include "starling.namespace" $root }}.svc.{{ $root.Values.clusterDomain }}
 {{- end -}}
 
 {{/* Address family of a service over QUIC: a node dials from one socket, which has one family. */}}

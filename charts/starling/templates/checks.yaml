@@ -10,7 +10,7 @@
 {{- end -}}
 {{- $m := .Values.monitoring -}}
 {{- if and (or $m.podMonitor.enabled $m.serviceMonitor.enabled $m.networkMonitor.enabled $m.rules.enabled) $m.requireOperator (not (.Capabilities.APIVersions.Has "monitoring.coreos.com/v1")) -}}
-{{- fail "This cluster has no Prometheus Operator, which monitoring.podMonitor, monitoring.serviceMonitor, monitoring.networkMonitor and monitoring.rules need.\nInstall it first (kube-prometheus-stack includes it), or disable them.\n\nFor `helm template` add `--api-versions monitoring.coreos.com/v1`, or set monitoring.requireOperator=false." -}}
+{{- fail "This cluster has no Prometheus Operator, which monitoring.enabled, monitoring.podMonitor, monitoring.serviceMonitor, monitoring.networkMonitor and monitoring.rules need.\nInstall it first (kube-prometheus-stack includes it), or disable them.\n\nFor `helm template` add `--api-versions monitoring.coreos.com/v1`, or set monitoring.requireOperator=false." -}}
 {{- end -}}
 {{- if and (include "starling.authority" .) (not (has $c.ca.signer $c.ca.roots)) -}}
 {{- fail (printf "certificates.ca.signer: %q is not in certificates.ca.roots" $c.ca.signer) -}}
@@ -40,9 +40,9 @@
 {{- if and .Values.node.podDisruptionBudget.enabled (eq .Values.node.kind "DaemonSet") -}}
 {{- fail "node.podDisruptionBudget.enabled: Kubernetes cannot compute maxUnavailable for a DaemonSet, and would refuse every eviction; disable it, or use node.kind=StatefulSet" -}}
 {{- end -}}
-{{- $existing := lookup "apps/v1" "StatefulSet" .Release.Namespace $full -}}
+{{- $existing := lookup "apps/v1" "StatefulSet" (include "starling.namespace" .) $full -}}
 {{- if and $existing (eq .Values.node.kind "StatefulSet") (ne .Values.node.persistence.enabled (not (empty $existing.spec.volumeClaimTemplates))) -}}
-{{- fail (printf "node.persistence.enabled: Kubernetes cannot change the volumes of an existing StatefulSet. Delete it without its pods, then upgrade again:\n\n  kubectl --namespace %s delete statefulset %s --cascade=orphan\n\ndocs/kubernetes-scaling.md, \"Add volumes to an existing release\", has the steps after it." .Release.Namespace $full) -}}
+{{- fail (printf "node.persistence.enabled: Kubernetes cannot change the volumes of an existing StatefulSet. Delete it without its pods, then upgrade again:\n\n  kubectl --namespace %s delete statefulset %s --cascade=orphan\n\ndocs/kubernetes-scaling.md, \"Add volumes to an existing release\", has the steps after it." (include "starling.namespace" .) $full) -}}
 {{- end -}}
 {{- if and .Values.node.notify.addresses .Values.node.notify.secret.name -}}
 {{- fail "node.notify: set either addresses or secret.name" -}}

@@ -3,7 +3,7 @@
 inside the signing request; docs/PROTOCOL.md 3 makes them harmless. */ -}}
 {{- $issuer := include "starling.issuer" . | fromYaml }}
 {{- /* The dot separates release a-b in namespace c from a in b-c: names of namespaces have no dots. */ -}}
-{{- $policy := printf "%s.%s-certificate-requests" .Release.Namespace (include "starling.fullname" .) }}
+{{- $policy := printf "%s.%s-certificate-requests" (include "starling.namespace" .) (include "starling.fullname" .) }}
 {{- $prefix := printf "%s-ca-" (include "starling.fullname" .) }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -22,7 +22,7 @@ spec:
   matchConditions:
     - name: by-a-node-or-to-our-issuer
       expression: >-
-        request.userInfo.username == {{ printf "system:serviceaccount:%s:%s" .Release.Namespace (include "starling.serviceAccountName" .) | squote }}
+        request.userInfo.username == {{ printf "system:serviceaccount:%s:%s" (include "starling.namespace" .) (include "starling.serviceAccountName" .) | squote }}
         {{- if .Values.certificates.issuer.create }}
         || (request.operation == 'CREATE' && object.spec.issuerRef.name.startsWith({{ $prefix | squote }})
             && object.spec.issuerRef.name.substring({{ len $prefix }}).matches('^[a-z0-9]{1,8}$')
@@ -30,7 +30,7 @@ spec:
         {{- end }}
   variables:
     - name: byNode
-      expression: request.userInfo.username == {{ printf "system:serviceaccount:%s:%s" .Release.Namespace (include "starling.serviceAccountName" .) | squote }}
+      expression: request.userInfo.username == {{ printf "system:serviceaccount:%s:%s" (include "starling.namespace" .) (include "starling.serviceAccountName" .) | squote }}
     - name: subject
       expression: "request.operation == 'DELETE' ? oldObject : object"
     - name: podName
@@ -78,5 +78,5 @@ spec:
   matchResources:
     namespaceSelector:
       matchLabels:
-        kubernetes.io/metadata.name: {{ .Release.Namespace | quote }}
+        kubernetes.io/metadata.name: {{ include "starling.namespace" . | quote }}
 {{- end }}

@@ -3,7 +3,7 @@
 of the authority for anyone who creates an Issuer. The policy matches the form of names, not the list of roots, because Helm applies Certificates before policies:
 when an upgrade adds a root, the old policy is still in place. */ -}}
 {{- $full := include "starling.fullname" . }}
-{{- $policy := printf "%s.%s-authority" .Release.Namespace $full }}
+{{- $policy := printf "%s.%s-authority" (include "starling.namespace" .) $full }}
 {{- $root := "[a-z0-9]{1,8}" }}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -62,7 +62,7 @@ spec:
         !variables.byTheAuthority || (!variables.isCA && (
         (variables.name.matches('^{{ $full }}-anchor-{{ $root }}$') && variables.uris == [] && variables.dnsNames == ['anchor.invalid'])
         || (variables.name == '{{ $full }}-ui-tls' && variables.dnsNames == [] && variables.uris.size() == 1
-        && variables.uris[0].matches('^spiffe://[a-z0-9-]+/gateway/{{ .Release.Namespace }}[.]{{ $full }}$'))))
+        && variables.uris[0].matches('^spiffe://[a-z0-9-]+/gateway/{{ include "starling.namespace" . }}[.]{{ $full }}$'))))
       message: this authority signs what its release asks for and nothing else. Before certificates.mode=shared, set certificates.admissionPolicy.enabled=false in an upgrade of its own
       reason: Forbidden
 ---
@@ -78,5 +78,5 @@ spec:
   matchResources:
     namespaceSelector:
       matchLabels:
-        kubernetes.io/metadata.name: {{ .Release.Namespace | quote }}
+        kubernetes.io/metadata.name: {{ include "starling.namespace" . | quote }}
 {{- end }}

@@ -2,7 +2,7 @@
 {{- $mode := .Values.certificates.mode }}
 {{- $leaves := dict }}
 {{- if and .Values.ui.enabled (has $mode (list "request" "shared")) }}
-{{- $_ := set $leaves "ui" (printf "gateway/%s.%s" .Release.Namespace (include "starling.fullname" .)) }}
+{{- $_ := set $leaves "ui" (printf "gateway/%s.%s" (include "starling.namespace" .) (include "starling.fullname" .)) }}
 {{- end }}
 {{- if eq $mode "shared" }}
 {{- $_ := set $leaves "shared" "shared" }}

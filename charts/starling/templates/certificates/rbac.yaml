@@ -3,7 +3,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ include "starling.serviceAccountName" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
+  namespace: {{ include "starling.namespace" . | quote }}
   labels:
     {{- include "starling.labels" (list . "node") | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}
@@ -46,5 +46,5 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "starling.serviceAccountName" . | quote }}
-    namespace: {{ .Release.Namespace | quote }}
+    namespace: {{ include "starling.namespace" . | quote }}
 {{- end }}

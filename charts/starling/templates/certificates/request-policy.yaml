@@ -1,7 +1,7 @@
 {{- if and (eq .Values.certificates.mode "request") .Values.certificates.requestPolicy.enabled }}
 {{- /* Where approver-policy decides, nobody gets a certificate that no policy allows. An account can use the policies that a Role names. */ -}}
 {{- $full := include "starling.fullname" . }}
-{{- $nodes := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "starling.serviceAccountName" .) }}
+{{- $nodes := printf "system:serviceaccount:%s:%s" (include "starling.namespace" .) (include "starling.serviceAccountName" .) }}
 {{- $uris := printf "spiffe://%s/" .Values.networkName }}
 {{- $policies := list (dict
   "name" "nodes" "users" (list $nodes) "issuer" (include "starling.issuer" . | fromYaml) "duration" .Values.certificates.duration
@@ -20,7 +20,7 @@
 {{- end }}
 {{- range $policy := $policies }}
 {{- with $.Values.certificates.commonName }}{{ $_ := merge $policy.allowed (dict "commonName" (dict "value" .)) }}{{ end }}
-{{- $name := printf "%s.%s-%s" $.Release.Namespace $full $policy.name }}
+{{- $name := printf "%s.%s-%s" (include "starling.namespace" $) $full $policy.name }}
 ---
 apiVersion: policy.cert-manager.io/v1alpha1
 kind: CertificateRequestPolicy
@@ -37,7 +37,7 @@ spec:
     issuerRef:
       {{- toYaml $policy.issuer | nindent 6 }}
     namespace:
-      matchNames: [{{ $.Release.Namespace | quote }}]
+      matchNames: [{{ include "starling.namespace" $ | quote }}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -1,9 +1,6 @@
 {{- if .Values.monitoring.dashboard.enabled }}
-{{- $release := printf "%s/%s" .Release.Namespace (include "starling.fullname" .) }}
-{{- /* Grafana needs unique identifiers, and older versions also unique titles, so each release has its own. */}}
-{{- $uid := printf "\"uid\": \"starling-%s\"" ($release | sha256sum | trunc 16) }}
-{{- $title := printf "\"title\": \"Starling (%s)\"" $release }}
-{{- $namespace := printf "\"name\": \"namespace\",\n    \"current\": {\"text\": %q, \"value\": %q}" .Release.Namespace .Release.Namespace }}
+{{- $namespace := include "starling.namespace" . }}
+{{- $release := printf "%s/%s" $namespace (include "starling.fullname" .) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -13,6 +10,15 @@ metadata:
     {{- toYaml . | nindent 4 }}
   {{- end }}
 data:
-  {{ include "starling.fullname" . }}.json: |
-    {{- .Files.Get "dashboards/starling.json" | replace "\"uid\": \"starling\"" $uid | replace "\"title\": \"Starling\"" $title | replace "\"name\": \"namespace\"" $namespace | nindent 4 }}
+  {{- range $suffix := list "" "-internals" }}
+  {{- $dashboard := $.Files.Get (printf "dashboards/starling%s.json" $suffix) | fromJson }}
+  {{- /* Grafana needs unique identifiers, and older versions also unique titles, so each release has its own. */}}
+  {{- $_ := set $dashboard "uid" (printf "%s-%s" $dashboard.uid ($release | sha256sum | trunc 16)) }}
+  {{- $_ := set $dashboard "title" (printf "%s (%s)" $dashboard.title $release) }}
+  {{- range $dashboard.templating.list }}
+  {{- if eq .name "namespace" }}{{ $_ := set . "current" (dict "text" $namespace "value" $namespace) }}{{ end }}
+  {{- end }}
+  {{ include "starling.fullname" $ }}{{ $suffix }}.json: |
+    {{- toRawJson $dashboard | nindent 4 }}
+  {{- end }}
 {{- end }}

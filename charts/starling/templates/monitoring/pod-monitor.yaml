@@ -12,11 +12,7 @@ spec:
   podMetricsEndpoints:
     - port: metrics
       path: /metrics
-      {{- range $field := list "interval" "scrapeTimeout" "relabelings" "metricRelabelings" }}
-      {{- with index $monitor $field }}
-      {{ $field }}: {{ toJson . }}
-      {{- end }}
-      {{- end }}
+      {{- include "starling.podEndpoint" . | nindent 6 }}
 {{- end }}
 {{- if .Values.monitoring.networkMonitor.enabled }}
 ---

@@ -1,20 +1,38 @@
 {{- if .Values.monitoring.rules.enabled }}
 {{- $rules := .Values.monitoring.rules }}
-{{- $pods := printf "namespace=%q,pod=~%q" .Release.Namespace (printf "%s-([0-9]+|[a-z0-9]{5}|network|ui-.*)" (include "starling.fullname" .)) }}
+{{- $pods := printf "namespace=%q,pod=~%q" (include "starling.namespace" .) (printf "%s-([0-9]+|[a-z0-9]{5}|network|ui-.*)" (include "starling.fullname" .)) }}
 {{- $alerts := .Files.Get "alerts.yaml" | replace "PODS" $pods | fromYaml }}
+{{- $general := first $alerts.alerts }}
+{{- $_ := set $general "runbook" "reference/findings.md#{{ $labels.cause }}" }}
+{{- $byCause := list }}
+{{- if eq $rules.alertNames "cause" }}
+{{- $causes := .Files.Get "causes.yaml" | fromYaml }}
+{{- /* A rule of the user is a cause too. */}}
+{{- range $name, $rule := .Values.node.rules }}
+{{- if and $rule (not (hasKey $causes $name)) }}{{ $_ := set $causes $name (dict "alert" (printf "Starling%s" (regexReplaceAll "[^A-Za-z0-9]+" $name " " | title | nospace))) }}{{ end }}
+{{- end }}
+{{- $others := regexFind "cause!~\"[^\"]*\"" $general.expr }}
+{{- range $name, $cause := $causes }}
+{{- if not (has $name (trimAll "\"" (trimPrefix "cause!~" $others) | splitList "|")) }}
+{{- $own := dict "alert" $cause.alert "expr" (replace $others (printf "cause=%q" $name) $general.expr) "description" (default $general.description $cause.advice) }}
+{{- $byCause = append $byCause (merge $own $general) }}
+{{- end }}
+{{- end }}
+{{- $_ := set $general "expr" (replace $others (printf "%s|%s\"" (trimSuffix "\"" $others) (keys $causes | sortAlpha | join "|")) $general.expr) }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   {{- include "starling.metadata" (list . "monitoring" "" $rules.labels) | nindent 2 }}
 spec:
   groups:
-    - name: "{{ .Release.Namespace }}.{{ include "starling.fullname" . }}"
+    - name: "{{ include "starling.namespace" . }}.{{ include "starling.fullname" . }}"
       rules:
         {{- range $alerts.records }}
         - record: {{ .record }}
           expr: {{ .expr | trim | quote }}
         {{- end }}
-        {{- range $alerts.alerts }}
+        {{- range $alert := concat $alerts.alerts $byCause }}
         - alert: {{ .alert }}
           expr: {{ .expr | trim | quote }}
           for: {{ .for }}
@@ -23,5 +41,8 @@ spec:
           annotations:
             summary: {{ .summary | quote }}
             description: {{ .description | trim | quote }}
+            {{- with $rules.manualUrl }}
+            runbook_url: {{ printf "%s/%s" (trimSuffix "/" .) (default (printf "alerts.md#%s" (lower $alert.alert)) $alert.runbook) | quote }}
+            {{- end }}
         {{- end }}
 {{- end }}

@@ -12,9 +12,5 @@ spec:
     # Only one of the services has this port.
     - port: metrics
       path: /metrics
-      {{- range $field := list "interval" "scrapeTimeout" "relabelings" "metricRelabelings" }}
-      {{- with index $monitor $field }}
-      {{ $field }}: {{ toJson . }}
-      {{- end }}
-      {{- end }}
+      {{- include "starling.podEndpoint" . | nindent 6 }}
 {{- end }}

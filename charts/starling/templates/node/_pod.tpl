@@ -43,7 +43,38 @@ measures file systems itself, or whose settings name a file in /host.
 {{- define "starling.ownPriorityClass" -}}
 {{- $node := .Values.node -}}
 {{- if and $node.createPriorityClass $node.machineLabels (eq $node.kind "DaemonSet") (not $node.priorityClassName) -}}
-{{ .Release.Namespace }}.{{ include "starling.fullname" . }}
+{{ include "starling.namespace" . }}.{{ include "starling.fullname" . }}
+{{- end -}}
+{{- end -}}
+
+{{/*
+The affinity of the nodes. Fargate and virtual kubelets have Nodes on which the pod of a DaemonSet stays Pending for ever, so each of the
+user's terms excludes them too.
+*/}}
+{{- define "starling.nodeAffinity" -}}
+{{- $affinity := deepCopy (default dict .Values.node.affinity) -}}
+{{- if eq .Values.node.kind "DaemonSet" -}}
+{{- $exclusions := list (dict "key" "eks.amazonaws.com/compute-type" "operator" "NotIn" "values" (list "fargate")) (dict "key" "type" "operator" "NotIn" "values" (list "virtual-kubelet")) -}}
+{{- $terms := list -}}
+{{- range default (list dict) (($affinity.nodeAffinity).requiredDuringSchedulingIgnoredDuringExecution).nodeSelectorTerms -}}
+{{- $terms = append $terms (set (deepCopy .) "matchExpressions" (concat (default list .matchExpressions) $exclusions)) -}}
+{{- end -}}
+{{- $_ := set $affinity "nodeAffinity" (set (default dict $affinity.nodeAffinity) "requiredDuringSchedulingIgnoredDuringExecution" (dict "nodeSelectorTerms" $terms)) -}}
+{{- end -}}
+{{- toYaml $affinity -}}
+{{- end -}}
+
+{{/*
+The user of a node that mounts the machine's /proc, through which a process reaches the files of all processes with its user and group. Empty: the user
+of the security context. An installed DaemonSet without such a user stays so, because its earlier release could not open the identity after a rollback.
+*/}}
+{{- define "starling.nodeUser" -}}
+{{- $isUsual := and (eq (toString (default dict .Values.podSecurityContext).runAsUser) "1000") (not (default dict .Values.containerSecurityContext).runAsUser) -}}
+{{- if and (include "starling.hostAccess" .) $isUsual .Values.node.runAsUser -}}
+{{- $installed := lookup "apps/v1" "DaemonSet" (include "starling.namespace" .) (include "starling.fullname" .) -}}
+{{- $hasOwnUser := not $installed -}}
+{{- range ((($installed.spec).template).spec).containers }}{{ if and (eq .name "node") (.securityContext).runAsUser }}{{ $hasOwnUser = true }}{{ end }}{{ end -}}
+{{- if or $hasOwnUser (ne (int64 .Values.node.runAsUser) 64740) }}{{ int64 .Values.node.runAsUser }}{{ end -}}
 {{- end -}}
 {{- end -}}
 
@@ -88,7 +119,7 @@ measures file systems itself, or whose settings name a file in /host.
 {{- end }}
 {{- if include "starling.watchesMachines" . }}
 - name: STARLING_DAEMON_SET
-  value: "{{ .Release.Namespace }}/{{ include "starling.fullname" . }}"
+  value: "{{ include "starling.namespace" . }}/{{ include "starling.fullname" . }}"
 {{- end }}
 {{- with .Values.node.operatorKeys }}
 - name: STARLING_OPERATOR_KEYS
@@ -121,7 +152,7 @@ measures file systems itself, or whose settings name a file in /host.
 {{- $reasons := and $slices.enabled $slices.reasons }}
 {{- if $slices.enabled }}
 - name: STARLING_ENDPOINT_SLICES
-  value: "{{ .Release.Namespace }}/{{ include "starling.fullname" . }}-gossip"
+  value: "{{ include "starling.namespace" . }}/{{ include "starling.fullname" . }}-gossip"
 {{- end }}
 {{- if $reasons }}
 - name: POD_UID
@@ -224,7 +255,7 @@ measures file systems itself, or whose settings name a file in /host.
 metadata:
   labels:
     {{- include "starling.podLabels" (list . "node" $node.podLabels) | nindent 4 }}
-  {{- $annotations := default dict $node.podAnnotations }}
+  {{- $annotations := include "starling.podAnnotations" (list . $node.podAnnotations) | fromYaml }}
   {{- if or $node.rules $node.notify.addresses }}
   {{- /* Nodes read both only when they start, so a change must replace the pods. */ -}}
   {{- $annotations = merge (dict "checksum/settings" (list $node.rules $node.notify.addresses | toJson | sha256sum)) $annotations }}
@@ -258,7 +289,11 @@ spec:
   {{- with $node.dnsPolicy | default ($node.hostNetwork | ternary "ClusterFirstWithHostNet" "") }}
   dnsPolicy: {{ . }}
   {{- end }}
-  {{- range $field := list "nodeSelector" "affinity" "hostAliases" "dnsConfig" }}
+  {{- with include "starling.nodeAffinity" . | fromYaml }}
+  affinity:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- range $field := list "nodeSelector" "hostAliases" "dnsConfig" }}
   {{- with index $node $field }}
   {{ $field }}:
     {{- toYaml . | nindent 4 }}
@@ -278,18 +313,18 @@ spec:
   {{- if or $node.initContainers (include "starling.hostAccess" .) }}
   initContainers:
     {{- if include "starling.hostAccess" . }}
-    # The kubelet creates the directory for root, and a volume of the type hostPath ignores fsGroup.
+    # The kubelet creates the directory for root, and a volume of the type hostPath ignores fsGroup. The files may belong to an earlier user.
     - name: identity
       image: {{ include "starling.image" (list . "node") }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       {{- $user := default dict .Values.podSecurityContext }}
-      command: [chown, "{{ default 1000 $user.runAsUser | int64 }}:{{ default 1000 $user.runAsGroup | int64 }}", /var/lib/starling]
+      command: [chown, --recursive, "{{ include "starling.nodeUser" . | default $user.runAsUser | default 1000 | int64 }}:{{ default 1000 $user.runAsGroup | int64 }}", /var/lib/starling]
       securityContext:
         runAsNonRoot: false
         runAsUser: 0
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
-        capabilities: {drop: [ALL], add: [CHOWN]}
+        capabilities: {drop: [ALL], add: [CHOWN, DAC_OVERRIDE]}
       {{- with $node.resources }}
       resources:
         {{- toYaml . | nindent 8 }}
@@ -310,7 +345,9 @@ spec:
       env:
         - {name: SOCKET, value: /run/mount-helper/socket}
       securityContext:
-        {{- merge (dict "runAsUser" 65533) (omit (default dict .Values.containerSecurityContext) "runAsGroup") | toYaml | nindent 8 }}
+        {{- $helper := merge (dict "runAsUser" 65533) (omit (default dict .Values.containerSecurityContext) "runAsGroup") }}
+        {{- if $node.mountHelper.runAsRoot }}{{ $_ := set $helper "runAsUser" 0 }}{{ $_ = set $helper "runAsNonRoot" false }}{{ end }}
+        {{- toYaml $helper | nindent 8 }}
         runAsGroup: 0
       {{- with $node.mountHelper.resources }}
       resources:
@@ -331,7 +368,9 @@ spec:
       # `kubectl describe pod` then shows the last line of a node that cannot start, which has the reason.
       terminationMessagePolicy: FallbackToLogsOnError
       securityContext:
-        {{- toYaml .Values.containerSecurityContext | nindent 8 }}
+        {{- $context := deepCopy (default dict .Values.containerSecurityContext) }}
+        {{- with include "starling.nodeUser" . }}{{ $_ := set $context "runAsUser" (int64 .) }}{{ end }}
+        {{- toYaml $context | nindent 8 }}
       env:
         {{- include "starling.env" (list $node.env (include "starling.nodeEnvironment" .)) | trim | nindent 8 }}
       {{- with $node.envFrom }}
@@ -387,7 +426,7 @@ spec:
   volumes:
     {{- if include "starling.hostAccess" . }}
     - name: identity
-      hostPath: {path: "/var/lib/starling/{{ .Release.Namespace }}/{{ include "starling.fullname" . }}", type: DirectoryOrCreate}
+      hostPath: {path: "/var/lib/starling/{{ include "starling.namespace" . }}/{{ include "starling.fullname" . }}", type: DirectoryOrCreate}
     - name: machine
       hostPath: {path: /}
     {{- range $name, $path := $machinePaths }}

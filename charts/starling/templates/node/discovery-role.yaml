@@ -32,5 +32,5 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "starling.serviceAccountName" . | quote }}
-    namespace: {{ .Release.Namespace | quote }}
+    namespace: {{ include "starling.namespace" . | quote }}
 {{- end }}

@@ -1,6 +1,6 @@
 {{- if include "starling.readsMachine" . }}
 {{- /* Nodes are objects of the cluster. The dot separates release a-b in namespace c from a in b-c: names of namespaces have no dots. */ -}}
-{{- $name := printf "%s.%s-machines" .Release.Namespace (include "starling.fullname" .) }}
+{{- $name := printf "%s.%s-machines" (include "starling.namespace" .) (include "starling.fullname" .) }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -32,7 +32,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "starling.serviceAccountName" . | quote }}
-    namespace: {{ .Release.Namespace | quote }}
+    namespace: {{ include "starling.namespace" . | quote }}
 {{- end }}
 {{- if include "starling.watchesMachines" . }}
 ---
@@ -62,5 +62,5 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "starling.serviceAccountName" . | quote }}
-    namespace: {{ .Release.Namespace | quote }}
+    namespace: {{ include "starling.namespace" . | quote }}
 {{- end }}

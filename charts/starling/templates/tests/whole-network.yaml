@@ -3,10 +3,9 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- include "starling.metadata" (list . "test" "-test") | nindent 2 }}
+  {{- include "starling.metadata" (list . "test" "-test" (include "starling.podLabels" (list . "test") | fromYaml)) | nindent 2 }}
   annotations:
-    helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    {{- include "starling.podAnnotations" (list . (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded")) | nindent 4 }}
 spec:
   restartPolicy: Never
   activeDeadlineSeconds: 150
@@ -38,7 +37,7 @@ spec:
       {{- end }}
       env:
         - name: URL
-          value: "http://{{ include "starling.fullname" . }}-ui.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}:{{ .Values.ui.service.port }}"
+          value: "http://{{ include "starling.fullname" . }}-ui.{{ include "starling.namespace" . }}.svc.{{ .Values.clusterDomain }}:{{ .Values.ui.service.port }}"
         {{- if eq .Values.ui.token.scope "all" }}
         - name: TOKEN
           valueFrom:

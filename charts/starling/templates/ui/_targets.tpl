@@ -23,7 +23,7 @@
 {{/* Host names that browsers may use, besides `localhost` and IP addresses. */}}
 {{- define "starling.allowedHosts" -}}
 {{- $service := printf "%s-ui" (include "starling.fullname" .) -}}
-{{- $hosts := list $service (printf "%s.%s" $service .Release.Namespace) (printf "%s.%s.svc" $service .Release.Namespace) (include "starling.host" (list . "-ui")) -}}
+{{- $hosts := list $service (printf "%s.%s" $service (include "starling.namespace" .)) (printf "%s.%s.svc" $service (include "starling.namespace" .)) (include "starling.host" (list . "-ui")) -}}
 {{- if .Values.ui.ingress.enabled }}{{ $hosts = concat $hosts .Values.ui.ingress.hosts }}{{ end -}}
 {{- if .Values.ui.httpRoute.enabled }}{{ $hosts = concat $hosts .Values.ui.httpRoute.hostnames }}{{ end -}}
 {{- join "," (concat $hosts .Values.ui.allowedHosts | uniq) -}}

@@ -14,7 +14,7 @@ spec:
     metadata:
       labels:
         {{- include "starling.podLabels" (list . "ui" $ui.podLabels) | nindent 8 }}
-      {{- with $ui.podAnnotations }}
+      {{- with include "starling.podAnnotations" (list . $ui.podAnnotations) | fromYaml }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}

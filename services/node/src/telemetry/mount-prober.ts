@@ -141,7 +141,9 @@ function answerOfError(message: string): Answer {
   const reason = message.toLowerCase();
   if (reason.includes('not a directory')) return null;
   if (/permission denied|not permitted/.test(reason))
-    return new Unmeasurable('permission denied: this user may not enter a directory on its path');
+    return new Unmeasurable(
+      'permission denied: this user may not enter a directory on its path; for a volume on Kubernetes, set node.mountHelper.runAsRoot',
+    );
   if (reason.includes('no such file')) return new Unmeasurable('its mount point is not visible to this process');
   return /not (?:implemented|supported)/.test(reason)
     ? new Unmeasurable('it does not tell its size')

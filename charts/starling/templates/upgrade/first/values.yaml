@@ -71,3 +71,16 @@ networkPolicy:
 {{- end -}}
 {{- $_ := set $.Values.node "topologySpreadConstraints" $constraints -}}
 {{- end -}}
+
+{{- /* `monitoring.enabled` and `monitoring.labels` stand for the values of the single objects. */ -}}
+{{- $monitoring := .Values.monitoring -}}
+{{- $_ := set $monitoring.rules "alertNames" ($monitoring.rules.alertNames | default ($monitoring.rules.enabled | ternary "shared" "cause")) -}}
+{{- if $monitoring.enabled -}}
+{{- range list "podMonitor" "networkMonitor" "rules" "dashboard" -}}
+{{- $_ := set (get $monitoring .) "enabled" true -}}
+{{- end -}}
+{{- end -}}
+{{- range list "podMonitor" "rules" -}}
+{{- $object := get $monitoring . -}}
+{{- $_ := set $object "labels" (merge (default dict $object.labels) (default dict $monitoring.labels)) -}}
+{{- end -}}

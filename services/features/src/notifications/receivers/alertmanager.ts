@@ -1,4 +1,5 @@
 /** The API v2 of Alertmanager. The labels identify an alert, so all senders must set the same ones. */
+import { alertNameOf } from '../../alert-name.js';
 import { linkOf, type MessageContext, type MessageItem, sentenceOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
@@ -15,7 +16,10 @@ export const alertmanager: Receiver = {
   completeUrl: (url) => {
     url.pathname = url.pathname.replace(/(\/api\/v2(\/alerts)?)?\/?$/, alertsPath);
   },
-  request: ({ items }, context) => jsonRequest(items.map((item) => alertOf(item, context))),
+  addressError: ({ searchParams }) =>
+    ['cause', 'shared'].includes(searchParams.get('names') ?? 'shared') ? null : 'names= takes "cause" or "shared"',
+  request: ({ items }, context, url) =>
+    jsonRequest(items.map((item) => alertOf(item, context, url?.searchParams.get('names') === 'cause'))),
 };
 
 /** Old senders do not set the last three labels: with them, one problem would be two alerts. */
@@ -29,13 +33,16 @@ export function labelsOf(
   return Object.fromEntries(Object.entries({ ...labels, ...added }).filter(([, value]) => value !== ''));
 }
 
-function alertOf(item: MessageItem, context: MessageContext): object {
+function alertOf(item: MessageItem, context: MessageContext, isNamedByCause: boolean): object {
   const { finding, status, note } = item;
   const { now } = context;
   const link = linkOf({ items: [item] }, context);
   const lifetimeMs = note === 'test' ? testEndMs : openEndMs;
   return {
-    labels: item.labels ?? labelsOf(item, context),
+    labels: {
+      ...(item.labels ?? labelsOf(item, context)),
+      ...(isNamedByCause && { alertname: alertNameOf(finding.cause) }),
+    },
     annotations: { summary: finding.sentence, description: sentenceOf(item, now) },
     ...(finding.since !== null && Date.parse(finding.since) <= now.getTime() && { startsAt: finding.since }),
     endsAt: new Date(now.getTime() + (status === 'begun' ? lifetimeMs : 0)).toISOString(),

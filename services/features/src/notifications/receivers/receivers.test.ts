@@ -153,3 +153,15 @@ describe('PagerDuty', () => {
     expect(apply(eventsOf('critical', { status: 'ended' }, 'filesystem-full:/var'))).toEqual([]);
   });
 });
+
+it.each([
+  ['', 'raid-degraded:md0', 'StarlingFinding'],
+  ['?names=cause', 'raid-degraded:md0', 'StarlingRaidDegraded'],
+  ['?names=cause', 'missing', 'StarlingMachineMissing'],
+])('Alertmanager at an address with "%s" gets %s as %s', (query, id, alertname) => {
+  const { body } = requestTo(`alertmanager:http://a.example${query}`, {
+    finding: findingOf(node, id),
+    status: 'begun',
+  });
+  expect(JSON.parse(body)).toMatchObject([{ labels: { alertname } }]);
+});

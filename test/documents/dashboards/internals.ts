@@ -1,0 +1,225 @@
+/** The dashboard about Starling's own workings. A test requires a panel for every metric of node and gateway. */
+import type { DashboardBuilder } from '@grafana/grafana-foundation-sdk/dashboard';
+import { chart, labelVariable, newDashboard, row } from './builders.js';
+
+const pods = 'namespace="$namespace",pod=~"$pod"';
+
+export function internalsDashboard(): DashboardBuilder {
+  return newDashboard('Starling internals', 'starling-internals')
+    .withVariable(labelVariable('pod', 'Pod', 'starling_build_info{namespace="$namespace"}', 'pod'))
+    .withRow(row('Network'))
+    .withPanel(
+      chart('Nodes by state', 'short', {
+        '{{state}}': `max by (state) (starling_members{${pods}})`,
+      }).description('As seen by the node that knows most'),
+    )
+    .withPanel(
+      chart('Agreement', 'short', {
+        'different views': `max(starling_views{${pods}})`,
+        'nodes that agree with the most isolated one': `min(starling_view_agreeing_nodes{${pods}})`,
+        'nodes compared': `max(starling_view_nodes{${pods}})`,
+      }).description('A healthy network has one view'),
+    )
+    .withPanel(
+      chart('Changes of state', 'short', {
+        '{{state}}': `sum by (state) (increase(starling_member_changes_total{${pods}}[$__rate_interval]))`,
+        forgotten: `sum(increase(starling_members_forgotten_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Age of records on arrival', 's', {
+        p50: `histogram_quantile(0.5, sum by (le) (rate(starling_record_age_seconds_bucket{${pods}}[$__rate_interval])))`,
+        p99: `histogram_quantile(0.99, sum by (le) (rate(starling_record_age_seconds_bucket{${pods}}[$__rate_interval])))`,
+      }),
+    )
+    .withPanel(
+      chart('Hops of records', 'short', {
+        mean: `sum(rate(starling_record_hops_sum{${pods}}[$__rate_interval])) / sum(rate(starling_record_hops_count{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Sample interval', 's', {
+        interval: `max(starling_sample_interval_seconds{${pods}})`,
+      }).description('Increases above 1,000 nodes'),
+    )
+    .withRow(row('Gossip by pod'))
+    .withPanel(
+      chart('Peers', 'short', {
+        '{{pod}}': `sum by (pod) (starling_peers{${pods}})`,
+        'over TCP: {{reason}}': `sum by (reason) (starling_peers_over_tcp{${pods}}) > 0`,
+      }),
+    )
+    .withPanel(
+      chart('Peer changes, refusals and failed dials', 'ops', {
+        '{{change}}': `sum by (change) (rate(starling_peer_changes_total{${pods}}[$__rate_interval]))`,
+        refused: `sum(rate(starling_peers_refused_total{${pods}}[$__rate_interval]))`,
+        'dial failed': `sum(rate(starling_dial_failures_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Records merged', 'ops', {
+        '{{pod}} {{path}}': `sum by (pod, path) (rate(starling_records_merged_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Duplicate records', 'ops', {
+        '{{pod}}': `sum by (pod) (rate(starling_records_repeated_total{${pods}}[$__rate_interval]))`,
+      }).description('Copies that the broadcast trees deliver in excess'),
+    )
+    .withPanel(
+      chart('Records refused', 'ops', {
+        '{{reason}}': `sum by (reason) (rate(starling_records_refused_total{${pods}}[$__rate_interval]))`,
+        'unreadable {{kind}}': `sum by (kind) (rate(starling_records_unreadable_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Messages', 'ops', {
+        '{{direction}} {{kind}}': `sum by (direction, kind) (rate(starling_messages_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Message bytes', 'Bps', {
+        '{{pod}} {{direction}}': `sum by (pod, direction) (rate(starling_message_bytes_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Records per message', 'short', {
+        '{{kind}}': `sum by (kind) (rate(starling_message_records_total{${pods},direction="sent"}[$__rate_interval])) / sum by (kind) (rate(starling_messages_total{${pods},direction="sent"}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Anti-entropy', 'ops', {
+        exchanges: `sum(rate(starling_anti_entropy_exchanges_total{${pods}}[$__rate_interval]))`,
+        'records {{direction}}': `sum by (direction) (rate(starling_anti_entropy_records_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withRow(row('Trust'))
+    .withPanel(
+      chart('Certificate valid for', 's', {
+        '{{pod}}': `starling_certificate_not_after_timestamp_seconds{${pods}} - time()`,
+        '{{pod}}: alert threshold': `(starling_certificate_not_after_timestamp_seconds{${pods}} - starling_certificate_not_before_timestamp_seconds{${pods}}) / 5`,
+      }),
+    )
+    .withPanel(
+      chart('Credentials admitted', 'short', {
+        '{{pod}}': `sum by (pod) (increase(starling_credentials_admitted_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Misused identities', 'short', {
+        equivocation: `sum(increase(starling_equivocations_total{${pods}}[$__rate_interval]))`,
+        'leaf reused': `sum(increase(starling_leaf_reuses_total{${pods}}[$__rate_interval]))`,
+        'identity conflict': `sum(increase(starling_identity_conflicts_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withRow(row('Gateway'))
+    .withPanel(
+      chart('Reachable targets', 'short', {
+        '{{pod}} {{target}}': `starling_gateway_target_up{${pods}}`,
+      }).description('The designated node, and those that open pages show'),
+    )
+    .withPanel(
+      chart('Open pages', 'short', {
+        '{{pod}}': `starling_gateway_streams{${pods}}`,
+      }),
+    )
+    .withPanel(
+      chart('Requests and lost streams', 'ops', {
+        '{{status}}': `sum by (status) (rate(starling_gateway_requests_total{${pods}}[$__rate_interval]))`,
+        'lost: {{target}}': `sum by (target) (rate(starling_gateway_upstream_losses_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withRow(row('Processes'))
+    .withPanel(
+      chart('Memory', 'bytes', {
+        '{{pod}}': `process_resident_memory_bytes{${pods}}`,
+      }),
+    )
+    .withPanel(
+      chart('CPU', 'percentunit', {
+        '{{pod}}': `rate(process_cpu_seconds_total{${pods}}[$__rate_interval])`,
+      }),
+    )
+    .withPanel(
+      chart('Event loop lag', 's', {
+        '{{pod}}': `nodejs_eventloop_lag_p99_seconds{${pods}}`,
+      }),
+    )
+    .withPanel(
+      chart('Limits reached', 'short', {
+        '{{pod}} {{limit}}': `sum by (pod, limit) (increase(starling_limits_reached_total{${pods}}[$__rate_interval]))`,
+        '{{pod}} log lines dropped': `sum by (pod) (increase(starling_log_lines_dropped_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('API streams', 'short', {
+        '{{pod}}': `starling_api_streams{${pods}}`,
+      }),
+    )
+    .withPanel(
+      chart('Versions', 'short', {
+        '{{version}}': `count by (version) (starling_build_info{${pods}})`,
+      }),
+    )
+    .withPanel(
+      chart('Clock offset', 's', {
+        '{{pod}}': `starling_clock_offset_seconds{${pods}}`,
+      }).description('How far the clock of each node is ahead of the others'),
+    )
+    .withRow(row('Transport'))
+    .withPanel(
+      chart('Transport connections', 'short', {
+        '{{phase}}': `sum by (phase) (starling_transport_connections{${pods}})`,
+      }),
+    )
+    .withPanel(
+      chart('Packets', 'pps', {
+        '{{direction}}': `sum by (direction) (rate(starling_transport_packets_total{${pods}}[$__rate_interval]))`,
+        'dropped: {{reason}}': `sum by (reason) (rate(starling_transport_packets_dropped_total{${pods}}[$__rate_interval]))`,
+        'address validation (Retry)': `sum(rate(starling_transport_retries_sent_total{${pods}}[$__rate_interval]))`,
+        'TCP dropped: {{reason}}': `sum by (reason) (rate(starling_transport_connections_dropped_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Packet bytes', 'Bps', {
+        '{{pod}} {{direction}}': `sum by (pod, direction) (rate(starling_transport_bytes_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('New connections and handshakes', 'ops', {
+        '{{direction}}': `sum by (direction) (rate(starling_transport_connections_total{${pods}}[$__rate_interval]))`,
+        'handshake {{result}}': `sum by (result) (rate(starling_transport_handshakes_total{${pods}}[$__rate_interval]))`,
+        'handshake timed out': `sum(rate(starling_transport_handshakes_late_total{${pods}}[$__rate_interval]))`,
+        'certificate refused: {{reason}}': `sum by (reason) (rate(starling_transport_peers_refused_total{${pods}}[$__rate_interval]))`,
+        'handshake evicted': `sum(rate(starling_transport_handshakes_displaced_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Dropped datagrams and failures', 'ops', {
+        'dropped: {{reason}}': `sum by (reason) (rate(starling_transport_datagrams_dropped_total{${pods}}[$__rate_interval]))`,
+        '{{failure}}': `sum by (failure) (rate(starling_transport_failures_total{${pods}}[$__rate_interval]))`,
+      }),
+    )
+    .withPanel(
+      chart('Socket receive buffer', 'bytes', {
+        smallest: `min(starling_transport_receive_buffer_bytes{${pods}})`,
+      }),
+    )
+    .withRow(row('Sources and notifications'))
+    .withPanel(
+      chart('Sources of metrics that fail', 'short', {
+        '{{kind}}': `count by (kind) (starling_source_success{${pods}} == 0)`,
+      }),
+    )
+    .withPanel(
+      chart('Slowest source of metrics', 's', {
+        '{{kind}}': `max by (kind) (starling_source_duration_seconds{${pods}})`,
+      }),
+    )
+    .withPanel(
+      chart('Notifications that failed', 'short', {
+        '{{sink}}: failed': `sum by (sink) (increase(starling_notifications_failed_total{${pods}}[$__rate_interval]))`,
+        '{{sink}}: dropped': `sum by (sink) (increase(starling_notifications_dropped_total{${pods}}[$__rate_interval]))`,
+      }),
+    );
+}
