@@ -3,6 +3,7 @@ import { isAbsolute } from 'node:path';
 import { type Problem, compileValidator, printable, problem, schemas } from '@starling/contract';
 import { sendControlRequest } from './cluster/control.js';
 import { clusterPaths } from './cluster/cluster-paths.js';
+import { containerUrl, openHostFolder } from './hosts/container.js';
 import { HostFolder } from './hosts/host-folder.js';
 import { requestLocalNode } from './hosts/local-node.js';
 import { credentialHeaders, describeProxyAnswer, rememberLogin } from './proxy-login.js';
@@ -30,17 +31,21 @@ export const queryFlags = {
 
 /**
  * The URL given with --url, or that of the running local cluster, without a slash at the end. On a joined host without either,
- * and for `hostFolder`, it is the path of the host's folder, which `fetchFrom` takes too.
+ * and for `hostFolder`, it is the path of the host's folder, which `fetchFrom` takes too. In the images, the default is the
+ * program of the container.
  */
 export async function gatewayUrl(given: string | undefined, hostFolder?: string): Promise<string> {
   if (given !== undefined && hostFolder !== undefined) throw new UsageError('Use either --url or --dir.');
   if (hostFolder !== undefined) return new HostFolder(hostFolder).path;
   if (given === undefined)
-    return localClusterUrl().catch((error: unknown) => {
-      const host = new HostFolder();
-      if (!host.has('node')) throw error;
-      return host.path;
-    });
+    return (
+      containerUrl() ??
+      localClusterUrl().catch((error: unknown) => {
+        const host = new HostFolder();
+        if (!host.has('node')) throw error;
+        return host.path;
+      })
+    );
   const url = URL.canParse(given) ? new URL(given) : null;
   if (
     url === null ||
@@ -97,7 +102,7 @@ export async function fetchFrom<T>(
   try {
     const signal = AbortSignal.timeout(timeoutMs);
     response = await (isHostFolder(url)
-      ? requestLocalNode(new HostFolder(url), path, { method, signal })
+      ? requestLocalNode(openHostFolder(url), path, { method, signal })
       : fetch(`${url}${path}`, { method, headers, signal, redirect }));
     text = await response.text();
   } catch (error) {

@@ -21,7 +21,7 @@ import { localClusterName } from '../cluster/local-cluster.js';
 import { clusterPaths } from '../cluster/cluster-paths.js';
 import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayUrl, isHostFolder, queryFlags, queryFor } from '../gateway-client.js';
-import { HostFolder } from '../hosts/host-folder.js';
+import { openHostFolder } from '../hosts/container.js';
 import { formatHistory } from './history.js';
 import { CommandError, commandExitCodes } from '../usage.js';
 
@@ -44,7 +44,7 @@ export const verify = defineCommand({
   },
   async run({ node, url, dir, from, ...given }): Promise<number> {
     const base = await gatewayUrl(url, dir);
-    const host = isHostFolder(base) ? new HostFolder(base).runningSettings() : {};
+    const host = isHostFolder(base) ? openHostFolder(base).runningSettings() : {};
     const roots = await readOwnRoots(given.trust ?? host['STARLING_TRUST_DIR'], url);
     const query = queryFor(from);
     const { nodes } = await fetchFrom<NodesResponse>(base, paths.nodes + query, schemas.nodesResponse);
