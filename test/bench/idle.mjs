@@ -7,20 +7,24 @@ const contestant = fileURLToPath(new URL('idle/contestant.mjs', import.meta.url)
 /** In its own network namespace, the bytes of a contestant can be counted. */
 const inNamespace = ['unshare', '-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
+export function canCountBytes() {
+  return spawnSync(inNamespace[0], [...inNamespace.slice(1), 'true']).status === 0;
+}
+
+export async function runContestant(options) {
+  const [command, ...args] = [...(canCountBytes() ? inNamespace : []), process.execPath, contestant];
+  const child = spawn(command, [...args, JSON.stringify(options)], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const [output, [code]] = await Promise.all([child.stdout.toArray(), once(child, 'exit')]);
+  if (code !== 0) throw new Error(`a contestant ended with exit code ${code}`);
+  return JSON.parse(output.join(''));
+}
+
 export async function measure({ quick }) {
-  const isIsolated = spawnSync(inNamespace[0], [...inNamespace.slice(1), 'true']).status === 0;
+  const isIsolated = canCountBytes();
   const exporter = ['node_exporter', 'prometheus-node-exporter'].find(
     (name) => spawnSync(name, ['--version']).status === 0,
   );
-  const run = async (options) => {
-    const [command, ...args] = [...(isIsolated ? inNamespace : []), process.execPath, contestant];
-    const child = spawn(command, [...args, JSON.stringify({ ...options, quick })], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    const [output, [code]] = await Promise.all([child.stdout.toArray(), once(child, 'exit')]);
-    if (code !== 0) throw new Error(`a contestant ended with exit code ${code}`);
-    return JSON.parse(output.join(''));
-  };
+  const run = (options) => runContestant({ ...options, quick });
   const [ours, theirs] = await Promise.all([run({}), exporter === undefined || quick ? null : run({ exporter })]);
   const ratio = (name, field, unit, atMost) => ({
     name: `${name} against node_exporter`,

@@ -8,6 +8,7 @@ export const parts = [
   'telemetry',
   'consumers',
   'history',
+  'past',
   'page',
   'memory',
   'scale',

@@ -19,6 +19,8 @@ export interface Argument {
   readonly help: string;
   readonly required?: true;
   readonly choices?: readonly string[];
+  /** The argument is free text, in which quotes and line breaks are no mistake. */
+  readonly isText?: true;
 }
 
 export interface Flag {

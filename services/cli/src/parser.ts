@@ -97,10 +97,10 @@ function parseArguments(parser: Parser, command: Command, run: NonNullable<Comma
   });
   parser.action(async () => {
     const values: Record<string, unknown> = {};
-    for (const [index, [name, { required, help }]] of positionals.entries()) {
+    for (const [index, [name, { required, help, isText }]] of positionals.entries()) {
       const value = parser.args[index];
       if (required && value === '') throw new UsageError(`${command.name} needs ${help}.`);
-      values[name] = checked(command.name, value);
+      values[name] = isText ? value : checked(command.name, value);
     }
     for (const { name, flag, option, given } of options)
       values[name] = option.required ? flagValue(name, flag, given, call) : given.length > 0;

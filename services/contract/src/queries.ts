@@ -11,7 +11,7 @@ export const queries = {
   nodes: { at: time('The state at a moment of the last day, with the main metrics') },
   /** Of one node and of all. */
   history: {
-    from: time('Start, by default `1h`'),
+    from: time('Start, by default `1h` and at most `366d`'),
     to: time('End, by default now'),
     step: {
       type: 'string',

@@ -129,7 +129,7 @@ export const apiRoutes = {
   getNodeHistory: {
     method: 'GET',
     path: paths.nodeHistory(':id'),
-    summary: 'The main metrics of a node in the last day, even if it is missing now',
+    summary: 'The main metrics of a node in up to a year, even if it is missing now',
     params: nodeParameter,
     query: queries.history,
     response: schemas.historyResponse,
@@ -137,7 +137,7 @@ export const apiRoutes = {
   getHistory: {
     method: 'GET',
     path: paths.history,
-    summary: 'The main metrics of all nodes in the last day',
+    summary: 'The main metrics of all nodes in up to a year',
     query: queries.history,
     response: schemas.historyResponse,
   },

@@ -9,11 +9,13 @@ import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
 import { root } from '../../../services/cli/setup.mjs';
 import { prepareNode, RealNode } from '../scale/real-node.mjs';
 import { cluster } from '../bench-node.mjs';
+import { storeFullPast } from './full-past.mjs';
 
-const { exporter, quick } = JSON.parse(process.argv[2]);
+/** `past` is `full` or `none` for `../past.mjs`, which also sets the times. */
+const { exporter, quick, past, onlyQuiet, ...times } = JSON.parse(process.argv[2]);
 /** V8 compiles and collects in the first minutes what the start has left. */
-const settleMs = quick ? 0 : 180_000;
-const observationMs = quick ? 500 : 120_000;
+const settleMs = times.settleMs ?? (quick ? 0 : 180_000);
+const observationMs = times.observationMs ?? (quick ? 500 : 120_000);
 const scrapeIntervalMs = 15_000;
 const patienceMs = 150_000;
 
@@ -44,6 +46,8 @@ async function measureNodes() {
     for (let i = 0; i < (quick ? 3 : 10); i++) {
       const options = await prepareNode({ folder, authority, name: `node-${i}`, seeds: seeds.slice(0, 3) });
       seeds.push(options.settings.STARLING_LISTEN);
+      options.settings.STARLING_CHANGES = String(past !== 'none');
+      if (past === 'full') storeFullPast(options.settings.STARLING_DATA_DIR, Date.now());
       nodes.push(new RealNode({ ...options, program: join(root, 'services/node/dist/bundle.js') }));
     }
     const pids = nodes.map(({ pid }) => pid);
@@ -53,6 +57,7 @@ async function measureNodes() {
     await untilAll(nodes, 'starling_members', 'alive', nodes.length);
     await sleep(settleMs);
     const quiet = await observe(pids, observationMs);
+    if (onlyQuiet) return { quiet };
 
     const read = async () => JSON.parse(await nodes[0].get('/v1/nodes')).nodes;
     const wakeSeconds = await timed(() =>

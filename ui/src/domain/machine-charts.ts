@@ -99,7 +99,9 @@ export function chartsOf(definitions: ReadonlyMap<string, MetricInfo>, findings:
   const charts = [...planned(beforeDisks), ...fileSystemCharts(metrics), ...planned(afterDisks)];
   const drawn = new Set(charts.flatMap(({ lines }) => lines.map(({ metric }) => metric)));
   const judged = new Set(findings.map(metricOf));
-  const others = metrics.filter(([id, { name }]) => !drawn.has(id) && (judged.has(id) || isOwnMetric(name)));
+  const others = metrics.filter(
+    ([id, { name }]) => !drawn.has(id) && (judged.has(id) || isOwnMetric(name) || name.startsWith('starling.check.')),
+  );
   const all = [...charts, ...chartsByName(others)];
   const rank = (chart: Chart): number => {
     const index = findings.findIndex((finding) => explains(chart, finding));

@@ -24,6 +24,8 @@ const titles: Readonly<Record<string, string>> = {
   'starling.filesystem.inode.utilization': 'Inodes of $ used',
   'starling.filesystem.read_only': 'Disk $ is read-only',
   'system.disk.io': 'Disk I/O $',
+  'starling.check.up': 'Check passed $',
+  'starling.check.duration': 'Check duration $',
   'system.disk.operations': 'Disk operations: $',
   'system.disk.io_time': 'Busiest disk busy',
   'system.network.io': 'Network $',

@@ -52,7 +52,7 @@ export const markCommand = defineCommand({
   summary: 'record a change, such as a deployment, so that the findings of the next 15 minutes name it',
   details: 'A mark applies to the whole network unless --node names a machine.',
   examples: ['mark "deploy 42"', 'mark "new pg_hba.conf" --node db-1'],
-  arguments: { text: { help: 'a text in quotes that says what was changed', required: true } },
+  arguments: { text: { help: 'a text in quotes that says what was changed', required: true, isText: true } },
   flags: {
     ...queryFlags,
     node: { value: 'name', help: 'the machine that was changed' },

@@ -1,4 +1,4 @@
-/** Decides when a node publishes its journal, so that all journals together have a bounded cost (PROTOCOL 4.16). */
+/** Decides when a node publishes its journal, so that all journals together have a bounded cost (PROTOCOL 4.19). */
 import { TokenBucket } from '@starling/gossip';
 import type { FeatureContext } from '../feature.js';
 import { fitChanges, withoutNames } from './journal.js';

@@ -1,5 +1,5 @@
 /** Facts that a machine has one of, such as its kernel, and the changes between two states of these facts. */
-import { release } from 'node:os';
+import { release, uptime } from 'node:os';
 import type { SystemFiles } from '../consumers/system-files.js';
 import { type Change, makeChange } from './record.js';
 
@@ -20,6 +20,11 @@ export function readSystemFacts(
     kernel: files.read('/proc/sys/kernel/osrelease').trim() || release(),
     system: /^PRETTY_NAME=["']?([^"'\n]+)/m.exec(files.read('/etc/os-release'))?.[1] ?? '',
   };
+}
+
+/** Returns the time since the boot, including the time in which the machine was suspended. */
+export function readUptimeMs(files: SystemFiles): number {
+  return 1_000 * (Number.parseFloat(files.read('/proc/uptime')) || uptime());
 }
 
 /** `bootMs` and `nowMs` are Unix times. */

@@ -10,7 +10,7 @@
  *
  *     db-1: missing because it stopped answering, since 06:12 UTC; 4 min before: postgresql-16 was upgraded
  */
-import { networkInterfaces, uptime } from 'node:os';
+import { networkInterfaces } from 'node:os';
 import { readBoolean, setting } from '@starling/runtime';
 import { conditionsKind } from '../conditions/record.js';
 import { consumerSettings, publishesNames } from '../consumers/setting.js';
@@ -20,7 +20,7 @@ import type { Feature } from '../feature.js';
 import { addressesOf } from './addresses.js';
 import { changeHandlers } from './handlers.js';
 import { JournalPublisher } from './journal-publisher.js';
-import { readSystemFacts } from './machine-facts.js';
+import { readSystemFacts, readUptimeMs } from './machine-facts.js';
 import { emptyState, MachineObserver } from './observer.js';
 import { withPrecedingChanges } from './preceding.js';
 import type { PresentThing } from './presence.js';
@@ -48,7 +48,8 @@ export const changesFeature: Feature<typeof settings> = {
     const isObserving = context.settings.changes;
     const file = context.storage(journalFile);
     const stored = (await file.read(parseState)) ?? emptyState;
-    const { bootId, kernel, system } = readSystemFacts(openSystemFiles(root));
+    const files = openSystemFiles(root);
+    const { bootId, kernel, system } = readSystemFacts(files);
     const workloads = new RunningWorkloads(root);
     const observer = new MachineObserver(
       {
@@ -60,7 +61,7 @@ export const changesFeature: Feature<typeof settings> = {
           version: self.version,
           policy: context.policy()?.version ?? '',
         }),
-        uptimeMs: () => 1_000 * uptime(),
+        uptimeMs: () => readUptimeMs(files),
         lists: {
           workloads: () => workloads.list(),
           ports: () =>

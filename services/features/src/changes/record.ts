@@ -1,4 +1,4 @@
-/** Journal records (kind 65): the newest changes of a machine, and the marks that its node took (PROTOCOL 4.16). */
+/** Journal records (kind 65): the newest changes of a machine, and the marks that its node took (PROTOCOL 4.19). */
 import { kinds, Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 

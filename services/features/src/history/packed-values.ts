@@ -1,5 +1,5 @@
 /**
- * Writes a series with one byte for each value, so that a peak does not flatten the other values (PROTOCOL 4.17).
+ * Writes a series with one byte for each value, so that a peak does not flatten the other values (PROTOCOL 4.20).
  *
  * The byte counts steps on a logarithmic scale, and the steps are as fine as the range of the series allows: a disk that
  * fills from 50 to 90 % is exact to 0.2 %, and a rate beside a peak of 1,000 times its size to 2.2 %. Every step is a power

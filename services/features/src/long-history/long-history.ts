@@ -1,4 +1,4 @@
-/** Saves the long history of this machine, and decides when to publish it (PROTOCOL 4.17). */
+/** Saves the long history of this machine, and decides when to publish it (PROTOCOL 4.20). */
 import type { Now } from '@starling/gossip';
 import type { FeatureContext, Reading, StoredFile } from '../feature.js';
 import { parseFile, serializeHistory } from '../history/history-store.js';

@@ -1,4 +1,4 @@
-/** Month and year records (kinds 66 and 67): means and maxima of the last 30 and 366 days of a machine (PROTOCOL 4.17). */
+/** Month and year records (kinds 66 and 67): means and maxima of the last 30 and 366 days of a machine (PROTOCOL 4.20). */
 import { encodeUtf8, kinds, Reader, Writer } from '@starling/gossip/format';
 import { packedOverheadBytes, readValues, type Values, writeValues } from '../history/packed-values.js';
 import { maxMetricBytes } from '../history/record.js';

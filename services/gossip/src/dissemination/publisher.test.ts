@@ -202,6 +202,19 @@ it('republishes all records before the earlier ones are too old for new nodes (P
   expect(Math.min(...gapsMs)).toBeGreaterThanOrEqual(limits.republishIntervalMs / 2);
 });
 
+it('publishes its journal and its long history once, and never beside its credential (PROTOCOL 8.8)', () => {
+  const rig = new CoreRig();
+  const archive = [kinds.recapDetail, kinds.journal, kinds.month, kinds.year];
+  rig.feed({ type: 'records-submitted', records: archive.map((kind) => ({ kind, payload: Uint8Array.of(1) })) });
+  rig.feed(sampled);
+  rig.feed(sampled);
+  rig.nowMs += limits.republishIntervalMs;
+  rig.feed(sampled);
+  rig.feed(sampled);
+  const whole = [kinds.credential, kinds.descriptor, kinds.sample, kinds.capabilities];
+  expect(kindsOf(rig)).toEqual([whole, [kinds.sample, ...archive], whole, [kinds.sample]]);
+});
+
 describe('a received bundle of the own key (PROTOCOL 8.5)', () => {
   function receiveOwnBundle(incarnation: number, sequence: number) {
     const rig = new CoreRig({ incarnation: 3 });

@@ -334,6 +334,8 @@ export class Publisher {
     for (const [kind, payload] of [...this.#pending].sort(([a], [b]) => isPrerequisite(b) - isPrerequisite(a))) {
       if (bytes + payload.length > limits.maxBundleBytes || records.length + 1 >= limits.maxRecordsPerBundle) continue;
       if (!hasSample && (kind === kinds.descriptor || kind === kinds.slowSample)) continue;
+      // An archive stays current for days, and must not keep an outdated credential in circulation for that long.
+      if (archiveKinds.has(kind) && records.some((record) => record.kind === kinds.credential)) continue;
       bytes += payload.length;
       records.push({ kind, payload });
       this.#pending.delete(kind);

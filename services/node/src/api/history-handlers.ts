@@ -121,9 +121,16 @@ export async function nodesAt(
 function historyDefinitionsOf(view: NetworkReader, ids: ReadonlySet<string>): Record<string, MetricInfo> {
   const known = Object.entries(view.metrics()).filter(([id]) => ids.has(id));
   return Object.fromEntries(
-    known.map(([id, metric]) => [
+    [...[...ids].flatMap(definitionOfCheck), ...known].map(([id, metric]) => [
       id,
       metric.type === 'gauge' ? metric : { ...metric, type: 'gauge', unit: `${metric.unit}/s` },
     ]),
   );
+}
+
+/** The results of checks are only in the long history, so no descriptor defines them. Returns nothing for another metric. */
+function definitionOfCheck(id: string): [string, MetricInfo][] {
+  const [, name, check] = /^(starling\.check\.(?:up|duration))\{check="([^"\\]*)"\}$/.exec(id) ?? [];
+  if (name === undefined || check === undefined) return [];
+  return [[id, { name, attributes: { check }, unit: name.endsWith('.up') ? '1' : 's', type: 'gauge', slow: true }]];
 }

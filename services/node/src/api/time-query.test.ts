@@ -39,6 +39,12 @@ describe('a time range', () => {
     expect(() => readRange({ from: '24h', step: '5m' }, 1_000, nowMs)).toThrow('Use step=1800s');
   });
 
+  it('has the steps of the month and of the year beyond the last day, and ends at 366 days', () => {
+    const hoursOf = (from: string, series = 1): number => readRange({ from }, series, nowMs).stepMs / 3_600_000;
+    expect([hoursOf('7d'), hoursOf('30d'), hoursOf('1y'), hoursOf('1y', 1_800)]).toEqual([2, 2, 24, 168]);
+    expect(() => hoursOf('2y')).toThrow('choose at most 366d');
+  });
+
   it('refuses an end before the start, and a malformed step', () => {
     expect(() => readRange({ from: '1h', to: '2h' }, 1, nowMs)).toThrow('from=1h is not before to=2h');
     expect(() => readRange({ step: '5' }, 1, nowMs)).toThrow('step=5: expected a duration');

@@ -1,4 +1,4 @@
-/** The past of a node beyond the last day, from its month and year records (PROTOCOL 4.17). */
+/** The past of a node beyond the last day, from its month and year records (PROTOCOL 4.20). */
 import { type LongRecap, type LongSpan, longSpans } from '@starling/features/node';
 import type { TimeRange } from '../../network-reader.js';
 import type { PastValues } from './resample.js';
