@@ -12,6 +12,7 @@ export const nodeFeatures: ReadonlyMap<string, Feature> = new Map(
 export * from './feature.js';
 export type * from './cluster-health/api-server.js';
 export type * from './machines/cluster.js';
+export { readSinks, splitAddresses } from './notifications/addresses.js';
 export { probeSettings } from './probes/settings.js';
 export { isEntrySignature } from './replicated/node.js';
 export type * from './mesh/links.js';

@@ -2,6 +2,7 @@
 import { defineCommand } from '../command.js';
 import { networkSettingsError, newNetworkSettings } from '../hosts/invitation.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
+import { readNotifyFlag, receiverNames, savedReceivers, saveReceivers, wantedSenders } from '../hosts/receivers.js';
 import { commandName } from '../installation.js';
 import { CommandError, commandExitCodes, UsageError } from '../usage.js';
 
@@ -9,13 +10,21 @@ export const init = defineCommand({
   name: 'init',
   group: 'Hosts',
   summary: "create the root and the operator key of a network, on the operator's computer",
-  details: 'A second call keeps all keys, and changes only the seeds of later invitations.',
-  examples: ['init --seeds web-1:9740,web-2:9740'],
+  details: 'A second call keeps all keys, and changes only the seeds and the receivers of later invitations.',
+  examples: [
+    'init --seeds web-1:9740,web-2:9740',
+    'init --seeds web-1,web-2 --notify ntfy:https://ntfy.sh/my-secret-topic',
+  ],
   flags: {
     seeds: {
       value: 'addresses',
       list: true,
       help: 'two or three hosts that are usually up, separated by commas; port 9740 by default',
+    },
+    notify: {
+      value: 'addresses',
+      list: true,
+      help: 'receivers of notifications, which the next three invited hosts send to; "none" removes them',
     },
     cluster: { value: 'name', help: 'the name of the network; by default starling' },
     replaces: {
@@ -24,7 +33,7 @@ export const init = defineCommand({
     },
     ...operatorFlags,
   },
-  async run({ seeds, cluster, replaces, dir }): Promise<number> {
+  async run({ seeds, notify, cluster, replaces, dir }): Promise<number> {
     const folder = new OperatorFolder(dir);
     const existing = folder.exists ? folder.network() : null;
     const old = replaces === undefined ? null : new OperatorFolder(replaces);
@@ -47,14 +56,19 @@ export const init = defineCommand({
     };
     const error = networkSettingsError(network);
     if (error !== null) throw new UsageError(`Cannot create the network: ${error}.`);
+    const receivers = notify === undefined ? savedReceivers(old ?? folder) : readNotifyFlag(notify);
     if (old !== null) folder.inherit(old);
     if (existing === null) await folder.create(network.cluster, network.seeds, network.settings);
     else folder.saveNetwork(network);
+    if (notify !== undefined || (old !== null && receivers !== '')) saveReceivers(folder, receivers);
     const lines = [
       `${folder.path} ${existing === null ? 'now has' : 'keeps'} the keys of the network ${network.cluster}.`,
       'They admit and revoke hosts. Back the folder up, and keep spare-operator.key elsewhere.',
       '',
       `Seeds: ${network.seeds.join(', ')}`,
+      receivers === ''
+        ? 'Notifications: none. To get them, repeat this command with --notify.'
+        : `Notifications: ${receiverNames(receivers).join(', ')}. The first ${wantedSenders} hosts that you invite from now on send them.`,
       `Operator keys: ${folder.network().operatorKeys.join(',')}`,
       '',
       old === null

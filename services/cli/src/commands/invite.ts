@@ -4,11 +4,12 @@ import { defineCommand } from '../command.js';
 import { formatInvitation, isHostName, labelsError } from '../hosts/invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
 import { type InvitationOrder, OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
+import { defaultReceivers, readNotifyFlag, receiverNames } from '../hosts/receivers.js';
 import { joinRemotely, requestKeys } from '../hosts/ssh.js';
 import { commandName } from '../installation.js';
 import { commandExitCodes, UsageError } from '../usage.js';
 
-type Order = Pick<InvitationOrder, 'name' | 'labels' | 'days'>;
+type Order = Pick<InvitationOrder, 'name' | 'labels' | 'days' | 'notify'>;
 
 export const invite = defineCommand({
   name: 'invite',
@@ -22,10 +23,15 @@ export const invite = defineCommand({
     ssh: { value: 'destination', help: 'join the host through ssh, such as root@web-1 or ssh://admin@web-1:2222' },
     page: { help: 'also run the gateway, which serves the page, on this host' },
     labels: { value: 'labels', list: true, help: 'labels of the host, such as zone=a,rack=7' },
+    notify: {
+      value: 'addresses',
+      list: true,
+      help: 'receivers that this host sends notifications to, or "none"; by default three hosts get those of init',
+    },
     days: { value: 'number', help: 'the lifetime of the certificates; by default that of the root' },
     ...operatorFlags,
   },
-  async run({ name, ssh, page, labels = '', days, dir }): Promise<number> {
+  async run({ name, ssh, page, labels = '', notify, days, dir }): Promise<number> {
     if (!isHostName(name))
       throw new UsageError(
         `"${name}" cannot be the name of a host: use 1 to 63 letters, digits, dots, hyphens and underscores.`,
@@ -37,7 +43,9 @@ export const invite = defineCommand({
     const folder = new OperatorFolder(dir);
     // A wrong folder is reported before the host is contacted.
     folder.network();
-    const order = { name, labels, days: Number(days ?? Number.POSITIVE_INFINITY) };
+    const receivers = notify === undefined ? defaultReceivers(folder, name, Date.now()) : readNotifyFlag(notify);
+    if (receivers) process.stderr.write(`${name} will send notifications to ${receiverNames(receivers).join(', ')}.\n`);
+    const order = { name, labels, notify: receivers, days: Number(days ?? Number.POSITIVE_INFINITY) };
     if (ssh === undefined) return printInvitation(folder, order, page);
     const [nodeKey = Buffer.alloc(0), pageKey = null] = await requestKeys(ssh, page);
     return joinRemotely(ssh, formatInvitation(await folder.invite({ ...order, nodeKey, pageKey })));

@@ -126,7 +126,7 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
 /** Returns the settings that the invitation sets even if the host has them. Seeds that a user has changed are kept. */
 function invitedSettings(
   host: HostFolder,
-  { cluster, name, seeds, operatorKeys, labels }: Invitation,
+  { cluster, name, seeds, operatorKeys, labels, notify }: Invitation,
   addresses: readonly string[],
   onNotice: InstallOptions['onNotice'],
 ): Variables {
@@ -153,7 +153,11 @@ function invitedSettings(
   for (const [variable, value] of Object.entries(invited))
     if ((present[variable] || value) !== value)
       onNotice?.(`${variable} changes from ${present[variable]} to ${value}.`);
-  return invited;
+  if (notify === undefined) return invited;
+  // The notice leaves the addresses out, since they are secrets.
+  if ((present['STARLING_NOTIFY'] || notify) !== notify)
+    onNotice?.('STARLING_NOTIFY changes to the receivers of the invitation.');
+  return { ...invited, STARLING_NOTIFY: notify };
 }
 
 function withInvitedSeeds(text: string, seeds: string): string {

@@ -31,6 +31,8 @@ export interface Invitation extends NetworkSettings {
   readonly name: string;
   /** As in `STARLING_LABELS`. */
   readonly labels: string;
+  /** As in `STARLING_NOTIFY`; absent if the host keeps what it has. */
+  readonly notify?: string;
   /** PEM; the root of the operator comes first. */
   readonly roots: string;
   readonly node: InvitedLeaf;
@@ -126,11 +128,12 @@ function parseFields(body: Buffer): (Partial<Invitation> & { readonly version?: 
 }
 
 function isInvitation(fields: Partial<Invitation>): fields is Invitation {
-  const { name, labels, roots, node, page } = fields;
+  const { name, labels, notify = '', roots, node, page } = fields;
   const isLeaf = (leaf?: InvitedLeaf): boolean => isTextList([leaf?.certificate, leaf?.key ?? '']);
   return (
     networkSettingsError(fields) === null &&
-    isTextList([name, labels, roots]) &&
+    isTextList([name, labels, notify, roots]) &&
+    !/["'\\\s\p{Cc}]/u.test(notify) &&
     isHostName(name ?? '') &&
     labelsError(labels ?? '') === null &&
     isLeaf(node) &&

@@ -124,3 +124,41 @@ describe('invite --ssh', () => {
     expect(await inviteWith(scripts)).toContain(message);
   });
 });
+
+describe('the receivers of init', () => {
+  const mail = "smtp://ops:it's secret@mail.example?to=a@example.org,b@example.org";
+  const saved = 'smtp://ops:it%27s%20secret@mail.example?to=a@example.org,b@example.org,https://ntfy.sh/secret';
+
+  it('reach the first three hosts, also when one is invited again, and appear in no message', async () => {
+    const { scratch, operator } = await setUp();
+    const outputs = [(await operator('init', '--notify', mail, '--notify', 'https://ntfy.sh/secret')).stdout];
+    const received: (string | undefined)[] = [];
+    for (const [index, name] of ['a', 'b', 'c', 'd', 'b'].entries()) {
+      const { stdout, stderr } = await operator('invite', name);
+      const host = new HostFolder(join(scratch, `host-${index}`));
+      writeFileSync(join(scratch, 'invitation'), stdout);
+      outputs.push(stderr, (await run('join', join(scratch, 'invitation'), '--dir', host.path)).stdout);
+      received.push(host.variables('node')['STARLING_NOTIFY']);
+    }
+    expect(received).toEqual([saved, saved, saved, undefined, saved]);
+    expect(outputs[0]).toContain('Notifications: mail mail.example, ntfy ntfy.sh.');
+    expect(outputs.join('').replaceAll('lasting secret', '')).not.toContain('secret');
+    expect(readFileSync(join(scratch, 'operator', 'network.json'), 'utf8')).not.toContain('secret');
+  });
+
+  it('give way to those of invite, and "none" removes them from the host', async () => {
+    const { operator, host, admit } = await setUp();
+    await operator('init', '--notify', mail);
+    await admit('--notify', 'https://hooks.example/own');
+    expect(host.variables('node')['STARLING_NOTIFY']).toBe('https://hooks.example/own');
+    expect(await admit('--notify', 'none')).toContain('STARLING_NOTIFY changes');
+    expect(host.variables('node')['STARLING_NOTIFY']).toBe('');
+  });
+
+  it('are checked at once', async () => {
+    const { operator } = await setUp();
+    expect((await operator('init', '--notify', 'smtp://ops:secret@mail.example')).stderr).toMatch(
+      /^(?!.*secret).*recipients/s,
+    );
+  });
+});

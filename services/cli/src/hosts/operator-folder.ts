@@ -27,12 +27,16 @@ export interface IssuedInvitation {
   /** ISO 8601. */
   readonly issuedAt: string;
   readonly expiresAt: string;
+  /** Present if the invitation contains receivers of notifications. */
+  readonly isSender?: true;
 }
 
 export interface InvitationOrder {
   readonly name: string;
   readonly labels: string;
   readonly days: number;
+  /** The receivers of notifications; empty to remove those of the host, and undefined to leave the host as it is. */
+  readonly notify?: string | undefined;
   /** SubjectPublicKeyInfo, DER. */
   readonly nodeKey: Uint8Array;
   readonly pageKey: Uint8Array | null;
@@ -123,7 +127,7 @@ export class OperatorFolder {
   }
 
   /** Signs the certificates and records them. The result contains no private key. */
-  async invite({ name, labels, days, nodeKey, pageKey }: InvitationOrder): Promise<Invitation> {
+  async invite({ name, labels, days, notify, nodeKey, pageKey }: InvitationOrder): Promise<Invitation> {
     const { cluster, seeds, operatorKeys: ownKeys, settings } = this.network();
     const operatorKeys = [...ownKeys, ...this.#oldOperatorKeys()];
     const root = await readRoot(this.path, null);
@@ -142,6 +146,7 @@ export class OperatorFolder {
       pageKey: page && keyIdOf(page.decoded),
       issuedAt: new Date().toISOString(),
       expiresAt: new Date(node.decoded.notAfterMs).toISOString(),
+      ...(Boolean(notify) && { isSender: true }),
     };
     // One file for each, so that several commands can run at once.
     makeFolder(this.file('invitations'), 0o700);
@@ -151,6 +156,7 @@ export class OperatorFolder {
     return {
       ...{ cluster, seeds, operatorKeys, name, labels },
       ...(settings && { settings }),
+      ...(notify !== undefined && { notify }),
       roots: [...roots].join(''),
       node: { certificate: node.x509.toString() },
       ...(page && { page: { certificate: page.x509.toString() } }),

@@ -24,10 +24,14 @@ const nextAddress = `(?:${types.join('|')}):|(?:[\\w-]+:)+/`;
 /** Any other comma belongs to an address, as in `?tags=a,b`. Without a split at a space or `;`, one server would get the next secret. */
 const separator = new RegExp(`,(?=\\s|,|$|${nextAddress})|\\n|[\\s;](?=(?:[\\w-]+:)?(?:http|smtp)s?://)`);
 
+export function splitAddresses(text: string): string[] {
+  const parts = text.split(separator).map((part) => part.replace(/^,|;\s*$/g, '').trim());
+  return parts.filter((part) => part !== '');
+}
+
 export function readSinks(text: string): Result<readonly Sink[]> {
   const sinks: Sink[] = [];
-  const parts = text.split(separator).map((part) => part.replace(/^,|;\s*$/g, '').trim());
-  for (const part of parts.filter((one) => one !== '')) {
+  for (const part of splitAddresses(text)) {
     const sink = readSink(part);
     if (!sink.ok) return { ok: false, reason: `item ${sinks.length + 1}: ${sink.reason}` };
     const { name } = sink.value;

@@ -1,0 +1,64 @@
+/** The receivers of notifications in the operator's folder, and the choice of the hosts that send to them. */
+import { existsSync } from 'node:fs';
+import { readSinks, splitAddresses } from '@starling/features/node';
+import { readTextFile } from '@starling/runtime';
+import { writeFileAtomically } from '../files.js';
+import { CommandError, UsageError } from '../usage.js';
+import type { OperatorFolder } from './operator-folder.js';
+
+/** With three senders, a message survives the death of two of them. */
+export const wantedSenders = 3;
+/** One address on each line. The addresses are secrets, so they are not in network.json, which is safe to show. */
+const receiversFile = 'receivers';
+
+/** Returns the value of `--notify` as it can stand in a settings file; empty for `none`. @throws UsageError */
+export function readNotifyFlag(text: string): string {
+  if (text === 'none') return '';
+  const sinks = readSinks(text);
+  if (!sinks.ok) throw new UsageError(`--notify: ${sinks.reason}.`);
+  if (sinks.value.length === 0) throw new UsageError('--notify takes addresses, or "none".');
+  return asSettingValue(text);
+}
+
+/** Returns the names of the receivers, which contain no secret. */
+export function receiverNames(addresses: string): string[] {
+  const sinks = readSinks(addresses);
+  return sinks.ok ? sinks.value.map(({ name }) => name) : [];
+}
+
+export function saveReceivers(folder: OperatorFolder, addresses: string): void {
+  const lines = splitAddresses(addresses).map((address) => `${address}\n`);
+  writeFileAtomically(folder.file(receiversFile), lines.join(''), 0o600);
+}
+
+/** Returns the addresses that `init` has saved, separated by commas. @throws CommandError */
+export function savedReceivers(folder: OperatorFolder): string {
+  const path = folder.file(receiversFile);
+  const text = existsSync(path) ? readTextFile(path) : '';
+  const sinks = readSinks(text);
+  if (!sinks.ok) throw new CommandError(`${path}: ${sinks.reason}.`);
+  return asSettingValue(text);
+}
+
+/**
+ * Returns the saved receivers if the host is a sender already or the network lacks senders, and otherwise undefined.
+ * Revoked and expired hosts do not count as senders.
+ */
+export function defaultReceivers(folder: OperatorFolder, name: string, nowMs: number): string | undefined {
+  const receivers = savedReceivers(folder);
+  if (receivers === '') return undefined;
+  const revokedKeys = new Set(folder.revocations().map(({ key }) => key));
+  const newest = new Map(folder.invitations().map((invitation) => [invitation.name, invitation]));
+  const senders = [...newest.values()].filter(
+    ({ isSender = false, key, expiresAt }) => isSender && !revokedKeys.has(key) && Date.parse(expiresAt) > nowMs,
+  );
+  return senders.length < wantedSenders || senders.some((sender) => sender.name === name) ? receivers : undefined;
+}
+
+/** systemd would read quotes, backslashes and spaces in a value, so they are written as escapes of a URL. */
+function asSettingValue(text: string): string {
+  const escape = (character: string): string => (character === "'" ? '%27' : encodeURIComponent(character));
+  return splitAddresses(text)
+    .map((address) => address.replaceAll(/["'\\\s\p{Cc}]/gu, escape))
+    .join(',');
+}
