@@ -67,6 +67,10 @@ node:
   graceTime: ""
   # -- With `hostAccess`: name the pods and units that use most of a machine, or were killed for lack of memory. Every member of the network can read these names
   consumers: true
+  # -- With `consumers`: containers that crash in a loop or are throttled, and evicted pods. `show`, `notify` (also send notifications) or `off`
+  containers: show
+  # -- Every node probes DNS, Service addresses and the API server (docs/kubernetes-health.md). `false` turns off all requests that nobody configured
+  probes: true
   # -- With `hostAccess`: the user of the node container, unless a security context names another user than 1000. No other program should have it, because the node can reach that program's files through `/proc`. A DaemonSet that runs as 1000 changes only to a number other than this default. null: the user of the pod
   runAsUser: 64740
   mountHelper:
@@ -163,6 +167,8 @@ node:
   priorityClassName: ""
   # -- DaemonSet only. Without `priorityClassName`, create a PriorityClass above those of applications: on a full machine, the node displaces another pod
   createPriorityClass: true
+  # -- With `createPriorityClass`: use the class `system-node-critical` instead, with the ResourceQuota that GKE demands for it. The kubelet evicts pods of every other class when a disk stays full
+  critical: true
   # -- Seconds from SIGTERM to SIGKILL; a node publishes its farewell and exits within 5
   terminationGracePeriodSeconds: 30
   # -- Seconds that a new pod must be ready before the rollout continues
@@ -220,8 +226,8 @@ discovery:
 ui:
   # -- Install the visualizer
   enabled: true
-  # -- Number of visualizer pods
-  replicas: 1
+  # -- Number of visualizer pods, which are spread over the machines. With two, the death of a machine leaves one
+  replicas: 2
   # -- Nodes that the visualizer offers, as `[{name: ..., url: https://host:9741}]`; the first is the default. Empty: the first 128 pods of the StatefulSet, or the API service of a DaemonSet
   targets: []
   # -- Additional host names for the visualizer, such as `*.example.com`. Browsers that use another name are refused, to prevent DNS rebinding. IP addresses, `localhost` and the names of service, `ingress` and `httpRoute` are always allowed

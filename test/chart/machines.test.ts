@@ -21,11 +21,16 @@ describe.skipIf(!has('helm'))(`the DaemonSet${helmSkipReason}`, () => {
   it('has only the rights that its features need', () => {
     expect(rightsWith('')).toEqual([
       'nodes: get,list,watch',
+      'endpointslices: get',
+      'leases: get',
+      'events: list,watch',
       'persistentvolumes: get',
       'daemonsets: get,list,watch',
       'pods: list,watch',
     ]);
-    expect(rightsWith('node.watchMachines=false,node.mountHelper.enabled=false')).toEqual(['nodes: get']);
+    expect(rightsWith('node.watchMachines=false,node.mountHelper.enabled=false,node.probes=false')).toEqual([
+      'nodes: get',
+    ]);
   });
 
   it('gives the root of the machine to the node only if it has no helper, or a setting needs it', () => {
@@ -49,8 +54,27 @@ describe.skipIf(!has('helm'))(`the DaemonSet${helmSkipReason}`, () => {
     });
   });
 
-  it('has a priority class of its own unless one is named', () => {
+  it('is critical, so that the kubelet does not evict it, and has the quota that permits this', () => {
     const all = rendered('');
+    expect(podValue(all, 'priorityClassName')).toBe('system-node-critical');
+    expect(valueAt(findObject(all, 'ResourceQuota'), 'spec.scopeSelector.matchExpressions.0.values')).toEqual([
+      'system-node-critical',
+    ]);
+    expect(podValue(rendered('node.createPriorityClass=false'), 'priorityClassName')).toBeUndefined();
+  });
+
+  it.each([
+    ['', ['STARLING_CONTAINERS', 'STARLING_KUBERNETES_DOMAIN', 'endpointslices', 'events']],
+    ['node.probes=false,node.containers=off', ['STARLING_PROBES']],
+    ['node.dnsPolicy=Default,node.consumers=false', ['endpointslices']],
+  ])('has, with "%s", these settings and rights for probes and containers: %j', (values, expected) => {
+    const text = JSON.stringify(rendered(values));
+    const names = ['STARLING_CONTAINERS', 'STARLING_KUBERNETES_DOMAIN', 'STARLING_PROBES', 'endpointslices', 'events'];
+    expect(names.filter((name) => text.includes(`"${name}"`))).toEqual(expected);
+  });
+
+  it('has a priority class of its own unless it is critical or one is named', () => {
+    const all = rendered('node.critical=false');
     expect(podValue(all, 'priorityClassName')).toBe(findObject(all, 'PriorityClass').metadata.name);
     expect(rendered('node.priorityClassName=mine').map(({ kind }) => kind)).not.toContain('PriorityClass');
   });

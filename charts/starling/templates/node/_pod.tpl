@@ -24,6 +24,11 @@
 {{- if and .Values.node.watchMachines (eq .Values.node.kind "DaemonSet") (include "starling.readsMachine" .) }}true{{ end -}}
 {{- end -}}
 
+{{/* "true" if the nodes report troubled containers. YAML reads an unquoted `off` as false. */}}
+{{- define "starling.reportsContainers" -}}
+{{- if and (include "starling.hostAccess" .) .Values.node.consumers (has .Values.node.containers (list "show" "notify")) }}true{{ end -}}
+{{- end -}}
+
 {{/* "true" if a second container measures the file systems of the machine. */}}
 {{- define "starling.hasMountHelper" -}}
 {{- if and .Values.node.mountHelper.enabled (include "starling.hostAccess" .) }}true{{ end -}}
@@ -116,6 +121,19 @@ of the security context. An installed DaemonSet without such a user stays so, be
 {{- if not .Values.node.consumers }}
 - name: STARLING_CONSUMERS
   value: "false"
+{{- end }}
+{{- if include "starling.reportsContainers" . }}
+- name: STARLING_CONTAINERS
+  value: {{ .Values.node.containers | quote }}
+{{- end }}
+{{- /* With the first of these policies, and with the second on the network of the machine, a pod does not use cluster DNS. */ -}}
+{{- $hasClusterDns := not (has .Values.node.dnsPolicy (list "Default" (.Values.node.hostNetwork | ternary "ClusterFirst" "Default"))) }}
+{{- if not .Values.node.probes }}
+- name: STARLING_PROBES
+  value: "false"
+{{- else if $hasClusterDns }}
+- name: STARLING_KUBERNETES_DOMAIN
+  value: {{ .Values.clusterDomain | quote }}
 {{- end }}
 {{- if include "starling.watchesMachines" . }}
 - name: STARLING_DAEMON_SET
@@ -280,7 +298,8 @@ spec:
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- with $node.priorityClassName | default (include "starling.ownPriorityClass" .) }}
+  {{- $ownClass := include "starling.ownPriorityClass" . }}
+  {{- with $node.priorityClassName | default (and $ownClass $node.critical "system-node-critical") | default $ownClass }}
   priorityClassName: {{ . | quote }}
   {{- end }}
   {{- if $node.hostNetwork }}

@@ -12,6 +12,25 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get{{ if include "starling.watchesMachines" . }}, list, watch{{ end }}]
+  {{- if .Values.node.probes }}
+  # The probe of the API server. Its own addresses tell a broken Service from a dead API server.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    resourceNames: [kubernetes]
+    verbs: [get]
+  {{- end }}
+  {{- if include "starling.watchesMachines" . }}
+  # Whether the kubelet of a silent machine still runs.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get]
+  {{- if include "starling.reportsContainers" . }}
+  # Evicted pods. A role cannot be restricted to one reason of events.
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [list, watch]
+  {{- end }}
+  {{- end }}
   {{- if include "starling.hasMountHelper" . }}
   # The claim of each volume that is mounted on the own machine.
   - apiGroups: [""]

@@ -40,6 +40,8 @@
   value: {{ include "starling.targets" . | fromYamlArray | first | quote }}
 - name: STARLING_GATEWAY_TARGETS_FILE
   value: /etc/starling/targets/targets
+- name: STARLING_GATEWAY_ADDRESS_FILE
+  value: /tmp/addresses.json
 - name: STARLING_GATEWAY_ALLOWED_HOSTS
   value: {{ include "starling.allowedHosts" . | quote }}
 {{- if .Values.ui.token.secret.name }}

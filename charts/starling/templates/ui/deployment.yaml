@@ -38,6 +38,17 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- end }}
+      {{- if gt (int $ui.replicas) 1 }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          # The pods of the previous revision must not push both new pods onto one machine.
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels:
+              {{- include "starling.selector" (list . "ui") | nindent 14 }}
+      {{- end }}
       containers:
         - name: ui
           image: {{ include "starling.image" (list . "ui") }}

@@ -11,6 +11,8 @@ missing. Add its default to "starling.addedValues" unless the templates work wit
 node:
   watchMachines: true
   consumers: true
+  containers: show
+  probes: true
   mountHelper: {enabled: false}
   notify:
     headersSecret: {name: "", key: headers}
