@@ -2,6 +2,8 @@
 import {
   compareNames,
   describeGroup,
+  type Disagreement,
+  disagreementText,
   describeMixedVersions,
   fallbackText,
   type Finding,
@@ -18,11 +20,12 @@ import {
   printable,
   printableJson,
   schemas,
+  sortFindings,
   stateText,
   tcpReasonTexts,
   timeOf,
 } from '@starling/contract';
-import { findingsOf } from '@starling/features';
+import { findingsOf, runningElsewhere, withOtherSides } from '@starling/features';
 import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayUrl, isHostFolder, queryFlags, queryFor } from '../gateway-client.js';
 import { formatTable } from '../table.js';
@@ -49,16 +52,34 @@ export const status = defineCommand({
     const answer = await fetchFrom<NodesResponse>(gateway, `${paths.nodes}${query}`, schemas.nodesResponse);
     if (from === undefined && !isHostFolder(gateway)) await explainFallback(gateway, answer.asOf.time);
     // A node that is too old to compute findings must not look healthy.
-    const findings = answer.findings ?? findingsOf(answer);
-    if (json) process.stdout.write(`${printableJson(answer)}\n`);
+    const own = answer.findings ?? findingsOf(answer);
+    const disagreement = await fetchDisagreement(gateway, answer);
+    const findings = sortFindings(withOtherSides(own, answer, disagreement));
+    if (json)
+      process.stdout.write(
+        `${printableJson(disagreement === null ? answer : { ...answer, findings, disagreement })}\n`,
+      );
     else {
       const peers = await fetchFrom<PeersResponse>(gateway, `${paths.peers}${query}`, schemas.peersResponse);
       const rows = all ? answer.nodes.length : maxRows;
-      process.stdout.write(`${formatStatus(answer, findings, rows)}${formatTcpPeers(peers)}`);
+      process.stdout.write(`${formatStatus(answer, findings, rows, disagreement)}${formatTcpPeers(peers)}`);
     }
     return findings.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
 });
+
+/** Asks the gateway what the other sides of a partition see, if nodes are absent. An older gateway cannot tell. */
+async function fetchDisagreement(gateway: string, { counts }: NodesResponse): Promise<Disagreement | null> {
+  if (isHostFolder(gateway) || counts.suspect + counts.failed === 0) return null;
+  return fetchFrom<{ disagreement: Disagreement | null }>(
+    gateway,
+    paths.disagreement,
+    schemas.disagreementResponse,
+  ).then(
+    ({ disagreement }) => disagreement,
+    () => null,
+  );
+}
 
 /** Says on stderr whose view it is while the designated node does not answer. */
 async function explainFallback(gateway: string, now: string): Promise<void> {
@@ -74,7 +95,14 @@ export function formatStatus(
   { asOf, agreement, nodes }: NodesResponse,
   findings: readonly Finding[],
   rows: number,
+  disagreement: Disagreement | null = null,
 ): string {
+  const cutOff = runningElsewhere({ asOf, nodes }, disagreement);
+  const agreeing = `${agreement.agreeing} of ${agreement.total} views`;
+  const consensus =
+    disagreement === null
+      ? `${agreeing} agree`
+      : `${agreeing} on its side agree\n${disagreementText(disagreement, (iso) => timeOf(iso, asOf.time))}`;
   const attention = groupByCause(findings).flatMap((group) => [
     ...linesOfCause(group, asOf.time),
     silenceLines(group, asOf.time),
@@ -85,10 +113,10 @@ export function formatStatus(
   return [
     `${headlineOf(nodes, findings, (iso) => timeOf(iso, asOf.time))}\n`,
     ...(attention.length === 0 ? [] : ['\n', ...attention]),
-    `\n${tableOf(sorted.slice(0, rows))}`,
+    `\n${tableOf(sorted.slice(0, rows), cutOff)}`,
     omitted === 0 ? '' : `... and ${omitted} more (--all shows them)\n`,
     versions === null ? '' : `\n${versions}\n`,
-    `\nAs seen by ${printable(asOf.name)} at ${printable(asOf.time)}; ${agreement.agreeing} of ${agreement.total} views agree\n`,
+    `\nAs seen by ${printable(asOf.name)} at ${printable(asOf.time)}; ${consensus}\n`,
   ].join('');
 }
 
@@ -132,12 +160,13 @@ export function formatTcpPeers({ asOf, peers }: PeersResponse): string {
   return lines.join('');
 }
 
-function tableOf(nodes: readonly NodeSummary[]): string {
+/** @param cutOff the ids of the nodes that run on another side of a partition */
+function tableOf(nodes: readonly NodeSummary[], cutOff: ReadonlySet<string>): string {
   const header = ['NAME', 'STATE', 'AGE', 'CPU', 'MEMORY', 'DISK', 'ID'];
-  return formatTable([header, ...nodes.map(cellsOf)]);
+  return formatTable([header, ...nodes.map((node) => cellsOf(node, cutOff.has(node.id)))]);
 }
 
-function cellsOf(node: NodeSummary): string[] {
+function cellsOf(node: NodeSummary, isCutOff: boolean): string[] {
   const { name, ageSeconds, values, id } = node;
   const percent = (value: number | null | undefined) =>
     typeof value === 'number' ? `${(value * 100).toFixed(1)} %` : '-';
@@ -146,7 +175,7 @@ function cellsOf(node: NodeSummary): string[] {
   );
   return [
     printable(name),
-    stateText(node),
+    isCutOff ? 'cut off' : stateText(node),
     formatSpan(ageSeconds),
     percent(values['system.cpu.utilization']),
     percent(values['system.memory.utilization']),
