@@ -132,6 +132,8 @@ export interface Reading {
   readonly reason?: string | undefined;
   /** What the series is read from, such as `file backup.prom`: `kind` and `source` of `starling.source.failed`. */
   readonly sources?: readonly string[] | undefined;
+  /** Names what is measured, if its attributes may change. A condition then continues under the new attributes. */
+  readonly identity?: string | undefined;
   /** Its subject exists, but has no value. The reading keeps a series that had one, and otherwise causes nothing. */
   readonly isUnmeasurable?: boolean;
 }

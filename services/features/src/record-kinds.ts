@@ -2,6 +2,7 @@
 export { clusterHealthKind } from './cluster-health/record.js';
 export { conditionsKind } from './conditions/record.js';
 export { rulesKind } from './conditions/rules-record.js';
+export { withdrawalsKind } from './conditions/withdrawals.js';
 export { consumersKind } from './consumers/record.js';
 export { containersKind } from './containers/record.js';
 export { incrementKind } from './history/increment.js';

@@ -2,8 +2,15 @@
  * The one place in which a node decides what is wrong: it runs the finders of all features over its view.
  * Each new list of findings also goes to the incident log.
  */
-import { type Finding, sortFindings } from '@starling/contract';
-import { FindingLog, finderViewOf, type LoggedIncident, runFinders, withoutReplaced } from '@starling/features';
+import { type Finding, isExpected, sortFindings } from '@starling/contract';
+import {
+  conditionFindings,
+  FindingLog,
+  finderViewOf,
+  type LoggedIncident,
+  runFinders,
+  withoutReplaced,
+} from '@starling/features';
 import { reviewStages, type RunningFeature } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from './network-reader.js';
@@ -51,6 +58,24 @@ export class Findings implements FindingsReader {
 
   current(): readonly Finding[] {
     return (this.#current ??= this.#compute());
+  }
+
+  /**
+   * Returns the conditions that absent nodes had last, with their silences. These are no findings, since nobody knows whether
+   * they still hold, but their alerts must not resolve.
+   */
+  lastKnown(): readonly Finding[] {
+    const asOf = this.#view.asOf();
+    const nodes = this.#view.statuses();
+    const absent = nodes.filter((node) => node.state !== 'alive' && node.conditions !== undefined && isExpected(node));
+    if (absent.length === 0 || asOf.catchingUpSince !== undefined) return [];
+    const view = finderViewOf({ asOf, nodes, record: (kind, node) => this.#view.record(kind, node) });
+    const asIfAlive = absent.map((node) => ({ ...node, state: 'alive' as const }));
+    let findings = withoutReplaced(runFinders([conditionFindings], { ...view, nodes: asIfAlive }));
+    for (const stage of ['policy', 'silence'])
+      for (const { review, reviewStage } of this.#features)
+        if (reviewStage === stage) findings = review?.(findings, view) ?? findings;
+    return findings.filter(({ isCondition }) => isCondition);
   }
 
   incidents(): readonly LoggedIncident[] {

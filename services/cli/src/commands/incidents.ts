@@ -22,6 +22,7 @@ const outcomeNotes: Readonly<Record<string, string>> = {
   open: ', still open',
   replaced: ', then replaced',
   removed: ', then removed',
+  withdrawn: ', then no longer watched',
   unknown: ', end not seen',
 };
 

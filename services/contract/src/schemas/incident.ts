@@ -9,9 +9,9 @@ export const incident = object({
   durationSeconds: { type: 'number', description: 'Until the end, or until now' },
   outcome: {
     type: 'string',
-    enum: ['open', 'resolved', 'replaced', 'removed', 'unknown'],
+    enum: ['open', 'resolved', 'replaced', 'removed', 'withdrawn', 'unknown'],
     description:
-      '`replaced`: another finding took over. `removed`: the node is no longer expected. `unknown`: the answering node did not see the end',
+      '`replaced`: another finding took over. `removed`: the node is no longer expected. `withdrawn`: the rule was changed or the series is gone, without a good value. `unknown`: the answering node did not see the end',
   },
   worstValue: {
     type: ['number', 'null'],

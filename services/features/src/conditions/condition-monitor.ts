@@ -3,8 +3,9 @@ import type { MetricDefinition, Now } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { ruleOf, withOverflow, worstFirst } from './overflow.js';
 import type { Condition } from './record.js';
-import type { Rule, Rules } from './rules.js';
+import { faultMetrics, type Rule, type Rules } from './rules.js';
 import { type SavedSeries, WatchedRule } from './watched-rule.js';
+import type { Withdrawal, WithdrawalReason } from './withdrawals.js';
 
 export interface ConditionChanges {
   /** Nothing has changed but texts, or start times after the clock was set. */
@@ -14,6 +15,8 @@ export interface ConditionChanges {
   /** New ones, and those that have become critical. */
   readonly begun: readonly Condition[];
   readonly ended: readonly Condition[];
+  /** The conditions of `ended` that have had no good value. */
+  readonly withdrawn: readonly Withdrawal[];
 }
 
 /** A problem of the rules themselves. It is published as a warning. */
@@ -53,6 +56,8 @@ export class ConditionMonitor {
   #current: readonly Condition[];
   #reportedAtMs = Number.NEGATIVE_INFINITY;
   #isRestored: boolean;
+  /** The names of the rules that were changed since the last update. */
+  readonly #changedRules = new Set<string>();
 
   constructor(rules: Rules, { saved, explain = (): [] => [] }: MonitorOptions = {}) {
     this.#explain = explain;
@@ -60,7 +65,11 @@ export class ConditionMonitor {
       const before = saved?.rules.find((one) => one.name === name);
       const isSame = before?.definition === definitionOf(rule);
       const series = before?.series.filter(({ missingSinceMs }) => isSame || missingSinceMs === null);
-      this.#rules.set(name, new WatchedRule(name, rule, series, before?.isUnmatched === true));
+      const watched = new WatchedRule(name, rule, series, before?.isUnmatched === true);
+      this.#rules.set(name, watched);
+      if (before === undefined || isSame) continue;
+      this.#changedRules.add(name);
+      for (const { judgement } of watched.series) judgement.isRuleChanged = true;
     }
     this.#current = saved?.current ?? [];
     const restored = [...this.#current, ...this.rules.flatMap((rule) => rule.conditions())];
@@ -78,8 +87,10 @@ export class ConditionMonitor {
     this.#rules = new Map();
     for (const [name, rule] of Object.entries(rules)) {
       const watched = previous.get(name) ?? new WatchedRule(name, rule);
-      if (definitionOf(watched.rule) !== definitionOf(rule)) watched.changeRule(rule);
       this.#rules.set(name, watched);
+      if (definitionOf(watched.rule) === definitionOf(rule)) continue;
+      watched.changeRule(rule);
+      this.#changedRules.add(name);
     }
   }
 
@@ -101,7 +112,9 @@ export class ConditionMonitor {
     );
     for (const rule of this.#rules.values())
       rule.update((name) => byName.get(name) ?? [], { now, isComplete, failedSources });
-    return this.#changes(now);
+    const changes = this.#changes(now);
+    this.#changedRules.clear();
+    return changes;
   }
 
   save(): SavedConditions {
@@ -136,15 +149,36 @@ export class ConditionMonitor {
       const published = this.#current.find((condition) => condition.id === id)?.value ?? value;
       return Math.abs(value - published) > notableChange * Math.abs(published);
     });
+    const isRenamed = this.#current.some(
+      ({ id, metric }) => !id.startsWith('no-data:') && (all.get(id)?.metric ?? metric) !== metric,
+    );
     const intervalMs = hasValueChanged ? changedValueIntervalMs : textIntervalMs;
-    const isTextDue = differsIn('sinceMs') || (monotonicMs - this.#reportedAtMs >= intervalMs && differsIn('text'));
+    const isTextDue =
+      differsIn('sinceMs') || isRenamed || (monotonicMs - this.#reportedAtMs >= intervalMs && differsIn('text'));
     const isOnlyText = begun.length + ended.length === 0 && !differsIn('severity') && !this.#isRestored;
     if (isOnlyText && !isTextDue) return null;
     this.#all = all;
     this.#current = current;
     this.#reportedAtMs = monotonicMs;
     this.#isRestored = false;
-    return { current, begun, ended, ...(isOnlyText && { isOnlyText }) };
+    const withdrawn = ended.flatMap((condition) => {
+      const reason = this.#withdrawalReasonOf(condition);
+      return reason === null ? [] : { id: condition.id, reason };
+    });
+    return { current, begun, ended, withdrawn, ...(isOnlyText && { isOnlyText }) };
+  }
+
+  /** Returns null if the condition, which has ended, is resolved. */
+  #withdrawalReasonOf(condition: Condition): WithdrawalReason | null {
+    // A notice has no metric, and ends when the rules are corrected.
+    if (condition.metric === '') return null;
+    const isNoData = ruleOf(condition) === 'no-data';
+    const name = isNoData ? condition.id.slice('no-data:'.length) : ruleOf(condition);
+    const watched = this.#rules.get(name);
+    const judgement = isNoData ? undefined : watched?.judgementOf(condition);
+    if (judgement !== undefined) return judgement.isRuleChanged ? 'rule-changed' : null;
+    if (watched === undefined || this.#changedRules.has(name)) return 'rule-changed';
+    return isNoData || faultMetrics.has(watched.rule.metric) ? null : 'unmeasured';
   }
 
   #explained(condition: Condition): Condition {

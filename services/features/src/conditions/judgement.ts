@@ -37,6 +37,8 @@ export class Judgement {
   /** Null unless the condition began in this process. */
   #clockSteps: ClockSteps | null = null;
   #newest = 0;
+  /** Whether the rule was changed after the last bad value. Then a good evaluation does not show that the value improved. */
+  isRuleChanged = false;
   #measured: number | null = null;
 
   constructor(name: string, rule: Rule, metric: MetricDefinition, state?: JudgementState) {
@@ -70,6 +72,7 @@ export class Judgement {
   changeRule(rule: Rule): void {
     if (rule.measure !== this.#rule.measure || rule.overSeconds !== this.#rule.overSeconds) this.#window = null;
     this.#rule = rule;
+    this.isRuleChanged = true;
     this.#warning = new Latch(this.#condition !== null);
     this.#critical = new Latch(this.#condition?.severity === 'critical');
   }
@@ -145,8 +148,10 @@ export class Judgement {
     // A condition that is about to end keeps its last bad value, since a good one would contradict it.
     if (excessOver(threshold) <= 0) return;
     if (this.#condition === null) this.#clockSteps = new ClockSteps({ monotonicMs, wallMs });
+    this.isRuleChanged = false;
     this.#condition = {
-      id: [this.name, ...Object.values(this.metric.attributes)].join(':') || this.metric.name,
+      // The id stays when the series is renamed, since a new id would end the alert.
+      id: this.#condition?.id ?? ([this.name, ...Object.values(this.metric.attributes)].join(':') || this.metric.name),
       severity: isCritical ? 'critical' : 'warning',
       sinceMs: this.#condition?.sinceMs ?? Math.round(wallMs),
       metric: metricId(this.metric),

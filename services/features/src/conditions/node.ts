@@ -12,6 +12,7 @@ import { type RuleSummaries, rulesKind } from './rules-record.js';
 import { RulesSource } from './rules-source.js';
 import { conditionsFile, parseSavedConditions } from './saved-conditions.js';
 import { unmatchedRuleFindings } from './unmatched-rules.js';
+import { RecentWithdrawals, withdrawalsKind, withdrawalTexts } from './withdrawals.js';
 
 const settings = {
   rules: setting(
@@ -62,6 +63,7 @@ class OwnConditions {
   readonly #source: RulesSource;
   readonly #file: StoredFile;
   readonly #monitor: ConditionMonitor;
+  readonly #withdrawals = new RecentWithdrawals();
   /** The metrics of the last complete readings. */
   #metrics: readonly MetricDefinition[] = [];
   #summaries: RuleSummaries = { rules: [], omitted: 0 };
@@ -96,6 +98,9 @@ class OwnConditions {
       this.#updateNotices();
     }
     const changes = this.#monitor.update(all, isComplete, now);
+    // The withdrawals go first, so that they share the bundle of the urgent record of conditions.
+    const withdrawals = this.#withdrawals.update(changes?.withdrawn ?? [], changes?.begun ?? [], now.monotonicMs);
+    if (withdrawals !== null) publish(withdrawalsKind, withdrawals);
     if (changes !== null) {
       this.#log(changes);
       // A new number in a text must not keep the network awake.
@@ -134,11 +139,14 @@ class OwnConditions {
     this.#monitor.setNotices(this.#source.notices);
   }
 
-  #log({ begun, ended }: ConditionChanges): void {
+  #log({ begun, ended, withdrawn }: ConditionChanges): void {
     const { log } = this.#context;
     for (const { id, severity, metric, value, threshold, text } of begun.slice(0, maxLogged))
       log.warn({ condition: id, severity, metric, value, threshold }, text);
-    for (const { id, text } of ended.slice(0, maxLogged)) log.info({ condition: id }, `Resolved: ${text}`);
+    for (const { id, text } of ended.slice(0, maxLogged)) {
+      const reason = withdrawn.find((withdrawal) => withdrawal.id === id)?.reason;
+      log.info({ condition: id }, `${reason === undefined ? 'Resolved' : withdrawalTexts[reason]}: ${text}`);
+    }
   }
 
   #save(): void {

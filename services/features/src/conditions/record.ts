@@ -39,7 +39,7 @@ export function encodeConditions(conditions: readonly Condition[]): Uint8Array {
 }
 
 /** An id that is too long ends with its hash (FNV-1a, 64 bits), so that ids with the same beginning stay different. */
-function publishedId(id: string): string {
+export function publishedId(id: string): string {
   const bytes = encodeUtf8(id);
   if (bytes.length <= max.idBytes) return truncateText(id, max.idBytes);
   let hash = 0xcbf29ce484222325n;

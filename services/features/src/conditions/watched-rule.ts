@@ -12,11 +12,13 @@ export interface SavedSeries extends JudgementState {
   /** Unix time; null unless the series is reported as having no value. */
   readonly missingSinceMs: number | null;
   readonly sources?: Reading['sources'];
+  readonly identity?: Reading['identity'];
 }
 
 export interface WatchedSeries {
   readonly judgement: Judgement;
   readonly sources: Reading['sources'];
+  readonly identity: Reading['identity'];
   missingSinceMs: number | null;
   hasValue: boolean;
   /** When it was first found without a value and without a reason for that. */
@@ -40,6 +42,8 @@ export class WatchedRule {
   #rule: Rule;
   /** By the id of the metric. */
   readonly #series = new Map<string, WatchedSeries>();
+  /** The new ids of the series that were renamed in the last update, by their old ids. */
+  readonly #renamed = new Map<string, string>();
   /** Monotonic; null before the first complete readings. */
   #startedAtMs: number | null = null;
   #isSettled = false;
@@ -50,13 +54,14 @@ export class WatchedRule {
     this.#wasUnmatched = wasUnmatched;
     this.name = name;
     this.#rule = rule;
-    for (const { metric, missingSinceMs, sources, ...state } of saved) {
+    for (const { metric, missingSinceMs, sources, identity, ...state } of saved) {
       const applied = [rule, rule.fallback].find((one) => one !== undefined && selects(one, metric));
       if (applied === undefined) continue;
       const judgement = new Judgement(name, applied, metric, state);
       this.#series.set(metricId(metric), {
         judgement,
         sources,
+        identity,
         missingSinceMs,
         gap: null,
         hasValue: false,
@@ -92,6 +97,11 @@ export class WatchedRule {
     return this.series.some(({ judgement }) => judgement.rule !== this.#rule.fallback);
   }
 
+  /** Returns the evaluation of the series that had this condition; undefined if the rule no longer has the series. */
+  judgementOf({ metric }: Condition): Judgement | undefined {
+    return this.#series.get(this.#renamed.get(metric) ?? metric)?.judgement;
+  }
+
   metricOf(id: string): MetricDefinition | undefined {
     return this.#series.get(id)?.judgement.metric;
   }
@@ -112,6 +122,7 @@ export class WatchedRule {
   /** `readingsOf` returns the readings with this name. */
   update(readingsOf: (name: string) => readonly Reading[], context: UpdateContext): void {
     const { fallback } = this.#rule;
+    this.#renamed.clear();
     const readings = new Map<string, Reading>();
     this.#judge(this.#rule, readingsOf, readings, context);
     if (fallback !== undefined && !this.#hasOwnSeries) this.#judge(fallback, readingsOf, readings, context);
@@ -141,10 +152,11 @@ export class WatchedRule {
   save(): SavedSeries[] {
     return this.series
       .filter(({ judgement }) => judgement.condition !== null || judgement.rule.expectsValues === true)
-      .map(({ judgement, missingSinceMs, sources }) => ({
+      .map(({ judgement, missingSinceMs, sources, identity }) => ({
         metric: judgement.metric,
         missingSinceMs,
         sources,
+        identity,
         ...judgement.state,
       }))
       .sort((a, b) => Number(b.condition !== null) - Number(a.condition !== null));
@@ -157,16 +169,17 @@ export class WatchedRule {
     { now, failedSources }: UpdateContext,
   ): void {
     for (const reading of readingsOf(rule.metric)) {
-      const { metric, value, reason, sources } = reading;
+      const { metric, value, reason, sources, identity } = reading;
       if (!selects(rule, metric)) continue;
       const id = metricId(metric);
       if (seen.has(id) || this.#awaitsOtherSource(id, reading, failedSources)) continue;
       seen.set(id, reading);
+      if (identity !== undefined && !this.#series.has(id)) this.#continueRenamed(rule, reading);
       const known = this.#series.get(id)?.judgement;
       if (known === undefined && reading.isUnmeasurable === true) continue;
       const isSame = known?.metric.type === metric.type && known.metric.unit === metric.unit;
       const judgement = isSame ? known : new Judgement(this.name, rule, metric, known?.state);
-      const series = { judgement, sources, missingSinceMs: null, gap: null };
+      const series = { judgement, sources, identity, missingSinceMs: null, gap: null };
       if (value !== undefined && Number.isFinite(value)) {
         judgement.add(value, reason, now);
         this.#series.set(id, { ...series, hasValue: true, isAwaited: false });
@@ -174,6 +187,20 @@ export class WatchedRule {
         this.#series.set(id, { ...series, hasValue: false, isAwaited: true });
       }
     }
+  }
+
+  /** Moves the state of a series to its new name, if the same thing was measured under another name. */
+  #continueRenamed(rule: Rule, { metric, identity }: Reading): void {
+    const [id, series] =
+      [...this.#series].find(
+        ([, other]) => other.identity === identity && other.judgement.metric.name === metric.name,
+      ) ?? [];
+    if (id === undefined || series === undefined) return;
+    this.#series.delete(id);
+    this.#renamed.set(id, metricId(metric));
+    const { condition, baseline } = series.judgement.state;
+    const state = { baseline, condition: condition && { ...condition, metric: metricId(metric) } };
+    this.#series.set(metricId(metric), { ...series, judgement: new Judgement(this.name, rule, metric, state) });
   }
 
   /** After a restart, the same series of a second exporter must not end the condition of one that has not answered. */

@@ -19,7 +19,7 @@ export function startTypeOf({ finding }: LoggedIncident): TimelineEvent['type'] 
   return (finding.isCondition ? undefined : ownTypes.get(finding.id)) ?? 'condition';
 }
 
-/** Returns the event for the start of an incident, and the event for its end if its problem was resolved. */
+/** Returns the event for the start of an incident, and the event for its end if its problem was resolved or withdrawn. */
 export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
   const { finding, steps, startMs, lastMs, outcome } = incident;
   const { id, name, severity, subject } = finding;
@@ -38,7 +38,8 @@ export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
   const firstText = steps.find((step) => step.severity === severity)?.text ?? finding.text;
   const text = `${withText(finding, firstText).sentence}.`;
   const start: TimelineEvent = { type, ...common, time: new Date(startMs).toISOString(), text };
-  if (outcome !== 'resolved') return [start];
+  if (outcome !== 'resolved' && outcome !== 'withdrawn') return [start];
   const time = new Date(lastMs).toISOString();
-  return [start, { type: 'recovered', ...common, time, text: `${resolvedText(name, finding.text)}.` }];
+  const endText = outcome === 'resolved' ? resolvedText(name, finding.text) : `No longer watched: ${finding.sentence}`;
+  return [start, { type: 'recovered', ...common, time, text: `${endText}.` }];
 }

@@ -1,22 +1,25 @@
 /** Why a finding has vanished. Only some reasons mean that its problem is over. */
 import type { Finding, IncidentInfo, NodeStatus } from '@starling/contract';
 import { causeOf, isAbsence } from '../causes.js';
-import type { FinderView } from '../finder.js';
+import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';
+import type { NetworkSnapshot } from '../finder.js';
 
 /** Returns a function that tells the outcome of a finding which is no longer among `present`. */
 export function outcomesIn(
   present: readonly Finding[],
-  { asOf, nodes }: Pick<FinderView, 'asOf' | 'nodes'>,
+  { asOf, nodes, record }: NetworkSnapshot,
 ): (vanished: Finding) => IncidentInfo['outcome'] {
   const nodesById = new Map(nodes.map((node) => [node.id, node]));
   const presentByNode = new Map<string, Finding[]>();
   for (const finding of present)
     for (const node of finding.subject.nodes) presentByNode.set(node, [...(presentByNode.get(node) ?? []), finding]);
+  const causesOfNetwork = new Set(present.flatMap(({ cause, subject }) => (subject.type === 'network' ? cause : [])));
   const isViewIncomplete = asOf.cutOffSince !== undefined || asOf.catchingUpSince !== undefined;
 
   return (vanished) => {
     const others = presentByNode.get(vanished.node) ?? [];
     if (others.some(({ cause }) => causeOf(cause).replaces?.includes(vanished.cause))) return 'replaced';
+    if (vanished.subject.type !== 'network' && causesOfNetwork.has(vanished.cause)) return 'replaced';
     const subjects = vanished.subject.nodes.map((id) => nodesById.get(id));
     const isAboutSingleNodes = vanished.subject.type === 'node' || vanished.subject.type === 'pair';
     if (subjects.length > 0 && (isAboutSingleNodes ? subjects.some(isRemoved) : subjects.every(isRemoved)))
@@ -28,7 +31,8 @@ export function outcomesIn(
       return others.some(isAbsence) ? 'replaced' : 'removed';
     }
     const hidesConditions = others.some(({ cause }) => cause === 'more-conditions' || cause === 'unreadable');
-    return vanished.isCondition && hidesConditions ? 'open' : 'resolved';
+    if (vanished.isCondition && hidesConditions) return 'open';
+    return withdrawalOf(vanished.id, record?.(withdrawalsKind, vanished.node)) === undefined ? 'resolved' : 'withdrawn';
   };
 }
 

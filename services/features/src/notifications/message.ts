@@ -1,5 +1,6 @@
 /** What a receiver gets, and its wording. */
 import { describeGroup, type Finding, formatSpan, incidentIdOf, resolvedText, timeOf } from '@starling/contract';
+import { type WithdrawalReason, withdrawalTexts } from '../conditions/withdrawals.js';
 
 export interface MessageItem {
   readonly finding: Finding;
@@ -7,7 +8,8 @@ export interface MessageItem {
   /** The label `zone` of its subject. */
   readonly zone?: string | undefined;
   /** `missed`: it ended before this receiver got its beginning. */
-  readonly note?: 'flapping' | 'silence-ended' | 'silenced' | 'removed' | 'missed' | 'test' | undefined;
+  readonly note?:
+    'flapping' | 'silence-ended' | 'silenced' | 'removed' | 'missed' | 'test' | WithdrawalReason | undefined;
   /** Counts how often the problem has been announced as new. All senders agree on the number. */
   readonly occurrence?: number | undefined;
   /** Whether an earlier message has announced this occurrence, as when a warning becomes critical. */
@@ -59,6 +61,7 @@ const endings: Readonly<Record<string, string>> = {
   'silence-ended': '. Its silence has ended',
 };
 const beginnings: Readonly<Record<string, string>> = {
+  ...withdrawalTexts,
   removed: 'No longer watched, because the node shut down or was forgotten',
   silenced: 'Silenced',
   missed: 'Began and ended',

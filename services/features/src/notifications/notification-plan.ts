@@ -283,12 +283,16 @@ function isUnknown(known: KnownProblem, network: NetworkProblems): boolean {
   return !isRemoved(known, network) && nodesOf(known, network).some(isAbsent);
 }
 
+/** A finding about the whole network replaces the findings of the same cause on every node. */
+const everyNode = '*';
+
 /** Returns the keys of the causes that present findings replace, in the form of `problemIdOf`. */
 function replacedCausesOf(findings: readonly Finding[]): ReadonlySet<string> {
   return new Set(
-    findings.flatMap(({ cause, subject }) =>
-      (causeOf(cause).replaces ?? []).flatMap((id) => subject.nodes.map((node) => problemIdOf({ node, id }))),
-    ),
+    findings.flatMap(({ cause, subject }) => [
+      ...(causeOf(cause).replaces ?? []).flatMap((id) => subject.nodes.map((node) => problemIdOf({ node, id }))),
+      ...(subject.type === 'network' ? [problemIdOf({ node: everyNode, id: cause })] : []),
+    ]),
   );
 }
 
@@ -296,6 +300,8 @@ function replacedCausesOf(findings: readonly Finding[]): ReadonlySet<string> {
 function isCovered(finding: Finding, present: ReadonlyMap<string, Finding>, replaced: ReadonlySet<string>): boolean {
   if (finding.isCondition && present.has(problemIdOf({ node: finding.node, id: 'more-conditions' }))) return true;
   const nodes = finding.subject.type === 'pair' ? finding.subject.nodes : [finding.node];
+  if (finding.subject.type !== 'network' && replaced.has(problemIdOf({ node: everyNode, id: finding.cause })))
+    return true;
   return nodes.some((node) => replaced.has(problemIdOf({ node, id: finding.cause })));
 }
 

@@ -1,6 +1,7 @@
 /** Passes the announcements of the plan through a queue for each sink, and publishes what people have been told. */
 import type { Finding } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
+import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../feature.js';
 import { completeFinding } from '../finder.js';
 import { withReasonOfReturn } from '../restarts/findings.js';
@@ -198,10 +199,12 @@ export class Notifier {
         if (isFor(sink, announcement.finding)) queue.add(announcement, wallMs);
   }
 
-  /** The end of an absence says whether the machine rebooted. */
+  /** The end of an absence says whether the machine rebooted, and the end of a condition whether a good value is lacking. */
   #explain(announcement: Announcement, nodeOf: SenderView['nodeOf']): Announcement {
     const { finding, status, note } = announcement;
     if (status !== 'ended' || note !== undefined) return announcement;
+    const withdrawal = withdrawalOf(finding.id, this.#options.network.record(withdrawalsKind, finding.node));
+    if (withdrawal !== undefined) return { ...announcement, note: withdrawal };
     const restarts = this.#options.network.record(restartsKind, finding.node);
     return { ...announcement, finding: withReasonOfReturn(finding, nodeOf(finding.node), restarts) };
   }

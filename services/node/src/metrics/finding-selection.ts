@@ -2,7 +2,7 @@
 import type { Finding } from '@starling/contract';
 
 /** Every node exports the findings about absent nodes, pairs, zones and the network, so their number is limited. */
-const maxForeignFindings = 20;
+export const maxForeignFindings = 20;
 
 export interface FindingSelection {
   readonly findings: readonly Finding[];

@@ -27,6 +27,8 @@ export interface ExpositionOptions {
   readonly maxSeries?: number;
   /** Those to export as `starling_finding`. */
   readonly findings?: readonly Finding[];
+  /** The last conditions of absent nodes. They keep their series, since an alert resolves when its series ends. */
+  readonly lastKnown?: readonly Finding[];
   /** The value of `starling_findings_omitted`. */
   readonly omittedFindings?: number;
   /** The name that a node has in all other families. That in a finding changes when a second node takes the same name. */
@@ -110,6 +112,7 @@ interface NodeFamily {
 
 const states = ['alive', 'suspect', 'failed', 'left'] as const satisfies readonly NodeSummary['state'][];
 const nodeLabels = ['node', 'id'] as const;
+const conditionFamilyName = 'starling_node_condition';
 const omittedSeries = 'starling_network_series_omitted';
 /** The alerts also take it as the sign that a target exports findings, so every scrape has it. */
 const omittedFindingsName = 'starling_findings_omitted';
@@ -143,7 +146,7 @@ const machineFamilies: readonly NodeFamily[] = [
     seriesOf: (node) => (node.state === 'alive' ? [[infoLabels(node), 1]] : []),
   },
   {
-    name: 'starling_node_condition',
+    name: conditionFamilyName,
     help: '1 for each active condition of a node; absent once it is resolved',
     seriesOf: ({ state, conditions = [] }) =>
       state === 'alive' ? conditions.map(({ id, severity }) => [formatLabels({ condition: id, severity }), 1]) : [],
@@ -186,6 +189,13 @@ function* expose(
     if (node.state === 'alive') measured.add(common, node.values);
     yield '';
   }
+  const conditionFamily = families.find(({ name }) => name === conditionFamilyName);
+  for (const { node, name, id, severity } of options.lastKnown ?? [])
+    conditionFamily?.add(
+      formatLabels({ node: options.nameOf?.(node) ?? name, id: node }),
+      formatLabels({ condition: id, severity }),
+      1,
+    );
   const total = families.reduce((sum, { size }) => sum + size, measured.count);
   let left = maxSeries;
   for (const family of [...families, ...measured.families.values()]) {
@@ -210,9 +220,9 @@ const steadySummaries: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** No label may change while a problem lasts: that would end its alert and begin another. So the sentence is no label. */
-function findingFamily(texts: Texts, { findings = [], nameOf }: ExpositionOptions): Family {
+function findingFamily(texts: Texts, { findings = [], lastKnown = [], nameOf }: ExpositionOptions): Family {
   const family = new Family(texts, 'starling_finding', '1 for each finding; absent once it is resolved');
-  for (const finding of findings) {
+  for (const finding of [...findings, ...lastKnown]) {
     const { node, id, cause, severity, subject, phrase } = finding;
     const name = nameOf?.(node) ?? finding.name;
     const steady = steadySummaries.get(cause);

@@ -1,6 +1,14 @@
 /** Applies the events of the engine to the view. */
 import { type Absence, type Agreement, printable, resolvedText } from '@starling/contract';
-import { type Condition, conditionsKind, type RecordKind, recordKinds } from '@starling/features';
+import {
+  type Condition,
+  conditionsKind,
+  type RecordKind,
+  recordKinds,
+  withdrawalOf,
+  withdrawalsKind,
+  withdrawalTexts,
+} from '@starling/features';
 import { type EngineEvent, equalBytes, type NodeId, type Now, type RejectionReason } from '@starling/gossip';
 import { Anomalies } from './anomalies.js';
 import { printableReason } from './event-timeline.js';
@@ -163,18 +171,28 @@ export class ViewUpdater {
       conditions.filter(({ id }) => !others.some((other) => other.id === id));
     const previous = node.conditions;
     node.conditions = current;
-    const report = (type: 'condition' | 'recovered', changed: readonly Condition[]): void => {
+    const report = (type: 'condition' | 'recovered', changed: readonly Condition[], beginning?: string): void => {
       for (const severity of ['critical', 'warning'] as const) {
         const conditions = changed.filter((condition) => condition.severity === severity);
         if (conditions.length === 0) continue;
         const texts = printable(conditions.map(({ text }) => text).join('; '));
-        const sentence = type === 'condition' ? `${node.name}: ${texts}` : resolvedText(node.name, texts);
+        const problem = `${node.name}: ${texts}`;
+        const end = beginning === undefined ? resolvedText(node.name, texts) : `${beginning}: ${problem}`;
+        const sentence = type === 'condition' ? problem : end;
         const ids = conditions.map(({ id }) => id);
         this.#table.timeline.add(type, node.id, `${sentence}.`, now, { conditions: ids, severity });
       }
     };
     report('condition', without(current, previous));
-    report('recovered', without(previous, current));
+    const ended = without(previous, current);
+    if (ended.length === 0) return;
+    const reasons = new Map(ended.map(({ id }) => [id, withdrawalOf(id, node.records.read(withdrawalsKind))]));
+    for (const reason of new Set(reasons.values()))
+      report(
+        'recovered',
+        ended.filter(({ id }) => reasons.get(id) === reason),
+        reason && withdrawalTexts[reason],
+      );
   }
 
   #updateIsolation(now: Now): void {

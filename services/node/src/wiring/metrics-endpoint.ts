@@ -9,7 +9,7 @@ import type { DeprecatedFields } from '../api/deprecated-fields.js';
 import type { Driver } from '../driver/driver.js';
 import { withListenErrors } from '../errors.js';
 import { deprecatedExposition, deprecatedFamily } from '../metrics/deprecated-exposition.js';
-import { selectFindings } from '../metrics/finding-selection.js';
+import { maxForeignFindings, selectFindings } from '../metrics/finding-selection.js';
 import { createMetrics, type Metrics } from '../metrics/metrics.js';
 import { type ExpositionOptions, machineExposition, networkExposition } from '../metrics/network-exposition.js';
 import { readinessOf } from '../metrics/readiness.js';
@@ -127,7 +127,7 @@ export class MetricsEndpoint {
   }
 
   *#networkExposition(): Generator<string> {
-    yield* networkExposition(this.#view, this.#options(this.#findings));
+    yield* networkExposition(this.#view, { ...this.#options(this.#findings), lastKnown: this.#lastKnown });
     const deprecated = this.#started?.deprecated;
     if (deprecated !== undefined)
       yield* deprecatedExposition(this.#view.eachNode(), (node) => deprecated.valuesOf(node));
@@ -141,10 +141,14 @@ export class MetricsEndpoint {
     return this.#started?.findings.current() ?? [];
   }
 
+  get #lastKnown(): readonly Finding[] {
+    return this.#started?.findings.lastKnown() ?? [];
+  }
+
   #machineOptions(): ExpositionOptions {
     const isAlive = (id: string): boolean => this.#view.node(id, noMetrics)?.state === 'alive';
     const { findings, omittedFindings } = selectFindings(this.#findings, this.#base.identity.nodeId, isAlive);
-    return { ...this.#options(findings), omittedFindings };
+    return { ...this.#options(findings), omittedFindings, lastKnown: this.#lastKnown.slice(0, maxForeignFindings) };
   }
 
   #options(findings: readonly Finding[]): ExpositionOptions {

@@ -47,7 +47,7 @@ function subjectOf(message: Notification, { cluster }: MessageContext): string {
   const { name, phrase } = first.finding;
   const more = others.length === 0 ? '' : `, and ${others.length} more`;
   const problem = first.note === 'test' ? `Test message from ${name}` : `${name} ${phrase}${more}`;
-  const isSilentEnd = first.status === 'ended' && (first.note === 'removed' || first.note === 'silenced');
+  const isSilentEnd = first.status === 'ended' && first.note !== undefined && first.note !== 'missed';
   const tag = isSilentEnd ? '[No longer watched]' : tags[levelOf(message)];
   return `${isReply(first) ? 'Re: ' : ''}${tag} ${problem} (Starling: ${cluster})`;
 }
