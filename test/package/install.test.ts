@@ -146,7 +146,14 @@ describe('The tarball of npm pack', () => {
     const [gossip, api, nodeMetrics, page, gatewayMetrics] = (await freePorts(5)).map((port) => `127.0.0.1:${port}`);
     const common = (name: string) => [`--trust-dir=${certs}/trust`, `--certificate-dir=${certs}/${name}`];
     const node = start(scratch, starling, [
-      ...['node', ...common('node-1'), '--name=node-1', '--probes=false', `--data-dir=${emptyFolder()}`],
+      ...[
+        'node',
+        ...common('node-1'),
+        '--name=node-1',
+        '--probes=false',
+        '--expectations=false',
+        `--data-dir=${emptyFolder()}`,
+      ],
       ...[`--listen=${gossip}`, `--api-listen=${api}`, `--metrics-listen=${nodeMetrics}`],
     ]);
     const gateway = start(scratch, starling, [

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
  * The settings that keep a node apart from the machine of the tests. The node must not probe the resolvers of the machine,
  * and its findings must not name the packages, ports and mounts that change there while the tests run.
  */
-export const apartFromMachine = { STARLING_PROBES: 'false', STARLING_CHANGES: 'false' };
+export const apartFromMachine = { STARLING_PROBES: 'false', STARLING_CHANGES: 'false', STARLING_EXPECTATIONS: 'false' };
 
 /** @type {Map<string, string>} */
 const helpByScript = new Map();

@@ -5,13 +5,15 @@ import type { RecordKind } from './record-kind.js';
 import * as listedKinds from './record-kinds.js';
 
 /** These kinds only refine or extend the history, so a node shortens or omits them when it has no room. */
-export const yieldingKinds: readonly string[] = ['recap-detail', 'month', 'year'];
+const historyKinds: readonly string[] = ['recap-detail', 'month', 'year'];
+/** The list of expectations is shortened too, but it gets its room before the history. */
+export const yieldingKinds: readonly string[] = [...historyKinds, 'expectations'];
 
 /** Returns the bytes that the other records of this node leave. It encodes them all, so call it rarely. */
 export function roomForYieldingRecords({ network, self }: Pick<FeatureContext, 'network' | 'self'>): number {
   let bytes = limits.maxOriginBytes - 2 * limits.maxBundleBytes;
   for (const kind of Object.values<RecordKind>(listedKinds)) {
-    const value = yieldingKinds.includes(kind.name) ? undefined : network.record(kind, self.id);
+    const value = historyKinds.includes(kind.name) ? undefined : network.record(kind, self.id);
     if (value !== undefined) bytes -= kind.encode(value).length;
   }
   return bytes;

@@ -176,6 +176,8 @@ export class LocalCluster {
       STARLING_CONNECTION_RATIO: String(this.options.ratio),
       STARLING_SAMPLE_INTERVAL: this.options.sampleInterval,
       STARLING_PROBES: 'false',
+      // All nodes would report the same ports of the developer's machine.
+      STARLING_EXPECTATIONS: 'false',
       // The nodes share one machine, whose changes have nothing to do with the faults that the demo stages.
       STARLING_CHANGES: 'false',
       STARLING_NOTIFY: this.options.notify,

@@ -4,6 +4,7 @@ export { changesCommand, markCommand } from './changes.js';
 export { apply } from './apply.js';
 export { checks } from './checks.js';
 export { cluster } from './cluster.js';
+export { expected, retire } from './expected.js';
 export { forget } from './forget.js';
 export { gateway } from './gateway.js';
 export { history } from './history.js';

@@ -21,7 +21,9 @@ export const consumersFeature: Feature<typeof settings> = {
     const monitor = new ConsumerMonitor(openSystemFiles(root), isEnabled);
     const hasSystemd = isEnabled && root === '' && existsSync('/run/systemd/system');
     const units = hasSystemd ? new FailedUnits(listFailedUnits) : null;
-    const notices = isEnabled ? [] : [unmeasuredReading('consumers', offReasons[consumers === 'auto' ? 'auto' : 'false'])];
+    const notices = isEnabled
+      ? []
+      : [unmeasuredReading('consumers', offReasons[consumers === 'auto' ? 'auto' : 'false'])];
     let published: TopConsumers | null = null;
     return {
       onReadings: (readings) => {
@@ -34,7 +36,10 @@ export const consumersFeature: Feature<typeof settings> = {
         ...(units?.readings(clock.now().monotonicMs) ?? []),
         ...notices,
       ],
-      explainCondition: (_rule, { name }) => monitor.explain(name, clock.now()),
+      explainCondition: (_rule, { name, attributes }) =>
+        name === 'starling.time_left' && attributes['resource'] === 'memory'
+          ? monitor.explainGrowth()
+          : monitor.explain(name, clock.now()),
     };
   },
 };

@@ -1,5 +1,4 @@
 /** The routes that list and retire expectations, and that state the scope of the network. */
-import { createHash } from 'node:crypto';
 import {
   type ExpectationsResponse,
   findNodes,
@@ -10,20 +9,12 @@ import {
 } from '@starling/contract';
 import type { FeatureContext } from '../feature.js';
 import { notificationsKind } from '../notifications/record.js';
-import type { Replica } from '../replicated/node.js';
-import { type Expectation, expectationId, expectationKinds, expectationsKind, maxRetirementMs } from './record.js';
+import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.js';
+import { type RetireRequests, retireSubject } from './retire-requests.js';
 import { describeScope } from './scope.js';
 
-/** A node that reports gets a request within seconds. The short lifetime leaves room for further requests. */
-const retirementOfAliveMs = 15 * 60_000;
-
-/** The key of the replicated entry that asks a node to retire an expectation. */
-export function retirementKey(node: string, id: string): string {
-  return createHash('sha256').update(`${node} ${id}`).digest('base64url').slice(0, 22);
-}
-
-export function expectationHandlers(context: FeatureContext, retirements: Replica): Partial<RouteHandlers> {
-  const { network, self, clock, log } = context;
+export function expectationHandlers(context: FeatureContext, requests: RetireRequests): Partial<RouteHandlers> {
+  const { network, clock, log } = context;
   return {
     listExpectations: ({ query }) => {
       const nodes = query.node === undefined ? network.statuses() : [findNode(network.statuses(), query.node)];
@@ -33,30 +24,19 @@ export function expectationHandlers(context: FeatureContext, retirements: Replic
       });
       return { asOf: network.asOf(), nodes: described };
     },
-    retireExpectation: async ({ query: { node: wanted = '', what = '' } }) => {
+    retireExpectation: ({ query: { node: wanted = '', what = '' } }) => {
       if (wanted === '' || what === '')
         throw new ProblemError('malformed-request', 'Name a node and what to retire, such as a port or a mount point.');
       const node = findNode(network.statuses(), wanted);
       const chosen = choose(node.name, network.record(expectationsKind, node.id)?.expectations ?? [], what);
-      const expiresAtMs =
-        clock.now().wallMs + (node.state === 'alive' ? retirementOfAliveMs : maxRetirementMs - 60_000);
-      for (const id of chosen.map(expectationId)) {
-        const rejection = await retirements.put(
-          { key: retirementKey(node.id, id), expiresAtMs, value: new Uint8Array() },
-          self,
+      const ids = chosen.map(expectationId);
+      const subjects = ids.map((id) => retireSubject(node.id, id));
+      if (!requests.add(subjects, node.state === 'alive', clock.now().monotonicMs))
+        throw new ProblemError(
+          'retirement-rejected',
+          `A node carries at most ${retireRequestLimits.count} requests. Try again in five minutes, or ask another node with --from.`,
         );
-        if (rejection !== null) {
-          const advice =
-            rejection === 'full'
-              ? 'Too many requests are under way. Try again in 15 minutes'
-              : `Check the clock of ${self.name}`;
-          throw new ProblemError(
-            'retirement-rejected',
-            `${id} of ${node.name} is not retired (${rejection}). ${advice}.`,
-          );
-        }
-        log.info({ node: node.id, expectation: id }, 'Asked a node to retire an expectation');
-      }
+      log.info({ node: node.id, expectations: ids }, 'Asked a node to retire expectations');
       const retired = chosen.map((expectation): Expectation => ({ ...expectation, state: 'retired' }));
       return { asOf: network.asOf(), nodes: [describeNode(node, retired, 0)] };
     },

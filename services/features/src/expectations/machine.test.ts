@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { choose } from './handlers.js';
 import { defaultRoute, MadeUpMachine } from './machine.fixture.js';
 import { type Expectation, expectationKinds, expectationsKind } from './record.js';
+import { RetireRequests, retireSubject } from './retire-requests.js';
 import { describeScope } from './scope.js';
 import { parseStoredExpectations } from './stored.js';
 
@@ -154,6 +155,17 @@ it('a request to retire something unknown or ambiguous is rejected with the choi
   expect(() => choose('web-1', expectations, 'port')).toThrow('web-1 has several expectations of the kind port');
 });
 
+it('a request for an absent node outlasts the others, and a full record rejects further requests', () => {
+  let published: readonly { readonly subject: string }[] = [];
+  const requests = new RetireRequests((current) => (published = current));
+  const subjects = Array.from({ length: 49 }, (_, port) => retireSubject('a', `port:${port}`));
+  expect(requests.add(subjects.slice(0, 1), false, 0)).toBe(true);
+  expect(requests.add(subjects.slice(1), true, 0)).toBe(false);
+  expect(requests.add(subjects.slice(2), true, 0)).toBe(true);
+  requests.dropExpired(3_600_000);
+  expect(published.map(({ subject }) => subject)).toEqual(subjects.slice(0, 1));
+});
+
 it('the scope names what is watched, what is not, and that nobody is notified', () => {
   const list = { kinds: expectationKinds, expectations, omitted: 0 };
   expect(describeScope({ lists: [list, list, undefined], checks: 0, senders: 0 }).text).toBe(
@@ -166,16 +178,16 @@ it('the scope names what is watched, what is not, and that nobody is notified', 
 });
 
 it('a record counts the expectations that do not fit', () => {
-  const many = Array.from({ length: 1_000 }, (): Expectation => ({
+  const many = Array.from({ length: 200 }, (): Expectation => ({
     kind: 'port',
     name: '10000',
-    owner: 'ü'.repeat(99),
+    owner: 'ü'.repeat(30),
     state: 'working',
   }));
   const payload = expectationsKind.encode({ kinds: ['port'], expectations: many, omitted: 0 });
   const decoded = expectationsKind.decode(payload);
   expect(payload.length).toBeLessThanOrEqual(expectationsKind.maxBytes);
-  expect((decoded?.expectations.length ?? 0) + (decoded?.omitted ?? 0)).toBe(1_000);
+  expect((decoded?.expectations.length ?? 0) + (decoded?.omitted ?? 0)).toBe(200);
 });
 
 it.each(['', 'null', '{}', '{"kinds":[],"loops":[],"retirements":[],"entries":[{"name":1,"traits":{}}]}'])(

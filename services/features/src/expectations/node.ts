@@ -8,26 +8,30 @@
  *
  *     web-1: port 443 (nginx) has stopped listening
  *
- * Each node publishes its expectations in a record. `starling retire web-1 443` adds a replicated entry on any node, and
- * web-1 drops the expectation when the entry reaches it.
+ * Each node publishes its expectations in a record. `starling retire web-1 443` makes any node publish a request, and
+ * web-1 drops the expectation when the request reaches it.
  */
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
 import { consumerSettings } from '../consumers/setting.js';
 import type { Feature, FeatureContext, RunningFeature, StoredFile } from '../feature.js';
 import { queryDns } from '../probes/dns.js';
 import { probeSettings } from '../probes/settings.js';
-import { type Replica, replicate } from '../replicated/node.js';
-import { expectationHandlers, retirementKey } from './handlers.js';
+import { roomForYieldingRecords } from '../record-room.js';
+import { expectationHandlers } from './handlers.js';
 import { noteMachineScan } from './latest-scan.js';
 import { openMachineAccess } from './machine-access.js';
 import { ExpectationMonitor } from './monitor.js';
 import {
+  type Expectation,
   expectationId,
+  type ExpectationList,
   type ExpectationKind,
   expectationKinds,
   expectationsKind,
-  retiredExpectationsKind,
+  type RetireRequest,
+  retireRequestsKind,
 } from './record.js';
+import { RetireRequests, retireSubject } from './retire-requests.js';
 import { expectationsFile, parseStoredExpectations, type StoredExpectations } from './stored.js';
 
 const settings = {
@@ -50,23 +54,24 @@ export const expectationsFeature: Feature<typeof settings> = {
     const file = context.storage(expectationsFile);
     const own =
       kinds.length === 0 ? null : new OwnExpectations(context, kinds, file, await file.read(parseStoredExpectations));
-    const retirements: Replica = await replicate(context, {
-      kind: retiredExpectationsKind,
-      maySign: (signer) => !context.isRevoked(signer) && isMember(context, signer),
-      onChange: () => own?.retire(retirements),
+    const requests = new RetireRequests((current, isUrgent) => {
+      context.publish(retireRequestsKind, current, { isUrgent });
+      own?.retire(current);
     });
+    context.network.onRecord(retireRequestsKind, (_node, received) => context.guard(() => own?.retire(received)));
     return {
-      handlers: expectationHandlers(context, retirements),
+      handlers: expectationHandlers(context, requests),
       onReadings: (readings, isComplete) => {
-        if (isComplete) own?.monitor.noteFailedUnits(readings);
+        if (isComplete) {
+          own?.monitor.noteFailedUnits(readings);
+          requests.dropExpired(context.clock.now().monotonicMs);
+        }
         if (own?.monitor.isScanDue(context.clock.now().monotonicMs) === true) context.guard(() => own.scan());
       },
       readings: () => own?.monitor.readings(context.clock.now().monotonicMs) ?? [],
       explainCondition: (_rule, { name, attributes: { unit = '' } }) =>
         name.startsWith('starling.systemd.unit_') ? own?.monitor.describePortsOf(unit) : undefined,
-      stop: async () => {
-        await Promise.all([retirements.stop(), own?.stop()]);
-      },
+      stop: () => own?.stop(),
     };
   },
 };
@@ -81,20 +86,7 @@ function observedKinds({ settings: { expectations, probes }, machine: { root } }
   return expectationKinds.filter((kind) => kind !== 'dns' || probes);
 }
 
-/** The members are listed at most once a second, because a replica asks for each of its entries. */
-const membersByContext = new WeakMap<Context, { readonly ids: ReadonlySet<string>; readonly atMs: number }>();
-
-function isMember(context: Context, signer: string): boolean {
-  const { monotonicMs } = context.clock.now();
-  let members = membersByContext.get(context);
-  if (members === undefined || monotonicMs - members.atMs >= 1_000) {
-    members = { ids: new Set([context.self.id, ...context.network.statuses().map(({ id }) => id)]), atMs: monotonicMs };
-    membersByContext.set(context, members);
-  }
-  return members.ids.has(signer);
-}
-
-/** So many requests are remembered as carried out, which is more than the replicated record can hold. */
+/** So many requests are remembered as carried out, which is more than the record of one node can hold. */
 const maxRememberedRetirements = 128;
 
 class OwnExpectations {
@@ -135,11 +127,12 @@ class OwnExpectations {
   }
 
   /** Carries out each request once, so that a port that returns can become expected again. */
-  retire(requests: Replica): void {
+  retire(requests: readonly RetireRequest[]): void {
+    if (requests.length === 0) return;
     const { self, log } = this.#context;
-    const versions = new Map(requests.entries().map(({ key, version }) => [key, `${key} ${version}`]));
+    const bySubject = new Map(requests.map(({ subject, nonce }) => [subject, subject + nonce]));
     for (const id of this.monitor.list().map(expectationId)) {
-      const request = versions.get(retirementKey(self.id, id));
+      const request = bySubject.get(retireSubject(self.id, id));
       if (request === undefined || this.#retirements.includes(request)) continue;
       this.monitor.retire(id);
       this.#retirements = [...this.#retirements, request].slice(-maxRememberedRetirements);
@@ -159,10 +152,25 @@ class OwnExpectations {
   #publishAndSave(isUrgent: boolean): void {
     const expectations = this.monitor.list();
     const text = JSON.stringify(expectations);
-    if (text !== this.#published)
-      this.#context.publish(expectationsKind, { kinds: this.#kinds, expectations, omitted: 0 }, { isUrgent });
+    if (text !== this.#published) this.#context.publish(expectationsKind, this.#fitting(expectations), { isUrgent });
     this.#published = text;
     this.#save();
+  }
+
+  /** Shortens the list on a node whose other records leave little room. */
+  #fitting(expectations: readonly Expectation[]): ExpectationList {
+    const { network, self } = this.#context;
+    const before = network.record(expectationsKind, self.id);
+    const room =
+      roomForYieldingRecords(this.#context) + (before === undefined ? 0 : expectationsKind.encode(before).length);
+    for (let count = expectations.length; ; count = Math.floor(count / 2)) {
+      const list = {
+        kinds: this.#kinds,
+        expectations: expectations.slice(0, count),
+        omitted: expectations.length - count,
+      };
+      if (count === 0 || expectationsKind.encode(list).length <= room) return list;
+    }
   }
 
   #save(): void {

@@ -1,7 +1,6 @@
-/** The record of what a machine is expected to have, and the replicated entries that retire an expectation. */
-import { Reader, truncateText, Writer } from '@starling/gossip/format';
+/** The record of what a machine is expected to have, and the record of requests to retire an expectation. */
+import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
-import { replicatedKind } from '../replicated/entries.js';
 
 /** The position in this list is the number on the wire. */
 export const expectationKinds = ['port', 'mount', 'route', 'dns', 'link'] as const;
@@ -99,13 +98,34 @@ export const expectationsKind: RecordKind<ExpectationList> = {
   decode: decodeList,
 };
 
-export const maxRetirementMs = 7 * 86_400_000;
+/** A request to another node to retire an expectation. Both fields are hexadecimal. */
+export interface RetireRequest {
+  /** A hash of the id of the node and the id of the expectation. */
+  readonly subject: string;
+  /** Random, so that the node can carry out each request once. */
+  readonly nonce: string;
+}
 
-/** The key of an entry is a hash of the ids of a node and of its expectation. The value is empty. */
-export const retiredExpectationsKind = replicatedKind({
-  name: 'retired-expectations',
+export const retireRequestLimits = { count: 48, subjectBytes: 7, nonceBytes: 3 } as const;
+
+export const retireRequestsKind: RecordKind<readonly RetireRequest[]> = {
+  name: 'retire-requests',
   number: 41,
-  summary: 'Requests to a machine to retire an expectation. Any node may repeat the requests of other nodes.',
-  maxLifetimeMs: maxRetirementMs,
-  maxBytes: 6_000,
-});
+  summary: 'Requests that a person made on this node, which ask other nodes to retire an expectation.',
+  maxBytes: 1 + retireRequestLimits.count * (retireRequestLimits.subjectBytes + retireRequestLimits.nonceBytes),
+  examples: [[], [{ subject: '0123456789abcd', nonce: 'c0ffee' }]],
+  encode: (requests) => {
+    const writer = new Writer().u8(requests.length);
+    for (const { subject, nonce } of requests) writer.bytes(fromHex(subject + nonce) ?? new Uint8Array());
+    return writer.finish();
+  },
+  decode: (payload) => {
+    const { count, subjectBytes, nonceBytes } = retireRequestLimits;
+    const reader = new Reader(payload);
+    const requests = Array.from({ length: reader.u8() }, () => ({
+      subject: toHex(reader.bytes(subjectBytes)),
+      nonce: toHex(reader.bytes(nonceBytes)),
+    }));
+    return reader.failed || requests.length > count ? null : requests;
+  },
+};

@@ -6,7 +6,7 @@ import type { RestartLoop } from './unit-watcher.js';
 
 export interface StoredExpectations extends SavedLedger {
   readonly loops: readonly RestartLoop[];
-  /** The requests to retire an expectation that this node has carried out, each as its key and version. */
+  /** The requests to retire an expectation that this node has carried out, each as its subject and nonce. */
   readonly retirements: readonly string[];
 }
 

@@ -1,0 +1,43 @@
+/** The requests to retire an expectation that people have made on this node. They travel in a record of this node. */
+import { createHash, randomBytes } from 'node:crypto';
+import { type RetireRequest, retireRequestLimits } from './record.js';
+
+/** A node that reports gets a request within seconds. An absent node gets the request when it returns. */
+const lifetimesMs = { alive: 5 * 60_000, absent: 7 * 86_400_000 } as const;
+
+export function retireSubject(node: string, expectationId: string): string {
+  const hash = createHash('sha256').update(`${node} ${expectationId}`).digest('hex');
+  return hash.slice(0, 2 * retireRequestLimits.subjectBytes);
+}
+
+export class RetireRequests {
+  readonly #publish: (requests: readonly RetireRequest[], isUrgent: boolean) => void;
+  #requests: readonly (RetireRequest & { readonly untilMs: number })[] = [];
+
+  constructor(publish: (requests: readonly RetireRequest[], isUrgent: boolean) => void) {
+    this.#publish = publish;
+  }
+
+  /** Returns false, and adds nothing, if the record has no room for the requests. */
+  add(subjects: readonly string[], isNodeAlive: boolean, nowMs: number): boolean {
+    const untilMs = nowMs + (isNodeAlive ? lifetimesMs.alive : lifetimesMs.absent);
+    const requests = [
+      ...this.#requests.filter(({ subject }) => !subjects.includes(subject)),
+      ...subjects.map((subject) => ({
+        subject,
+        nonce: randomBytes(retireRequestLimits.nonceBytes).toString('hex'),
+        untilMs,
+      })),
+    ];
+    if (requests.length > retireRequestLimits.count) return false;
+    this.#requests = requests;
+    this.#publish(requests, true);
+    return true;
+  }
+
+  dropExpired(nowMs: number): void {
+    if (this.#requests.every(({ untilMs }) => untilMs > nowMs)) return;
+    this.#requests = this.#requests.filter(({ untilMs }) => untilMs > nowMs);
+    this.#publish(this.#requests, false);
+  }
+}
