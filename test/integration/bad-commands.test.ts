@@ -1,10 +1,11 @@
 /** Mistakes on the command line: one message and an exit code, but no stack trace. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { freePorts } from '../../services/cli/src/cluster/free-ports.js';
 
 const root = join(import.meta.dirname, '..', '..');
 type Changes = Readonly<Record<string, string>>;
@@ -48,6 +49,7 @@ describe('A command', () => {
       '--sample-interval: "banana" is not a duration',
     ],
     ['with quotes around a value', ['status', '--url', '"http://127.0.0.1:80"'], 2, '--url: the quotes in'],
+    ['with a rules file that does not exist', ['cluster', '--rules', 'no.json'], 2, 'no.json does not exist'],
     ['with an unknown option', ['cluster', '--size', '3'], 2, '--size'],
     ['for a cluster that does not run', ['pause', 'node-1'], 1, 'No cluster is running in this folder'],
     [
@@ -93,6 +95,25 @@ describe('A command', () => {
       code: 1,
       output: expect.stringMatching(`Port ${port} is in use.*--port`),
     });
+  });
+
+  it('that starts a cluster shows why its nodes do not start, and ends', async () => {
+    const rules = join(folder, 'rules.json');
+    writeFileSync(rules, ' '.repeat(2 ** 20 + 1));
+    const [port = 0] = await freePorts(1);
+    const args = [starling, 'cluster', '--nodes', '1', '--port', String(port), '--rules', rules];
+    expect(await run(args, { STARLING_TEST_FOLDER: folder })).toEqual({
+      code: 1,
+      output: expect.stringContaining('rules.json is larger than the limit of 1 MiB'),
+    });
+  });
+
+  it('whose reader has closed the pipe prints no error', async () => {
+    const child = spawn(process.execPath, [starling, 'help'], { stdio: ['ignore', 'pipe', 'pipe'] });
+    child.stdout.destroy();
+    let errors = '';
+    child.stderr.setEncoding('utf8').on('data', (text: string) => (errors += text));
+    expect([await new Promise((resolve) => child.once('close', resolve)), errors]).toEqual([0, '']);
   });
 
   it('that runs in an old Node.js names the version that is needed', async () => {

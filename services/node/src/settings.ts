@@ -61,7 +61,7 @@ const ownSettings = {
   name: setting(
     'NAME',
     null,
-    readText(/^[\x21-\x7e]{1,63}$/, 'a name of 1 to 63 printable characters without spaces'),
+    readText(/^[\x21-\x7e]{1,63}$/, 'a name of 1 to 63 printable ASCII characters without spaces'),
     'Display name of this node; by default the host name. Need not be unique.',
   ),
   listen: setting(
@@ -189,6 +189,12 @@ const ownSettings = {
     'With `SCRAPE`: names of the metrics to publish, separated by commas. Every node of the network can read them.',
   ),
   scrapeRemote: setting('SCRAPE_REMOTE', 'false', readBoolean, 'With `SCRAPE`: allows exporters on other machines.'),
+  remoteMounts: setting(
+    'REMOTE_MOUNTS',
+    '',
+    readList,
+    'Mount points of NFS, 9p and other remote file systems whose space is measured too, separated by commas, such as `/mnt/c` in WSL.',
+  ),
   collectorsOff: setting(
     'COLLECTORS_OFF',
     '',
@@ -277,6 +283,7 @@ export interface TelemetrySettings {
   /** Prepended to every path of the machine; empty outside of containers. */
   readonly hostRoot: string;
   readonly collectorsOff: readonly string[];
+  readonly remoteMounts: readonly string[];
   /** The path of its socket. */
   readonly mountHelper: string | null;
   readonly userMetrics: {
@@ -371,6 +378,7 @@ export function readSettings(
     telemetry: {
       hostRoot: valid.hostRoot ?? '',
       collectorsOff: valid.collectorsOff,
+      remoteMounts: valid.remoteMounts,
       mountHelper: valid.mountHelper,
       userMetrics: { directory: valid.textfiles, exporters: valid.scrape, selected: valid.scrapeSelect },
     },

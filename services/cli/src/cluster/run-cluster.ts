@@ -1,6 +1,6 @@
 /** `starling cluster`: runs a local cluster until Ctrl+C. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { headlineOf, type NodesResponse, timeOf } from '@starling/contract';
+import { headlineOf, type NodesResponse, printable, timeOf } from '@starling/contract';
 import { commandName } from '../installation.js';
 import { commandExitCodes } from '../usage.js';
 import { clusterPaths } from './cluster-paths.js';
@@ -9,6 +9,8 @@ import { type ClusterOptions, LocalCluster } from './local-cluster.js';
 import { executeCommand } from './run-control.js';
 
 export const maxInitialNodes = 100;
+/** The cluster stops if all its nodes end in this way, because no command can repair their settings. */
+const invalidSettingsExit = 'exit code 78';
 const pollIntervalMs = 1_000;
 /** When to warn that nodes are missing, milliseconds. */
 const slowStartMs = 60_000;
@@ -21,10 +23,25 @@ const signalExitCodes = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const;
 export async function runCluster(options: ClusterOptions): Promise<number> {
   const paths = clusterPaths();
   await requireNoCluster(paths.control);
-  const cluster = await LocalCluster.open(options, paths, (member) =>
-    print(`${member.name} ended unexpectedly (${member.exit}). See ${paths.logOf(member.name)}`),
-  );
   const stopping = new AbortController();
+  const shownReasons = new Set(['']);
+  let exitCode: number = commandExitCodes.done;
+  const cluster: LocalCluster = await LocalCluster.open(options, paths, (member) => {
+    print(`${member.name} ended unexpectedly (${member.exit}). See ${paths.logOf(member.name)}`);
+    // A wrong setting ends all nodes for the same reason.
+    const reason = member.lastWords();
+    if (!shownReasons.has(reason))
+      print(
+        reason
+          .split('\n')
+          .map((line) => `  ${printable(line)}`)
+          .join('\n'),
+      );
+    shownReasons.add(reason);
+    if (!cluster.nodes().every(({ exit }) => exit === invalidSettingsExit)) return;
+    exitCode = commandExitCodes.error;
+    stopping.abort();
+  });
   stopOnSignal(cluster, stopping);
   let closeControl = async () => {};
   try {
@@ -39,7 +56,7 @@ export async function runCluster(options: ClusterOptions): Promise<number> {
     await cluster.stop();
   }
   print('Stopped.');
-  return commandExitCodes.done;
+  return exitCode;
 }
 
 function print(text: string): void {

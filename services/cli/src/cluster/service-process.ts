@@ -1,11 +1,12 @@
 /** A process of the local cluster, a node or the gateway. Its output goes to its own log file. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { CommandError } from '../usage.js';
 
 /** A small young generation saves about a quarter of the memory of a node, at no measurable CPU cost (`npm run bench -- --only idle`). */
 const processFlags = ['--max-semi-space-size=4'];
+const maxTailBytes = 4_096;
 
 export type ServiceProcessState = 'running' | 'paused' | 'stopped' | 'killed' | 'ended';
 
@@ -26,6 +27,8 @@ export class ServiceProcess {
   #run: Run | null = null;
   #state: ServiceProcessState = 'ended';
   #exit = '';
+  /** Size of the log when the last run began. */
+  #logStartBytes = 0;
   readonly #onEnd: (member: ServiceProcess) => void;
 
   /** @param onEnd called when the process ends without having been stopped or killed */
@@ -45,6 +48,22 @@ export class ServiceProcess {
   /** Exit code or signal of the last run. */
   get exit(): string {
     return this.#exit;
+  }
+
+  /** Returns the last lines of the last run that are not JSON. They hold the reason of a failed start. */
+  lastWords(): string {
+    try {
+      const log = openSync(this.program.log, 'r');
+      const tail = Buffer.alloc(maxTailBytes);
+      const position = Math.max(this.#logStartBytes, statSync(this.program.log).size - maxTailBytes);
+      const text = tail.toString('utf8', 0, readSync(log, tail, { position }));
+      closeSync(log);
+      const lines = text.split('\n').filter((line) => !line.endsWith('}'));
+      return lines.join('\n').trim();
+    } catch {
+      // The caller still names the log, which may have been deleted.
+      return '';
+    }
   }
 
   /**
@@ -106,6 +125,7 @@ export class ServiceProcess {
   #spawn(): ChildProcess {
     mkdirSync(dirname(this.program.log), { recursive: true });
     const log = openSync(this.program.log, 'a');
+    this.#logStartBytes = statSync(this.program.log).size;
     try {
       // Settings in the environment of the caller must not affect the nodes.
       const environment = {

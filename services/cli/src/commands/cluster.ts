@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { readSampleInterval } from '@starling/runtime';
 import { maxInitialNodes, runCluster } from '../cluster/run-cluster.js';
@@ -18,13 +19,14 @@ export const cluster = defineCommand({
     seed: { value: 'number', default: '1', help: 'determines which nodes each node contacts first' },
     'sample-interval': { value: 'duration', default: '1s', help: 'how often each node measures itself' },
     rules: { value: 'file', help: 'STARLING_RULES of all nodes' },
-    notify: { value: 'address', help: 'STARLING_NOTIFY of all nodes' },
+    notify: { value: 'address', list: true, help: 'STARLING_NOTIFY of all nodes' },
   },
   run({ nodes, ratio, port, seed, 'sample-interval': sampleInterval, rules, notify = '' }): Promise<number> {
     if (!(Number(ratio) > 0 && Number(ratio) <= 1))
       throw new UsageError(`--ratio takes a number above 0 and at most 1, not "${ratio}".`);
     const parsed = readSampleInterval(sampleInterval);
     if (!parsed.ok) throw new UsageError(`--sample-interval: ${parsed.reason}.`);
+    if (rules !== undefined && !existsSync(rules)) throw new UsageError(`--rules: ${resolve(rules)} does not exist.`);
     return runCluster({
       nodes: readInteger('nodes', nodes, 1, maxInitialNodes),
       ratio: Number(ratio),

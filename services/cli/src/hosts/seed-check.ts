@@ -52,7 +52,11 @@ export function checkSeed({ text, host, port }: SeedTarget, own: ClientCertifica
       const verdict = judgeCertificate(socket, own);
       if (verdict !== null) finish(verdict.state, verdict.text);
     });
-    socket.once('data', ([type]: Buffer) => (type === setupFrame ? finish('accepted', acceptedWords) : fail('')));
+    socket.once('data', (frame: Buffer) => {
+      if (frame[0] === setupFrame) finish('accepted', acceptedWords);
+      else if (frame.includes('revoked')) finish('rejected', revokedWords);
+      else fail('');
+    });
     socket.on('error', ({ code = '' }: NodeJS.ErrnoException) => fail(code));
     socket.once('timeout', () => fail('ETIMEDOUT')).once('close', () => fail(''));
   });
@@ -60,6 +64,7 @@ export function checkSeed({ text, host, port }: SeedTarget, own: ClientCertifica
 
 const rejectedWords =
   'rejects the certificate of this host: it is revoked, or that node has a wrong clock or does not trust its root.';
+const revokedWords = 'says that this host is revoked: run "starling leave", and get a new invitation.';
 const acceptedWords =
   'accepts the certificate, but not the node: its identity may be revoked, or another host uses the same invitation. See the log of that node.';
 

@@ -6,10 +6,13 @@ const refusals: readonly (readonly [RegExp, string])[] = [
     /^closed by the other side: its certificate belongs to another node/,
     'its peers reject it, because its certificate belongs to another node. Give this machine a certificate of its own, or wait until that node has been gone for 10 minutes',
   ],
-  [/^closed by the other side: revoked/, 'its peers reject it, because it was revoked. It needs a new invitation'],
+  [
+    /^closed by the other side: revoked/,
+    'its peers reject it, because it was revoked. To return, it needs "starling leave" and a new invitation',
+  ],
   [/^(closed by the other side: )?wrong cluster/, 'its seeds belong to a network with another name'],
   [
-    /^closed by the other side: (credential |TLS alert |ERR_SSL_)/,
+    /^closed by the other side: (credential |TLS alert |ERR_SSL_|its certificate is not trusted)/,
     'its peers reject its certificate. Compare the root certificates and the clocks',
   ],
   [/^credential /, 'it rejects the certificates of its peers. Compare the root certificates and the clocks'],

@@ -1,6 +1,6 @@
 /** What connections to receivers have in common, over HTTP and over SMTP. */
-import { readFileSync } from 'node:fs';
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
+import { readTextFile } from '@starling/runtime';
 
 export interface TrustOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -12,6 +12,8 @@ export interface TrustOptions {
 export const addressTimeoutMs = 3_000;
 export const untrustedAdvice = 'add the authority of its certificate to the system, or to STARLING_NOTIFY_CA_FILE';
 
+/** A system's bundle has about 250 kB. */
+const maxBundleBytes = 8 * 2 ** 20;
 /** The system's bundle on Debian and Alpine, Red Hat, SUSE and macOS. */
 const systemBundles = [
   '/etc/ssl/certs/ca-certificates.crt',
@@ -30,7 +32,7 @@ export function trustedContext({ environment, authorities }: TrustOptions): Secu
 function firstReadable(paths: readonly (string | undefined)[]): string[] {
   for (const path of paths) {
     try {
-      if (path) return [readFileSync(path, 'utf8')];
+      if (path) return [readTextFile(path, maxBundleBytes)];
     } catch {
       // Each system has only one of these files.
     }

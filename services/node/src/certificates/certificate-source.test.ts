@@ -195,6 +195,9 @@ describe('openFilesSource rejects with advice', () => {
         .toString(),
     );
     await expectCertificateError('is of the type rsa', 'P-256');
+    const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-384' });
+    writeLeaf(leaf, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString());
+    await expectCertificateError('ECDSA on the curve P-384', 'P-256');
     writeLeaf(leaf, leaf);
     await expectCertificateError('tls.key holds no private key');
     rmSync(join(certificateDir, 'tls.key'));

@@ -3,6 +3,7 @@ import { type KeyObject, sign } from 'node:crypto';
 import {
   CertificateError,
   keyIdOf,
+  describeKeyType,
   leafKeyType,
   OpenSslCertificate,
   parseCertificates,
@@ -58,7 +59,7 @@ function signWithLeaf(key: KeyObject, message: Uint8Array): Uint8Array {
       return sign('sha256', message, { key, dsaEncoding: 'ieee-p1363' });
     case null:
       throw new CertificateError(
-        `The key of the certificate is of the type ${key.asymmetricKeyType}; ECDSA on P-256 or Ed25519 is needed.`,
+        `The key of the certificate is of the type ${describeKeyType(key)}; ECDSA on P-256 or Ed25519 is needed.`,
       );
   }
 }

@@ -24,6 +24,8 @@ export interface MachineFiles {
 
 /** For a node in a pod. */
 export interface MountAccess {
+  /** Mount points of remote file systems whose space is measured like that of local ones. */
+  readonly measuredRemotes?: readonly string[];
   /** By default this process asks. */
   readonly ask?: AskMounts | undefined;
   /** The claim of a PersistentVolume; undefined until it is known. */

@@ -80,6 +80,7 @@ export class SourceStates {
     const loggedReason = reason?.replaceAll(/\d+/g, '0');
     if (loggedReason !== logged) {
       if (state === 'failed') this.#log?.warn(`Cannot read ${kind} ${name}: ${reason}`);
+      else if (kind === 'selection') this.#log?.warn(`The selection ${name} matches nothing: ${reason}`);
       else if (state === 'unmeasured') this.#log?.info(`The ${kind} ${name} is not measured: ${reason}`);
       else this.#log?.info(`The ${kind} ${name} can be read again`);
     }

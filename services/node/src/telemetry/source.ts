@@ -1,7 +1,7 @@
 /** A source is whatever yields values and can fail by itself: a collector, a mount, a sensor, a text file, an exporter. */
 import { getSystemErrorMap } from 'node:util';
 
-export type SourceKind = 'collector' | 'mount' | 'sensor' | 'directory' | 'file' | 'exporter';
+export type SourceKind = 'collector' | 'mount' | 'sensor' | 'directory' | 'file' | 'exporter' | 'selection';
 
 /** What one attempt to read a source has shown. */
 export interface SourceReport {

@@ -223,6 +223,17 @@ describe('exporters', () => {
     expect(await open({ exporters: [url], selected: ['orders_total'] }).values()).toEqual({ orders_total: 5 });
   });
 
+  it('name each selection that matches nothing, and log it once', async () => {
+    const url = await startExporter((_, response) => response.end('orders_total 5\nqueue_length 1\n'));
+    const exporters = open({ exporters: [url], selected: ['orders_total', 'queue_lenght', 'node_*'] });
+    for (let round = 0; round < 2; round++) expect(await exporters.values()).toEqual({ orders_total: 5 });
+    expect(exporters.sources().slice(1)).toMatchObject([
+      { name: 'queue_lenght', state: 'unmeasured', reason: 'no exporter has this metric; did you mean queue_length?' },
+      { name: 'node_*', state: 'failed' },
+    ]);
+    expect(lines).toHaveLength(2);
+  });
+
   it('may have a page of 50 MB', async () => {
     const page = `${`other{id="${'0'.repeat(487)}"} 1\n`.repeat(100_000)}orders 7\n`;
     const url = await startExporter((_, response) => response.end(page));

@@ -5,6 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 import { type MetricDefinition, metricId } from '@starling/gossip';
 import type { PrometheusSeries } from './prometheus-text.js';
 import { gauge, type Measurement, rounding } from './reading.js';
+import { ScrapeSelection } from './scrape-selection.js';
 import { sourceId } from './source-states.js';
 import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.js';
 import { type MetricsText, metricsFileReader, readExporter } from './user-sources.js';
@@ -54,9 +55,10 @@ export function userMetricCollector(
   { directory, exporters, selected }: UserMetricSources,
   limits: TimeLimits = sourceLimits,
 ): (closing: AbortSignal) => Promise<UserMetrics> {
+  const selection = new ScrapeSelection(selected);
   const readers = [
     ...(directory === null ? [] : [directoryReader(directory, limits)]),
-    exporterReader([...new Set(exporters)], new Set(selected), limits),
+    exporterReader([...new Set(exporters)], selection, limits),
   ];
   let previous: ReadonlyMap<string, Series> = new Map();
   return async (closing) => {
@@ -72,6 +74,9 @@ export function userMetricCollector(
       await setImmediate();
     }
     previous = current;
+    const scrapes = reports.filter(({ kind }) => kind === 'exporter');
+    const haveAllAnswered = scrapes.every(({ state }) => state === 'ok' || state === 'unmeasured');
+    reports.push(...selection.reports(scrapes.length > 0 && haveAllAnswered));
     const measurements = [...current.values()].flatMap((series) => [...series.values()]);
     return { measurements: [...measurements, { metric: droppedUserSeries, value: 0 }], reports };
   };
@@ -109,7 +114,7 @@ function directoryReader(directory: string, limits: TimeLimits): (closing: Abort
 
 function exporterReader(
   urls: readonly string[],
-  selected: ReadonlySet<string>,
+  selected: ScrapeSelection,
   limits: TimeLimits,
 ): (closing: AbortSignal) => Promise<readonly Source[]> {
   // The query may contain a secret.

@@ -29,7 +29,10 @@ const maxTimerMs = 0x7fffffff;
 
 const packet = Buffer.alloc(transportLimits.payloadBytes);
 
-export interface ConnectionLoopOptions extends Pick<TransportOptions, 'cluster' | 'trustedUntilMs' | 'listener'> {
+export interface ConnectionLoopOptions extends Pick<
+  TransportOptions,
+  'cluster' | 'trustedUntilMs' | 'isRevoked' | 'listener'
+> {
   /** Oldest first. */
   readonly connections: ReadonlyMap<ConnectionId, QuicConnection>;
   readonly count: IncrementCounter;

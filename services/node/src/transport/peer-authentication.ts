@@ -27,11 +27,11 @@ export interface PeerRefusal {
   readonly text: string;
 }
 
-type TrustOptions = Pick<TransportOptions, 'cluster' | 'trustedUntilMs'>;
+type TrustOptions = Pick<TransportOptions, 'cluster' | 'trustedUntilMs' | 'isRevoked'>;
 
 export function authenticatePeer(
   { chain, isResumed, ownLeaf }: FinishedHandshake,
-  { cluster, trustedUntilMs }: TrustOptions,
+  { cluster, trustedUntilMs, isRevoked }: TrustOptions,
 ): Result<AuthenticatedPeer, PeerRefusal> {
   const { refused, untrusted } = transportCloseCodes;
   const refuse = (name: PeerRefusal['name'], code: number, text: string) =>
@@ -40,7 +40,12 @@ export function authenticatePeer(
   if (!peer.ok) return refuse(peer.reason, refused, `certificate refused: ${peer.reason}`);
   if (isResumed) return refuse('resumed', refused, 'resumption is refused');
   const untilMs = trustEndMs(chain, trustedUntilMs);
-  if (untilMs === null) return refuse('untrusted-chain', untrusted, 'its certificate is not trusted here');
+  if (untilMs === null)
+    return refuse(
+      'untrusted-chain',
+      untrusted,
+      isRevoked?.(chain[0]) === true ? 'revoked' : 'its certificate is not trusted here',
+    );
   const maxAgeMs = transportLimits.maxAgeMs * (0.9 + Math.random() * 0.2);
   return {
     ok: true,

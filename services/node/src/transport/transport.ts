@@ -21,6 +21,8 @@ export interface TransportOptions {
    * when the chain leads to no trusted root. Called for each new peer, and again by `recheckTrust`.
    */
   readonly trustedUntilMs: (chain: readonly Uint8Array[]) => number | null;
+  /** Whether an operator has revoked this leaf (DER). It only decides what an untrusted peer is told. */
+  readonly isRevoked?: (leaf: Uint8Array | undefined) => boolean;
   readonly listener: TransportListener;
   /** Numbers the connections, when two transports share a listener. */
   readonly nextId?: () => ConnectionId;

@@ -150,6 +150,7 @@ function securedParts(
             certificates: certificates.current,
             trustedUntilMs: (chain) =>
               revoked.hasLeaf(chain[0]) ? null : certificates.current().roots.trustedUntilMs(chain),
+            isRevoked: (leaf) => revoked.hasLeaf(leaf),
             listener,
           },
           settings.transport,

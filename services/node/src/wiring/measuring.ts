@@ -25,6 +25,7 @@ export function startMeasuring(
 ): Measuring {
   const { hostRoot, userMetrics, collectorsOff, mountHelper } = settings.telemetry;
   const mounts = {
+    measuredRemotes: settings.telemetry.remoteMounts,
     ask: mountHelper === null ? undefined : askMountHelper(mountHelper),
     claimOf: settings.machine === null ? undefined : kubernetesApi?.volumeClaims(() => clock.now().monotonicMs),
   };

@@ -112,3 +112,9 @@ export function leafKeyType(key: KeyObject): 'p256' | 'ed25519' | null {
   if (key.asymmetricKeyType === 'ed25519') return 'ed25519';
   return key.asymmetricKeyType === 'ec' && key.asymmetricKeyDetails?.namedCurve === 'prime256v1' ? 'p256' : null;
 }
+
+/** Names the type of a key for people, with its curve, such as `ECDSA on the curve P-384`. */
+export function describeKeyType({ asymmetricKeyType, asymmetricKeyDetails }: KeyObject): string {
+  const curve = asymmetricKeyDetails?.namedCurve?.replace(/^(?:secp(\d+)r1|prime(\d+)v1)$/, 'P-$1$2');
+  return curve === undefined ? String(asymmetricKeyType) : `ECDSA on the curve ${curve}`;
+}

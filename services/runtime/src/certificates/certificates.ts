@@ -2,7 +2,14 @@
 import { createPublicKey, type X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { checkLeaf, type CredentialRejection, type NodeId, type ValidityPeriod } from '@starling/gossip/format';
-import { leafKeyType, OpenSslCertificate, parseCertificates, parsePrivateKey, sha256 } from './certificate.js';
+import {
+  describeKeyType,
+  leafKeyType,
+  OpenSslCertificate,
+  parseCertificates,
+  parsePrivateKey,
+  sha256,
+} from './certificate.js';
 import { CertificateError, toCertificateError } from './certificate-error.js';
 import type { TrustedRoots } from './trusted-roots.js';
 
@@ -81,7 +88,7 @@ function readLeaf({ leafPem, keyPem, leafName, keyName }: LeafFiles) {
     throw new CertificateError(`${keyName} holds no private key in PEM form that can be used without a passphrase.`);
   if (leafKeyType(key) === null)
     throw new CertificateError(
-      `The key ${keyName} is of the type ${key.asymmetricKeyType}. Issue a leaf with an ECDSA key on P-256, or an Ed25519 key.`,
+      `The key ${keyName} is of the type ${describeKeyType(key)}. Issue a leaf with an ECDSA key on P-256, or an Ed25519 key.`,
     );
   const spki = createPublicKey(key).export({ type: 'spki', format: 'der' });
   const leaf = certificates.find(({ publicKey }) => publicKey.export({ type: 'spki', format: 'der' }).equals(spki));

@@ -1,4 +1,5 @@
 export {
+  describeKeyType,
   keyIdOf,
   leafKeyType,
   OpenSslCertificate,

@@ -151,3 +151,14 @@ it('any number of mounts that hang stop no other, and each is asked once at a ti
   }
   expect(waiting).toBe(1 + 64);
 });
+
+it('measures the space of a remote mount that the user names, and reports a name that is not mounted', async () => {
+  mount('/ ext4', '/share 9p', '/other nfs4');
+  for (const folder of ['share', 'other']) machine.write(`${folder}/file`, '');
+  const mounts = { measuredRemotes: ['/share/', '/gone'] };
+  const telemetry = openTelemetry(machine.root, undefined, '', { mounts });
+  const values = valuesOf(await telemetry.readSlow());
+  expect(values[utilization('/share')]).toBeGreaterThan(0);
+  expect(values).not.toHaveProperty([utilization('/other')]);
+  expect(telemetry.sources().find(({ name }) => name === '/gone')?.reason).toContain('nothing is mounted there');
+});

@@ -11,13 +11,18 @@ import { measureZfsPools } from '../zfs-pools.js';
 const maxFileSystems = 2_048;
 /** Of so many file systems, the utilization is published before the series of users; of fewer, all series. */
 const maxLeading = { utilization: 64, details: 8 } as const;
+const notMountedReason = 'STARLING_REMOTE_MOUNTS names it, but nothing is mounted there';
 
 export const filesystem: Collector = {
   name: 'filesystem',
   description: 'Space, inodes and state of local file systems; whether network and FUSE mounts answer',
   speed: 'slow',
-  open: ({ read, root, mounts: { ask, claimOf = (volume: string): string => volume } = {} }, closing) => {
+  open: (
+    { read, root, mounts: { ask, measuredRemotes = [], claimOf = (volume: string): string => volume } = {} },
+    closing,
+  ) => {
     const prober = new MountProber(root, closing, ask);
+    const wanted = measuredRemotes.map((mountpoint) => mountpoint.replace(/(?<=.)\/+$/, ''));
     let writable: ReadonlySet<string> = new Set();
     return async () => {
       const all = findFileSystems(read);
@@ -26,7 +31,9 @@ export const filesystem: Collector = {
       // What has been read-only all along, such as a system image, is full by design.
       const canFillUp = ({ device, isReadOnly }: Mount) => isReadOnly !== true || writable.has(device);
       const answers = fileSystems.flatMap((fileSystem) =>
-        chooseMount(fileSystem, outcomes).flatMap((answer) => nameVolume(answer, volumeOf(fileSystem.mounts), claimOf)),
+        chooseMount(asLocalIfWanted(fileSystem, wanted), outcomes).flatMap((answer) =>
+          nameVolume(answer, volumeOf(fileSystem.mounts), claimOf),
+        ),
       );
       writable = new Set(answers.flatMap(({ mount }) => (canFillUp(mount) ? [mount.device] : [])));
       const local = answers.filter(({ kind }) => kind !== 'remote');
@@ -36,6 +43,9 @@ export const filesystem: Collector = {
         ...local.flatMap((answer, i) => measurementsOf(answer, i, canFillUp(answer.mount))),
         ...measureZfsPools(local.flatMap(({ mount, outcome: { value } }) => (value ? { mount, space: value } : []))),
         ...answers.flatMap((answer) => reportOf(answer, canFillUp(answer.mount))),
+        ...wanted
+          .filter((name) => !all.some(({ mounts }) => mounts.some(({ mountpoint }) => mountpoint === name)))
+          .map((name): SourceReport => ({ kind: 'mount', name, state: 'failed', reason: notMountedReason })),
       ];
       const reason = `only the first ${maxFileSystems} of ${all.length} file systems are measured`;
       const excess = all.slice(maxFileSystems, maxFileSystems + 1).map(({ mounts }) => mounts[0]?.mountpoint ?? '');
@@ -50,6 +60,11 @@ interface Answer {
   /** In series: the mount point, or the claim of a volume. */
   readonly name: string;
   readonly outcome: Outcome<Space | null>;
+}
+
+function asLocalIfWanted(fileSystem: FileSystem, wanted: readonly string[]): FileSystem {
+  const mounts = fileSystem.mounts.filter(({ mountpoint }) => wanted.includes(mountpoint));
+  return fileSystem.kind === 'remote' && mounts.length > 0 ? { kind: 'local', mounts } : fileSystem;
 }
 
 /** The first mount of the file system that this process can reach. None if only single files are mounted, as in containers. */
@@ -79,7 +94,7 @@ function reportOf({ kind, mount, name, outcome }: Answer, canFillUp: boolean): S
   if (state !== 'ok' || (kind !== 'remote' && canFillUp)) return [report];
   const why =
     kind === 'remote'
-      ? 'it answers; space is only measured on local file systems'
+      ? 'it answers; space is only measured on local file systems, and on those in STARLING_REMOTE_MOUNTS'
       : 'it is read-only, so it cannot fill up';
   return [{ ...report, state: 'unmeasured', reason: why }];
 }
