@@ -7,11 +7,14 @@ const dayMs = 86_400_000;
 const notAfterMs = Date.UTC(2036, 11, 23, 14, 30);
 
 /** The conditions that a node with a certificate for ten years publishes. */
-async function conditionsWith(daysLeft: number): Promise<unknown> {
+async function conditionsWith(daysLeft: number, obstacle: string | null = null): Promise<unknown> {
   let published: unknown = [];
   const feature = await conditionsFeature.start({
     settings: { rules: null },
-    self: { certificate: () => ({ notBeforeMs: notAfterMs - 3_650 * dayMs, notAfterMs }) },
+    self: {
+      certificate: () => ({ notBeforeMs: notAfterMs - 3_650 * dayMs, notAfterMs }),
+      renewalObstacle: () => obstacle,
+    },
     clock: { now: () => ({ monotonicMs: 0, wallMs: notAfterMs - daysLeft * dayMs }) },
     log: { info: () => {}, warn: () => {} },
     guard: () => {},
@@ -27,5 +30,11 @@ it('the warning about a certificate begins 90 days before its end, and names the
   expect(await conditionsWith(91)).toEqual([]);
   expect(await conditionsWith(89)).toMatchObject([
     { severity: 'warning', text: expect.stringMatching(/certificate expires soon.*valid until 2036-12-23 14:30 UTC/) },
+  ]);
+});
+
+it('the warning names cert-manager while the request for a new certificate waits for it', async () => {
+  expect(await conditionsWith(89, 'cert-manager')).toMatchObject([
+    { text: expect.stringMatching(/; cert-manager does not answer the request for a new one; it is valid until/) },
   ]);
 });

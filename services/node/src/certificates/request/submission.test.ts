@@ -206,3 +206,19 @@ it('waits as long as a rejection of the API server asks', async () => {
   const { requests } = fake([new ApiServerError(429, 'too many requests', 20_000), issued]);
   expect((await submit(requests)).reasons.at(-1)).toEqual([20_200, null]);
 });
+
+it.each([
+  [pending, 'cert-manager'],
+  [new ApiServerError(500, 'failed calling webhook "webhook.cert-manager.io": connection refused'), 'cert-manager'],
+  [new ApiServerError(0, 'no answer from the API server'), 'the API server'],
+])('a request that gets %j for a long time waits for %s', async (answer, obstacle) => {
+  const { requests } = fake([...Array<typeof answer>(20).fill(answer), issued]);
+  const obstacles: unknown[] = [];
+  await submitRequest(ask, {
+    requests,
+    sleep: async () => undefined,
+    random: () => 0,
+    onWaiting: (_reason, waitsFor) => obstacles.push(waitsFor),
+  });
+  expect(obstacles).toEqual([obstacle, undefined]);
+});
