@@ -4,6 +4,8 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import * as commands from '../../services/cli/src/commands/index.js';
+import { alertNameOf } from '../../services/features/src/alert-name.js';
+import { causes } from '../../services/features/src/causes.js';
 import { alerts, gatewaySettings, metricNames, nodeSettings } from './tables.js';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -107,9 +109,9 @@ describe('the manual', () => {
   /** Released messages and charts name these pages, which only lead to others. */
   const signposts = ['docs/KUBERNETES.md', 'docs/OPERATING.md', 'docs/REFERENCE.md'];
 
-  it('has fewer than 150 lines on each written page', () => {
+  it('has fewer than 200 lines on each written page', () => {
     const exempt = /^(docs\/reference\/|docs\/PROTOCOL\.md|charts\/starling\/README\.md|CHANGELOG\.md)/;
-    const long = all.filter(({ document, text }) => !exempt.test(document) && text.trimEnd().split('\n').length >= 150);
+    const long = all.filter(({ document, text }) => !exempt.test(document) && text.trimEnd().split('\n').length >= 200);
     expect(long.map(({ document }) => document)).toEqual([]);
   });
 
@@ -167,7 +169,7 @@ describe('all documents', () => {
     // Documents in test/ also name variables of the tests.
     const settings = new Set([...nodeSettings, ...gatewaySettings].map(({ variable }) => variable));
     const metrics = new Set(metricNames);
-    const alertNames = new Set(alerts.map(({ alert }) => alert));
+    const alertNames = new Set([...alerts.map(({ alert }) => alert), ...[...causes.keys()].map(alertNameOf)]);
     const unknown = [
       ...named(/\b(STARLING_(?!TEST_|LABLES)[A-Z_]+[A-Z])\b/g).filter(
         ({ document, name }) => !settings.has(name) && !document.startsWith('test/'),

@@ -156,7 +156,7 @@ const ownSettings = {
     'SAMPLE_INTERVAL',
     null,
     readSampleInterval,
-    'How often this node samples and publishes its metrics. By default every second, and every 15 s while nobody looks and nothing happens (docs/quiet.md). The interval grows if the network would exceed 100 samples per second.',
+    'How often this node samples and publishes its metrics. By default every second, and every 15 s while nobody looks and nothing happens (docs/concepts.md). The interval grows if the network would exceed 100 samples per second.',
   ),
   labels: setting(
     'LABELS',

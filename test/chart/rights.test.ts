@@ -1,0 +1,59 @@
+/** The table of the nodes' rights is generated from the rendered chart, so that it cannot understate them. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { code, page, table } from '../documents/markdown.js';
+import { helmSkipReason, objects, root } from './helm.js';
+
+interface PolicyRule {
+  readonly resources: readonly string[];
+  readonly resourceNames?: readonly string[];
+  readonly verbs: readonly string[];
+}
+
+/** Returns one row for each rule of each role that the chart renders with these values. */
+function rightsWith(...values: string[]): string[][] {
+  const roles = objects(values.flatMap((value) => ['--set', value])).filter(({ kind }) => kind.endsWith('Role'));
+  return roles.flatMap(({ kind, rules }) =>
+    (rules as readonly PolicyRule[]).map(({ resources, resourceNames, verbs }) => [
+      resources.join(', '),
+      resourceNames?.map(code).join(', ') ?? (kind === 'ClusterRole' ? 'all in the cluster' : 'all in the namespace'),
+      verbs.join(', '),
+    ]),
+  );
+}
+
+function rightsPage(): string {
+  const includes = (rows: readonly string[][], row: readonly string[]) => rows.some((other) => `${other}` === `${row}`);
+  const defaults = rightsWith();
+  const switches = [
+    'node.watchMachines=false',
+    'node.machineLabels=false',
+    'node.mountHelper.enabled=false',
+    'certificates.mode=files',
+  ].map((value) => ({ value, rights: rightsWith(value) }));
+  const rows = defaults.map((row) => [
+    ...row,
+    switches.flatMap(({ value, rights }) => (includes(rights, row) ? [] : code(value))).join(', '),
+  ]);
+  const discovery = rightsWith('discovery.endpointSlices.enabled=true', 'node.kind=StatefulSet').filter(
+    (row) => !includes([...defaults, ...rightsWith('node.kind=StatefulSet')], row),
+  );
+  return page(
+    'Rights on Kubernetes',
+    `All pods of the nodes share one service account, so each of them has these rights. The pods of the web UI have no token. The names are those of a release that is called \`starling\`.
+
+${table(['Resource', 'Objects', 'Verbs', 'Removed or narrowed by'], rows)}
+
+\`discovery.endpointSlices.enabled=true\` adds:
+
+${table(['Resource', 'Objects', 'Verbs'], discovery)}`,
+  );
+}
+
+it.skipIf(helmSkipReason !== '')(`the page of rights is what the chart renders${helmSkipReason}`, () => {
+  const path = join(root, 'docs', 'reference', 'kubernetes-rights.md');
+  const current = rightsPage();
+  if (process.env['STARLING_WRITE_DOCUMENTS'] === '1') writeFileSync(path, current);
+  expect(readFileSync(path, 'utf8'), 'run npm run docs, and look at what changed').toBe(current);
+});
