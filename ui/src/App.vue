@@ -21,6 +21,8 @@ import { usePage } from './stores/page.js';
 /** Loaded on demand: vis-network is most of the code of the page. */
 const NetworkGraph = defineAsyncComponent(() => import('./components/NetworkGraph.vue'));
 const MachinePage = defineAsyncComponent(() => import('./components/machine/MachinePage.vue'));
+const IncidentList = defineAsyncComponent(() => import('./components/incident/IncidentList.vue'));
+const IncidentPage = defineAsyncComponent(() => import('./components/incident/IncidentPage.vue'));
 
 const maxDrawnNodes = 3_000;
 
@@ -43,6 +45,7 @@ const isSmall = computed(() => nodeCount.value <= maxOverviewNodes);
 const preferred = computed(() => page.view ?? (isSmall.value ? 'graph' : 'map'));
 const shown = computed(() => (preferred.value === 'graph' && noGraph.value !== null ? 'table' : preferred.value));
 const isOverview = computed(() => shown.value === 'graph' && isSmall.value);
+const isOnSubpage = computed(() => page.node !== null || page.incident !== null);
 const hasMatches = computed(() => network.matches.value.size > 0 || page.search === '');
 
 /** Whether this element uses the keys itself. */
@@ -55,7 +58,7 @@ function isTyping(target: EventTarget | null) {
 
 function closeOne() {
   if (page.helpOpen) page.helpOpen = false;
-  else if (page.node !== null) page.node = null;
+  else if (isOnSubpage.value) page.node = null;
   else page.pastMs = null;
 }
 
@@ -65,7 +68,7 @@ useEventListener(window, 'keydown', (event: KeyboardEvent) => {
   if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target) || event.defaultPrevented) return;
   const keys: Readonly<Record<string, () => void>> = {
     v: () => {
-      if (page.node !== null) return;
+      if (isOnSubpage.value) return;
       const available = viewNames.filter((name) => name !== 'graph' || noGraph.value === null);
       page.show(available[(available.indexOf(shown.value) + 1) % available.length] ?? 'table');
     },
@@ -112,7 +115,15 @@ onErrorCaptured(() => {
     <TopBar />
     <main class="main">
       <StateNotice :has-failed="hasFailed" />
-      <MachinePage v-if="network.view.value !== null && page.node !== null" :key="page.node" :node-id="page.node" />
+      <template v-if="network.newest.value !== null && page.incident !== null">
+        <IncidentList v-if="page.incident === 'all'" />
+        <IncidentPage v-else :id="page.incident" :key="page.incident" />
+      </template>
+      <MachinePage
+        v-else-if="network.view.value !== null && page.node !== null"
+        :key="page.node"
+        :node-id="page.node"
+      />
       <template v-else-if="network.view.value !== null">
         <Headline />
         <AttentionList />
@@ -130,7 +141,7 @@ onErrorCaptured(() => {
         </Notice>
       </template>
     </main>
-    <Timeline v-if="network.newest.value !== null && page.node === null" class="timeline" />
+    <Timeline v-if="network.newest.value !== null && !isOnSubpage" class="timeline" />
     <HelpDialog />
   </div>
 </template>

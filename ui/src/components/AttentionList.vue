@@ -6,6 +6,7 @@ import { formatCount, formatSince } from '../domain/format.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import ChangesBefore from './ChangesBefore.vue';
+import FindingLink from './incident/FindingLink.vue';
 import SeverityIcon from './SeverityIcon.vue';
 import SilenceNote from './SilenceNote.vue';
 
@@ -56,6 +57,12 @@ function open({ key, nodes: [first, ...others] }: AttentionItem) {
             ></span
           >
         </component>
+        <FindingLink
+          v-for="finding in network.findings.value.filter(({ cause }) => cause === item.key).slice(0, 1)"
+          :key="finding.key"
+          :finding="finding"
+          class="advice"
+        />
         <ul v-if="opened === item.key" class="nodes">
           <li v-for="{ id, name } in item.nodes.slice(0, maxNames)" :key="id">
             <button type="button" class="link" @click="page.node = id">{{ name }}</button>
@@ -76,6 +83,14 @@ function open({ key, nodes: [first, ...others] }: AttentionItem) {
   overflow: auto;
   border-bottom: 1px solid var(--border);
   background: var(--surface);
+}
+[data-cause] {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr) auto;
+  align-items: baseline;
+}
+.advice {
+  padding: 6px 16px 6px 0;
 }
 .item {
   display: grid;
@@ -105,6 +120,7 @@ button.item:hover {
   text-align: right;
 }
 .nodes {
+  grid-column: 1 / -1;
   display: flex;
   flex-wrap: wrap;
   gap: 4px 16px;

@@ -5,6 +5,7 @@ import { formatSpan } from '../domain/format.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage, type Theme } from '../stores/page.js';
 import ChoiceMenu from './ChoiceMenu.vue';
+import IncidentLink from './incident/IncidentLink.vue';
 import NodeName from './NodeName.vue';
 import SignIn from './SignIn.vue';
 
@@ -65,6 +66,7 @@ const theme = computed(() => themes[page.theme]);
       </template>
     </div>
     <div class="end">
+      <IncidentLink v-if="network.newest.value !== null" incident="all" class="incidents">Incidents</IncidentLink>
       <span
         class="live-state"
         :class="live.state"
@@ -142,6 +144,12 @@ const theme = computed(() => themes[page.theme]);
   align-items: center;
   gap: 4px;
   margin-left: auto;
+}
+.incidents {
+  margin-right: 12px;
+}
+.incidents:not(:hover) {
+  text-decoration: none;
 }
 .live-state {
   margin-right: 8px;

@@ -28,7 +28,7 @@ it('has the limits and incidents of its own metric, and every absence', () => {
     findingOf(idOf(1), metric, { evidence: { metric, threshold: i + 1 } }),
   );
   const incidents = ['m', 'other', 'memory-used', 'missing'].map((id) => ({
-    ...{ id, key: id, text: '', severity: 'warning' as const, fromMs, untilMs: null },
+    ...{ id, cause: id, key: id, text: '', severity: 'warning' as const, fromMs, untilMs: null },
   }));
   const { thresholds, bands } = contentOf(chart, factsOf([0.5], { findings, incidents }));
   expect([thresholds, bands.map(({ label }) => label)]).toEqual([[1], ['', '', 'missing']]);

@@ -1,5 +1,6 @@
 /** What one chart of a machine draws: its lines, the median of the others, the limits of rules, and incidents as bands. */
 import { type Finding, isTimestamp, unixSecondsOf } from '@starling/contract';
+import { isAbsence } from '@starling/features';
 import { type Chart, explains, metricOf } from './machine-charts.js';
 import { type Series, timesOf, stepValueAt } from './series.js';
 import type { NodeIncident } from './timeline-entries.js';
@@ -52,9 +53,6 @@ export interface ChartFacts {
   readonly incidents: readonly NodeIncident[];
   readonly changes?: readonly PlotTick[];
 }
-
-/** Incidents that explain a gap in every chart. */
-const absences = ['missing', 'silent', 'shut-down', 'zone-unreachable'];
 
 export function contentOf(chart: Chart, facts: ChartFacts): PlotContent {
   const own = chart.lines.map(({ metric }) => facts.series.get(metric));
@@ -113,11 +111,12 @@ export function legendOf(content: PlotContent, cursorMs: number | null): LegendE
 
 function bandsOf(chart: Chart, { period, findings, incidents }: ChartFacts): PlotBand[] {
   return incidents.flatMap((incident) => {
-    const { id, severity, fromMs, untilMs } = incident;
+    const { id, cause, severity, fromMs, untilMs } = incident;
     const toMs = untilMs ?? period.toMs;
     if (toMs < period.fromMs || fromMs > period.toMs) return [];
-    const [cause = ''] = id.split(':');
-    if (absences.includes(cause)) return { fromMs, toMs, colour: '--text-muted', label: cause.replace('-', ' ') };
+    // An absence explains a gap in every chart. A node in a crash loop has values between its crashes.
+    if (isAbsence(incident) && cause !== 'crash-loop')
+      return { fromMs, toMs, colour: '--text-muted', label: cause.replace('-', ' ') };
     if (!explains(chart, findings.find((finding) => finding.id === id) ?? incident)) return [];
     return { fromMs, toMs, colour: severity === 'critical' ? '--failed' : '--suspect', label: '' };
   });

@@ -5,6 +5,7 @@ import { idOf } from './sample-network.fixture.js';
 
 const plain: PageState = {
   node: null,
+  incident: null,
   view: null,
   group: null,
   metric: null,
@@ -24,6 +25,7 @@ it('has an empty query for the default state', () => {
 it('parses what it formatted', () => {
   const state: PageState = {
     node: idOf(1),
+    incident: '3fa2c41d-1798272000',
     view: 'map',
     group: 'zone',
     metric: `system.disk.io{disk.io.direction="${'read'.repeat(100)}"}`,
@@ -39,6 +41,6 @@ it('parses what it formatted', () => {
 });
 
 it('ignores invalid values and limits their length', () => {
-  expect(parseQuery('?node=xyz&view=cube&sort=-colour&at=noon&span=year&range=5m')).toEqual(plain);
+  expect(parseQuery('?node=xyz&incident=../x&view=cube&sort=-colour&at=noon&span=year&range=5m')).toEqual(plain);
   expect(parseQuery(`?search=${'x'.repeat(1_000)}`).search).toHaveLength(200);
 });

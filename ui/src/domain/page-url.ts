@@ -1,4 +1,5 @@
 /** The state of the page in the query of its URL, so that a link shows the same view. */
+import { parseIncidentId } from '@starling/contract';
 import { defaultSort, isSortColumn, type Sort } from './node-rows.js';
 import { type ChartRange, chartRangeNames } from './series.js';
 import { type TimeSpan, timeSpanNames } from './time-axis.js';
@@ -9,6 +10,8 @@ export type ViewName = (typeof viewNames)[number];
 export interface PageState {
   /** Id of the selected node. */
   readonly node: string | null;
+  /** The id of the incident that is shown, or `all` for the list of incidents. It takes precedence over `node`. */
+  readonly incident: string | null;
   /** Null: by the number of nodes. */
   readonly view: ViewName | null;
   /** The label that groups the nodes of the map; null: the most telling one. */
@@ -41,6 +44,7 @@ export function parseQuery(query: string): PageState {
   const column = text('sort').replace(/^-/, '');
   return {
     node: /^[0-9a-f]{64}$/.exec(text('node'))?.[0] ?? null,
+    incident: text('incident') === 'all' || parseIncidentId(text('incident')) !== null ? text('incident') : null,
     view: viewNames.find((name) => name === text('view')) ?? null,
     group: text('group') || null,
     // Not shortened, because ids with attributes are long.
@@ -59,9 +63,9 @@ export function parseQuery(query: string): PageState {
 /** With a leading `?`; empty when everything has its default. */
 export function formatQuery({ pastMs, sort, ...state }: PageState): string {
   const sortText = `${sort.direction === 'descending' ? '-' : ''}${sort.column}`;
-  const { from, view, group, node, metric, search, span, range } = state;
+  const { from, view, group, node, incident, metric, search, span, range } = state;
   const fields = {
-    ...{ from, view, group, node, metric, search, span, range },
+    ...{ from, view, group, node, incident, metric, search, span, range },
     sort: sortText === defaultSort.column ? null : sortText,
     at: pastMs === null ? null : new Date(pastMs).toISOString().replace('.000', ''),
   };

@@ -65,3 +65,16 @@ it('has an event about the network once, although both the stream and the record
   const events = [{ key: 0, atMs: 0, event }];
   expect(withRecorded(events, { events, untilMs: 1 }, () => true)).toEqual(events);
 });
+
+it('has the incidents of a forgotten node once, and those that the node saw before its restart', () => {
+  const seen: Happened[] = [
+    [60, 'failed', 'forgotten'],
+    [70, 'clock', 'a'],
+  ];
+  const recorded: Happened[] = [
+    [10, 'condition', 'a', ['crash-loop']],
+    [59, 'failed', 'forgotten'],
+    [70, 'clock', 'a', ['clock']],
+  ];
+  expect(merged(seen, recorded)).toEqual(['10 condition a', '59 failed forgotten', '70 clock a']);
+});

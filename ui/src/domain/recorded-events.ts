@@ -1,6 +1,7 @@
 /**
  * A node dates what it sees by the moment when it sees it, so one that starts late sees every node join and every old problem
- * begin. The events that nodes recorded about themselves have the true times, and replace those.
+ * begin. The recorded events come from the incident log and the signed histories. They have the true times, and
+ * replace the events of the stream.
  */
 import type { TimelineEvent } from '@starling/contract';
 import type { DatedEvent } from './timeline.js';
@@ -13,7 +14,9 @@ export interface RecordedEvents {
 }
 
 /** The recorded events include those of these types that the node saw, unless they have a better time for them. */
-const presenceTypes: ReadonlySet<TimelineEvent['type']> = new Set(['joined', 'left', 'failed', 'recovered', 'cut-off']);
+const outageTypes: ReadonlySet<TimelineEvent['type']> = new Set(['failed', 'recovered', 'cut-off']);
+/** The findings that the stream reports without their ids. */
+const findingIds: Partial<Record<TimelineEvent['type'], string[]>> = { clock: ['clock'], equivocation: ['key-shared'] };
 /** Between the time that a node records and the time at which another one sees it. */
 const toleranceMs = 60_000;
 
@@ -24,26 +27,29 @@ export function withRecorded(
   isListed: (node: string) => boolean,
 ): readonly DatedEvent[] {
   if (recorded === null) return seen;
-  // The stream has the same events about the network.
-  const ofNodes = recorded.events.filter(({ event }) => event.nodes === undefined);
+  // The stream says more exactly when a node was silent.
+  const events = recorded.events.filter(({ event }) => event.type !== 'suspect');
   /** By node and condition. */
   const periods = new Map<string, { fromMs: number; toMs: number }[]>();
-  for (const { event, atMs } of ofNodes)
+  for (const { event, atMs } of events)
     for (const id of event.conditions ?? []) {
       const known = periods.get(`${event.node} ${id}`) ?? [];
       periods.set(`${event.node} ${id}`, known);
       const last = known.at(-1);
-      if (event.type === 'condition') known.push({ fromMs: atMs, toMs: Number.POSITIVE_INFINITY });
+      if (event.type !== 'recovered') known.push({ fromMs: atMs, toMs: Number.POSITIVE_INFINITY });
       else if (last !== undefined) last.toMs = atMs;
     }
-  const isReplaced = ({ event: { type, node, conditions }, atMs }: DatedEvent): boolean => {
-    if (atMs > recorded.untilMs || node === null || !isListed(node)) return false;
-    if (conditions === undefined) return presenceTypes.has(type);
+  const isReplaced = ({ event, atMs }: DatedEvent): boolean => {
+    const { type, node, conditions = findingIds[type] } = event;
+    if (atMs > recorded.untilMs) return false;
+    // The incident log outlasts a forgotten node, but the record of its stops and starts does not.
+    if (conditions === undefined)
+      return outageTypes.has(type) || ((type === 'joined' || type === 'left') && isListed(node ?? ''));
     return conditions.every((id) =>
       periods
         .get(`${node} ${id}`)
         ?.some(({ fromMs, toMs }) => atMs > fromMs - toleranceMs && atMs < toMs + toleranceMs),
     );
   };
-  return [...ofNodes, ...seen.filter((one) => !isReplaced(one))].sort((a, b) => a.atMs - b.atMs);
+  return [...events, ...seen.filter((one) => !isReplaced(one))].sort((a, b) => a.atMs - b.atMs);
 }

@@ -117,8 +117,9 @@ export function timelineEntries(events: readonly DatedEvent[], ongoing: readonly
 
 /** One problem of one node. */
 export interface NodeIncident extends Pick<TimelineEntry, 'key' | 'severity' | 'text' | 'fromMs' | 'untilMs'> {
-  /** Of the finding. */
+  /** The id and the cause of the finding. */
   readonly id: string;
+  readonly cause: string;
 }
 
 /** The problems of one node, oldest first. `ongoing`: those that it has now. */
@@ -129,8 +130,8 @@ export function incidentsOf(
 ): NodeIncident[] {
   const own = events.filter(({ event }) => event.node === node);
   return [...changesOf(own, ongoing)]
-    .flatMap(({ id, key, severity, text, atMs, untilMs }) =>
-      id === undefined ? [] : { id, key, severity, text, fromMs: atMs, untilMs },
+    .flatMap(({ id, cause, key, severity, text, atMs, untilMs }) =>
+      id === undefined || cause === null ? [] : { id, cause, key, severity, text, fromMs: atMs, untilMs },
     )
     .sort((a, b) => a.fromMs - b.fromMs);
 }

@@ -47,7 +47,7 @@ export const usePage = defineStore('page', () => {
   const updateUrlSoon = useDebounceFn(() => updateUrl(false), 200);
   watch(state, (now, before) => {
     // The back button returns to the previous node, view or target, not to each letter of a search.
-    const isStep = now.node !== before.node || now.view !== before.view || now.from !== before.from;
+    const isStep = (['node', 'incident', 'view', 'from'] as const).some((key) => now[key] !== before[key]);
     if (isStep) updateUrl(true);
     else void updateUrlSoon();
   });
@@ -74,7 +74,14 @@ export const usePage = defineStore('page', () => {
   }
 
   return {
-    node: field('node'),
+    /** Choosing a node, or all nodes, leaves the page of an incident. */
+    node: computed({
+      get: () => state.value.node,
+      set: (node) => (state.value = { ...state.value, node, incident: null }),
+    }),
+    incident: computed(() => state.value.incident),
+    showIncident: (incident: string) => (state.value = { ...state.value, node: null, incident }),
+    addressOfIncident: (incident: string) => formatQuery({ ...state.value, node: null, incident }),
     metric: field('metric'),
     search: field('search'),
     from: field('from'),
@@ -100,7 +107,7 @@ export const usePage = defineStore('page', () => {
         sort: { column: 'metric', direction: 'descending' },
       }),
     /** A link to the page of a node, or to all nodes. */
-    addressOf: (node: string | null) => formatQuery({ ...state.value, node }) || '.',
+    addressOf: (node: string | null) => formatQuery({ ...state.value, node, incident: null }) || '.',
     /** A link to what the page shows. */
     address: () => new URL(path(), location.href).href,
     theme,

@@ -52,7 +52,7 @@ describe('a doubtful rule', () => {
   ] as const)('leaves the default %s in force with %j', (name, change, doubt) => {
     const { rules, doubts } = read({ [name]: change });
     expect(doubts).toEqual([expect.stringContaining(doubt)]);
-    expect(rules[name]).toMatchObject(defaultRules[name]);
+    expect(rules[name]).toMatchObject(defaultRules[name] as object);
   });
 
   it.each([

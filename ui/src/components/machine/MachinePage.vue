@@ -11,6 +11,7 @@ import { useNetwork } from '../../stores/network.js';
 import { useNodeDetail } from '../../stores/node-detail.js';
 import { usePage } from '../../stores/page.js';
 import ChangesBefore from '../ChangesBefore.vue';
+import FindingLink from '../incident/FindingLink.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 import SilenceNote from '../SilenceNote.vue';
 import StateIcon from '../StateIcon.vue';
@@ -85,6 +86,7 @@ const areDetailsDue = useTimeout(detailsDelayMs);
             >
 
             <SilenceNote :findings="[finding]" />
+            <FindingLink :finding="finding" />
             <button v-if="charts?.has(finding)" type="button" class="link" @click="charts?.show(finding)">
               Show chart
             </button>

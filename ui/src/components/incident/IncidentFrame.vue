@@ -1,0 +1,67 @@
+<script setup lang="ts">
+/** The frame of the incident list and of an incident's page: the way back, the heading, and the state of the request. */
+import { onMounted, useTemplateRef } from 'vue';
+import { usePage } from '../../stores/page.js';
+import IncidentLink from './IncidentLink.vue';
+
+defineProps<{ title: string; error: string | null; isLoading: boolean }>();
+const page = usePage();
+const heading = useTemplateRef<HTMLElement>('heading');
+
+onMounted(() => {
+  scrollTo(0, 0);
+  heading.value?.focus({ preventScroll: true });
+});
+</script>
+
+<template>
+  <article data-testid="incidents">
+    <header class="head">
+      <a :href="page.addressOf(null)" @click.exact.prevent="page.node = null">All nodes</a>
+      <span class="muted" aria-hidden="true">/</span>
+      <template v-if="page.incident !== 'all'">
+        <IncidentLink incident="all">Incidents</IncidentLink>
+        <span class="muted" aria-hidden="true">/</span>
+      </template>
+      <h1 ref="heading" tabindex="-1">{{ title }}</h1>
+    </header>
+    <div class="body">
+      <p v-if="error !== null" role="alert" class="status">
+        {{ error }} Nodes of earlier releases keep no incidents.
+        <a v-if="page.node !== null" :href="page.addressOf(page.node)" @click.exact.prevent="page.node = page.node"
+          >Show the machine</a
+        >
+      </p>
+      <p v-else-if="isLoading" class="muted status">Loading ...</p>
+      <slot />
+    </div>
+  </article>
+</template>
+
+<style scoped>
+.head {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: baseline;
+  gap: 0 8px;
+  padding: 12px 16px;
+  border-bottom: 1px solid var(--border);
+  background: var(--surface);
+  overflow-wrap: anywhere;
+}
+.head a:not(:hover) {
+  text-decoration: none;
+}
+h1 {
+  outline: none;
+  font-size: var(--font-size-large);
+  line-height: 24px;
+}
+.body {
+  max-width: 1100px;
+  padding: 12px 16px 32px;
+}
+.status {
+  padding-bottom: 8px;
+}
+</style>

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest';
+import { chartWindowOf, splitCode } from './incident-text.js';
+
+const hourMs = 3_600_000;
+
+it('the chart of a past incident shows the time before and after it', () => {
+  expect(chartWindowOf(10 * hourMs, 12 * hourMs, 100 * hourMs)).toEqual({ spanMs: 4 * hourMs, endMs: 13 * hourMs });
+});
+
+it('the chart of an open or recent incident reaches the present', () => {
+  expect(chartWindowOf(10 * hourMs, null, 12 * hourMs)).toEqual({ spanMs: 3 * hourMs, endMs: null });
+  expect(chartWindowOf(10 * hourMs, 12 * hourMs, 12.5 * hourMs)).toEqual({ spanMs: 3.5 * hourMs, endMs: null });
+});
+
+it('the commands in advice are marked as code', () => {
+  expect(splitCode('Run `top` now.').filter(({ isCode }) => isCode)).toEqual([{ text: 'top', isCode: true }]);
+});

@@ -1,0 +1,34 @@
+/** The words and the time window in which the web UI shows an incident. */
+import { formatSpan, type IncidentInfo } from '@starling/contract';
+
+const outcomeTexts: Readonly<Record<string, string>> = {
+  open: 'still open',
+  resolved: 'resolved',
+  replaced: 'then another finding took over',
+  removed: 'then the node was removed',
+  unknown: 'the end was not seen',
+};
+
+/** The chart shows at least this much time before and after an incident. */
+const minMarginMs = 10 * 60_000;
+
+/** Such as `30 min 00 s, resolved`. */
+export function describeDuration({ durationSeconds, outcome }: IncidentInfo): string {
+  return `${formatSpan(durationSeconds)}, ${outcomeTexts[outcome] ?? outcome}`;
+}
+
+/** Returns a window that also shows how the machine was before and after. `endMs` is null if the window reaches now. */
+export function chartWindowOf(
+  fromMs: number,
+  untilMs: number | null,
+  nowMs: number,
+): { readonly spanMs: number; readonly endMs: number | null } {
+  const marginMs = Math.max(minMarginMs, ((untilMs ?? nowMs) - fromMs) / 2);
+  const endMs = untilMs === null || untilMs + marginMs >= nowMs ? null : untilMs + marginMs;
+  return { spanMs: (endMs ?? nowMs) - fromMs + marginMs, endMs };
+}
+
+/** Splits advice at its backticks. Every second part is code. */
+export function splitCode(text: string): { readonly text: string; readonly isCode: boolean }[] {
+  return text.split('`').map((part, i) => ({ text: part, isCode: i % 2 === 1 }));
+}
