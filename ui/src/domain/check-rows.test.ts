@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { certificateText, describeStrip, runsOf } from './check-rows.js';
+import { formatSince } from './format.js';
+
+const nowMs = Date.UTC(2027, 0, 10, 12, 10);
+const at = (hour: number, minute: number) => formatSince(Date.UTC(2027, 0, 10, hour, minute), nowMs);
+
+it('a strip is drawn as runs of equal slots', () => {
+  expect(runsOf('001123')).toEqual([
+    { start: 0, length: 2, result: 'none' },
+    { start: 2, length: 2, result: 'passed' },
+    { start: 4, length: 1, result: 'failed' },
+    { start: 5, length: 1, result: 'mixed' },
+  ]);
+});
+
+it.each([
+  ['0000', 'No result yet'],
+  ['0011', `No failure since ${at(11, 30)}`],
+  ['13212', `Failures between ${at(10, 30)} and ${at(11, 30)}, between ${at(12, 0)} and now`],
+])('the strip %s is described in words', (strip, text) => {
+  expect(describeStrip(strip, { slotSeconds: 1_800 }, nowMs)).toBe(text);
+});
+
+it.each([
+  ['2027-01-30T13:00:00Z', 'certificate until 2027-01-30 (20 days)'],
+  ['2027-01-11T13:00:00Z', 'certificate until 2027-01-11 (24 h)'],
+  ['2027-01-09T13:00:00Z', 'certificate expired on 2027-01-09'],
+])('a certificate that ends on %s is described with its date', (notAfter, text) => {
+  expect(certificateText({ notAfter, isExpiring: false }, nowMs)).toBe(text);
+});

@@ -1,0 +1,52 @@
+/** The rows of the list "Services". */
+import type { CheckInfo, ChecksResponse } from '@starling/contract';
+import { formatSince } from './format.js';
+
+/** What each digit of a strip stands for. */
+const slotResults = ['none', 'passed', 'failed', 'mixed'] as const;
+const stateOrder: readonly CheckInfo['state'][] = ['down', 'unknown', 'partial', 'up'];
+const dayMs = 86_400_000;
+
+/** Neighbouring slots with the same result. */
+export interface StripRun {
+  readonly start: number;
+  readonly length: number;
+  readonly result: (typeof slotResults)[number];
+}
+
+/** Checks of one state keep the order of the policy, but an expiring certificate comes first. */
+export function worstChecksFirst(checks: readonly CheckInfo[]): CheckInfo[] {
+  const rank = ({ state, certificate }: CheckInfo): number =>
+    2 * stateOrder.indexOf(state) - Number(certificate?.isExpiring === true);
+  return [...checks].sort((a, b) => rank(a) - rank(b));
+}
+
+export function runsOf(strip: string): StripRun[] {
+  return [...strip.matchAll(/(.)\1*/g)].map(({ 0: run, 1: digit, index }) => ({
+    start: index,
+    length: run.length,
+    result: slotResults[Number(digit)] ?? 'none',
+  }));
+}
+
+/** The strip in words, for a screen reader and a tooltip. */
+export function describeStrip(strip: string, { slotSeconds }: Pick<ChecksResponse, 'slotSeconds'>, nowMs: number): string {
+  const slotMs = 1_000 * slotSeconds;
+  const startOf = (slot: number): number => (Math.floor(nowMs / slotMs) - (strip.length - 1 - slot)) * slotMs;
+  const timeOf = (slot: number): string => (slot === strip.length ? 'now' : formatSince(startOf(slot), nowMs));
+  const failures = [...strip.matchAll(/[23]+/g)].map(({ 0: run, index }) => `${timeOf(index)} and ${timeOf(index + run.length)}`);
+  if (failures.length > 0) return `Failures between ${failures.join(', between ')}`;
+  return strip.includes('1') ? `No failure since ${timeOf(strip.indexOf('1'))}` : 'No result yet';
+}
+
+export function durationText(seconds: number): string {
+  return seconds < 1 ? `${Math.round(seconds * 1_000)} ms` : `${seconds.toFixed(1)} s`;
+}
+
+export function certificateText({ notAfter }: NonNullable<CheckInfo['certificate']>, nowMs: number): string {
+  const leftMs = Date.parse(notAfter) - nowMs;
+  if (leftMs <= 0) return `certificate expired on ${notAfter.slice(0, 10)}`;
+  const days = Math.floor(leftMs / dayMs);
+  const left = days >= 2 ? `${days} days` : `${Math.floor(leftMs / 3_600_000)} h`;
+  return `certificate until ${notAfter.slice(0, 10)} (${left})`;
+}
