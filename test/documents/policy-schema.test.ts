@@ -14,7 +14,10 @@ it('docs/policy.schema.json is what the code generates', () => {
 
 it.each<[object, boolean]>([
   [{ $schema: 'policy.schema.json', rules: null, history: ['queue_length'] }, true],
-  [{ checks: { a: 'dns:a', 'b.1': { url: 'https://a', status: [200, 401], on: { rack: [1, 'b*'] }, each: true } } }, true],
+  [
+    { checks: { a: 'dns:a', 'b.1': { url: 'https://a', status: [200, 401], on: { rack: [1, 'b*'] }, each: true } } },
+    true,
+  ],
   [{ rules: { 'cpu-busy': false, temperature: [{ above: 70 }, { enabled: false, on: { role: 'db' } }] } }, true],
   [{ check: {} }, false],
   [{ checks: { 'my shop': 'http://a' } }, false],
@@ -25,12 +28,19 @@ it.each<[object, boolean]>([
   [{ rules: { 'cpu-busy': { measure: 'median' } } }, false],
 ])('the schema and the reader agree about %j', async (policy, isValid) => {
   const read = await readPolicy(JSON.stringify(policy));
-  expect([contractError(policySchema(), policy) === null, read.ok && read.value.errors.length === 0]).toEqual([isValid, isValid]);
+  expect([contractError(policySchema(), policy) === null, read.ok && read.value.errors.length === 0]).toEqual([
+    isValid,
+    isValid,
+  ]);
 });
 
 it('the schema has every field that a rule can have', async () => {
   const read = await readPolicy('{ "rules": { "cpu-busy": { "unknown": 1 } } }');
-  const fields = /is not one of ([a-z, ]+)/i.exec(read.ok ? read.value.errors.join() : '')?.[1]?.trim().split(', ') ?? [];
+  const fields =
+    /is not one of ([a-z, ]+)/i
+      .exec(read.ok ? read.value.errors.join() : '')?.[1]
+      ?.trim()
+      .split(', ') ?? [];
   expect(fields.length).toBeGreaterThan(8);
   expect(fields.filter((field) => !JSON.stringify(policySchema()).includes(`"${field}":{`))).toEqual([]);
 });

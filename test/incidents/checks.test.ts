@@ -20,12 +20,20 @@ it.skipIf(!canMakeNamespaces || !isInstalled('nginx'))(
     });
     const [dead, hung, wrong] = await Promise.all([81, 82, 83, 84].map((port) => startNginx(fleet.hub, port)));
     const notAfter = new Date(Date.now() - 2 * dayMs);
-    const expired = await fleet.authority.issue([], { ips: [hub], notBefore: new Date(Date.now() - 90 * dayMs), notAfter });
+    const expired = await fleet.authority.issue([], {
+      ips: [hub],
+      notBefore: new Date(Date.now() - 90 * dayMs),
+      notAfter,
+    });
     await startNginx(fleet.hub, 443, expired);
     // Host 6 dies. It probes every check for zone-c, and it runs the service "intranet".
     const victim = fleet.host(6);
     await startNginx(victim.namespace, 80);
-    const check = (url: string) => ({ url, contains: 'ok', on: { name: ['host-1', 'host-2', 'host-4', 'host-5', 'host-6'] } });
+    const check = (url: string) => ({
+      url,
+      contains: 'ok',
+      on: { name: ['host-1', 'host-2', 'host-4', 'host-5', 'host-6'] },
+    });
     await apply({
       checks: {
         dead: check(`http://${hub}:81`),
@@ -36,7 +44,10 @@ it.skipIf(!canMakeNamespaces || !isInstalled('nginx'))(
         old: check(`https://${hub}`),
       },
     });
-    const { checks } = await untilChecks([...Array<string>(5).fill('up from 3 of 3 places'), 'down from 3 of 3 places']);
+    const { checks } = await untilChecks([
+      ...Array<string>(5).fill('up from 3 of 3 places'),
+      'down from 3 of 3 places',
+    ]);
     await fleet.untilMessage(new RegExp(`^old: .*certificate expired on ${notAfter.toISOString().slice(0, 10)}`));
 
     const walledProber = fleet.hosts.find(({ name }) => name === checks[3]?.places[1]?.name);
@@ -52,7 +63,9 @@ it.skipIf(!canMakeNamespaces || !isInstalled('nginx'))(
     await annotate(`The last message came ${Math.round((Date.now() - brokenAtMs) / 1_000)} s after the faults.`);
 
     const sentences = async () => (await fleet.view())?.findings?.map(({ sentence }) => sentence).join('\n');
-    await expect.poll(sentences, { timeout: 60_000 }).toMatch(/^walled: fails only from .*zone-b: no connection within 5s/m);
+    await expect
+      .poll(sentences, { timeout: 60_000 })
+      .toMatch(/^walled: fails only from .*zone-b: no connection within 5s/m);
     await expect.poll(sentences, { timeout: 60_000 }).toMatch(/^intranet: down .*its machine host-6 does not report/m);
     await fleet.finalTexts();
     const announced = fleet.messages.flatMap(({ status, findings }) => findings.map(({ name }) => `${name} ${status}`));

@@ -3,7 +3,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { apiRoutes, type ChecksResponse, compileValidator, type PolicyResponse, type RulesResponse } from '@starling/contract';
+import {
+  apiRoutes,
+  type ChecksResponse,
+  compileValidator,
+  type PolicyResponse,
+  type RulesResponse,
+} from '@starling/contract';
 import { signEntry } from '@starling/features';
 import { packPolicy, policyEntryKey, policyKind } from '@starling/features/policy';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
@@ -70,7 +76,8 @@ beforeAll(async () => {
         },
       ),
     );
-  for (const host of hosts) await vi.waitFor(async () => expect(await get(host, "/v1/self")).toMatchObject({ counts: { alive: 3 } }), poll);
+  for (const host of hosts)
+    await vi.waitFor(async () => expect(await get(host, '/v1/self')).toMatchObject({ counts: { alive: 3 } }), poll);
 });
 
 afterAll(async () => {
@@ -93,12 +100,16 @@ it('a file with an error and a dry run change nothing, and apply reaches the sel
 });
 
 it('three places decide a check, and the API, the terminal and Prometheus show the verdict', async () => {
-  await expect.poll(async () => (await run(['checks', '--url', urlOf(1)])).output, poll).toMatch(/^shop: up from 3 of 3/);
+  await expect
+    .poll(async () => (await run(['checks', '--url', urlOf(1)])).output, poll)
+    .toMatch(/^shop: up from 3 of 3/);
   status = 502;
   await expect.poll(() => sentencesOf('check'), poll).toEqual(['shop: down from 3 of 3 places: HTTP status 502']);
   expect(await run(['checks', 'shop', '--url', urlOf(0)])).toMatchObject({
     codes: [3],
-    output: expect.stringMatching(/^shop: down from 3 of 3 places since .* UTC: HTTP status 502\n.*host-2 +zone-2 +down/s),
+    output: expect.stringMatching(
+      /^shop: down from 3 of 3 places since .* UTC: HTTP status 502\n.*host-2 +zone-2 +down/s,
+    ),
   });
   const answer = await get<ChecksResponse>(hosts[0]!, '/v1/checks');
   expect(compileValidator(apiRoutes.listChecks.response)(answer)).toBe(true);
@@ -115,7 +126,9 @@ it('an older policy, and a policy that another key has signed, are rejected', as
   const draft = { key: policyEntryKey, expiresAtMs: null, value: packPolicy('{}') };
   const post = async (signer: Parameters<typeof signEntry>[2], nowMs: number) => {
     const entry = policyKind.encode([signEntry({ cluster, kind: policyKind }, draft, signer, { nowMs })]);
-    const answer = await fetch(`${urlOf(0)}/v1/policy?entry=${Buffer.from(entry).toString('base64url')}`, { method: 'POST' });
+    const answer = await fetch(`${urlOf(0)}/v1/policy?entry=${Buffer.from(entry).toString('base64url')}`, {
+      method: 'POST',
+    });
     return `${answer.status} ${await answer.text()}`;
   };
   expect(await post(operator.signer(), Date.now() - 3_600_000)).toMatch(/^409 .*it has a newer policy/);

@@ -5,10 +5,10 @@
 import { createHash } from 'node:crypto';
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
 import { onTestFinished, vi } from 'vitest';
-import type { Check } from '../../services/features/src/checks/definition.js';
+import type { ServiceCheck } from '../../services/features/src/checks/definition.js';
 import { checkFindings } from '../../services/features/src/checks/findings.js';
 import { OwnChecks } from '../../services/features/src/checks/own-checks.js';
-import type { ProbeResult } from '../../services/features/src/checks/record.js';
+import type { CheckResult } from '../../services/features/src/checks/record.js';
 import { reportCheck } from '../../services/features/src/checks/report.js';
 import { parseSavedVotes } from '../../services/features/src/checks/saved-votes.js';
 import { type FinderView, finderViewOf, runFinders } from '../../services/features/src/finder.js';
@@ -40,7 +40,7 @@ export class CheckSimulation {
   urgentRecords = 0;
   /** The newest sentence of each finding that would have caused a notification, by the key of the finding. */
   readonly alerts = new Map<string, string>();
-  answer: (host: SimulatedHost, check: Check) => Partial<ProbeResult> = () => ({});
+  answer: (host: SimulatedHost, check: ServiceCheck) => Partial<CheckResult> = () => ({});
   #policy: PolicyInForce | null = null;
   #statuses: NodeStatus[] | null = null;
 
@@ -133,7 +133,9 @@ export class CheckSimulation {
 
   /** The sentences of the findings, with a mark after each non-alerting finding. */
   sentences(asOfChanges: Partial<AsOf> = {}): string[] {
-    return this.findings(asOfChanges).map(({ sentence, isQuiet }) => (isQuiet === true ? `${sentence} (quiet)` : sentence));
+    return this.findings(asOfChanges).map(({ sentence, isQuiet }) =>
+      isQuiet === true ? `${sentence} (quiet)` : sentence,
+    );
   }
 
   report(): ReturnType<typeof reportCheck>[] {
@@ -145,7 +147,10 @@ export class CheckSimulation {
     const host = this.hosts.find(({ checks }) => checks !== null)!;
     this.#statuses = null;
     const asOf = { ...this.#asOf(host), ...asOfChanges };
-    return { observer: host.checks!, view: finderViewOf({ asOf, nodes: this.#currentStatuses(), record: this.#record }) };
+    return {
+      observer: host.checks!,
+      view: finderViewOf({ asOf, nodes: this.#currentStatuses(), record: this.#record }),
+    };
   }
 
   #hostsById: ReadonlyMap<string, SimulatedHost> | undefined;

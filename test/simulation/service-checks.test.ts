@@ -44,15 +44,20 @@ describe('the cost of checks', () => {
 });
 
 describe('a majority decides', () => {
-  it.each([0, 20, 40, 45])('a hung service is down within 80 s, also if a prober dies with it (after %i s)', async (delay) => {
-    const simulation = await CheckSimulation.start(6, shop);
-    await simulation.advance(delay);
-    simulation.answer = () => ({ outcome: 'response-timeout' });
-    await simulation.kill(simulation.probersOf('shop')[0]!, 'suspect');
-    await simulation.advance(80);
-    expect(simulation.sentences()).toEqual(['shop: down from 2 of 3 places: connected, but no HTTP status within 5s']);
-    expect(simulation.findings()).toMatchObject([{ key: 'network/check:shop', evidence: { phase: 'status' } }]);
-  });
+  it.each([0, 20, 40, 45])(
+    'a hung service is down within 80 s, also if a prober dies with it (after %i s)',
+    async (delay) => {
+      const simulation = await CheckSimulation.start(6, shop);
+      await simulation.advance(delay);
+      simulation.answer = () => ({ outcome: 'response-timeout' });
+      await simulation.kill(simulation.probersOf('shop')[0]!, 'suspect');
+      await simulation.advance(80);
+      expect(simulation.sentences()).toEqual([
+        'shop: down from 2 of 3 places: connected, but no HTTP status within 5s',
+      ]);
+      expect(simulation.findings()).toMatchObject([{ key: 'network/check:shop', evidence: { phase: 'status' } }]);
+    },
+  );
 
   it('a single failed probe is repeated, and changes nothing', async () => {
     const simulation = await CheckSimulation.start(3, shop);
@@ -79,7 +84,9 @@ describe('a majority decides', () => {
         simulation.setRecord(host, votesKind, { atMs: Date.now(), votes: [...votes, ...votes] });
     };
     lie({ ...refused, certificate: { notBeforeMs: Date.now() - 90 * dayMs, notAfterMs: Date.now() + dayMs } });
-    expect(simulation.sentences()).toEqual([`shop: fails only from ${liar?.labels['zone']}: connection refused (quiet)`]);
+    expect(simulation.sentences()).toEqual([
+      `shop: fails only from ${liar?.labels['zone']}: connection refused (quiet)`,
+    ]);
     simulation.answer = () => refused;
     await simulation.advance(80);
     const [truth] = simulation.findings();
@@ -188,7 +195,9 @@ describe('a service on a machine of the network', () => {
   });
 
   it('a check on each selected node blames the node on which it fails', async () => {
-    const simulation = await CheckSimulation.start(6, { nginx: { url: 'http://localhost', each: true, on: { zone: 'zone-a' } } });
+    const simulation = await CheckSimulation.start(6, {
+      nginx: { url: 'http://localhost', each: true, on: { zone: 'zone-a' } },
+    });
     simulation.answer = ({ name }) => (name === 'host-4' ? refused : {});
     await simulation.advance(80);
     expect(simulation.sentences()).toEqual(['host-4: nginx is down: connection refused']);
@@ -210,7 +219,9 @@ describe('certificates', () => {
     simulation.answer = () => ({ certificate: { notBeforeMs: notAfterMs - lifetime * dayMs, notAfterMs } });
     await simulation.advance(80);
     const date = new Date(notAfterMs).toISOString().slice(0, 10);
-    expect(simulation.sentences()).toEqual(isWarning ? [expect.stringContaining(`certificate expires on ${date}`)] : []);
+    expect(simulation.sentences()).toEqual(
+      isWarning ? [expect.stringContaining(`certificate expires on ${date}`)] : [],
+    );
   });
 
   it('a warning outlasts an outage and a restart of all nodes', async () => {
@@ -225,7 +236,10 @@ describe('certificates', () => {
     const causes = () => simulation.findings().map(({ cause }) => cause);
     expect(causes().sort()).toEqual(['check-certificate-expiring', 'check-unknown']);
     await simulation.advance(30);
-    expect(simulation.findings()).toMatchObject([{ cause: 'check-down', since }, { cause: 'check-certificate-expiring' }]);
+    expect(simulation.findings()).toMatchObject([
+      { cause: 'check-down', since },
+      { cause: 'check-certificate-expiring' },
+    ]);
   });
 });
 

@@ -22,7 +22,9 @@ export async function startNginx(namespace: Namespace, port: number, certificate
   const folder = mkdtempSync(join(tmpdir(), 'starling-nginx-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   if (certificate !== undefined) writeLeaf(folder, certificate);
-  const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${folder};`);
+  const temporaryPaths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
+    (name) => `${name}_temp_path ${folder};`,
+  );
   const configuration = `daemon off; master_process off; user root; pid ${folder}/pid; events {}
     http {
       access_log off; ${temporaryPaths.join(' ')}

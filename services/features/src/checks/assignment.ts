@@ -5,16 +5,16 @@ import type { FinderView } from '../finder.js';
 import type { PolicyInForce } from '../policy/policy.js';
 import { policyStatusKind } from '../policy/record.js';
 import { isSelected } from '../policy/selector.js';
-import type { Check } from './definition.js';
+import type { ServiceCheck } from './definition.js';
 
 export const probersPerCheck = 3;
 
 export type Candidate = Pick<NodeStatus, 'id' | 'name' | 'labels'>;
-export type Assignment = ReadonlyMap<Check, readonly NodeId[]>;
+export type Assignment = ReadonlyMap<ServiceCheck, readonly NodeId[]>;
 
 /** Remembers the last assignment, since computing it costs the number of checks times the number of nodes. */
 export class Assigner {
-  #last: { checks: readonly Check[]; candidates: readonly Candidate[]; assignment: Assignment } | null = null;
+  #last: { checks: readonly ServiceCheck[]; candidates: readonly Candidate[]; assignment: Assignment } | null = null;
 
   assign(
     { checks, source }: Pick<PolicyInForce, 'checks' | 'source'>,
@@ -43,7 +43,7 @@ export class Assigner {
  * Rendezvous hashing: the nodes with the highest scores for the name of the check probe it, and a node that joins or leaves
  * moves only its own share. The best node of each zone comes before the second node of any zone.
  */
-export function probersOf(check: Check, candidates: readonly Candidate[]): NodeId[] {
+export function probersOf(check: ServiceCheck, candidates: readonly Candidate[]): NodeId[] {
   const selected = candidates.filter((candidate) => isSelected(check.on, candidate));
   if (check.isOnEachNode) return selected.map(({ id }) => id);
   const seed = hashText(check.name, 0x811c9dc5);
@@ -65,7 +65,7 @@ export function probersOf(check: Check, candidates: readonly Candidate[]): NodeI
   return chosen.map(({ id }) => id);
 }
 
-/** FNV-1a over UTF-16 code units, followed by the final mix of MurmurHash3 (PROTOCOL 4.31). */
+/** FNV-1a over UTF-16 code units, followed by the final mix of MurmurHash3 (PROTOCOL 4.22). */
 function hashText(text: string, seed: number): number {
   let hash = seed;
   for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);

@@ -9,7 +9,7 @@ import { isAllowedAddress } from './address-guard.js';
 
 export const dnsTypes = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'SRV', 'TXT'] as const;
 
-export interface Target {
+export interface CheckTarget {
   readonly protocol: 'http' | 'https' | 'tcp' | 'tls' | 'dns';
   /** A name, or an IP address without brackets. For DNS it is the server, and empty for the resolvers of the prober. */
   readonly host: string;
@@ -19,12 +19,12 @@ export interface Target {
   readonly dnsType?: (typeof dnsTypes)[number];
 }
 
-export interface Check {
+export interface ServiceCheck {
   readonly name: string;
   /** A digest of the name and of everything that decides the result. A vote counts only for this definition. */
   readonly id: number;
   readonly url: string;
-  readonly target: Target;
+  readonly target: CheckTarget;
   /** The HTTP statuses that pass; null for 200 to 299. */
   readonly statuses: readonly number[] | null;
   readonly contains: string | null;
@@ -55,11 +55,17 @@ const checkNamePattern = /^[\p{L}\p{N}][\p{L}\p{N}._-]{0,62}$/u;
 type Fields = ReadonlyMap<string, DocumentNode>;
 
 const maxTextLength = 1_000;
-const defaultPorts: Readonly<Record<Target['protocol'], number>> = { http: 80, https: 443, tls: 443, dns: 53, tcp: 0 };
+const defaultPorts: Readonly<Record<CheckTarget['protocol'], number>> = {
+  http: 80,
+  https: 443,
+  tls: 443,
+  dns: 53,
+  tcp: 0,
+};
 const urlExamples = 'https://shop.example/health, tcp://db-1:5432, tls://mail.example:993 or dns:shop.example';
 
 /** Reads a URL alone, or an object with the fields of `checkFields`. @throws InvalidValue */
-export function readCheck(name: string, node: DocumentNode): Check {
+export function readCheck(name: string, node: DocumentNode): ServiceCheck {
   if (!checkNamePattern.test(name))
     throw new InvalidValue('a name has 1 to 63 letters, digits, dots, hyphens and underscores', node);
   const fields: Fields = node.type === 'object' ? fieldsOf(node) : new Map([['url', node]]);
@@ -93,14 +99,14 @@ export function readCheck(name: string, node: DocumentNode): Check {
   };
 }
 
-export function doubtsAboutCheck({ target, isOnEachNode }: Check): string[] {
+export function doubtsAboutCheck({ target, isOnEachNode }: ServiceCheck): string[] {
   return isLoopbackName(target.host) && !isOnEachNode
     ? [`${target.host} is a different machine for each prober. For a local service, add "each": true`]
     : [];
 }
 
 /** Returns the target of a URL, or what is wrong with the URL. The result never repeats a URL, which may contain a secret. */
-export function parseTarget(text: string): Target | string {
+export function parseTarget(text: string): CheckTarget | string {
   const url = URL.canParse(text) ? new URL(text) : null;
   const protocol = url?.protocol.slice(0, -1) ?? '';
   if (url === null || !isProtocol(protocol) || /\s/.test(text)) return `must be a URL, such as ${urlExamples}`;
@@ -120,7 +126,7 @@ export function parseTarget(text: string): Target | string {
 }
 
 /** Reads `dns:name` and `dns://server/name?type=MX` of RFC 4501, and also `dns://name`. */
-function parseDnsTarget(url: URL, host: string, port: number): Target | string {
+function parseDnsTarget(url: URL, host: string, port: number): CheckTarget | string {
   const path = url.pathname.replace(/^\//, '');
   const server = path === '' ? '' : host;
   const name = path === '' ? host : path;
@@ -131,12 +137,12 @@ function parseDnsTarget(url: URL, host: string, port: number): Target | string {
   return { protocol: 'dns', host: server, port, path: name, dnsType };
 }
 
-function isProtocol(text: string): text is Target['protocol'] {
+function isProtocol(text: string): text is CheckTarget['protocol'] {
   return Object.hasOwn(defaultPorts, text);
 }
 
 /** A field that cannot have an effect is an error, since its author relies on it. */
-function rejectForeignFields(fields: Fields, { protocol }: Target): void {
+function rejectForeignFields(fields: Fields, { protocol }: CheckTarget): void {
   if (protocol.startsWith('http')) return;
   for (const field of protocol === 'dns' ? ['status', 'redirects'] : ['status', 'redirects', 'contains']) {
     const value = fields.get(field);

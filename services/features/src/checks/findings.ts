@@ -4,10 +4,10 @@
  */
 import { formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
-import type { Check } from './definition.js';
+import type { ServiceCheck } from './definition.js';
 import { isUnreached, outcomes } from './outcomes.js';
 import { type CertificateDates, hostedChecksKind, type Vote } from './record.js';
-import { majorityOf, type Place, type Verdict } from './verdicts.js';
+import { majorityOf, type CheckPlace, type CheckVerdict } from './verdicts.js';
 import { describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 
 /** ACME clients renew when a third of the lifetime is left. A fixed number of days would always fire for short lifetimes. */
@@ -16,7 +16,7 @@ const maxExpiringMs = 30 * 86_400_000;
 /** Added to the interval of a check: the time in which the probers notice that a machine has gone or returned. */
 const noticeMs = 90_000;
 
-export function checkFindings(verdicts: readonly Verdict[], view: FinderView): FindingDraft[] {
+export function checkFindings(verdicts: readonly CheckVerdict[], view: FinderView): FindingDraft[] {
   return [
     ...verdicts.flatMap((verdict) =>
       verdict.check.isOnEachNode
@@ -31,12 +31,12 @@ export function isExpiring({ notBeforeMs, notAfterMs }: CertificateDates, nowMs:
   return notAfterMs - nowMs < Math.min(maxExpiringMs, expiringShare * (notAfterMs - notBeforeMs));
 }
 
-function sharedFindings(verdict: Verdict, view: FinderView): FindingDraft[] {
+function sharedFindings(verdict: CheckVerdict, view: FinderView): FindingDraft[] {
   const { check, state, sinceMs, certificate, isFaultOfProbers } = verdict;
   const isWell = state === 'up' && (certificate === null || !isExpiring(certificate, Date.parse(view.asOf.time)));
   if (isWell) return [];
   // With the machine in the subject, a silence for the machine also covers the machine's checks.
-  const machine = machineOf(check, view);
+  const machine = hostingNodeOf(check, view);
   const subject = { type: 'network' as const, name: check.name, nodes: machine === undefined ? [] : [machine.id] };
   const findings = certificateFindings(check, subject, certificate, view);
   if (state === 'up') return findings;
@@ -62,7 +62,11 @@ function sharedFindings(verdict: Verdict, view: FinderView): FindingDraft[] {
 }
 
 /** Findings of a check that the node runs for its own machine. */
-function localFindings(check: Check, { node, state, vote, sinceMs }: Place, view: FinderView): FindingDraft[] {
+function localFindings(
+  check: ServiceCheck,
+  { node, state, vote, sinceMs }: CheckPlace,
+  view: FinderView,
+): FindingDraft[] {
   if (node.state !== 'alive') return [];
   const findings = certificateFindings(check, node.id, vote?.certificate ?? null, view);
   if (state === 'up') return findings;
@@ -90,13 +94,13 @@ function localFindings(check: Check, { node, state, vote, sinceMs }: Place, view
   ];
 }
 
-function evidenceOf({ name, url }: Check, failure: Vote | undefined): Record<string, string> {
+function evidenceOf({ name, url }: ServiceCheck, failure: Vote | undefined): Record<string, string> {
   const phase = failure && outcomes[failure.outcome].phase;
   return { check: name, url, ...(phase && { phase }) };
 }
 
 function certificateFindings(
-  check: Check,
+  check: ServiceCheck,
   subject: FindingDraft['subject'],
   certificate: CertificateDates | null,
   { asOf }: FinderView,
@@ -120,7 +124,7 @@ function certificateFindings(
 }
 
 /** One finding for the probers that fail most of their checks. It alerts only if these probers outvote the others. */
-function proberFindings(verdicts: readonly Verdict[], { nameOf }: FinderView): FindingDraft[] {
+function proberFindings(verdicts: readonly CheckVerdict[], { nameOf }: FinderView): FindingDraft[] {
   const affected = verdicts.filter(({ isFaultOfProbers }) => isFaultOfProbers);
   if (affected.length === 0) return [];
   const failing = affected.flatMap((verdict) => verdict.failing);
@@ -141,7 +145,7 @@ function proberFindings(verdicts: readonly Verdict[], { nameOf }: FinderView): F
 }
 
 /** Returns the one node that runs the service: by `machine` of the check, by the host in the URL, or by the node's own record. */
-export function machineOf(check: Check, { nodes, record }: FinderView): NodeStatus | undefined {
+function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): NodeStatus | undefined {
   const host = (check.machine ?? check.target.host).toLowerCase();
   const isNamed = (given: string | undefined): boolean => {
     const name = given?.toLowerCase() ?? '';
@@ -160,7 +164,7 @@ export function machineOf(check: Check, { nodes, record }: FinderView): NodeStat
  * failure. The finding about the machine sends the message then. A failure that begins long after the machine vanished has
  * another cause: the address may have moved to another machine.
  */
-function explainByMachine({ check, failing }: Verdict, machine: NodeStatus, view: FinderView): string | null {
+function explainByMachine({ check, failing }: CheckVerdict, machine: NodeStatus, view: FinderView): string | null {
   if (!failing.some(({ vote }) => vote !== undefined && isUnreached(vote.outcome))) return null;
   const nowMs = Date.parse(view.asOf.time);
   const firstFailureMs = Math.min(...failing.map(({ sinceMs }) => sinceMs));

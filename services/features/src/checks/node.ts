@@ -21,7 +21,7 @@ import { policyStatusKind } from '../policy/record.js';
 import { isAllowedAddress } from './address-guard.js';
 import { checkFindings } from './findings.js';
 import { OwnChecks } from './own-checks.js';
-import { probe, type ProbeOptions } from './probe.js';
+import { probeCheck, type CheckProbeOptions } from './probe.js';
 import { addCheckMetrics, type OwnVerdict, reportCheck } from './report.js';
 import { resolveHost } from './resolve-host.js';
 import { parseSavedVotes, votesFile } from './saved-votes.js';
@@ -48,7 +48,7 @@ export const checksFeature: Feature<typeof settings> = {
     const file = context.storage(votesFile);
     const checks = new OwnChecks({
       ...context,
-      probe: (check) => probe(check, probeOptions),
+      probe: (check) => probeCheck(check, probeOptions),
       ownAddresses,
       file,
       saved: await file.read(parseSavedVotes),
@@ -82,7 +82,7 @@ export const checksFeature: Feature<typeof settings> = {
 };
 
 /** @throws FeatureStartError */
-function probeOptionsOf({ self, settings: { checksCaFile } }: Context): ProbeOptions {
+function probeOptionsOf({ self, settings: { checksCaFile } }: Context): CheckProbeOptions {
   let authorities: string | undefined;
   try {
     authorities = checksCaFile === null ? undefined : readAuthorities(checksCaFile);

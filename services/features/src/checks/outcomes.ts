@@ -2,7 +2,7 @@
 
 export type Phase = 'dns' | 'connect' | 'tls' | 'status' | 'content';
 
-/** The position of an outcome is its code on the wire (PROTOCOL 4.31). Add new outcomes at the end. */
+/** The position of an outcome is its code on the wire (PROTOCOL 4.22). Add new outcomes at the end. */
 export const outcomes = {
   pending: { phase: null, text: 'no result yet' },
   passed: { phase: null, text: 'passed' },
@@ -29,15 +29,15 @@ export const outcomes = {
   'content-missing': { phase: 'content', text: 'the content lacks "{contains}"' },
 } as const satisfies Readonly<Record<string, { readonly phase: Phase | null; readonly text: string }>>;
 
-export type Outcome = keyof typeof outcomes;
+export type ProbeOutcome = keyof typeof outcomes;
 
-export const outcomeCodes = Object.keys(outcomes) as readonly Outcome[];
+export const outcomeCodes = Object.keys(outcomes) as readonly ProbeOutcome[];
 
-export function isFailure(outcome: Outcome): boolean {
+export function isFailure(outcome: ProbeOutcome): boolean {
   return outcomes[outcome].phase !== null;
 }
 
 /** Returns true if the prober did not reach the target at all, which a fault of the prober or of the machine can explain. */
-export function isUnreached(outcome: Outcome): boolean {
+export function isUnreached(outcome: ProbeOutcome): boolean {
   return outcomes[outcome].phase === 'dns' || outcomes[outcome].phase === 'connect';
 }

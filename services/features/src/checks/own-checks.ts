@@ -6,17 +6,17 @@ import type { FeatureContext, StoredFile } from '../feature.js';
 import type { FinderView } from '../finder.js';
 import type { PolicyInForce } from '../policy/policy.js';
 import { Assigner, type Assignment } from './assignment.js';
-import type { Check } from './definition.js';
-import { type EarlierVote, Prober, type ProberOptions } from './prober.js';
+import type { ServiceCheck } from './definition.js';
+import { type EarlierVote, Prober, type CheckProberOptions } from './prober.js';
 import { hostedChecksKind, votesKind } from './record.js';
 import { formatSavedVotes, type SavedVotes } from './saved-votes.js';
 import { slotMs } from './strip.js';
-import { findVote, type Verdict, verdictsOf } from './verdicts.js';
+import { findVote, type CheckVerdict, verdictsOf } from './verdicts.js';
 
 export interface OwnChecksOptions extends Pick<FeatureContext, 'policy' | 'publish' | 'clock' | 'guard'> {
   readonly self: Pick<FeatureContext['self'], 'id'>;
   readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'record'>;
-  readonly probe: ProberOptions['probe'];
+  readonly probe: CheckProberOptions['probe'];
   /** Returns the IP addresses of this machine, without the loopback addresses. */
   readonly ownAddresses: () => readonly string[];
   readonly file: Pick<StoredFile, 'write'>;
@@ -68,7 +68,7 @@ export class OwnChecks {
     return this.#prober.names;
   }
 
-  verdicts(view: Pick<FinderView, 'asOf' | 'nodes' | 'record'>): Verdict[] {
+  verdicts(view: Pick<FinderView, 'asOf' | 'nodes' | 'record'>): CheckVerdict[] {
     const policy = this.#options.policy();
     return policy === null || policy.checks.length === 0 ? [] : verdictsOf(this.#assigner.assign(policy, view), view);
   }
@@ -123,7 +123,7 @@ export class OwnChecks {
   }
 
   /** Returns the newest vote that this node saved, or that the former prober of this node's zone published. */
-  #earlierVoteOf(check: Check): EarlierVote | undefined {
+  #earlierVoteOf(check: ServiceCheck): EarlierVote | undefined {
     const { saved, network, self } = this.#options;
     const savedVote = saved?.votes[saved.names.indexOf(check.name)];
     const earlier = saved && savedVote ? [{ vote: savedVote, atMs: saved.atMs }] : [];

@@ -7,16 +7,16 @@ import { createSecureContext } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createTestAuthority, type LeafOptions } from '../../../../test/support/authority.js';
 import { validPolicy } from '../policy/policy.fixture.js';
-import { maxBodyBytes, probe, type ProbeOptions } from './probe.js';
-import type { ProbeResult } from './record.js';
+import { maxBodyBytes, probeCheck, type CheckProbeOptions } from './probe.js';
+import type { CheckResult } from './record.js';
 
 const authority = await createTestAuthority();
 const trusted = createSecureContext({ ca: authority.root });
 const dayMs = 86_400_000;
 
-async function run(definition: object, changes: Partial<ProbeOptions> = {}): Promise<ProbeResult> {
+async function run(definition: object, changes: Partial<CheckProbeOptions> = {}): Promise<CheckResult> {
   const [check] = (await validPolicy({ checks: { test: { timeout: '30s', ...definition } } })).checks;
-  return probe(check!, {
+  return probeCheck(check!, {
     userAgent: 'Starling/test',
     secureContext: () => trusted,
     resolveHost: async () => ['127.0.0.1'],

@@ -3,12 +3,12 @@ import { type IncomingMessage, request } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate, type SecureContext, type TLSSocket } from 'node:tls';
 import { formatHostPort } from '@starling/runtime';
-import { type Check, parseTarget, type Target } from './definition.js';
-import type { Outcome } from './outcomes.js';
-import type { CertificateDates, ProbeResult } from './record.js';
+import { type ServiceCheck, parseTarget, type CheckTarget } from './definition.js';
+import type { ProbeOutcome } from './outcomes.js';
+import type { CertificateDates, CheckResult } from './record.js';
 import { createResolver } from './resolve-host.js';
 
-export interface ProbeOptions {
+export interface CheckProbeOptions {
   readonly userAgent: string;
   /** Returns the trusted CAs. Only probes with TLS call this function. */
   readonly secureContext: () => SecureContext;
@@ -28,9 +28,9 @@ const steps = {
   tls: { timeout: 'tls-timeout', error: 'tls-failed' },
   response: { timeout: 'response-timeout', error: 'no-http' },
   content: { timeout: 'content-timeout', error: 'content-cut' },
-} as const satisfies Readonly<Record<string, Record<'timeout' | 'error', Outcome>>>;
+} as const satisfies Readonly<Record<string, Record<'timeout' | 'error', ProbeOutcome>>>;
 
-const outcomesByErrorCode: ReadonlyMap<string, Outcome> = new Map([
+const outcomesByErrorCode: ReadonlyMap<string, ProbeOutcome> = new Map([
   ['dns ENOTFOUND', 'name-unknown'],
   ['dns ENODATA', 'name-unknown'],
   ['dns ETIMEOUT', 'dns-timeout'],
@@ -42,7 +42,7 @@ const outcomesByErrorCode: ReadonlyMap<string, Outcome> = new Map([
   ['connect ENETUNREACH', 'unreachable'],
 ]);
 
-const outcomesByCertificateError: ReadonlyMap<string, Outcome> = new Map([
+const outcomesByCertificateError: ReadonlyMap<string, ProbeOutcome> = new Map([
   ['CERT_HAS_EXPIRED', 'certificate-expired'],
   ['CERT_NOT_YET_VALID', 'certificate-early'],
   ['ERR_TLS_CERT_ALTNAME_INVALID', 'certificate-name'],
@@ -52,24 +52,24 @@ const outcomesByCertificateError: ReadonlyMap<string, Outcome> = new Map([
 const localErrorCodes: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS']);
 
 class ProbeFailure extends Error {
-  readonly outcome: Outcome;
+  readonly outcome: ProbeOutcome;
 
-  constructor(outcome: Outcome) {
+  constructor(outcome: ProbeOutcome) {
     super(outcome);
     this.outcome = outcome;
   }
 }
 
 /** Resolves within the timeout of the check, and never rejects. */
-export function probe(check: Check, options: ProbeOptions): Promise<ProbeResult> {
+export function probeCheck(check: ServiceCheck, options: CheckProbeOptions): Promise<CheckResult> {
   // Loading the CAs takes a while, which must not count as the duration of the first probe.
   if (check.target.protocol === 'https' || check.target.protocol === 'tls') options.secureContext();
   return new Probe(check, options).run();
 }
 
 class Probe {
-  readonly #check: Check;
-  readonly #options: ProbeOptions;
+  readonly #check: ServiceCheck;
+  readonly #options: CheckProbeOptions;
   /** Aborted when the probe ends, which cancels its DNS queries. */
   readonly #end = new AbortController();
   /** A TLS socket closes its TCP socket. Destroying the TCP socket first, in a callback of TLS, crashes Node.js 20. */
@@ -78,15 +78,15 @@ class Probe {
   #status = 0;
   #certificate: CertificateDates | null = null;
 
-  constructor(check: Check, options: ProbeOptions) {
+  constructor(check: ServiceCheck, options: CheckProbeOptions) {
     this.#check = check;
     this.#options = options;
   }
 
-  async run(): Promise<ProbeResult> {
+  async run(): Promise<CheckResult> {
     const startedAtMs = performance.now();
     let timer: NodeJS.Timeout | undefined;
-    const timeout = new Promise<Outcome>((resolve) => {
+    const timeout = new Promise<ProbeOutcome>((resolve) => {
       timer = setTimeout(() => resolve(steps[this.#step].timeout), this.#check.timeoutMs).unref();
     });
     const outcome = await Promise.race([this.#probeTarget().catch((error) => this.#outcomeOf(error)), timeout]);
@@ -97,7 +97,7 @@ class Probe {
     return { outcome, status: this.#status, durationMs, certificate: this.#certificate };
   }
 
-  async #probeTarget(): Promise<Outcome> {
+  async #probeTarget(): Promise<ProbeOutcome> {
     const { target } = this.#check;
     if (target.protocol === 'dns') return this.#queryDns(target);
     if (target.protocol === 'http' || target.protocol === 'https') return this.#get(target);
@@ -105,7 +105,7 @@ class Probe {
     return 'passed';
   }
 
-  #outcomeOf(error: unknown): Outcome {
+  #outcomeOf(error: unknown): ProbeOutcome {
     if (error instanceof ProbeFailure) return error.outcome;
     // A host with several addresses fails with one error for each address.
     const errors = (error instanceof AggregateError ? error.errors : [error]) as NodeJS.ErrnoException[];
@@ -125,7 +125,7 @@ class Probe {
     return allowed;
   }
 
-  async #open({ protocol, host, port }: Target): Promise<Socket> {
+  async #open({ protocol, host, port }: CheckTarget): Promise<Socket> {
     const addresses = await this.#allowedAddressesOf(host);
     this.#step = 'connect';
     const socket = connect({
@@ -172,7 +172,7 @@ class Probe {
     return new Promise((resolve, reject) => socket.once(event, resolve).on('error', reject));
   }
 
-  async #get(firstTarget: Target): Promise<Outcome> {
+  async #get(firstTarget: CheckTarget): Promise<ProbeOutcome> {
     const { statuses, followsRedirects, contains } = this.#check;
     let target = firstTarget;
     for (let redirects = 0; ; redirects++) {
@@ -188,7 +188,7 @@ class Probe {
     }
   }
 
-  async #request(target: Target): Promise<IncomingMessage> {
+  async #request(target: CheckTarget): Promise<IncomingMessage> {
     const socket = await this.#open(target);
     this.#step = 'response';
     const headers = { host: urlOf(target).host, 'user-agent': this.#options.userAgent, accept: '*/*' };
@@ -199,7 +199,7 @@ class Probe {
     });
   }
 
-  async #findInBody(response: IncomingMessage, text: string): Promise<Outcome> {
+  async #findInBody(response: IncomingMessage, text: string): Promise<ProbeOutcome> {
     this.#step = 'content';
     const wanted = Buffer.from(text);
     let window = Buffer.alloc(0);
@@ -214,7 +214,7 @@ class Probe {
     return 'content-missing';
   }
 
-  async #queryDns({ host, port, path: name, dnsType = 'A' }: Target): Promise<Outcome> {
+  async #queryDns({ host, port, path: name, dnsType = 'A' }: CheckTarget): Promise<ProbeOutcome> {
     const servers = host === '' ? [] : await this.#allowedAddressesOf(host);
     const resolver = createResolver(this.#end.signal);
     if (servers.length > 0) resolver.setServers(servers.map((server) => formatHostPort({ host: server, port })));
@@ -234,11 +234,11 @@ function recordContains(record: string | object, wanted: string): boolean {
   return isIP(wanted) === 0 ? text.toLowerCase().includes(wanted.toLowerCase()) : text === wanted.toLowerCase();
 }
 
-function urlOf({ protocol, host, port, path }: Target): URL {
+function urlOf({ protocol, host, port, path }: CheckTarget): URL {
   return new URL(`${protocol}://${formatHostPort({ host, port })}${path}`);
 }
 
-function redirectTargetOf(from: Target, location: string | undefined): Target | null {
+function redirectTargetOf(from: CheckTarget, location: string | undefined): CheckTarget | null {
   const base = urlOf(from).href;
   const target = location !== undefined && URL.canParse(location, base) && parseTarget(new URL(location, base).href);
   return typeof target === 'object' && target.protocol.startsWith('http') ? target : null;
@@ -248,7 +248,11 @@ function redirectTargetOf(from: Target, location: string | undefined): Target | 
  * Returns the dates of the certificate that ends first. Servers often send a cross-signed root that the verification does
  * not use, so only the server's certificate and its issuer count, unless an expired certificate has failed the verification.
  */
-function decisiveDates(leaf: DetailedPeerCertificate, failure: Outcome | null, nowMs: number): CertificateDates | null {
+function decisiveDates(
+  leaf: DetailedPeerCertificate,
+  failure: ProbeOutcome | null,
+  nowMs: number,
+): CertificateDates | null {
   const chain = new Set<DetailedPeerCertificate>();
   for (let next = leaf as typeof leaf | undefined; next && !chain.has(next); next = next.issuerCertificate)
     chain.add(next);

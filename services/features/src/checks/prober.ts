@@ -1,8 +1,8 @@
 /** Runs the checks that are assigned to this node, and keeps its votes. */
 import type { FeatureContext } from '../feature.js';
-import type { Check } from './definition.js';
+import type { ServiceCheck } from './definition.js';
 import { isFailure } from './outcomes.js';
-import type { ProbeResult, Vote, Votes } from './record.js';
+import type { CheckResult, Vote, Votes } from './record.js';
 import { emptyStrip, markStrip, shiftStrip } from './strip.js';
 
 /** A vote from before this node took the check over, with the time of its record. */
@@ -11,15 +11,15 @@ export interface EarlierVote {
   readonly atMs: number;
 }
 
-export interface ProberOptions extends Pick<FeatureContext, 'clock' | 'guard'> {
-  readonly probe: (check: Check) => Promise<ProbeResult>;
-  readonly earlierVoteOf: (check: Check) => EarlierVote | undefined;
+export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'guard'> {
+  readonly probe: (check: ServiceCheck) => Promise<CheckResult>;
+  readonly earlierVoteOf: (check: ServiceCheck) => EarlierVote | undefined;
   /** Called when a vote has a new outcome. `isNews` is false for a first result that passes. */
   readonly onOutcome: (isNews: boolean) => void;
 }
 
 interface Task {
-  check: Check;
+  check: ServiceCheck;
   vote: Vote;
   /** The time that the last slot of the strip includes. */
   stripAtMs: number;
@@ -38,11 +38,11 @@ const staggerMs = 100;
 const maxGapMs = 3_600_000;
 
 export class Prober {
-  readonly #options: ProberOptions;
+  readonly #options: CheckProberOptions;
   /** The key is the name of the check. */
   readonly #tasks = new Map<string, Task>();
 
-  constructor(options: ProberOptions) {
+  constructor(options: CheckProberOptions) {
     this.#options = options;
   }
 
@@ -61,7 +61,7 @@ export class Prober {
   }
 
   /** Starts new and changed checks, and stops the checks that are not listed. Returns true if anything has changed. */
-  setChecks(checks: readonly Check[]): boolean {
+  setChecks(checks: readonly ServiceCheck[]): boolean {
     const previous = new Map(this.#tasks);
     let started = 0;
     this.#tasks.clear();
@@ -90,7 +90,7 @@ export class Prober {
     const { intervalMs, name } = task.check;
     const start = clock.now();
     // An error of the probe itself withdraws the vote, so that the last result does not stay green.
-    let result: ProbeResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
+    let result: CheckResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
     try {
       result = await probe(task.check);
     } finally {
@@ -107,7 +107,7 @@ export class Prober {
     }
   }
 
-  #record(task: Task, result: ProbeResult, startedAtMs: number): void {
+  #record(task: Task, result: CheckResult, startedAtMs: number): void {
     const { wallMs } = this.#options.clock.now();
     const before = task.vote;
     const isFailing = result.outcome === 'pending' ? null : isFailure(result.outcome);
@@ -129,7 +129,7 @@ export class Prober {
   }
 }
 
-function createTask(check: Check, earlier: EarlierVote | undefined, nowMs: number): Task {
+function createTask(check: ServiceCheck, earlier: EarlierVote | undefined, nowMs: number): Task {
   const sameCheck = earlier?.vote.check === check.id ? earlier.vote : undefined;
   const isRecent = earlier !== undefined && Math.abs(nowMs - earlier.atMs) <= maxGapMs;
   const hasResult = sameCheck !== undefined && sameCheck.outcome !== 'pending' && isRecent;

@@ -1,7 +1,7 @@
-/** The votes of one prober, and the checks that target a node's own machine (PROTOCOL 4.31). */
+/** The votes of one prober, and the checks that target a node's own machine (PROTOCOL 4.22). */
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
-import { type Outcome, outcomeCodes } from './outcomes.js';
+import { type ProbeOutcome, outcomeCodes } from './outcomes.js';
 
 export const maxChecks = 100;
 
@@ -11,15 +11,15 @@ export interface CertificateDates {
   readonly notAfterMs: number;
 }
 
-export interface ProbeResult {
-  readonly outcome: Outcome;
+export interface CheckResult {
+  readonly outcome: ProbeOutcome;
   /** The HTTP status, or 0 if there was none. */
   readonly status: number;
   readonly durationMs: number;
   readonly certificate: CertificateDates | null;
 }
 
-export interface Vote extends ProbeResult {
+export interface Vote extends CheckResult {
   /** The `id` of the check. */
   readonly check: number;
   /** When the check began to pass or to fail, by the clock of the prober, in whole seconds. */

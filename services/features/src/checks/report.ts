@@ -5,14 +5,14 @@ import type { FinderView } from '../finder.js';
 import { isExpiring } from './findings.js';
 import { outcomes } from './outcomes.js';
 import { emptyStrip, shiftStrip } from './strip.js';
-import type { Place, Verdict } from './verdicts.js';
+import type { CheckPlace, CheckVerdict } from './verdicts.js';
 import { describePlace, describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 
 /** Maximum number of places of one check in an answer. A check on each node may have thousands. */
 const maxPlaces = 20;
-const placeOrder: readonly Place['state'][] = ['down', 'unknown', 'up'];
+const placeOrder: readonly CheckPlace['state'][] = ['down', 'unknown', 'up'];
 
-export function reportCheck(verdict: Verdict, { asOf, nameOf }: FinderView): CheckInfo {
+export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView): CheckInfo {
   const { check, state, places, sinceMs, certificate } = verdict;
   const nowMs = Date.parse(asOf.time);
   const failure = state === 'unknown' ? undefined : leadingFailureOf(verdict);
@@ -57,8 +57,8 @@ export function reportCheck(verdict: Verdict, { asOf, nameOf }: FinderView): Che
 
 /** A check that this node probes, with this node's own place. */
 export interface OwnVerdict {
-  readonly verdict: Verdict;
-  readonly place: Place;
+  readonly verdict: CheckVerdict;
+  readonly place: CheckPlace;
 }
 
 /** Only the probers export a check, so the number of series does not grow with the network. */
@@ -73,11 +73,11 @@ export function addCheckMetrics(registry: Registry, ownVerdicts: () => readonly 
       );
     addScrapedMetric(registry, { name, help, label: 'check', read });
   };
-  const isUp = (state: Verdict['state']): number | undefined =>
+  const isUp = (state: CheckVerdict['state']): number | undefined =>
     state === 'unknown' ? undefined : Number(state !== 'down');
   add(
     'starling_check_up',
-    'Verdict of the probers on a check that this node probes: 0 if it is down, otherwise 1; absent while it is unknown',
+    'CheckVerdict of the probers on a check that this node probes: 0 if it is down, otherwise 1; absent while it is unknown',
     ({ verdict, place }) => isUp(verdict.check.isOnEachNode ? place.state : verdict.state),
   );
   add('starling_check_probe_success', "This node's own vote on a check: 1 if it passes, 0 if it fails", ({ place }) =>

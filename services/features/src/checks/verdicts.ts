@@ -3,7 +3,7 @@ import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import type { Assignment } from './assignment.js';
-import type { Check } from './definition.js';
+import type { ServiceCheck } from './definition.js';
 import { isFailure, isUnreached } from './outcomes.js';
 import { type CertificateDates, type Vote, type Votes, votesKind } from './record.js';
 
@@ -11,7 +11,7 @@ import { type CertificateDates, type Vote, type Votes, votesKind } from './recor
 export type CheckState = 'up' | 'partial' | 'down' | 'unknown';
 
 /** One prober of one check. */
-export interface Place {
+export interface CheckPlace {
   readonly node: NodeStatus;
   /** `unknown` if the prober has no result yet, or its vote is stale. */
   readonly state: Exclude<CheckState, 'partial'>;
@@ -22,11 +22,11 @@ export interface Place {
   readonly sinceMs: number;
 }
 
-export interface Verdict {
-  readonly check: Check;
+export interface CheckVerdict {
+  readonly check: ServiceCheck;
   readonly state: CheckState;
-  readonly places: readonly Place[];
-  readonly failing: readonly Place[];
+  readonly places: readonly CheckPlace[];
+  readonly failing: readonly CheckPlace[];
   /** When the deciding vote began; null if the state is unknown. */
   readonly sinceMs: number | null;
   /** The certificate that ends first among those that a majority has seen. */
@@ -42,11 +42,14 @@ const minUnreachedHosts = 3;
 
 const votesByCheck = new WeakMap<Votes, ReadonlyMap<number, Vote>>();
 
-export function verdictsOf(assignment: Assignment, view: Pick<FinderView, 'asOf' | 'nodes' | 'record'>): Verdict[] {
+export function verdictsOf(
+  assignment: Assignment,
+  view: Pick<FinderView, 'asOf' | 'nodes' | 'record'>,
+): CheckVerdict[] {
   const nodes = new Map(view.nodes.map((node) => [node.id, node]));
   const nowMs = Date.parse(view.asOf.time);
   const ownOffsetSeconds = nodes.get(view.asOf.node)?.clockOffsetSeconds ?? 0;
-  const placeOf = (check: Check, node: NodeStatus): Place => {
+  const placeOf = (check: ServiceCheck, node: NodeStatus): CheckPlace => {
     const record = view.record(votesKind, node.id);
     const vote = record && findVote(record, check);
     const offsetMs = 1_000 * ((node.clockOffsetSeconds ?? 0) - ownOffsetSeconds);
@@ -73,18 +76,18 @@ export function verdictsOf(assignment: Assignment, view: Pick<FinderView, 'asOf'
   );
 }
 
-export function findVote(record: Votes, { id }: Check): Vote | undefined {
+export function findVote(record: Votes, { id }: ServiceCheck): Vote | undefined {
   const index = votesByCheck.get(record) ?? new Map(record.votes.map((vote) => [vote.check, vote]));
   votesByCheck.set(record, index);
   return index.get(id);
 }
 
-export function majorityOf(places: readonly Place[]): number {
+export function majorityOf(places: readonly CheckPlace[]): number {
   return Math.floor(places.length / 2) + 1;
 }
 
-function decide(check: Check, places: readonly Place[]): Verdict {
-  const inState = (state: Place['state']): Place[] =>
+function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdict {
+  const inState = (state: CheckPlace['state']): CheckPlace[] =>
     places.filter((place) => place.state === state).sort((a, b) => a.sinceMs - b.sinceMs);
   const failing = inState('down');
   const passing = inState('up');
@@ -93,7 +96,7 @@ function decide(check: Check, places: readonly Place[]): Verdict {
   const votesForUp = check.isOnEachNode ? Math.max(1, places.length) : majorityOf(places);
   const certificates = places.flatMap(({ vote }) => vote?.certificate ?? []);
   const certificate = certificates.sort((a, b) => a.notAfterMs - b.notAfterMs)[votesForDown - 1] ?? null;
-  const verdict = (state: CheckState, deciding?: Place): Verdict => ({
+  const verdict = (state: CheckState, deciding?: CheckPlace): CheckVerdict => ({
     check,
     state,
     places,
@@ -108,16 +111,16 @@ function decide(check: Check, places: readonly Place[]): Verdict {
   return failing.length > 0 ? verdict('partial', failing[0]) : verdict('up', passing[votesForUp - 1]);
 }
 
-function hasNotReached({ vote }: Place): boolean {
+function hasNotReached({ vote }: CheckPlace): boolean {
   return vote !== undefined && isUnreached(vote.outcome);
 }
 
-function isReachedElsewhere({ check, places, failing }: Verdict): boolean {
+function isReachedElsewhere({ check, places, failing }: CheckVerdict): boolean {
   return !check.isOnEachNode && failing.length > 0 && places.some(({ state }) => state === 'up');
 }
 
 /** Returns the probers that cannot reach most of their targets, although another prober reaches each of these targets. */
-function blindProbersOf(verdicts: readonly Verdict[]): ReadonlySet<NodeId> {
+function blindProbersOf(verdicts: readonly CheckVerdict[]): ReadonlySet<NodeId> {
   const probers = new Map<NodeId, { checks: number; readonly unreachedHosts: string[] }>();
   for (const verdict of verdicts.filter(({ check }) => !check.isOnEachNode))
     for (const place of verdict.places) {

@@ -3,15 +3,15 @@ import { describeZone, formatTimestamp, listOf, zoneOf } from '@starling/contrac
 import { formatDuration } from '@starling/runtime';
 import type { FinderView } from '../finder.js';
 import { describeSelector } from '../policy/selector.js';
-import type { Check } from './definition.js';
+import type { ServiceCheck } from './definition.js';
 import { outcomes } from './outcomes.js';
 import type { Vote } from './record.js';
-import type { Place, Verdict } from './verdicts.js';
+import type { CheckPlace, CheckVerdict } from './verdicts.js';
 
 type NameOf = FinderView['nameOf'];
 
 /** Such as `connection refused` or `HTTP status 502`. */
-export function describeVote(check: Check, { outcome, status, certificate }: Vote): string {
+export function describeVote(check: ServiceCheck, { outcome, status, certificate }: Vote): string {
   const dateOf = (timeMs: number | undefined): string =>
     timeMs === undefined ? 'an unknown date' : formatTimestamp(timeMs / 1_000);
   const values: Readonly<Record<string, string>> = {
@@ -27,7 +27,7 @@ export function describeVote(check: Check, { outcome, status, certificate }: Vot
 }
 
 /** Returns the vote of the most frequent failure, so that one prober alone does not choose the reason. */
-export function leadingFailureOf({ failing }: Verdict): Vote | undefined {
+export function leadingFailureOf({ failing }: CheckVerdict): Vote | undefined {
   const counts = new Map<string, number>();
   const votes = failing.flatMap(({ vote }) => vote ?? []);
   for (const { outcome } of votes) counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
@@ -35,7 +35,7 @@ export function leadingFailureOf({ failing }: Verdict): Vote | undefined {
 }
 
 /** Names a place by its zone if no other prober of the check is in that zone, and otherwise by its node. */
-export function describePlace({ node }: Place, { check, places }: Verdict, nameOf: NameOf): string {
+export function describePlace({ node }: CheckPlace, { check, places }: CheckVerdict, nameOf: NameOf): string {
   const zone = zoneOf(node.labels);
   if (zone === null || check.isOnEachNode) return nameOf(node.id);
   const isAlone = places.filter((place) => zoneOf(place.node.labels) === zone).length === 1;
@@ -43,7 +43,7 @@ export function describePlace({ node }: Place, { check, places }: Verdict, nameO
 }
 
 /** Such as `down from 3 of 3 places` or `fails only from zone-b`. */
-export function summarizeVerdict(verdict: Verdict, nameOf: NameOf): string {
+export function summarizeVerdict(verdict: CheckVerdict, nameOf: NameOf): string {
   const { check, state, places, failing } = verdict;
   const noun = check.isOnEachNode ? 'node' : 'place';
   const share = (count: number): string => `${count} of ${places.length} ${noun}${places.length === 1 ? '' : 's'}`;

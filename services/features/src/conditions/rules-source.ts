@@ -28,9 +28,9 @@ export class RulesSource {
   #nextPollAtMs = Number.NEGATIVE_INFINITY;
 
   /** @throws FeatureStartError */
-  constructor(path: string | null, log: Pick<Log, 'info'>, base: RuleSet = defaultRuleSet) {
-    this.#base = base;
-    this.#ruleSet = base;
+  constructor(path: string | null, log: Pick<Log, 'info'>, policyRules?: RuleSet) {
+    this.#base = policyRules ?? defaultRuleSet;
+    this.#ruleSet = this.#base;
     this.#path = path;
     this.#log = log;
     if (path === null) return;
@@ -41,7 +41,7 @@ export class RulesSource {
     }
     this.#applyFile(this.#applied);
     // The file may change a rule that the policy has dropped. A new policy must not keep a node from starting.
-    if (this.#error !== null && base === defaultRuleSet)
+    if (this.#error !== null && policyRules === undefined)
       throw new FeatureStartError(`STARLING_RULES, ${path}: ${this.#error}`);
   }
 

@@ -17,7 +17,12 @@ import { policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from 
 const operator = createSigner();
 const checking = (...names: string[]) => `checks:\n${names.map((name) => `  ${name}: http://${name}\n`).join('')}`;
 const signed = (text: string, nowMs: number, signer: EntrySigner = operator): ReplicatedEntry =>
-  signEntry({ cluster: 'starling', kind: policyKind }, { key: policyEntryKey, expiresAtMs: null, value: packPolicy(text) }, signer, { nowMs });
+  signEntry(
+    { cluster: 'starling', kind: policyKind },
+    { key: policyEntryKey, expiresAtMs: null, value: packPolicy(text) },
+    signer,
+    { nowMs },
+  );
 
 function temporaryFile(text: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'starling-policy-'));
@@ -57,10 +62,14 @@ async function start(path: string | null = null) {
     labels,
     policy: () => feature.policy?.(),
     checks: () => feature.policy?.()?.checks.map(({ name }) => name),
-    texts: () => feature.findings?.(finderViewOf({ asOf: network.asOf(), nodes, record: network.record })).map(({ text }) => text),
+    texts: () =>
+      feature.findings?.(finderViewOf({ asOf: network.asOf(), nodes, record: network.record })).map(({ text }) => text),
     describe: () => handlers.getPolicy({ params: {}, query: {} }),
     apply: (entry: ReplicatedEntry, replaces: string) =>
-      handlers.applyPolicy({ params: {}, query: { entry: Buffer.from(policyKind.encode([entry])).toString('base64url'), replaces } }),
+      handlers.applyPolicy({
+        params: {},
+        query: { entry: Buffer.from(policyKind.encode([entry])).toString('base64url'), replaces },
+      }),
     receive: async (entry: ReplicatedEntry) => {
       onRecord('other', [entry]);
       await Promise.all(work);

@@ -1,4 +1,4 @@
-/** The value of the signed entry: the text of the policy with its comments, compressed (PROTOCOL 4.30). */
+/** The value of the signed entry: the text of the policy with its comments, compressed (PROTOCOL 4.21). */
 import { createHash } from 'node:crypto';
 import { brotliCompressSync, brotliDecompressSync } from 'node:zlib';
 

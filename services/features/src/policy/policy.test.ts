@@ -60,7 +60,9 @@ describe('the forms of a file', () => {
   });
 
   it('YAML anchors and merge keys share fields, and the own fields win', async () => {
-    const { checks } = await validPolicy('checks:\n  a: &web { url: "http://a", every: 5s }\n  b: { <<: *web, url: "http://b" }');
+    const { checks } = await validPolicy(
+      'checks:\n  a: &web { url: "http://a", every: 5s }\n  b: { <<: *web, url: "http://b" }',
+    );
     expect(checks[1]).toMatchObject({ url: 'http://b', intervalMs: 5_000 });
   });
 
@@ -114,9 +116,14 @@ describe('errors', () => {
     ['checks:\n  a: { url: "http://a", on: db }', /"on" must give/],
     ['rules:\n  filesystem-ful: { above: 0.8 }', /^rule filesystem-ful: .*did you mean filesystem-full\? \(line 2\)/],
     ['rules:\n  cpu-busy:\n    abov: 0.8', /^rule cpu-busy: "abov" .*\(line 3\)/],
-    ['rules:\n  queue:\n  - { metric: q, above: 1, on: { a: b } }\n  - { above: 2, on: { c: d } }', /"metric" is missing/],
+    [
+      'rules:\n  queue:\n  - { metric: q, above: 1, on: { a: b } }\n  - { above: 2, on: { c: d } }',
+      /"metric" is missing/,
+    ],
     ['history: [a b]', /must list names of metrics/],
-  ])('bad policy %# is rejected with its cause', async (text, expected) => expect(await errorsOf(text)).toMatch(expected));
+  ])('bad policy %# is rejected with its cause', async (text, expected) =>
+    expect(await errorsOf(text)).toMatch(expected),
+  );
 
   it('an unreadable item is skipped, and the other items stay', async () => {
     const read = await readPolicy('checks:\n  a: grpc://a:1\n  b: http://b\nrules:\n  cpu-busy: false\nlater: 1');
@@ -153,7 +160,10 @@ describe('the layers of rules', () => {
     const policy = await validPolicy(text);
     const ruleOf = (name: string, labels = {}) => ruleSetFor(policy, { name, labels }).rules['filesystem-full'];
     expect(ruleOf('web', { role: 'db' })).toMatchObject({ above: 0.85, critical: 0.95 });
-    expect(ruleOf('db', { role: 'db', 'topology.kubernetes.io/zone': 'b' })).toMatchObject({ above: 0.7, critical: 0.95 });
+    expect(ruleOf('db', { role: 'db', 'topology.kubernetes.io/zone': 'b' })).toMatchObject({
+      above: 0.7,
+      critical: 0.95,
+    });
     expect(ruleOf('build-7')).toBeUndefined();
     expect(ruleSetFor(policy, database).rules['cpu-busy']).toBe(defaultRules['cpu-busy']);
   });

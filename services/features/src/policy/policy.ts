@@ -2,7 +2,7 @@
 import type { NodeStatus } from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
 import { formatSize, suggestName } from '@starling/runtime';
-import { type Check, doubtsAboutCheck, readCheck } from '../checks/definition.js';
+import { type ServiceCheck, doubtsAboutCheck, readCheck } from '../checks/definition.js';
 import { maxChecks } from '../checks/record.js';
 import { changeRule, defaultRuleSet, type LineAt, lineFinderOf, type RuleSet } from '../conditions/rules-file.js';
 import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, parseDocument, textOf } from './document.js';
@@ -24,7 +24,7 @@ export interface Policy {
   /** Eight hexadecimal digits that change with the text. */
   readonly version: string;
   readonly rules: readonly RuleChange[];
-  readonly checks: readonly Check[];
+  readonly checks: readonly ServiceCheck[];
   /** Names of the custom metrics that get a long history. */
   readonly history: readonly string[];
   /** The items that were skipped, each with its reason and its line. */
@@ -70,7 +70,7 @@ export function ruleSetFor({ text, rules }: Policy, node: Pick<NodeStatus, 'name
 
 class PolicyReader {
   readonly rules: RuleChange[] = [];
-  readonly checks: Check[] = [];
+  readonly checks: ServiceCheck[] = [];
   readonly history: string[] = [];
   readonly errors: string[] = [];
   readonly doubts: string[] = [];

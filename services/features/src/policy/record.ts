@@ -1,4 +1,4 @@
-/** The signed policy as a replicated entry, and the record in which each node states its policy (PROTOCOL 4.30). */
+/** The signed policy as a replicated entry, and the record in which each node states its policy (PROTOCOL 4.21). */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { replicatedKind } from '../replicated/entries.js';
