@@ -39,6 +39,9 @@ it.skipIf(process.platform !== 'linux')('measures through the helper, and names 
   const measured = async () =>
     (await telemetry.readSlow())
       .filter(({ metric, value }) => metric.name === 'system.filesystem.utilization' && value !== undefined)
-      .map(({ metric }) => metric.attributes['system.filesystem.mountpoint']);
-  await expect.poll(measured, { timeout: 15_000 }).toEqual(['/', 'volume shop/data-postgres-0']);
+      .map(({ metric, identity }) => [metric.attributes['system.filesystem.mountpoint'], identity]);
+  await expect.poll(measured, { timeout: 15_000 }).toEqual([
+    ['/', undefined],
+    ['volume shop/data-postgres-0', 'pvc-1'],
+  ]);
 });

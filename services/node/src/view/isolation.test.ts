@@ -18,3 +18,13 @@ it('a node is cut off if its peers reject it just after its own end has complete
   expect(isCutOffAfter('closed by the other side: its certificate belongs to another node')).toBe(true);
   expect(isCutOffAfter('closed by the other side: shutting down')).toBe(false);
 });
+
+it('a node is cut off while none of its seeds has been in DNS for 90 s', () => {
+  const at = (second: number) => ({ monotonicMs: 1_000 * second, wallMs: 0 });
+  const isolation = new Isolation(at(0));
+  const isCutOff = (second: number, areSeedsUnresolved: boolean) => {
+    isolation.update(0, false, at(second), areSeedsUnresolved);
+    return isolation.cutOffSince !== null;
+  };
+  expect([isCutOff(89, true), isCutOff(90, true), isCutOff(91, false)]).toEqual([false, true, false]);
+});

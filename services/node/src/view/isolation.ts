@@ -3,6 +3,8 @@ import type { EngineEvent, Now } from '@starling/gossip';
 
 /** How long a node may be without peers: it may have just started, or be about to reconnect. */
 export const isolationGraceMs = 10_000;
+/** The name of a new Kubernetes Service may take this long to appear in DNS. */
+const resolutionGraceMs = 90_000;
 
 /**
  * Whether this node is cut off: it has no peers, although it knows of nodes that should be there. A network of one node is
@@ -35,11 +37,17 @@ export class Isolation {
     this.#aloneSince = now;
   }
 
-  /** `isOtherPresent`: whether this node has another one as alive or suspect. Returns whether `cutOffSince` changed. */
-  update(peers: number, isOtherPresent: boolean, now: Now): boolean {
+  /**
+   * Returns whether `cutOffSince` changed.
+   * @param isOtherPresent whether this node has another node as alive or suspect
+   * @param areSeedsUnresolved whether this node has seeds, but no address of any seed
+   */
+  update(peers: number, isOtherPresent: boolean, now: Now, areSeedsUnresolved = false): boolean {
+    const aloneMs = now.monotonicMs - this.#aloneSince.monotonicMs;
+    const hasFailedToJoin = this.#hasDialFailed || (areSeedsUnresolved && aloneMs >= resolutionGraceMs);
     // Before its first connection, a node knows others only by the addresses that it dials.
-    const expectsPeers = isOtherPresent || (!this.#hasHadPeers && this.#hasDialFailed);
-    const isCutOff = peers === 0 && expectsPeers && now.monotonicMs - this.#aloneSince.monotonicMs >= isolationGraceMs;
+    const expectsPeers = isOtherPresent || (!this.#hasHadPeers && hasFailedToJoin);
+    const isCutOff = peers === 0 && expectsPeers && aloneMs >= isolationGraceMs;
     if (isCutOff === (this.#cutOffSince !== null)) return false;
     this.#cutOffSince = isCutOff ? this.#aloneSince : null;
     return true;

@@ -16,6 +16,8 @@ export interface NetworkStateOptions {
   readonly bundlesOf: (id: NodeId) => readonly StoredBundle[];
   /** Null for a connection that the transport has closed. */
   readonly peerStatistics: (connection: ConnectionId) => PeerStatistics | null;
+  /** Whether this node has seeds, but discovery has found no address. */
+  readonly areSeedsUnresolved?: () => boolean;
   /** Why the pod with this uid is absent; null if that is unknown. */
   readonly absenceOf?: (podUid: string) => KnownAbsence | null;
   /** Called when a clock is found wrong, by this many seconds ahead of the others, or correct again (0). */

@@ -196,13 +196,13 @@ export class ViewUpdater {
   }
 
   #updateIsolation(now: Now): void {
-    const { self } = this.#table.options;
+    const { self, areSeedsUnresolved } = this.#table.options;
     const isOtherPresent =
       this.peers.size > 0 ||
       [...this.#table.nodes.values()].some(
         ({ id, state }) => id !== self && (state === 'alive' || state === 'suspect'),
       );
-    if (!this.isolation.update(this.peers.size, isOtherPresent, now)) return;
+    if (!this.isolation.update(this.peers.size, isOtherPresent, now, areSeedsUnresolved?.())) return;
     const name = this.#table.timeline.displayName(self);
     if (this.isolation.cutOffSince === null)
       this.#table.timeline.add('recovered', self, `${name} is no longer cut off.`, now);

@@ -49,6 +49,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     sampleIntervalMs: () => engine.sampleIntervalMs(),
     bundlesOf: (id) => engine.bundlesOf(id),
     peerStatistics: (connection) => driver.transport?.statistics(connection) ?? null,
+    areSeedsUnresolved: () => options.seeds.length > 0 && driver.discovered.size === 0,
     absenceOf: (podUid) => kubernetes?.absenceOf(podUid) ?? null,
     onClockChanged: (node, offsetSeconds) => {
       const clockOwner = node === identity.nodeId ? 'this node' : 'a node';

@@ -40,7 +40,7 @@ export const filesystem: Collector = {
       // Those out of reach take no place among the leading ones.
       local.sort((a, b) => Number(a.outcome.state === 'unmeasured') - Number(b.outcome.state === 'unmeasured'));
       const collected: Collected = [
-        ...local.flatMap((answer, i) => measurementsOf(answer, i, canFillUp(answer.mount))),
+        ...local.flatMap((answer, i) => withIdentity(measurementsOf(answer, i, canFillUp(answer.mount)), answer)),
         ...measureZfsPools(local.flatMap(({ mount, outcome: { value } }) => (value ? { mount, space: value } : []))),
         ...answers.flatMap((answer) => reportOf(answer, canFillUp(answer.mount))),
         ...wanted
@@ -59,6 +59,8 @@ interface Answer {
   readonly mount: Mount;
   /** In series: the mount point, or the claim of a volume. */
   readonly name: string;
+  /** The name of the PersistentVolume, if the file system is one. */
+  readonly volume?: string | null;
   readonly outcome: Outcome<Space | null>;
 }
 
@@ -83,8 +85,13 @@ function chooseMount({ kind, mounts }: FileSystem, outcomes: ReadonlyMap<string,
 /** The mount point of a PersistentVolume changes with its pod, so its claim stands in its place. None until that is known. */
 function nameVolume(answer: Answer, volume: string | null, claimOf: (volume: string) => string | undefined): Answer[] {
   const claim = volume === null ? undefined : claimOf(volume);
-  if (claim !== undefined) return [{ ...answer, name: `volume ${claim}` }];
+  if (claim !== undefined) return [{ ...answer, name: `volume ${claim}`, volume }];
   return volume === null || answer.outcome.state === 'unmeasured' ? [answer] : [];
+}
+
+/** A volume has its own name until the Kubernetes API tells its claim. The identity keeps its conditions across that change. */
+function withIdentity(measurements: Measurement[], { volume }: Answer): Measurement[] {
+  return volume ? measurements.map((measurement) => ({ ...measurement, identity: volume })) : measurements;
 }
 
 function reportOf({ kind, mount, name, outcome }: Answer, canFillUp: boolean): SourceReport[] {
