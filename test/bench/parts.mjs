@@ -7,6 +7,7 @@ export const parts = [
   'idle',
   'telemetry',
   'consumers',
+  'expectations',
   'history',
   'past',
   'page',

@@ -46,7 +46,7 @@ function startNode(name: string): void {
   const { gossip, api } = ports.get(name)!;
   start(
     name,
-    `node --dir ${name} --listen 127.0.0.1:${gossip} --api-listen 127.0.0.1:${api} --metrics-listen 127.0.0.1:0 --probes false`,
+    `node --dir ${name} --listen 127.0.0.1:${gossip} --api-listen 127.0.0.1:${api} --metrics-listen 127.0.0.1:0 --probes false --expectations false`,
   );
 }
 

@@ -5,6 +5,7 @@ import { openGateway } from '@starling/gateway';
 import type { NodeId } from '@starling/gossip';
 import { createLog } from '@starling/runtime';
 import { checkCertificates, TrustedRoots } from '@starling/runtime/certificates';
+import { describeScope } from '../../services/features/src/expectations/scope.js';
 import { type Api, startApi } from '../../services/node/src/api/api.js';
 import { createTestAuthority } from '../support/authority.js';
 import { findingsOfView } from '../support/network-view.js';
@@ -49,6 +50,8 @@ export async function startStandIn({ port = 0, ...options }: StandInOptions): Pr
       onViewed: () => undefined,
       findings: findingsOfView(state),
       handlers: {
+        listExpectations: () => ({ asOf: state.asOf(), nodes: [] }),
+        getScope: () => ({ asOf: state.asOf(), ...describeScope({ lists: [undefined], checks: 0, senders: 1 }) }),
         getNetwork: () => ({ asOf: state.asOf(), nodes: [], zones: [], badLinks: network.badLinks(), findings: [] }),
       },
     });

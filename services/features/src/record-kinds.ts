@@ -5,6 +5,7 @@ export { rulesKind } from './conditions/rules-record.js';
 export { withdrawalsKind } from './conditions/withdrawals.js';
 export { consumersKind } from './consumers/record.js';
 export { containersKind } from './containers/record.js';
+export { expectationsKind, retireRequestsKind } from './expectations/record.js';
 export { incrementKind } from './history/increment.js';
 export { recapKind } from './history/record.js';
 export { machinesKind } from './machines/record.js';

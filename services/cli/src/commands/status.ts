@@ -1,5 +1,6 @@
 /** `starling status`: whether the network is whole, what needs attention, and a table of the nodes. */
 import {
+  apiRoutes,
   compareNames,
   describeGroup,
   type Disagreement,
@@ -20,6 +21,7 @@ import {
   printable,
   printableJson,
   schemas,
+  type ScopeResponse,
   sortFindings,
   stateText,
   tcpReasonTexts,
@@ -62,7 +64,8 @@ export const status = defineCommand({
     else {
       const peers = await fetchFrom<PeersResponse>(gateway, `${paths.peers}${query}`, schemas.peersResponse);
       const rows = all ? answer.nodes.length : maxRows;
-      process.stdout.write(`${formatStatus(answer, findings, rows, disagreement)}${formatTcpPeers(peers)}`);
+      const scope = findings.length === 0 ? await fetchScope(gateway, query) : null;
+      process.stdout.write(`${formatStatus(answer, findings, rows, disagreement, scope)}${formatTcpPeers(peers)}`);
     }
     return findings.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
@@ -77,6 +80,15 @@ async function fetchDisagreement(gateway: string, { counts }: NodesResponse): Pr
     schemas.disagreementResponse,
   ).then(
     ({ disagreement }) => disagreement,
+    () => null,
+  );
+}
+
+/** Returns the line that says what a green answer covers, or null if the node is too old to tell. */
+async function fetchScope(gateway: string, query: string): Promise<string | null> {
+  const { path, response } = apiRoutes.getScope;
+  return fetchFrom<ScopeResponse>(gateway, `${path}${query}`, response).then(
+    ({ text }) => text,
     () => null,
   );
 }
@@ -96,6 +108,7 @@ export function formatStatus(
   findings: readonly Finding[],
   rows: number,
   disagreement: Disagreement | null = null,
+  scope: string | null = null,
 ): string {
   const cutOff = runningElsewhere({ asOf, nodes }, disagreement);
   const agreeing = `${agreement.agreeing} of ${agreement.total} views`;
@@ -112,6 +125,7 @@ export function formatStatus(
   const versions = describeMixedVersions(groupByVersion(nodes));
   return [
     `${headlineOf(nodes, findings, (iso) => timeOf(iso, asOf.time))}\n`,
+    scope === null ? '' : `${printable(scope)}\n`,
     ...(attention.length === 0 ? [] : ['\n', ...attention]),
     `\n${tableOf(sorted.slice(0, rows), cutOff)}`,
     omitted === 0 ? '' : `... and ${omitted} more (--all shows them)\n`,
