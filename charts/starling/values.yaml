@@ -16,6 +16,9 @@ networkName: starling
 # -- DNS domain of the Kubernetes cluster
 clusterDomain: cluster.local
 
+# -- Rules and checks of all nodes, as in docs/policy.md: an object, or the text of a policy file. A change restarts no pod
+policy: {}
+
 image:
   # -- Registry of both images; `global.imageRegistry` overrides it
   registry: localhost
@@ -94,10 +97,18 @@ node:
   labels: {}
   # -- Seeds outside this release: `host:port`. With network policies, also set `networkPolicy.gossipTo`
   extraSeeds: []
-  # -- Public keys of the operators who can revoke nodes, 64 hexadecimal digits each
+  # -- Public keys of the operators who can revoke nodes and sign a policy, 64 hexadecimal digits each
   operatorKeys: []
   # -- Changes to the rules by which a node checks its machine, as in docs/conditions.md
   rules: {}
+  checks:
+    # -- Let the nodes probe the checks of the policy
+    enabled: true
+    caConfigMap:
+      # -- Your ConfigMap with private certificate authorities (PEM) that checks trust
+      name: ""
+      # -- The key in that ConfigMap
+      key: ca.crt
   notify:
     # -- Addresses to which the nodes send notifications: `https://...`, or with a prefix such as `teams:` or `alertmanager:`, as in docs/notifications.md. The chart keeps them in a Secret
     addresses: []

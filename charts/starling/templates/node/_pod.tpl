@@ -199,6 +199,17 @@ of the security context. An installed DaemonSet without such a user stays so, be
 - name: STARLING_RULES
   value: /etc/starling/rules/rules.json
 {{- end }}
+- name: STARLING_POLICY
+  value: /etc/starling/policy/policy
+{{- $checks := default dict .Values.node.checks }}
+{{- if eq (toString $checks.enabled) "false" }}
+- name: STARLING_CHECKS
+  value: "false"
+{{- end }}
+{{- if ($checks.caConfigMap).name }}
+- name: STARLING_CHECKS_CA_FILE
+  value: /etc/starling/checks-ca/{{ default "ca.crt" $checks.caConfigMap.key }}
+{{- end }}
 {{- $notify := .Values.node.notify }}
 {{- if or $notify.addresses $notify.secret.name }}
 - name: STARLING_NOTIFY
@@ -427,6 +438,10 @@ spec:
         {{- if $node.rules }}
         - {name: rules, mountPath: /etc/starling/rules, readOnly: true}
         {{- end }}
+        - {name: policy, mountPath: /etc/starling/policy, readOnly: true}
+        {{- if (($node.checks).caConfigMap).name }}
+        - {name: checks-ca, mountPath: /etc/starling/checks-ca, readOnly: true}
+        {{- end }}
         {{- if $node.notify.headersSecret.name }}
         - {name: notify-headers, mountPath: /etc/starling/notify-headers, readOnly: true}
         {{- end }}
@@ -467,6 +482,12 @@ spec:
     {{- if $node.rules }}
     - name: rules
       configMap: {name: "{{ include "starling.fullname" . }}-rules"}
+    {{- end }}
+    - name: policy
+      configMap: {name: "{{ include "starling.fullname" . }}-policy"}
+    {{- with (($node.checks).caConfigMap).name }}
+    - name: checks-ca
+      configMap: {name: {{ . | quote }}}
     {{- end }}
     {{- with $node.notify.headersSecret.name }}
     - name: notify-headers
