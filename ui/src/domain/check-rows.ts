@@ -30,11 +30,17 @@ export function runsOf(strip: string): StripRun[] {
 }
 
 /** The strip in words, for a screen reader and a tooltip. */
-export function describeStrip(strip: string, { slotSeconds }: Pick<ChecksResponse, 'slotSeconds'>, nowMs: number): string {
+export function describeStrip(
+  strip: string,
+  { slotSeconds }: Pick<ChecksResponse, 'slotSeconds'>,
+  nowMs: number,
+): string {
   const slotMs = 1_000 * slotSeconds;
   const startOf = (slot: number): number => (Math.floor(nowMs / slotMs) - (strip.length - 1 - slot)) * slotMs;
   const timeOf = (slot: number): string => (slot === strip.length ? 'now' : formatSince(startOf(slot), nowMs));
-  const failures = [...strip.matchAll(/[23]+/g)].map(({ 0: run, index }) => `${timeOf(index)} and ${timeOf(index + run.length)}`);
+  const failures = [...strip.matchAll(/[23]+/g)].map(
+    ({ 0: run, index }) => `${timeOf(index)} and ${timeOf(index + run.length)}`,
+  );
   if (failures.length > 0) return `Failures between ${failures.join(', between ')}`;
   return strip.includes('1') ? `No failure since ${timeOf(strip.indexOf('1'))}` : 'No result yet';
 }

@@ -17,6 +17,7 @@ export function clusterPaths(
     control: join(state, 'control.sock'),
     /** Targets that were added after the start; the gateway reads this file repeatedly. */
     targets: join(state, 'targets'),
+    demoPolicy: join(state, 'policy.yaml'),
     nodeProgram: join(packageRoot, 'services', 'node', 'dist', 'bundle.js'),
     gatewayProgram: join(packageRoot, 'services', 'gateway', 'dist', 'bundle.js'),
     logOf: (name: string) => join(state, 'logs', `${name}.log`),

@@ -5,6 +5,7 @@ import { seededRandom } from '@starling/gossip';
 import { type CertificateAuthority, openAuthority } from '../authority/authority.js';
 import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';
+import { DemoService } from './demo-service.js';
 import { freePorts, portErrorCode } from './free-ports.js';
 import { ServiceProcess } from './service-process.js';
 import type { ClusterPaths } from './cluster-paths.js';
@@ -19,6 +20,10 @@ export interface ClusterOptions {
   readonly sampleInterval: string;
   /** Path of the file with the rules of all nodes (STARLING_RULES); null for the default ones. */
   readonly rules: string | null;
+  /** Path of the policy of all nodes (STARLING_POLICY). */
+  readonly policy?: string | undefined;
+  /** Whether the cluster has a small web service, and a policy that checks the service. */
+  readonly isDemo?: boolean;
   /** Where people are notified (STARLING_NOTIFY); may be empty. */
   readonly notify: string;
 }
@@ -41,6 +46,8 @@ export const gatewayName = 'gateway';
 
 export class LocalCluster {
   readonly options: ClusterOptions;
+  /** Null unless the cluster is a demo. */
+  demoService: DemoService | null = null;
   readonly #paths: ClusterPaths;
   readonly #authority: CertificateAuthority;
   readonly #members = new Map<string, ServiceProcess>();
@@ -85,7 +92,8 @@ export class LocalCluster {
 
   /** Starts the nodes and the gateway, whose designated node is the first one. */
   async start(): Promise<void> {
-    const { nodes } = this.options;
+    const { nodes, isDemo } = this.options;
+    if (isDemo === true) this.demoService = await DemoService.open(this.#paths.demoPolicy);
     const names = Array.from({ length: nodes }, (_, i) => `node-${i + 1}`);
     const [gatewayMetrics = 0, ...ports] = await freePorts(1 + 3 * nodes);
     for (const name of names) {
@@ -123,6 +131,7 @@ export class LocalCluster {
     await stopAll();
     // Repeated for a process that was waiting to start again.
     await stopAll();
+    this.demoService?.stop();
   }
 
   kill(): void {
@@ -161,6 +170,7 @@ export class LocalCluster {
     mkdirSync(this.#paths.metricsOf(name), { recursive: true });
     // Otherwise it would report nodes of an earlier cluster as missing.
     rmSync(join(this.#paths.dataOf(name), 'nodes.json'), { force: true });
+    const policy = this.demoService === null ? this.options.policy : this.#paths.demoPolicy;
     return this.#createProcess(name, this.#paths.nodeProgram, {
       STARLING_CLUSTER: localClusterName,
       STARLING_NAME: name,
@@ -181,6 +191,7 @@ export class LocalCluster {
       // The nodes share one machine, whose changes have nothing to do with the faults that the demo stages.
       STARLING_CHANGES: 'false',
       STARLING_NOTIFY: this.options.notify,
+      ...(policy !== undefined && { STARLING_POLICY: policy }),
       ...(this.options.rules !== null && { STARLING_RULES: this.options.rules }),
     });
   }
@@ -191,6 +202,8 @@ export class LocalCluster {
       uri: `spiffe://${localClusterName}/gateway/local`,
       days: leafDays,
     });
+    const kill = `${commandName()} kill`;
+    const serviceHint = this.demoService === null ? '' : `\`${kill} ${this.demoService.name}\` or `;
     return this.#createProcess(gatewayName, this.#paths.gatewayProgram, {
       STARLING_CLUSTER: localClusterName,
       STARLING_GATEWAY_LISTEN: `127.0.0.1:${this.options.port}`,
@@ -198,7 +211,7 @@ export class LocalCluster {
         .slice(0, this.options.nodes)
         .map(({ name }) => this.#targetOf(name))
         .join(','),
-      STARLING_GATEWAY_HINT: `Try it: run \`${commandName()} kill node-${this.options.nodes}\` in a second terminal, and watch this page.`,
+      STARLING_GATEWAY_HINT: `Try it: run ${serviceHint}\`${kill} node-${this.options.nodes}\` in a second terminal, and watch this page.`,
       STARLING_GATEWAY_TARGETS_FILE: this.#paths.targets,
       STARLING_CERTIFICATE_DIR: directory,
       STARLING_TRUST_DIR: join(this.#paths.certs, 'trust'),

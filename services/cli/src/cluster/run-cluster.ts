@@ -94,10 +94,12 @@ async function reportStatus(cluster: LocalCluster, signal: AbortSignal): Promise
     last = line;
     if (haveAllJoined && !isComplete) {
       isComplete = true;
+      const service = cluster.demoService?.name;
+      const serviceHint = `To break the checked web service: ${commandName()} kill ${service} | start ${service} | checks\n`;
       print(`
 Open ${cluster.url}
 In a second terminal: ${commandName()} kill node-${nodes} | start node-${nodes} | add | status | help
-Ctrl+C stops the cluster.
+${service === undefined ? '' : serviceHint}Ctrl+C stops the cluster.
 `);
     }
     if (!isComplete && !isLate && performance.now() - startedAtMs > slowStartMs) {

@@ -2,6 +2,7 @@
 import { CommandError, commandExitCodes } from '../usage.js';
 import { clusterPaths } from './cluster-paths.js';
 import { sendControlRequest, type ControlResponse, type ControlRequest } from './control.js';
+import type { DemoService } from './demo-service.js';
 import type { LocalCluster } from './local-cluster.js';
 import type { ServiceProcess } from './service-process.js';
 
@@ -10,7 +11,7 @@ interface NodeCommand {
   readonly from: readonly ServiceProcess['state'][];
   /** For the answer; the actual state may already have been changed by the next command. */
   readonly to: ServiceProcess['state'];
-  readonly run: (node: ServiceProcess) => Promise<void> | void;
+  readonly run: (node: ServiceProcess | DemoService) => Promise<void> | void;
 }
 
 const stopTimeoutMs = 5_000;
@@ -45,7 +46,7 @@ export async function executeCommand(cluster: LocalCluster, request: ControlRequ
   const command = nodeCommands.get(request.command);
   if (command === undefined) return { ok: false, text: `Unknown command: ${request.command}` };
   const names = cluster.nodes().map(({ name }) => name);
-  const node = cluster.nodes().find(({ name }) => name === request.node);
+  const node = [...cluster.nodes(), cluster.demoService].find((member) => member?.name === request.node) ?? undefined;
   if (node === undefined)
     return { ok: false, text: `There is no node "${request.node ?? ''}". The nodes are ${names.join(', ')}.` };
   if (!command.from.includes(node.state))

@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { readSampleInterval } from '@starling/runtime';
 import { maxInitialNodes, runCluster } from '../cluster/run-cluster.js';
 import { defineCommand } from '../command.js';
+import { readPolicyFile } from '../policy/policy-file.js';
 import { UsageError } from '../usage.js';
 
 export const cluster = defineCommand({
@@ -19,14 +20,27 @@ export const cluster = defineCommand({
     seed: { value: 'number', default: '1', help: 'determines which nodes each node contacts first' },
     'sample-interval': { value: 'duration', default: '1s', help: 'how often each node measures itself' },
     rules: { value: 'file', help: 'STARLING_RULES of all nodes' },
+    policy: { value: 'file', help: 'rules and checks of all nodes; changes of the file take effect within seconds' },
+    demo: { help: 'also run a small web service "shop" with a check, unless --policy is given' },
     notify: { value: 'address', list: true, help: 'STARLING_NOTIFY of all nodes' },
   },
-  run({ nodes, ratio, port, seed, 'sample-interval': sampleInterval, rules, notify = '' }): Promise<number> {
+  async run({
+    nodes,
+    ratio,
+    port,
+    seed,
+    'sample-interval': sampleInterval,
+    rules,
+    policy,
+    demo,
+    notify = '',
+  }): Promise<number> {
     if (!(Number(ratio) > 0 && Number(ratio) <= 1))
       throw new UsageError(`--ratio takes a number above 0 and at most 1, not "${ratio}".`);
     const parsed = readSampleInterval(sampleInterval);
     if (!parsed.ok) throw new UsageError(`--sample-interval: ${parsed.reason}.`);
     if (rules !== undefined && !existsSync(rules)) throw new UsageError(`--rules: ${resolve(rules)} does not exist.`);
+    if (policy !== undefined) await readPolicyFile(policy);
     return runCluster({
       nodes: readInteger('nodes', nodes, 1, maxInitialNodes),
       ratio: Number(ratio),
@@ -34,6 +48,8 @@ export const cluster = defineCommand({
       seed: readInteger('seed', seed, 0, 2 ** 31),
       sampleInterval,
       rules: rules === undefined ? null : resolve(rules),
+      policy: policy === undefined ? undefined : resolve(policy),
+      isDemo: demo && policy === undefined,
       notify,
     });
   },
