@@ -6,6 +6,7 @@ const outcomeTexts: Readonly<Record<string, string>> = {
   resolved: 'resolved',
   replaced: 'then another finding took over',
   removed: 'then the node was removed',
+  withdrawn: 'then no longer watched',
   unknown: 'the end was not seen',
 };
 

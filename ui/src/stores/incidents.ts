@@ -1,6 +1,6 @@
 /** The incidents of the node whose view is shown. */
 import { apiRoutes, compileValidator, type IncidentResponse, type IncidentsResponse } from '@starling/contract';
-import { fetchIncident, fetchIncidents, GatewayApiError } from '../api/rest.js';
+import { fetchIncident, fetchIncidents, GatewayApiError, isNotFound } from '../api/rest.js';
 import { pageTimeOf } from '../domain/timeline.js';
 import { pageTimeMs } from './clock.js';
 import { useNetwork } from './network.js';
@@ -24,7 +24,7 @@ export function useIncidentList(): Poll<Dated<IncidentsResponse>> {
     // A finding that begins or ends changes the list.
     wanted: () => String(Math.min(network.presentFindings.value.length, 20)),
     intervalMs: () => listIntervalMs,
-    request: async () => dated(await fetchIncidents(page.from), isList),
+    request: async () => dated(await fetchIncidents(page.from).catch(explain('keeps no incidents')), isList),
   });
 }
 
@@ -33,8 +33,17 @@ export function useIncident(id: string): Poll<Dated<IncidentResponse>> {
   return usePoll({
     wanted: () => id,
     intervalMs: () => incidentIntervalMs,
-    request: async () => dated(await fetchIncident(id, page.from), isIncident),
+    request: async () =>
+      dated(await fetchIncident(id, page.from).catch(explain('does not know this incident')), isIncident),
   });
+}
+
+/** Rewords the answer 404, which a node of a release without incidents also gives. */
+function explain(lack: string): (error: unknown) => never {
+  return (error) => {
+    if (!isNotFound(error)) throw error;
+    throw new GatewayApiError(`This node ${lack}. Choose another node in the top bar. Incidents need Starling 0.2.0.`);
+  };
 }
 
 /** @throws GatewayApiError */

@@ -1,13 +1,14 @@
 /** The conditions that nodes report of their machines, as findings. */
 import type { ConditionInfo, NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
+import { ruleOf } from './overflow.js';
 
 export function conditionFindings({ asOf, nodes }: FinderView): FindingDraft[] {
   // What a node published before it failed is no longer true.
   const alive = nodes.filter(({ state, conditions }) => state === 'alive' && conditions !== undefined);
   return alive.flatMap((node) =>
     (node.conditions ?? []).map(({ id, severity, text, since, ...evidence }) => {
-      const cause = id.split(':')[0] ?? id;
+      const cause = ruleOf({ id });
       return {
         subject: node.id,
         id,

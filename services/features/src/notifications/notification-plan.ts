@@ -4,7 +4,7 @@
  */
 import { type Finding, printable } from '@starling/contract';
 import type { MemberState, NodeId } from '@starling/gossip';
-import { causeOf } from '../causes.js';
+import { causeOf, isAbsence } from '../causes.js';
 import { measuredValueOf, withWorstOf } from '../incidents/incident.js';
 import type { MessageItem } from './message.js';
 import {
@@ -92,7 +92,6 @@ export const notificationTimes = {
   maxLagMs: 300_000,
 } as const;
 const flapCount = 3;
-const absenceCauses = new Set(['missing', 'zone-unreachable']);
 
 export class NotificationPlan {
   readonly #counts: ToldCounts;
@@ -239,7 +238,7 @@ export class NotificationPlan {
     const untold = [...problem.wanted].filter(([key]) => !this.#counts.isTold(key));
     if (untold.length === 0) return null;
     const sinceMs = Math.min(nowMs, ...untold.map(([, atMs]) => atMs));
-    if (!absenceCauses.has(turnCauseOf(known.finding))) return sinceMs;
+    if (!isAbsence(known.finding)) return sinceMs;
     return Math.min(Math.max(sinceMs, this.#lastSuspectAtMs), sinceMs + notificationTimes.maxSuspectWaitMs);
   }
 

@@ -27,7 +27,7 @@ onMounted(() => {
     </header>
     <div class="body">
       <p v-if="error !== null" role="alert" class="status">
-        {{ error }} Nodes of earlier releases keep no incidents.
+        {{ error }}
         <a v-if="page.node !== null" :href="page.addressOf(page.node)" @click.exact.prevent="page.node = page.node"
           >Show the machine</a
         >
