@@ -30,7 +30,7 @@ function placesOf({ places }: CheckInfo): CheckInfo['places'] {
 </script>
 
 <template>
-  <section aria-labelledby="checks-title" class="checks" :class="{ stale: error !== null }" data-test="checks">
+  <section aria-labelledby="checks-title" class="checks" :class="{ stale: error !== null }">
     <header>
       <h2 id="checks-title">Services</h2>
       <span v-if="error !== null" role="status">Not up to date: {{ error }}</span>
