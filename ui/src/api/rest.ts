@@ -56,7 +56,11 @@ export function urlOf(path: string, from: string | null, fields: Readonly<Record
 }
 
 /** @throws GatewayApiError */
-async function request<T>(url: string, method = 'GET', headers: Readonly<Record<string, string>> = {}): Promise<T> {
+export async function request<T>(
+  url: string,
+  method = 'GET',
+  headers: Readonly<Record<string, string>> = {},
+): Promise<T> {
   let response: Response;
   let text: string;
   try {

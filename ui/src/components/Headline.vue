@@ -8,6 +8,7 @@ import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import Hint from './Hint.vue';
 import MixedVersions from './MixedVersions.vue';
+import ScopeLine from './ScopeLine.vue';
 
 const network = useNetwork();
 const page = usePage();
@@ -35,6 +36,7 @@ const age = computed(() => {
       <h1 data-testid="headline" :class="severity">
         {{ parts[0] }}<span class="causes">{{ parts[1] }}</span>
       </h1>
+      <ScopeLine v-if="severity === 'good' && page.pastMs === null" />
     </div>
     <MixedVersions />
     <span class="secondary age">{{ age }}</span>

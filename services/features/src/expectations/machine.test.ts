@@ -45,6 +45,7 @@ describe('a mount', () => {
     ['an automount', '/net/files', (machine) => machine.mount('/net', { type: 'autofs' })],
     ['a mount on demand', '/backup', ({ files }) => files.set('/etc/fstab', 'LABEL=b\t/backup/ xfs ro,noauto 0 0\r\n')],
     ['a volume of a pod', '/var/lib/kubelet/pods/1/volumes/data', () => undefined],
+    ['a volume of a kubelet with another directory', '/data/k/pods/1/volumes/kubernetes.io~csi/pv', () => undefined],
     ['a disk of a desktop', '/media/ada/stick', () => undefined],
   ])('of %s is never expected', async (_, path, prepare) => {
     const machine = await start((first) => {

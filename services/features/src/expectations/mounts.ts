@@ -22,7 +22,9 @@ const otherDataType =
   /^(?:zfs|tmpfs|vfat|exfat|ntfs3?|ubifs|nfs4?|cifs|smb3|ceph|lustre|beegfs|gpfs|gfs2|ocfs2|9p|virtiofs|fuse(?:blk|\..+)?)$/;
 /** Desktops, sessions, package builders and container runtimes mount and unmount here all the time. */
 const transientPath =
-  /^\/(?:dev|proc|sys|run|media|snap|tmp|var\/(?:run|tmp|snap))(?:\/|$)|\/(?:kubelet|docker|containers|containerd|lxc|lxcfs|lxd|incus|machines|rancher|schroot|\.zfs)\//;
+  /^\/(?:dev|proc|sys|run|media|snap|tmp|var\/(?:run|tmp|snap))(?:\/|$)|\/(?:kubelet|docker|containers|containerd|lxc|lxd|incus|machines|rancher|schroot|\.zfs)\//;
+/** Orchestrators put the id of a job into the paths of its mounts, wherever their own directory is. */
+const generatedPath = /kubernetes\.io[~/]|[0-9a-f]{8}-[0-9a-f]{4}-|[0-9a-f]{32}/;
 const statDeadlineMs = 5_000;
 
 export class MountObserver implements Observer {
@@ -71,7 +73,17 @@ export class MountObserver implements Observer {
       const isBindMount = root !== '/' && !options.split(',').includes(`subvol=${root}`);
       const isOfUser = /(?:^|,)user_id=[1-9]/.test(options);
       const isOfSnapshotOrGuest = type === 'zfs' && /@|\/subvol-/.test(source);
-      if (transientPath.test(path) || isBindMount || isOfUser || isOfSnapshotOrGuest) return earnMs.never;
+      // Services keep secrets and sockets in small file systems in memory, deep in their own directories.
+      const isOfService = (type === 'tmpfs' && path.split('/').length > 3) || type === 'fuse.lxcfs';
+      if (
+        transientPath.test(path) ||
+        generatedPath.test(path) ||
+        isOfService ||
+        isBindMount ||
+        isOfUser ||
+        isOfSnapshotOrGuest
+      )
+        return earnMs.never;
     }
     // A machine that cannot boot without its USB disk, as many single-board computers, does expect the disk.
     const isRequired = path === '/' || (configured !== undefined && !/\bnofail\b/.test(configured));

@@ -13,8 +13,8 @@ export interface PortOwner {
   readonly origin: 'system' | 'session' | 'container';
 }
 
-/** These programs run the code of unrelated services. */
-const interpreter = /^(?:node|python|java|ruby|perl|php|dotnet|beam|deno|bun|socat|nc\b)/;
+/** These programs hold the ports of unrelated services. */
+const genericProgram = /^(?:systemd$|node$|python|java|ruby|perl|php|dotnet|beam|deno|bun|socat|nc\b)/;
 /** These units hold the ports of all containers. */
 const containerRuntime = /^(?:docker|snap\.docker\.dockerd|podman|containerd)\.service$/;
 
@@ -37,8 +37,10 @@ export async function findOwners(
       const unit = socketUnits.get(name) ?? /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/.exec(group)?.[1];
       // Node.js calls its process MainThread.
       const program = /users:\(\("([^"]+)"/.exec(line)?.[1]?.replace(/^(?:node-)?MainThread$/, 'node');
-      const owner = unit?.replace(/\.(?:service|socket)$/, '') ?? program ?? `user ${users.get(uid) ?? uid}`;
-      const service = unit ?? (program === undefined || interpreter.test(program) ? undefined : program);
+      const tellingProgram = genericProgram.test(program ?? '') ? undefined : program;
+      const owner =
+        tellingProgram ?? unit?.replace(/\.(?:service|socket)$/, '') ?? program ?? `user ${users.get(uid) ?? uid}`;
+      const service = unit ?? tellingProgram;
       const traits = { owner, ...(unit !== undefined && { unit }), ...(service !== undefined && { service }) };
       return [inode, { traits, origin: originOf(group, unit ?? '', program ?? '') }];
     }),

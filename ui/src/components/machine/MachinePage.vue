@@ -18,6 +18,7 @@ import StateIcon from '../StateIcon.vue';
 import ForgetButton from './ForgetButton.vue';
 import MachineCharts from './MachineCharts.vue';
 import MachineDetails from './MachineDetails.vue';
+import MachineExpectations from './MachineExpectations.vue';
 import UnknownNode from './UnknownNode.vue';
 import TopConsumers from './TopConsumers.vue';
 import SilenceButton from './SilenceButton.vue';
@@ -101,6 +102,7 @@ const areDetailsDue = useTimeout(detailsDelayMs);
     <UnknownNode v-if="known === null" :node-id="nodeId" />
     <div v-else class="body">
       <MachineCharts ref="charts" :known="known" :details="details" :findings="findings" :incidents="incidents" />
+      <MachineExpectations :node-id="nodeId" />
       <TopConsumers :node-id="nodeId" />
       <MachineDetails v-if="areDetailsDue" :known="known" :details="details" :incidents="incidents" />
     </div>

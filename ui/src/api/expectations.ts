@@ -1,0 +1,15 @@
+/** Requests about expectations. Only the types of the routes are imported, so that their schemas stay out of the page. */
+import type { apiRoutes, ExpectationsResponse, ScopeResponse } from '@starling/contract';
+import { request, urlOf } from './rest.js';
+
+type Routes = typeof apiRoutes;
+
+const listPath: Routes['listExpectations']['path'] = '/v1/expectations';
+const retirePath: Routes['retireExpectation']['path'] = '/v1/expectations/retire';
+const scopePath: Routes['getScope']['path'] = '/v1/scope';
+
+export const fetchScope = (from: string | null): Promise<ScopeResponse> => request(urlOf(scopePath, from));
+export const fetchExpectations = (node: string, from: string | null): Promise<ExpectationsResponse> =>
+  request(urlOf(listPath, from, { node }));
+export const retireExpectation = (node: string, what: string, from: string | null): Promise<ExpectationsResponse> =>
+  request(urlOf(retirePath, from, { node, what }), 'POST');
