@@ -13,6 +13,7 @@
 import { networkInterfaces } from 'node:os';
 import type { SecureContext } from 'node:tls';
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
+import { clusterCheckRows } from '../cluster-health/rows.js';
 import { type Feature, type FeatureContext, FeatureStartError } from '../feature.js';
 import { type FinderView, finderViewOf } from '../finder.js';
 import { readAuthorities } from '../notifications/http-client.js';
@@ -73,7 +74,7 @@ export const checksFeature: Feature<typeof settings> = {
         listChecks: () => {
           const view = currentView();
           const reports = checks.verdicts(view).map((verdict) => reportCheck(verdict, view));
-          return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: reports };
+          return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: [...reports, ...clusterCheckRows(view)] };
         },
       },
       stop: () => checks.stop(),

@@ -1,11 +1,12 @@
 /** The probes of several machines and the findings that follow from their records, in virtual time. */
 import type { Finding, NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
-import { completeFinding, finderViewOf, runFinders } from '../finder.js';
+import { completeFinding, type FinderView, finderViewOf, runFinders } from '../finder.js';
 import type { ApiServerAnswer } from './api-server.js';
 import { clusterHealthFindings, explainNotReady } from './findings.js';
 import { ClusterProber, maxRoundsPerSecond } from './prober.js';
 import { type ClusterHealth, clusterHealthKind } from './record.js';
+import { clusterCheckRows } from './rows.js';
 import { nothingSaved, parseSavedHealth } from './saved-health.js';
 
 type Fault = 'dns' | 'wrong-domain' | 'kube-proxy' | 'api-server' | 'overload' | 'cut-off' | 'not-ready';
@@ -68,12 +69,16 @@ function startProber(name: string, file?: string): ClusterProber {
   });
 }
 
-function findings(): readonly Finding[] {
-  const view = finderViewOf({
+function currentView(): FinderView {
+  return finderViewOf({
     asOf: { node: 'n1', name: 'n1', time: new Date(nowMs).toISOString() },
-    nodes: names.map((id) => ({ id, name: id, state: 'alive' }) as NodeStatus),
+    nodes: names.map((id) => ({ id, name: id, state: 'alive', labels: {} }) as NodeStatus),
     record: (kind, id) => (kind.name === clusterHealthKind.name ? machineOf(id).record : undefined) as never,
   });
+}
+
+function findings(): readonly Finding[] {
+  const view = currentView();
   const notReady = names
     .filter((name) => machineOf(name).faults.has('not-ready'))
     .map((subject) =>
@@ -193,3 +198,20 @@ it.each(['{', '{}', '{"endpoints":[{"host":"example.com","port":1}],"failed":[]}
     expect(() => parseSavedHealth(text)).toThrow();
   },
 );
+
+it('the overview has a row for each part, whose strips grow without a new record', async () => {
+  nowMs += 3_600_000;
+  stage('dns', ['n2']);
+  await pass(100);
+  const { record } = machineOf('n2');
+  nowMs += 3_600_000;
+  await pass(60);
+  expect(machineOf('n2').record).toBe(record);
+  const rows = clusterCheckRows(currentView());
+  expect(rows.map(({ name, state, summary }) => `${name}, ${state}: ${summary}`)).toEqual([
+    'Cluster DNS, partial: down on 1 of 5 machines',
+    'Service addresses, up: up on 5 machines',
+    'API server, up: up on 5 machines',
+  ]);
+  expect(rows[0]?.places.slice(0, 2).map(({ strip }) => strip.slice(-6))).toEqual(['011111', '011322']);
+});

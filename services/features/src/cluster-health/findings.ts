@@ -1,13 +1,8 @@
 /** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { Finding } from '@starling/contract';
 import { completeFinding, type FinderView, type FindingDraft } from '../finder.js';
-import { machinesKind } from '../machines/record.js';
-import { clusterHealthKind, type ClusterPart, clusterParts, type PartHealth } from './record.js';
-
-interface Observation extends PartHealth {
-  readonly node: NodeStatus;
-  readonly windowMs: number;
-}
+import { type Observation, observationsOf, startOf } from './observations.js';
+import { clusterHealthKind, type ClusterPart, clusterParts } from './record.js';
 
 interface Wording {
   readonly cause: string;
@@ -52,19 +47,11 @@ const wordings: Readonly<Record<ClusterPart, Wording>> = {
 };
 
 export function clusterHealthFindings(view: FinderView): FindingDraft[] {
-  const byScope = new Map<string, Observation[]>();
-  for (const node of view.nodes) {
-    const record = node.state === 'alive' ? view.record(clusterHealthKind, node.id) : undefined;
-    if (record === undefined) continue;
-    // One Starling network may span several Kubernetes clusters.
-    const scope = view.record(machinesKind, node.id)?.scope ?? '';
-    const observations = byScope.get(scope) ?? [];
-    byScope.set(scope, observations);
-    for (const health of record.parts) observations.push({ ...health, node, windowMs: record.windowMs });
-  }
-  return [...byScope].flatMap(([scope, observations]) =>
+  const observations = observationsOf(view);
+  const failed = observations.filter(({ state }) => state === 'failed');
+  return [...new Set(failed.map(({ scope }) => scope))].flatMap((scope) =>
     clusterParts.flatMap((part) => {
-      const ofPart = observations.filter((observation) => observation.part === part);
+      const ofPart = observations.filter((observation) => observation.scope === scope && observation.part === part);
       return findingsOfPart(wordings[part], ofPart, scope, Date.parse(view.asOf.time));
     }),
   );
@@ -109,11 +96,6 @@ function findingsOfPart(wording: Wording, all: readonly Observation[], scope: st
     evidence: { reason: observation.reason },
     isQuiet: isMajority(affected.length) && nowMs - startOf(observation) < 2 * observation.windowMs,
   }));
-}
-
-/** Returns when the failure began, by the clock of the network. */
-function startOf({ sinceMs, node }: Observation): number {
-  return sinceMs - 1_000 * (node.clockOffsetSeconds ?? 0);
 }
 
 function isoTime(timeMs: number, nowMs: number): string {

@@ -1,9 +1,11 @@
 /** Runs the probe rounds of this pod, and publishes and saves the state of each part when that state changes. */
 import { isDeepStrictEqual } from 'node:util';
+import { emptyStrip } from '../checks/strip.js';
 import type { FeatureContext, Reading, StoredFile } from '../feature.js';
+import { extendStrip } from './day-strip.js';
 import { PartTracker } from './part-tracker.js';
 import { type ProbeKnowledge, type Probes, runProbeRound } from './probe-round.js';
-import { type ClusterHealth, clusterHealthKind, type PartHealth } from './record.js';
+import { type ClusterHealth, clusterHealthKind, type ClusterPart, type PartHealth } from './record.js';
 import type { SavedHealth } from './saved-health.js';
 
 export interface ProberOptions extends Pick<FeatureContext, 'publish' | 'clock' | 'random'> {
@@ -60,12 +62,20 @@ export class ClusterProber {
   }
 
   #publish(windowMs: number): void {
-    const health = { windowMs, parts: this.#tracker.parts };
-    if (isDeepStrictEqual(health, this.#published)) return;
+    const { parts } = this.#tracker;
+    const before = this.#published;
+    const partsBefore = before?.parts.map(({ strip: _strip, ...health }) => health) ?? [];
+    if (windowMs === before?.windowMs && isDeepStrictEqual(parts, partsBefore)) return;
+    const atMs = Math.round(this.#options.clock.now().wallMs);
+    const stripOf = (part: ClusterPart): string => {
+      const last = before?.parts.find((published) => published.part === part);
+      return before === null || last === undefined ? emptyStrip : extendStrip(last.strip, last, before.atMs, atMs);
+    };
     // A single lost probe must not wake an idle network, so only the start and the end of a finding are urgent.
-    const isUrgent = !isDeepStrictEqual(health.parts.filter(isFailed), this.#published?.parts.filter(isFailed) ?? []);
-    this.#published = health;
-    this.#options.publish(clusterHealthKind, health, { isUrgent });
+    const isUrgent = !isDeepStrictEqual(parts.filter(isFailed), partsBefore.filter(isFailed));
+    const withStrips = parts.map((health) => ({ ...health, strip: stripOf(health.part) }));
+    this.#published = { atMs, windowMs, parts: withStrips };
+    this.#options.publish(clusterHealthKind, this.#published, { isUrgent });
   }
 }
 

@@ -1,5 +1,6 @@
 /** Cluster health records (kind 32): whether the pod of a node can use DNS, Services and the API server (PROTOCOL 4.17). */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
+import { stripSlots } from '../checks/record.js';
 import type { RecordKind } from '../record-kind.js';
 
 export const clusterParts = ['dns', 'services', 'api-server'] as const;
@@ -22,52 +23,69 @@ export interface PartHealth {
   readonly reason: string;
 }
 
+export interface PublishedPart extends PartHealth {
+  /** The last day up to `atMs` of the record, in the form of a check's strip. */
+  readonly strip: string;
+}
+
 export interface ClusterHealth {
+  /** Unix time of the publication. */
+  readonly atMs: number;
   /** How long probes must fail before that is a finding. */
   readonly windowMs: number;
   /** A part that the node cannot probe at present is absent. */
-  readonly parts: readonly PartHealth[];
+  readonly parts: readonly PublishedPart[];
 }
 
-const max = { reasonBytes: 120, timeMs: 8.64e15, parts: 8 } as const;
+const max = { reasonBytes: 120, timeMs: 8.64e15, parts: 4 } as const;
 
-function encode({ windowMs, parts }: ClusterHealth): Uint8Array {
-  const writer = new Writer().varint(windowMs).u8(parts.length);
-  for (const { part, state, sinceMs, reason } of parts) {
+function encode({ atMs, windowMs, parts }: ClusterHealth): Uint8Array {
+  const writer = new Writer().varint(atMs).varint(windowMs).u8(parts.length);
+  for (const { part, state, sinceMs, reason, strip } of parts) {
     writer.u8(clusterParts.indexOf(part)).u8(partStates.indexOf(state));
-    writer.varint(sinceMs).text(truncateText(reason, max.reasonBytes));
+    writer.varint(sinceMs).text(truncateText(reason, max.reasonBytes)).text(strip);
   }
   return writer.finish();
 }
 
 function decode(payload: Uint8Array): ClusterHealth | null {
   const reader = new Reader(payload);
+  const atMs = reader.varintUpTo(max.timeMs);
   const windowMs = reader.varintUpTo(max.timeMs);
   const count = reader.u8();
   if (count > max.parts) return null;
-  const parts: PartHealth[] = [];
+  const parts: PublishedPart[] = [];
   for (let i = 0; i < count && !reader.failed; i++) {
     const part = clusterParts[reader.u8()];
     const state = partStates[reader.u8()];
     const sinceMs = reader.varintUpTo(max.timeMs);
     const reason = reader.text(max.reasonBytes);
-    if (part !== undefined && state !== undefined) parts.push({ part, state, sinceMs, reason });
+    const strip = reader.text(stripSlots);
+    if (strip.length !== stripSlots || !/^[0-3]+$/.test(strip)) return null;
+    if (part !== undefined && state !== undefined) parts.push({ part, state, sinceMs, reason, strip });
   }
-  return reader.failed ? null : { windowMs, parts };
+  return reader.failed ? null : { atMs, windowMs, parts };
 }
 
 export const clusterHealthKind: RecordKind<ClusterHealth> = {
   name: 'cluster-health',
   number: 32,
   summary: 'Whether the pod of the node can use the DNS, the Services and the API server of its Kubernetes cluster.',
-  maxBytes: 9 + max.parts * (11 + max.reasonBytes),
+  maxBytes: 17 + max.parts * (12 + max.reasonBytes + stripSlots),
   examples: [
-    { windowMs: 60_000, parts: [] },
+    { atMs: 0, windowMs: 60_000, parts: [] },
     {
+      atMs: 1_795_521_660_000,
       windowMs: 60_000,
       parts: [
-        { part: 'dns', state: 'failed', sinceMs: 1_795_521_600_000, reason: 'no answer' },
-        { part: 'api-server', state: 'working', sinceMs: 0, reason: '' },
+        {
+          part: 'dns',
+          state: 'failed',
+          sinceMs: 1_795_521_600_000,
+          reason: 'no answer',
+          strip: '113'.padStart(stripSlots, '0'),
+        },
+        { part: 'api-server', state: 'working', sinceMs: 0, reason: '', strip: '111'.padStart(stripSlots, '0') },
       ],
     },
   ],

@@ -1,0 +1,62 @@
+/** DNS, Services and the API server as built-in checks, so that the overview shows them with the checks of the policy. */
+import { type CheckInfo, printable, zoneOf } from '@starling/contract';
+import type { FinderView } from '../finder.js';
+import { extendStrip } from './day-strip.js';
+import { type Observation, observationsOf, startOf } from './observations.js';
+import { type ClusterPart, clusterParts } from './record.js';
+
+const labels: Readonly<Record<ClusterPart, Pick<CheckInfo, 'name' | 'url'>>> = {
+  dns: { name: 'Cluster DNS', url: 'dns:kubernetes.default.svc' },
+  services: { name: 'Service addresses', url: 'tcp://kubernetes.default.svc:443' },
+  'api-server': { name: 'API server', url: 'https://kubernetes.default.svc' },
+};
+const maxPlaces = 20;
+
+/** Returns no rows for a network outside Kubernetes. */
+export function clusterCheckRows(view: FinderView): CheckInfo[] {
+  const observations = observationsOf(view);
+  return clusterParts.flatMap((part) => {
+    const all = observations.filter((observation) => observation.part === part);
+    return all.length === 0 ? [] : rowOf(part, all, view);
+  });
+}
+
+function rowOf(part: ClusterPart, all: readonly Observation[], view: FinderView): CheckInfo {
+  const failed = all.filter(({ state }) => state === 'failed').sort((a, b) => startOf(a) - startOf(b));
+  const shown = [...failed, ...all.filter(({ state }) => state !== 'failed')].slice(0, maxPlaces);
+  const places = shown.map((observation) => placeOf(observation, view));
+  const machines = `${all.length} ${all.length === 1 ? 'machine' : 'machines'}`;
+  const failure = failed.length === 0 ? undefined : places[0];
+  const failedState = failed.length > all.length / 2 ? 'down' : 'partial';
+  return {
+    ...labels[part],
+    isOnEachNode: true,
+    intervalSeconds: (all[0]?.windowMs ?? 0) / 2_000,
+    state: failure === undefined ? 'up' : failedState,
+    summary: failure === undefined ? `up on ${machines}` : `down on ${failed.length} of ${machines}`,
+    since: failure?.since ?? null,
+    phase: null,
+    reason: failure?.reason ?? null,
+    durationSeconds: null,
+    certificate: null,
+    places: places.sort((a, b) => a.label.localeCompare(b.label, 'en', { numeric: true })),
+    omittedPlaces: all.length - shown.length,
+  };
+}
+
+function placeOf(observation: Observation, { asOf, nameOf }: FinderView): CheckInfo['places'][number] {
+  const { node, state, reason, strip, atMs } = observation;
+  const nowMs = Date.parse(asOf.time);
+  const hasFailed = state === 'failed';
+  return {
+    node: node.id,
+    name: nameOf(node.id),
+    zone: zoneOf(node.labels),
+    label: nameOf(node.id),
+    state: hasFailed ? 'down' : 'up',
+    since: hasFailed ? new Date(Math.min(startOf(observation), nowMs)).toISOString() : null,
+    reason: hasFailed ? printable(reason) : null,
+    durationSeconds: null,
+    strip: extendStrip(strip, observation, atMs, nowMs),
+  };
+}
