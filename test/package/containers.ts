@@ -35,7 +35,7 @@ const makeRoot = `
   mount -t overlay overlay -o lowerdir=/usr,upperdir=$PWD/upper,workdir=$PWD/work root/usr
   cd root
   for folder in bin sbin lib lib64; do ln -s usr/$folder $folder; done
-  rm -rf usr/bin/node usr/lib/systemd/system/multi-user.target.wants usr/lib/systemd/system/timers.target.wants
+  rm -rf usr/bin/node usr/sbin/policy-rc.d usr/lib/systemd/system/multi-user.target.wants usr/lib/systemd/system/timers.target.wants
   printf 'root:*:0:0::/root:/bin/sh\\nsshd:*:100:100::/run/sshd:/usr/sbin/nologin\\n' >etc/passwd
   printf 'root:x:0:\\nsshd:x:100:\\n' >etc/group
   tr -d - </proc/sys/kernel/random/uuid >etc/machine-id

@@ -16,3 +16,4 @@ export { revocationCauses } from './revocations/causes.js';
 export { checkCauses } from './checks/causes.js';
 export { jobCauses } from './jobs/causes.js';
 export { policyCauses } from './policy/causes.js';
+export { silenceCauses } from './silences/causes.js';

@@ -18,6 +18,7 @@ export interface NetworkSettings {
 export const newNetworkSettings: Readonly<Record<string, string>> = {
   STARLING_API_REMOTE: 'true',
   STARLING_API_ACTIONS_FOR_MEMBERS: 'false',
+  STARLING_ANNOUNCE_SILENCES: 'true',
 };
 
 /** PEM. */

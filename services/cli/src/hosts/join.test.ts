@@ -76,7 +76,7 @@ describe('a host that joins', () => {
     await operator('init', '--seeds', 'web-3');
     expect(await admit()).toContain('STARLING_SEEDS changes from web-1:9740,web-2.example.org:9740 to web-3:9740.');
     const file = host.settingsFile('node');
-    appendFileSync(file, 'export STARLING_SEEDS=10.8.0.1:9740\n');
+    appendFileSync(file, 'STARLING_SEEDS=10.8.0.1:9740\n');
     expect(await admit()).toContain('STARLING_SEEDS keeps your own value');
     expect(host.variables('node')['STARLING_SEEDS']).toBe('10.8.0.1:9740');
     expect(describeRepeatedVariables(readFileSync(file, 'utf8'), 'node.env')).toEqual([

@@ -4,7 +4,7 @@ import { CommandError } from '../usage.js';
 
 export type Variables = Readonly<Record<string, string>>;
 
-const assignment = /^\s*(?:export\s+)?([A-Za-z_]\w*)\s*=(.*)$/;
+const assignment = /^\s*([A-Za-z_]\w*)\s*=(.*)$/;
 
 /** Errors never quote a line, which may contain a secret. @throws CommandError */
 export function parseSettingsFile(text: string, path: string): Variables {
@@ -12,7 +12,9 @@ export function parseSettingsFile(text: string, path: string): Variables {
   for (const [index, line] of text.split('\n').entries()) {
     if (/^\s*(?:[#;]|$)/.test(line)) continue;
     const [, name, value = ''] = assignment.exec(line) ?? [];
-    if (name === undefined) throw new CommandError(`${path}, line ${index + 1}: expected NAME=value.`);
+    // systemd reads this file too, and skips a line with "export".
+    const advice = /^\s*export\s/.test(line) ? ', without "export"' : '';
+    if (name === undefined) throw new CommandError(`${path}, line ${index + 1}: expected NAME=value${advice}.`);
     const read = readVariable(value);
     if (!read.ok) throw new CommandError(`${path}, line ${index + 1}: ${read.reason}.`);
     variables[name] = read.value;

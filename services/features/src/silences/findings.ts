@@ -1,6 +1,7 @@
 /** Which findings a silence mutes. They stay findings. */
 import { type Finding, type NodeStatus, printable, type Silence } from '@starling/contract';
 import type { ReplicatedEntry } from '../replicated/entries.js';
+import { announcementCause } from './announcements.js';
 import { decodeSilence } from './record.js';
 
 type Selector = Pick<Silence, 'node' | 'label' | 'rule'>;
@@ -41,6 +42,7 @@ export function attachSilences(
   if (silences.length === 0 || findings.length === 0) return findings;
   const byId = new Map(nodes.map((node) => [node.id, node]));
   return findings.map((finding) => {
+    if (finding.cause === announcementCause) return finding;
     const silence = silences.find((one) => mutes(one, finding, byId)) ?? jointSilenceOf(finding, silences, byId);
     if (silence === undefined) return finding;
     const { id, until, reason, by } = silence;

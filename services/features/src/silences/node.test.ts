@@ -37,6 +37,7 @@ async function start(file = { text: '' }) {
   let published: readonly ReplicatedEntry[] = [];
   const feature = await silencesFeature.start({
     self,
+    settings: { announcesSilences: true },
     clock: { now: () => now },
     log: { info: () => {}, warn: () => {} },
     findings: () => findings,
@@ -61,6 +62,8 @@ async function start(file = { text: '' }) {
     feature.review?.(findings, finderViewOf({ asOf, nodes: statuses() })) ?? [];
   return {
     ...{ id: self.id, now, revoked, reviewed, published: () => published },
+    review: (given: readonly Finding[]) => feature.review?.(given, finderViewOf({ asOf, nodes: statuses() })),
+    announced: () => feature.findings?.(finderViewOf({ asOf, nodes: statuses() })),
     add: async (query: Query, client?: ApiClient) =>
       handlers.addSilence({ params: {}, client, query: { for: '2h', ...query } }),
     cancel: async (id = '') => handlers.cancelSilence({ params: { id }, query: {} }),
@@ -139,6 +142,19 @@ it('a silence of a rule that no node has yet is accepted with a doubt', async ()
   const node = await start();
   expect((await node.add({ rule: 'orders-stuck' })).doubt).toContain('No rule or cause is named "orders-stuck"');
   expect((await node.add({ rule: 'cpu-busy' })).doubt).toBeUndefined();
+});
+
+it('a silence of all nodes alerts for two minutes, and a silence of one node is not announced', async () => {
+  const node = await start();
+  await node.add({ node: 'web-1' });
+  expect(node.announced()).toEqual([]);
+  await node.add({ rule: 'silenced-everywhere' }, { name: 'leaf/web-3', key: 'c3'.repeat(16) });
+  const text = expect.stringMatching(/^leaf\/web-3 has silenced silenced-everywhere on all nodes until/) as string;
+  expect(node.announced()).toMatchObject([{ text, isQuiet: false }]);
+  const subject = { type: 'network', nodes: [], name: '' } as const;
+  expect(node.review([findingOf('', 'silenced-everywhere', { subject })])?.[0]?.silence).toBeUndefined();
+  node.now.monotonicMs += 120_000;
+  expect(node.announced()).toMatchObject([{ isQuiet: true }]);
 });
 
 describe('another node', () => {

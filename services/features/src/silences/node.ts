@@ -1,5 +1,15 @@
+/**
+ * Silences mute the notifications about some findings for a time, for example during planned work:
+ *
+ *     starling silence web-1 --for 2h --reason "new disk"
+ *
+ * The node that is asked signs the silence as a replicated entry, so the silence outlasts that node. Every node attaches
+ * the silences to its findings, and senders skip those findings. Any member can add a silence. Therefore a silence records
+ * the certificate that asked for it and ends when that certificate is revoked, and each signer keeps a share of the list.
+ */
 import { randomBytes } from 'node:crypto';
 import { ProblemError, type RouteHandlers, type Silence, type SilencesResponse } from '@starling/contract';
+import { readBoolean, setting } from '@starling/runtime';
 import { causes } from '../causes.js';
 import { rulesKind } from '../conditions/rules-record.js';
 import type { Feature, FeatureContext } from '../feature.js';
@@ -7,21 +17,33 @@ import { finderViewOf } from '../finder.js';
 import { notificationsKind } from '../notifications/record.js';
 import type { EntryDraft } from '../replicated/entries.js';
 import { type Replica, replicate } from '../replicated/node.js';
+import { SilenceAnnouncements } from './announcements.js';
 import { attachSilences, silencesOf } from './findings.js';
 import { encodeSilence, silencesKind } from './record.js';
 import { readSilenceRequest } from './request.js';
 import { checkRuleName } from './rule-names.js';
 import { admittedSigners } from './signers.js';
 
-export const silencesFeature: Feature = {
+const settings = {
+  announcesSilences: setting(
+    'ANNOUNCE_SILENCES',
+    'false',
+    readBoolean,
+    'Sends one message when a silence without a node or a label begins. `starling init` turns it on for a new network.',
+  ),
+} as const;
+
+export const silencesFeature: Feature<typeof settings> = {
+  settings,
   start: async (context) => {
     const replica = await openReplica(context);
+    const current = (): Silence[] => silencesOf(replica.entries(), context.isRevoked);
+    const announcements = context.settings.announcesSilences ? new SilenceAnnouncements(current()) : null;
     return {
-      review: (findings, { nodes }) =>
-        attachSilences(findings, silencesOf(replica.entries(), context.isRevoked), nodes),
+      findings: ({ asOf }) => announcements?.findings(current(), context.clock.now().monotonicMs, asOf.time) ?? [],
+      review: (findings, { nodes }) => attachSilences(findings, current(), nodes),
       reviewStage: 'silence',
-      withSilences: (findings) =>
-        attachSilences(findings, silencesOf(replica.entries(), context.isRevoked), context.network.statuses()),
+      withSilences: (findings) => attachSilences(findings, current(), context.network.statuses()),
       handlers: silenceHandlers(context, replica),
       stop: () => replica.stop(),
     };

@@ -1,0 +1,12 @@
+/** The cause that announces a silence of the whole network. */
+import type { Causes } from '../cause.js';
+
+export const silenceCauses: Causes = {
+  'silenced-everywhere': {
+    class: 'monitoring',
+    phrases: ['has a rule that is silenced on all nodes', 'have rules that are silenced on all nodes'],
+    meaning: 'A silence names neither a node nor a label, so nobody is notified of this rule on any machine.',
+    advice:
+      'If nobody intended that, run `starling silence cancel` with the id, and check the member that asked for it.',
+  },
+};
