@@ -1,6 +1,7 @@
 /** `starling incidents`: what went wrong in the last month, and one incident with advice. */
 import {
   apiRoutes,
+  describeChangesBefore,
   formatSpan,
   type IncidentInfo,
   type IncidentResponse,
@@ -76,6 +77,7 @@ export function formatIncident({ asOf, incident, meaning, advice }: IncidentResp
     ['Start', timeOf(start, asOf.time)],
     ...(end === null ? [] : [['End', timeOf(end, asOf.time)]]),
     ['Duration', durationText(incident)],
+    ...describeChangesBefore([finding]).map((text) => ['Changed', text]),
     ['Meaning', meaning],
     ['What to do', advice],
   ];

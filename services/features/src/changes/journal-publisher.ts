@@ -18,6 +18,9 @@ export interface JournalPublisherOptions extends Pick<FeatureContext, 'publish'>
   readonly nodeCount: () => number;
 }
 
+/** `in-budget`: with the next sample, if the budget allows it. The other two timings overdraw the budget if they must. */
+export type Timing = 'in-budget' | 'next-bundle' | 'at-once';
+
 export class JournalPublisher {
   readonly #options: JournalPublisherOptions;
   /** Counts whole journals. Its clock runs more slowly as the network grows, which lowers its rate. */
@@ -30,17 +33,17 @@ export class JournalPublisher {
     this.#options = options;
   }
 
-  /** Publishes the changes with the next sample if they are new and the budget allows it. An urgent record never waits. */
-  update(changes: readonly Change[], monotonicMs: number, isUrgent = false): void {
+  /** Publishes the changes unless they are published already. */
+  update(changes: readonly Change[], monotonicMs: number, timing: Timing = 'in-budget'): void {
     const { header, showsNames, nodeCount, publish } = this.#options;
     this.#budgetClockMs += (monotonicMs - (this.#updatedAtMs ?? monotonicMs)) / Math.max(1, nodeCount());
     this.#updatedAtMs = monotonicMs;
     if (changes === this.#published || (!header.isObserving && changes.length === 0)) return;
-    if (!isUrgent && this.#budget.available(this.#budgetClockMs) <= 0) return;
+    if (timing === 'in-budget' && this.#budget.available(this.#budgetClockMs) <= 0) return;
     const maxCount = nodeCount() > maxNodesForWholeJournal ? maxChangesInLargeNetwork : maxChanges;
     const journal = { ...header, changes: fitChanges(showsNames ? changes : changes.map(withoutNames), maxCount) };
     this.#budget.spend(journalKind.encode(journal).length / maxJournalBytes, this.#budgetClockMs);
     this.#published = changes;
-    publish(journalKind, journal, { isUrgent });
+    publish(journalKind, journal, { isUrgent: timing === 'at-once' });
   }
 }

@@ -11,8 +11,8 @@
  *     db-1: missing because it stopped answering, since 06:12 UTC; 4 min before: postgresql-16 was upgraded
  */
 import { networkInterfaces } from 'node:os';
+import { metricId } from '@starling/gossip';
 import { readBoolean, setting } from '@starling/runtime';
-import { conditionsKind } from '../conditions/record.js';
 import { consumerSettings, publishesNames } from '../consumers/setting.js';
 import { openSystemFiles } from '../consumers/system-files.js';
 import { latestMachineScan } from '../expectations/latest-scan.js';
@@ -38,7 +38,9 @@ const settings = {
 } as const;
 
 /** Several conditions may begin at once, and one look at the machine serves them all. */
-const minUrgentGapMs = 2_000;
+const minScanGapMs = 2_000;
+/** A condition that has not been worded for this long has ended. */
+const conditionGapMs = 40_000;
 
 export const changesFeature: Feature<typeof settings> = {
   settings,
@@ -87,34 +89,41 @@ export const changesFeature: Feature<typeof settings> = {
       savedChanges = observer.journal.changes;
       if (text !== savedText) await file.write((savedText = text));
     };
-    const update = (isUrgent: boolean): Promise<void> | undefined => {
-      if (isObserving) observer.observe(clock.now(), isUrgent);
-      publisher.update(observer.journal.changes, clock.now().monotonicMs, isUrgent);
+    const update = (isForCondition: boolean): Promise<void> | undefined => {
+      if (isObserving) observer.observe(clock.now(), isForCondition);
+      publisher.update(observer.journal.changes, clock.now().monotonicMs, isForCondition ? 'next-bundle' : 'in-budget');
       // A routine alone is no reason to write to the disk.
       return observer.journal.changes === savedChanges ? undefined : save();
     };
     guard(() => update(false));
     await save();
 
-    // A notification follows a new condition at once, so the journal must not wait for its next turn.
-    let conditionIds: readonly string[] = [];
-    let urgentAtMs = Number.NEGATIVE_INFINITY;
-    network.onRecord(conditionsKind, (node, conditions) => {
-      if (node !== self.id) return;
-      const hasBegun = conditions.some(({ id }) => !conditionIds.includes(id));
-      conditionIds = conditions.map(({ id }) => id);
-      if (!hasBegun || clock.now().monotonicMs - urgentAtMs < minUrgentGapMs) return;
-      urgentAtMs = clock.now().monotonicMs;
-      guard(() => update(true));
-    });
+    /** When each condition was last worded, on the monotonic clock. */
+    const explainedAtMs = new Map<string, number>();
+    let scannedAtMs = Number.NEGATIVE_INFINITY;
     return {
       review: withPrecedingChanges,
       reviewStage: 'annotate',
       handlers: changeHandlers(context, async (mark) => {
         observer.journal.add(mark);
-        publisher.update(observer.journal.changes, clock.now().monotonicMs, true);
+        publisher.update(observer.journal.changes, clock.now().monotonicMs, 'at-once');
         await save();
       }),
+      // A notification follows a new condition at once. This hook runs before the condition is published, so a journal
+      // that is published here travels in the same bundle. The hook adds no words: findings carry changes as fields.
+      explainCondition: (rule, metric) => {
+        const nowMs = clock.now().monotonicMs;
+        const key = `${rule} ${metricId(metric)}`;
+        const hasBegun = nowMs - (explainedAtMs.get(key) ?? Number.NEGATIVE_INFINITY) > conditionGapMs;
+        if (hasBegun)
+          for (const [other, atMs] of explainedAtMs) if (nowMs - atMs > conditionGapMs) explainedAtMs.delete(other);
+        explainedAtMs.set(key, nowMs);
+        if (hasBegun && nowMs - scannedAtMs >= minScanGapMs) {
+          scannedAtMs = nowMs;
+          void update(true);
+        }
+        return undefined;
+      },
       onReadings: (_readings, isComplete) => {
         if (isComplete) void update(false);
       },

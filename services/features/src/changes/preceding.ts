@@ -91,7 +91,7 @@ function isRelated({ type, subject }: PlacedChange, text: string): boolean {
 
 /** "Port 5432 stopped listening" is no news before the finding that port 5432 has stopped listening. */
 function restatesFinding({ type, subject }: PlacedChange, text: string): boolean {
-  if (type === 'port-closed') return text.includes(`port ${subject} `);
+  if (type === 'port-closed') return text.includes(' stopped listening') && text.split(/[ ,]/).includes(subject);
   return type === 'stopped' && subject !== '' && text.startsWith(`unit-failed:${subject.toLowerCase()}`);
 }
 
