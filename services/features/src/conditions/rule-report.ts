@@ -5,7 +5,7 @@ import { suggestName } from '@starling/runtime';
 import { ruleOf } from './overflow.js';
 import { mismatchSeparator, type RuleSummaries } from './rules-record.js';
 import { type AttributeFilter, defaultRules, type Rule, type Rules } from './rules.js';
-import { attributeOf } from './selection.js';
+import { attributeOf, findUnusedPatterns } from './selection.js';
 import type { WatchedSeries, WatchedRule } from './watched-rule.js';
 
 type Match = RuleInfo['matches'][number];
@@ -91,13 +91,22 @@ export function reportOwnRules(
   return rules.map(({ name, rule, series, unusedPatterns }) => {
     const hasOwnSeries = series.some(({ judgement }) => judgement.rule !== rule.fallback);
     const mismatch = rule.expectsValues === true && !hasOwnSeries ? [describeMismatch(rule, metrics)] : [];
+    const named =
+      rule.except === undefined || rule === defaults.get(name)
+        ? []
+        : metrics.filter((metric) => metric.name === rule.metric);
+    const unusedExceptions = named.length === 0 ? [] : findUnusedPatterns(rule.except ?? {}, named);
     const rank = ({ state }: Match): number => ['critical', 'warning', 'no-value', 'pending', 'ok'].indexOf(state);
     return {
       name,
       definition: describeRule(rule),
       isDefault: rule === defaults.get(name),
       series: series.length,
-      doubts: [...(doubts.get(name) ?? []), ...mismatch, ...describeUnusedPatterns(unusedPatterns)],
+      doubts: [
+        ...(doubts.get(name) ?? []),
+        ...mismatch,
+        ...describeUnusedPatterns([...unusedPatterns, ...unusedExceptions]),
+      ],
       matches: series
         .map(matchOf)
         .sort((a, b) => rank(a) - rank(b))

@@ -15,9 +15,9 @@ export function attributeOf(attributes: Attributes, key: string): string | undef
   return Object.entries(attributes).find(([name]) => isMeant(name))?.[1];
 }
 
-/** Returns the patterns of `where`, as `key=pattern`, that fit none of these series. */
-export function findUnusedPatterns({ where = {} }: Rule, series: readonly MetricDefinition[]): string[] {
-  return Object.entries(where).flatMap(([key, patterns]) =>
+/** Returns the patterns of a filter, as `key=pattern`, that fit none of these series. */
+export function findUnusedPatterns(filter: AttributeFilter, series: readonly MetricDefinition[]): string[] {
+  return Object.entries(filter).flatMap(([key, patterns]) =>
     patterns
       .filter((pattern) => !series.some(({ attributes }) => fits({ [key]: [pattern] }, attributes)))
       .map((pattern) => `${key}=${pattern}`),

@@ -2,7 +2,7 @@
 import type { MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
 import type { Rule, Rules } from './rules.js';
-import { attributeOf } from './selection.js';
+import { attributeOf, findUnusedPatterns } from './selection.js';
 
 /** The placeholders that the text of every rule can use. Any other placeholder is the name of an attribute. */
 const commonPlaceholders: readonly string[] = ['value', 'over', 'metric', 'time', 'reason'];
@@ -36,6 +36,16 @@ function describeUnknownAttributes({ text, except = {} }: Rule, series: readonly
     const suggestion = isAttribute(key) || patterns.includes('') ? '' : suggestName(key.toLowerCase(), attributeNames);
     // Machines can have different attributes, so only a near miss is reported.
     if (suggestion !== '') doubts.push(`"except" has no effect, since there is no attribute ${key}${suggestion}`);
+    const values = new Set(series.map(({ attributes }) => attributeOf(attributes, key)?.toLowerCase()));
+    for (const pattern of patterns) {
+      // A machine need not have what a rule excludes. A pattern is doubtful only if another reading of it would match.
+      const parts = pattern
+        .toLowerCase()
+        .split(/[,|]/)
+        .map((part) => part.replaceAll(/^[\s^(]+|[\s$)]+$/g, ''));
+      if (parts.some((part) => values.has(part)) && findUnusedPatterns({ [key]: [pattern] }, series).length > 0)
+        doubts.push(`"${pattern}" in "except" matches nothing. Write the exact text, and a list as ["a", "b"]`);
+    }
   }
   return [...new Set(doubts)];
 }

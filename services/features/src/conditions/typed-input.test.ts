@@ -63,8 +63,14 @@ describe('the text and the exceptions of a rule', () => {
     [{ text: '{valeu} full' }, '{valeu} in its text is no placeholder; did you mean {value}?'],
     [{ text: '{{ $value }}' }, 'did you mean {value}?'],
     [{ text: '{host}' }, 'use {value}, {over}, {metric}, {time}, {reason}, {mountpoint}'],
+    [{ except: { mountpoint: '/boot, /' } }, 'in "except" matches nothing'],
+    [{ except: { mountpoint: '^(/|/boot)$' } }, 'in "except" matches nothing'],
     [{ except: { mount_point: '/boot' } }, 'no attribute mount_point; did you mean mountpoint?'],
   ])('are doubtful with %j', (change, doubt) => expect(doubtsOf(change)).toEqual([expect.stringContaining(doubt)]));
+
+  it('raise no doubt with an exception that this machine does not need', () => {
+    expect(doubtsOf({ except: { mountpoint: ['/boot', '/'] } })).toEqual([]);
+  });
 
   it('raise no doubt with known placeholders', () => {
     expect(doubtsOf({ text: '{mountpoint}: {value} of {system.filesystem.mountpoint}, see {1}' })).toEqual([]);

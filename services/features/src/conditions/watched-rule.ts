@@ -88,7 +88,7 @@ export class WatchedRule {
   get unusedPatterns(): string[] {
     if (this.#rule.where === undefined || !this.#hasOwnSeries) return [];
     return findUnusedPatterns(
-      this.#rule,
+      this.#rule.where,
       this.series.map(({ judgement }) => judgement.metric),
     );
   }
