@@ -62,7 +62,7 @@ const ownSettings = {
     'NAME',
     null,
     readText(/^[\x21-\x7e]{1,63}$/, 'a name of 1 to 63 printable ASCII characters without spaces'),
-    'Display name of this node; by default the host name. Need not be unique.',
+    'Display name of this node; by default the host name. Running nodes that share a name are reported.',
   ),
   listen: setting(
     'LISTEN',
