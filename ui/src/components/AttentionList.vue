@@ -1,6 +1,6 @@
 <script setup lang="ts">
-/** What needs attention: a row for each cause, which opens to its nodes. */
-import { computed, ref } from 'vue';
+/** What needs attention: the findings of each machine together, and one row for a cause that many machines share. */
+import { ref } from 'vue';
 import type { AttentionItem } from '../domain/attention.js';
 import { formatCount, formatSince } from '../domain/format.js';
 import { useNetwork } from '../stores/network.js';
@@ -16,15 +16,6 @@ const opened = ref<string | null>(null);
 /** Thousands of names help nobody; the table has them all. */
 const maxNames = 200;
 
-/** The headline names up to three nodes with their problems. Then a row gives only the facts behind a problem. */
-const isTold = computed(() => network.findingsByNode.value.size <= 3);
-
-function wordsOf({ key, title, text, nodes: [first, ...others] }: AttentionItem): { title: string; text: string } {
-  const finding = network.findings.value.find(({ cause }) => cause === key);
-  if (!isTold.value || finding === undefined || first === undefined || others.length > 0) return { title, text };
-  return { title: first.name, text: finding.text };
-}
-
 function open({ key, nodes: [first, ...others] }: AttentionItem) {
   if (first !== undefined && others.length === 0) page.node = first.id;
   else opened.value = opened.value === key ? null : key;
@@ -34,7 +25,12 @@ function open({ key, nodes: [first, ...others] }: AttentionItem) {
 <template>
   <section v-if="network.attention.value.length > 0" aria-label="Needs attention" class="attention">
     <ul>
-      <li v-for="item in network.attention.value" :key="item.key" :data-cause="item.key">
+      <li
+        v-for="item in network.attention.value"
+        :key="item.key"
+        :data-cause="item.findings?.[0]?.cause ?? item.key"
+        :class="{ continued: item.isContinued }"
+      >
         <component
           :is="item.nodes.length === 0 ? 'div' : 'button'"
           class="item"
@@ -44,11 +40,10 @@ function open({ key, nodes: [first, ...others] }: AttentionItem) {
         >
           <SeverityIcon :severity="item.severity" />
           <span class="what">
-            <span class="visually-hidden">{{ item.severity }}: </span
-            ><strong class="title">{{ wordsOf(item).title }}</strong
-            ><span class="secondary">{{ wordsOf(item).text }}</span>
-            <SilenceNote :findings="network.findings.value.filter(({ cause }) => cause === item.key)" />
-            <ChangesBefore :findings="network.findings.value.filter(({ cause }) => cause === item.key)" />
+            <span class="visually-hidden">{{ item.severity }}: </span><strong class="title">{{ item.title }}</strong
+            ><span :class="{ secondary: item.title !== item.findings?.[0]?.name }">{{ item.text }}</span>
+            <SilenceNote :findings="item.findings ?? []" />
+            <ChangesBefore :findings="item.findings ?? []" />
           </span>
           <span class="traits secondary truncate">{{ item.traits.join(', ') }}</span>
           <span class="since secondary"
@@ -58,7 +53,7 @@ function open({ key, nodes: [first, ...others] }: AttentionItem) {
           >
         </component>
         <FindingLink
-          v-for="finding in network.findings.value.filter(({ cause }) => cause === item.key).slice(0, 1)"
+          v-for="finding in item.findings?.slice(0, 1)"
           :key="finding.key"
           :finding="finding"
           class="advice"
@@ -112,6 +107,17 @@ button.item:hover {
 .title {
   margin-right: 8px;
 }
+.continued .item {
+  min-height: 24px;
+  padding-top: 0;
+}
+.continued .advice {
+  padding-top: 0;
+}
+/* The name keeps its room, so that the faults of a machine stand in one column, and screen readers still read it. */
+.continued .title {
+  opacity: 0;
+}
 .traits {
   max-width: 320px;
 }
@@ -141,6 +147,12 @@ button.item:hover {
   }
   .traits {
     grid-column: 2;
+  }
+  .title {
+    display: block;
+  }
+  .continued .title {
+    position: absolute;
   }
   .traits:empty {
     display: none;

@@ -76,4 +76,14 @@ h1.good {
 .outdated .causes {
   color: var(--text-muted);
 }
+/* On a phone the causes would take many lines, and the list below the headline repeats them. */
+@media (max-width: 760px) {
+  .headline:has(+ .attention) .causes {
+    position: absolute;
+    width: 1px;
+    height: 1px;
+    overflow: hidden;
+    clip-path: inset(50%);
+  }
+}
 </style>

@@ -27,7 +27,7 @@ it('is empty for a healthy network', () => {
   expect(itemsOf([nodeOf(0), nodeOf(1, { state: 'left', ageSeconds: 500 })])).toEqual([]);
 });
 
-it('has one item per cause, critical ones first, with its nodes, its start, and what they have in common', () => {
+it('has one item for a shared cause, critical ones first, with its nodes, its start, and what they have in common', () => {
   const full = condition('filesystem-full:/data', 'critical', '/data is 98.0 % full');
   const waiting = condition('io-pressure', 'warning', 'Waits for disks 60 % of the time');
   const items = itemsOf([
@@ -35,11 +35,11 @@ it('has one item per cause, critical ones first, with its nodes, its start, and 
     ...many(3, 5, { labels: { zone: 'b' }, conditions: [waiting] }),
     nodeOf(8, { conditions: [full], values: {} }),
   ]);
-  expect(items).toEqual([
+  expect(items).toMatchObject([
     {
-      key: 'filesystem-full',
+      key: `${idOf(8)}/filesystem-full:/data`,
       severity: 'critical',
-      title: 'node-8 has a full disk',
+      title: 'node-8',
       text: '/data is 98.0 % full',
       traits: [],
       since: '2026-11-24T11:00:00.000Z',
@@ -54,6 +54,26 @@ it('has one item per cause, critical ones first, with its nodes, its start, and 
       since: '2026-11-24T11:00:00.000Z',
       nodes: [5, 6, 7].map((number) => ({ id: idOf(number), name: `node-${number}` })),
     },
+  ]);
+});
+
+it('lists the findings of a machine together under its name, the worst machine first', () => {
+  const volumes = [1, 2, 3, 4, 5].map((number) =>
+    condition(`filesystem-full:/${number}`, 'warning', `/${number} is full`),
+  );
+  const items = itemsOf([
+    nodeOf(0, { conditions: [condition('temperature', 'warning', 'hot'), ...volumes] }),
+    nodeOf(1, {
+      conditions: [condition('temperature', 'warning', 'hot'), condition('raid-degraded', 'critical', 'md0')],
+    }),
+  ]);
+  expect(items.map(({ title, text, isContinued }) => (isContinued === true ? text : `${title}: ${text}`))).toEqual([
+    'node-1: md0',
+    'hot',
+    'node-0: hot',
+    '/1 is full',
+    '/2 is full',
+    '/3 is full, and 2 more like it',
   ]);
 });
 

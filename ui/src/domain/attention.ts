@@ -1,6 +1,7 @@
-/** The list "Needs attention": one item for each cause of the findings, however many nodes have it, then hints. */
-import { compareNames, type Finding, groupByCause, startOf, titleOf, traitsOf } from '@starling/contract';
+/** The list "Needs attention": the findings by machine or by shared cause, then hints. */
+import { compareNames, type Finding, startOf, titleOf, traitsOf } from '@starling/contract';
 import { rejectionAdvice } from '@starling/features';
+import { type FindingRow, findingRowsOf } from './finding-rows.js';
 import { formatCount, formatMetric, formatSpan } from './format.js';
 import { shownMetric } from './metric-choice.js';
 import { nameOf, type NetworkView } from './network-view.js';
@@ -19,6 +20,10 @@ export interface AttentionItem {
   readonly since: string | null;
   /** Sorted by name; empty for a problem of the network. */
   readonly nodes: readonly { readonly id: string; readonly name: string }[];
+  /** The findings that the item stands for; absent for a hint. */
+  readonly findings?: readonly Finding[];
+  /** Whether the item above is about the same machine, so that the title need not be repeated. */
+  readonly isContinued?: boolean;
 }
 
 /** How long a refusal that can happen in a healthy network stays listed, milliseconds. */
@@ -33,32 +38,38 @@ const minTimesUsual = 8;
 /** Worst first. `findings` are those of the view. */
 export function attentionOf(view: NetworkView, findings: readonly Finding[]): AttentionItem[] {
   const nodes = [...view.nodes.values()].map(({ node }) => node);
-  const causes = groupByCause(findings).map((group): AttentionItem => {
-    const [{ cause, severity, name, text, phrase, subject }] = group;
+  const rows = findingRowsOf(findings).map((row): AttentionItem => {
+    const [{ key, cause, severity, subject }] = row.findings;
     const named = new Map(
-      group.flatMap((finding) => finding.subject.nodes.map((id) => [id, nameOf(view, id)] as const)),
+      row.findings.flatMap((finding) => finding.subject.nodes.map((id) => [id, nameOf(view, id)] as const)),
     );
     return {
-      key: cause,
+      key: row.type === 'cause' ? cause : key,
       severity,
-      title: titleOf(group),
-      // Without what the title says already: "missing, or cut off from node-1 and 4 more".
-      text:
-        cause === 'missing'
-          ? text.replace(/^missing(?:, )?/, '')
-          : group.every((finding) => finding.name === name)
-            ? text.replace(`${name} ${phrase}: `, '')
-            : `such as ${name}: ${text}`,
+      ...wordsOf(row),
       traits: subject.type === 'zone' ? [] : traitsOf(nodes, new Set(named.keys())),
-      since: startOf(group),
+      since: startOf(row.findings),
       nodes: [...named].map(([id, shown]) => ({ id, name: shown })).sort(compareNames),
+      findings: row.findings,
+      isContinued: row.isContinued,
     };
   });
-  return [
-    ...causes,
-    ...rejectionItems(view, findings),
-    ...outlierItems(view, new Set(findings.map(({ node }) => node))),
-  ];
+  return [...rows, ...rejectionItems(view, findings), ...outlierItems(view, new Set(findings.map(({ node }) => node)))];
+}
+
+/** A row says its fault once: either the title names the cause, or the text does. */
+function wordsOf({ type, findings }: FindingRow): Pick<AttentionItem, 'title' | 'text'> {
+  const [{ cause, name, text, phrase }, ...others] = findings;
+  const more = others.length === 0 ? '' : `, and ${formatCount(others.length)} more like it`;
+  if (type === 'machine') return { title: name, text: `${text}${more}` };
+  const title = titleOf(findings);
+  // The text of a missing node may go on: "missing, or cut off from node-1 and 4 more".
+  if (cause === 'missing') return { title, text: text.replace(/^missing(?:, )?/, '') };
+  if (others.some((finding) => finding.name !== name)) return { title, text: `such as ${name}: ${text}` };
+  const beginning = `${name} ${phrase}: `;
+  return text.startsWith(beginning)
+    ? { title, text: text.slice(beginning.length) }
+    : { title: name, text: `${text}${more}` };
 }
 
 /** Nodes that find nothing wrong, but have a much higher value than most others. */

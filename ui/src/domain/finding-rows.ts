@@ -1,0 +1,54 @@
+/**
+ * Arranges findings in the rows of the list "Needs attention". The findings of one machine stand together, and a cause that
+ * many machines share has a single row.
+ */
+import { type Finding, groupByCause } from '@starling/contract';
+
+export interface FindingRow {
+  /** `machine`: the findings belong to one machine. `cause`: the findings are all the findings of their cause. */
+  readonly type: 'machine' | 'cause';
+  readonly findings: readonly [Finding, ...Finding[]];
+  /** Whether the row above is about the same machine. */
+  readonly isContinued: boolean;
+}
+
+/** From this number of machines on, a cause is more likely one fault than a fault of each machine. */
+const minSharedNodes = 3;
+/** A machine may have hundreds of full volumes. Beyond this number of rows, the last row stands for the rest. */
+const maxRowsOfCause = 3;
+
+/** The findings come worst first, and so do the machines and causes of the result. */
+export function findingRowsOf(findings: readonly Finding[]): FindingRow[] {
+  const sharedCauses = new Map(
+    groupByCause(findings)
+      .filter(
+        (group) =>
+          group.some(({ node }) => node === '') || new Set(group.map(({ node }) => node)).size >= minSharedNodes,
+      )
+      .map((group) => [group[0].cause, group]),
+  );
+  const blocks = new Map<string, Finding[]>();
+  for (const finding of findings) {
+    const key = sharedCauses.has(finding.cause) ? `cause ${finding.cause}` : `machine ${finding.node}`;
+    const block = blocks.get(key);
+    if (block === undefined) blocks.set(key, [finding]);
+    else block.push(finding);
+  }
+  return [...blocks.values()].flatMap((block): FindingRow[] => {
+    const shared = sharedCauses.get(block[0]?.cause ?? '');
+    return shared === undefined ? rowsOfMachine(block) : [{ type: 'cause', findings: shared, isContinued: false }];
+  });
+}
+
+function rowsOfMachine(findings: readonly Finding[]): FindingRow[] {
+  return groupByCause(findings)
+    .flatMap((group) =>
+      group
+        .slice(0, maxRowsOfCause)
+        .map((finding, i): FindingRow['findings'] => [
+          finding,
+          ...(i === maxRowsOfCause - 1 ? group.slice(i + 1) : []),
+        ]),
+    )
+    .map((row, i) => ({ type: 'machine', findings: row, isContinued: i > 0 }));
+}
