@@ -50,6 +50,7 @@ export async function startStandIn({ port = 0, ...options }: StandInOptions): Pr
       onViewed: () => undefined,
       findings: findingsOfView(state),
       handlers: {
+        listChecks: () => ({ asOf: state.asOf(), slotSeconds: 1_800, checks: [] }),
         listExpectations: () => ({ asOf: state.asOf(), nodes: [] }),
         getScope: () => ({ asOf: state.asOf(), ...describeScope({ lists: [undefined], checks: 0, senders: 1 }) }),
         getNetwork: () => ({ asOf: state.asOf(), nodes: [], zones: [], badLinks: network.badLinks(), findings: [] }),

@@ -7,6 +7,7 @@ import HelpDialog from './components/HelpDialog.vue';
 import NodeMap from './components/NodeMap.vue';
 import NodeTable from './components/NodeTable.vue';
 import Notice from './components/Notice.vue';
+import ServiceChecks from './components/ServiceChecks.vue';
 import StateNotice from './components/StateNotice.vue';
 import Timeline from './components/Timeline.vue';
 import ToolBar from './components/ToolBar.vue';
@@ -127,6 +128,7 @@ onErrorCaptured(() => {
       <template v-else-if="network.view.value !== null">
         <Headline />
         <AttentionList />
+        <ServiceChecks />
         <ToolBar ref="toolBar" :shown="shown" :no-graph="noGraph" :is-small="isSmall" @leave="list?.focus()" />
         <div v-show="hasMatches" class="stage" :class="{ overview: isOverview }">
           <NodeTable v-if="shown === 'table' || isOverview" ref="list" :is-brief="isOverview" />

@@ -6,6 +6,7 @@ import {
   type ChangesResponse,
   streamKeyHeader,
   tokenHeader,
+  type ChecksResponse,
   type ConnectionsResponse,
   type DecodedRecordResponse,
   type EventsResponse,
@@ -141,6 +142,7 @@ export const fetchChanges = (id: string, from: string | null) =>
 export const fetchDecodedRecord = (id: string, kind: string, from: string | null) =>
   request<DecodedRecordResponse>(urlOf(paths.decodedRecord(id, kind), from));
 export const fetchLinks = (from: string | null) => request<NetworkResponse>(urlOf(paths.network, from));
+export const fetchChecks = (from: string | null) => request<ChecksResponse>(urlOf(paths.checks, from));
 export const fetchConnections = () => request<ConnectionsResponse>(urlOf(paths.connections, null));
 export const fetchRevocations = (from: string | null) => request<RevocationsResponse>(urlOf(paths.revocations, from));
 export const fetchRecord = (id: string, from: string | null) => request<RecordResponse>(urlOf(paths.record(id), from));
