@@ -29,3 +29,4 @@ export * from './restarts/record.js';
 export * from './status-findings.js';
 export * from './revocations/record.js';
 export { type EntrySigner, type ReplicatedEntry, signEntry, signingInputOfEntry } from './replicated/entries.js';
+export { isOfRemovedCheck } from './checks/removed.js';

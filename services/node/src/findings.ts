@@ -7,6 +7,7 @@ import {
   conditionFindings,
   FindingLog,
   finderViewOf,
+  isOfRemovedCheck,
   type LoggedIncident,
   runFinders,
   withoutReplaced,
@@ -15,7 +16,7 @@ import { reviewStages, type RunningFeature } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from './network-reader.js';
 
-type FindingSource = Pick<RunningFeature, 'findings' | 'review' | 'reviewStage'>;
+type FindingSource = Pick<RunningFeature, 'findings' | 'review' | 'reviewStage' | 'policy'>;
 
 type FindingsView = Pick<NetworkReader, 'asOf' | 'statuses' | 'record' | 'subscribe'> & {
   now(): Now;
@@ -48,6 +49,8 @@ export class Findings implements FindingsReader {
 
   add(feature: FindingSource): void {
     this.#features.push(feature);
+    const { policy } = feature;
+    if (policy !== undefined) this.log.isWithdrawn = (finding) => isOfRemovedCheck(finding, policy());
     this.invalidate();
   }
 

@@ -16,6 +16,7 @@ export const checkCauses: Causes = {
   },
   'check-unknown': {
     class: 'monitoring',
+    isTransient: true,
     phrases: ['has an unknown state', 'have unknown states'],
     meaning:
       'Too few probers of a check have a fresh result. This is usual for some seconds after a start or a new policy.',

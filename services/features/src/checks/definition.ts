@@ -84,7 +84,8 @@ export function readCheck(name: string, node: DocumentNode): ServiceCheck {
     name,
     url,
     statuses: readStatuses(fields.get('status')),
-    contains: readText(fields, 'contains'),
+    // Some editors save an accented letter as two characters, and servers send one.
+    contains: readText(fields, 'contains')?.normalize() ?? null,
     followsRedirects: readSwitch(fields, 'redirects'),
     timeoutMs: readTime(fields, 'timeout', 10, 30_000) ?? 5_000,
   };

@@ -3,7 +3,7 @@ import { encodeUtf8, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { publishedId } from './record.js';
 
-const reasons = ['rule-changed', 'unmeasured'] as const;
+const reasons = ['rule-changed', 'unmeasured', 'check-removed'] as const;
 
 export type WithdrawalReason = (typeof reasons)[number];
 
@@ -17,6 +17,7 @@ export interface Withdrawal {
 export const withdrawalTexts: Readonly<Record<WithdrawalReason, string>> = {
   'rule-changed': 'No longer reported, because its rule was changed',
   unmeasured: 'No longer measured',
+  'check-removed': 'No longer watched, because the check was removed',
 };
 
 const maxWithdrawals = 64;

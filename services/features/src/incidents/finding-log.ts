@@ -32,6 +32,8 @@ export type ConditionStart = (node: string, id: string) => number | undefined;
 export class FindingLog {
   /** Called when an incident has opened or closed. */
   onChange: (incident: LoggedIncident) => void = () => undefined;
+  /** Tells whether a finding has vanished only because nothing watches its subject any more. */
+  isWithdrawn: (vanished: Finding) => boolean = () => false;
   readonly #conditionStartMs: ConditionStart;
   readonly #clockSteps: ClockSteps;
   /** Unix time at which this process started. */
@@ -101,7 +103,7 @@ export class FindingLog {
       // If the same finding has a newer incident, the older incident ended while this node could not see it.
       if (this.#newestIds.get(incident.finding.key) !== id) this.#change({ ...incident, outcome: 'unknown' });
       else {
-        const outcome = outcomeOf(incident.finding);
+        const outcome = this.isWithdrawn(incident.finding) ? 'withdrawn' : outcomeOf(incident.finding);
         if (outcome !== 'open') this.#change({ ...incident, outcome, lastMs: Math.max(incident.startMs, nowMs) });
       }
     }
@@ -160,7 +162,11 @@ export class FindingLog {
       ...known,
       outcome: 'open',
       lastMs: Math.max(known.startMs, nowMs),
-      finding: withWorstOf(known.finding, { ...kept, ...finding }),
+      // A passing state under the same key, such as missing votes during an outage, must not hide the incident.
+      finding:
+        isTransient(finding) && !isTransient(known.finding)
+          ? known.finding
+          : withWorstOf(known.finding, { ...kept, ...finding }),
       steps: withStep(known.steps, stepOf(finding, nowMs - known.startMs)),
     };
     if (!this.#datedHere.has(known.id)) this.#datedHere.set(known.id, 'last');
@@ -184,7 +190,7 @@ export class FindingLog {
   #dropOldest(): void {
     const excess = this.#byId.size - this.#openIds.size - incidentLimits.maxClosed;
     if (excess <= 0) return;
-    const rankOf = ({ finding }: LoggedIncident): number => Number(causeOf(finding.cause).isTransient !== true);
+    const rankOf = ({ finding }: LoggedIncident): number => Number(!isTransient(finding));
     const closed = this.incidents.filter(({ outcome }) => outcome !== 'open');
     for (const { id, finding } of closed
       .sort((a, b) => rankOf(a) - rankOf(b) || a.lastMs - b.lastMs)
@@ -194,6 +200,10 @@ export class FindingLog {
       if (this.#newestIds.get(finding.key) === id) this.#newestIds.delete(finding.key);
     }
   }
+}
+
+function isTransient({ cause }: Finding): boolean {
+  return causeOf(cause).isTransient === true;
 }
 
 function stepOf({ severity, text, evidence }: Finding, afterMs: number): IncidentStep {

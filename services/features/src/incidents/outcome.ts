@@ -19,7 +19,9 @@ export function outcomesIn(
   return (vanished) => {
     const others = presentByNode.get(vanished.node) ?? [];
     if (others.some(({ cause }) => causeOf(cause).replaces?.includes(vanished.cause))) return 'replaced';
-    if (vanished.subject.type !== 'network' && causesOfNetwork.has(vanished.cause)) return 'replaced';
+    // A check on one node shares its cause with the checks that several nodes decide, but these never replace it.
+    const canBeMerged = vanished.subject.type !== 'network' && vanished.evidence['check'] === undefined;
+    if (canBeMerged && causesOfNetwork.has(vanished.cause)) return 'replaced';
     const subjects = vanished.subject.nodes.map((id) => nodesById.get(id));
     const isAboutSingleNodes = vanished.subject.type === 'node' || vanished.subject.type === 'pair';
     if (subjects.length > 0 && (isAboutSingleNodes ? subjects.some(isRemoved) : subjects.every(isRemoved)))

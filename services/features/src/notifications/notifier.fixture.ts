@@ -92,6 +92,7 @@ export class SenderNetwork {
       publish: (kind, value) =>
         this.#after(this.recordDelayMs, () => this.senders.get(id) === notifier && this.publish(id, kind, value)),
       guard: (work) => void work(),
+      policy: () => null,
       log: { info: () => undefined, warn: () => undefined },
       sinks: sinks.ok ? sinks.value : [],
       heartbeat: new Heartbeat(id, () => this.#request(id, this.receivers.heartbeat), this.nowMs),

@@ -1,6 +1,7 @@
 /** Passes the announcements of the plan through a queue for each sink, and publishes what people have been told. */
 import type { Finding } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
+import { isOfRemovedCheck } from '../checks/removed.js';
 import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../feature.js';
 import { completeFinding } from '../finder.js';
@@ -22,7 +23,7 @@ import { WakeUp } from './wake-up.js';
 
 export interface NotifierOptions extends Pick<
   FeatureContext,
-  'findings' | 'withSilences' | 'publish' | 'guard' | 'clock'
+  'findings' | 'withSilences' | 'publish' | 'guard' | 'clock' | 'policy'
 > {
   readonly self: Pick<OwnNode, 'id' | 'name' | 'cluster'>;
   readonly network: Pick<KnownNetwork, 'asOf' | 'statuses' | 'record' | 'onRecord'>;
@@ -203,6 +204,7 @@ export class Notifier {
   #explain(announcement: Announcement, nodeOf: SenderView['nodeOf']): Announcement {
     const { finding, status, note } = announcement;
     if (status !== 'ended' || note !== undefined) return announcement;
+    if (isOfRemovedCheck(finding, this.#options.policy())) return { ...announcement, note: 'check-removed' };
     const withdrawal = withdrawalOf(finding.id, this.#options.network.record(withdrawalsKind, finding.node));
     if (withdrawal !== undefined) return { ...announcement, note: withdrawal };
     const restarts = this.#options.network.record(restartsKind, finding.node);
