@@ -18,6 +18,8 @@ import {
   createGatewayMetrics,
   type GatewayMetricsSources as GatewaySources,
 } from '../../services/gateway/src/metrics.js';
+import { jobMetrics } from '../../services/cli/src/jobs/job-file.js';
+import { addCheckMetrics } from '../../services/features/src/checks/report.js';
 import { addNotificationMetrics } from '../../services/features/src/notifications/node.js';
 import { gatewaySettingDefinitions } from '../../services/gateway/src/settings.js';
 import { code, page, table } from './markdown.js';
@@ -94,6 +96,7 @@ const runtimeMetric = /^(?:process|nodejs)_/;
 
 const nodeRegistry = createNodeMetrics({} as NodeSources).registry;
 addNotificationMetrics(nodeRegistry, () => []);
+addCheckMetrics(nodeRegistry, () => []);
 
 /** Only the declarations are read, so the registries need no sources. */
 const registries: Readonly<Record<'node' | 'gateway', Registry>> = {
@@ -139,6 +142,7 @@ export const programMetrics: readonly string[] = Object.values(registries).flatM
 );
 export const metricNames: readonly string[] = [
   ...programMetrics,
+  ...Object.values(jobMetrics),
   deprecatedFamily,
   ...(networkTable().match(/starling_\w+/g) ?? []),
 ];

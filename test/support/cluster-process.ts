@@ -42,6 +42,8 @@ export async function startCluster(options: {
   /** Where the nodes notify people. */
   readonly notify?: string;
   readonly sampleInterval?: string;
+  /** Whether the cluster has the checked web service of `npm start`. */
+  readonly isDemo?: boolean;
 }): Promise<ClusterProcess> {
   const folder = mkdtempSync(join(tmpdir(), 'starling-cluster-'));
   const environment = { ...process.env, STARLING_TEST_FOLDER: folder };
@@ -52,7 +54,7 @@ export async function startCluster(options: {
   const given = { nodes, ratio, port, rules, notify, 'sample-interval': sampleInterval };
   const child = spawn(
     process.execPath,
-    [program, 'cluster', ...Object.entries(given).map(([name, value]) => `--${name}=${value}`)],
+    [program, 'cluster', ...(options.isDemo === true ? ['--demo'] : []), ...Object.entries(given).map(([name, value]) => `--${name}=${value}`)],
     { env: environment, stdio: ['ignore', 'pipe', 'pipe'] },
   );
   const cancelCleanup = runOnExit(() => child.kill('SIGTERM'));

@@ -32,6 +32,8 @@ export class Host {
   readonly namespace: Namespace;
   /** Read at each start. */
   readonly settings: Record<string, string>;
+  /** The program of its node, read at each start. */
+  script = nodeProgram;
   /** The log of all its starts. */
   output = '';
   readonly #options: HostOptions;
@@ -98,7 +100,7 @@ export class Host {
   async start(): Promise<void> {
     if (this.#process !== null) throw new Error(`${this.name} runs already`);
     const wrapper = this.namespace.spawn(
-      ['unshare', '--time', `--boottime=-${this.#bootedAt}`, '--kill-child', process.execPath, nodeProgram],
+      ['unshare', '--time', `--boottime=-${this.#bootedAt}`, '--kill-child', process.execPath, this.script],
       { NODE_ENV: 'production', ...this.settings },
     );
     for (const stream of [wrapper.stdout, wrapper.stderr])

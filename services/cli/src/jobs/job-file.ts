@@ -14,14 +14,14 @@ export interface JobRun {
   readonly durationMs: number;
 }
 
-const metrics = {
+export const jobMetrics = {
   exitCode: 'starling_job_exit_code',
   duration: 'starling_job_duration_seconds',
   lastSuccess: 'starling_job_last_success_timestamp_seconds',
   due: 'starling_job_due_timestamp_seconds',
 } as const;
 
-type JobValues = { readonly [Key in keyof typeof metrics]?: number | undefined };
+type JobValues = { readonly [Key in keyof typeof jobMetrics]?: number | undefined };
 
 const minGraceMs = 60_000;
 
@@ -63,7 +63,7 @@ export class JobFile {
     } catch {
       return {};
     }
-    const entries = Object.entries(metrics).map(([key, metric]) => {
+    const entries = Object.entries(jobMetrics).map(([key, metric]) => {
       const value = Number.parseFloat(lines.find((line) => line.startsWith(`${metric}{`))?.split(' ')[1] ?? '');
       return [key, Number.isFinite(value) ? value : undefined];
     });
@@ -72,7 +72,7 @@ export class JobFile {
 
   #write(values: JobValues): void {
     // Prometheus reserves the label `job`.
-    const lines = Object.entries(metrics).flatMap(([key, metric]) => {
+    const lines = Object.entries(jobMetrics).flatMap(([key, metric]) => {
       const value = values[key as keyof JobValues];
       return value === undefined ? [] : [`# TYPE ${metric} gauge`, `${metric}{job_name="${this.#name}"} ${value}`];
     });
