@@ -104,6 +104,11 @@ export class Containers {
     return stdout;
   }
 
+  /** The path by which the test reaches the files of that machine. */
+  rootOf(name: string): string {
+    return `/proc/${this.#running.get(name)?.init}/root`;
+  }
+
   async stop(): Promise<void> {
     for (const { child } of this.#running.values()) child.kill('SIGKILL');
     const remove = `[ ! -d ${this.#cgroup} ] || find ${this.#cgroup} -depth -type d -delete`;
