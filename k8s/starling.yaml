@@ -56,6 +56,24 @@ spec:
       ports:
         - {port: api, protocol: TCP}
 ---
+# Outside kube-system, GKE admits critical pods only if a quota covers them. This quota is not meant to limit anything.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: "starling-critical-pods"
+  namespace: "starling"
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: starling
+    app.kubernetes.io/name: starling
+    app.kubernetes.io/part-of: starling
+    app.kubernetes.io/version: 0.2.0
+spec:
+  hard: {pods: "100k"}
+  scopeSelector:
+    matchExpressions:
+      - {scopeName: PriorityClass, operator: In, values: [system-node-critical]}
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -69,6 +87,20 @@ metadata:
     app.kubernetes.io/version: 0.2.0
 # Only the container that needs the token mounts it.
 automountServiceAccountToken: false
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: "starling-policy"
+  namespace: "starling"
+  labels:
+    app.kubernetes.io/component: node
+    app.kubernetes.io/instance: starling
+    app.kubernetes.io/name: starling
+    app.kubernetes.io/part-of: starling
+    app.kubernetes.io/version: 0.2.0
+data:
+  policy: "{}"
 ---
 # In a file, because the visualizer reads it again when it changes: scaling does not replace its pod.
 apiVersion: v1
@@ -100,6 +132,19 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, watch]
+  # The probe of the API server. Its own addresses tell a broken Service from a dead API server.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    resourceNames: [kubernetes]
+    verbs: [get]
+  # Whether the kubelet of a silent machine still runs.
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [get]
+  # Evicted pods. A role cannot be restricted to one reason of events.
+  - apiGroups: [""]
+    resources: [events]
+    verbs: [list, watch]
   # The claim of each volume that is mounted on the own machine.
   - apiGroups: [""]
     resources: [persistentvolumes]
@@ -334,23 +379,36 @@ spec:
         runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
-      priorityClassName: "starling.starling"
+      priorityClassName: "system-node-critical"
+      affinity:
+        nodeAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            nodeSelectorTerms:
+            - matchExpressions:
+              - key: eks.amazonaws.com/compute-type
+                operator: NotIn
+                values:
+                - fargate
+              - key: type
+                operator: NotIn
+                values:
+                - virtual-kubelet
       nodeSelector:
         kubernetes.io/os: linux
       tolerations:
         - operator: Exists
       initContainers:
-        # The kubelet creates the directory for root, and a volume of the type hostPath ignores fsGroup.
+        # The kubelet creates the directory for root, and a volume of the type hostPath ignores fsGroup. The files may belong to an earlier user.
         - name: identity
           image: localhost/starling-node:0.2.0
           imagePullPolicy: IfNotPresent
-          command: [chown, "1000:1000", /var/lib/starling]
+          command: [chown, --recursive, "64740:1000", /var/lib/starling]
           securityContext:
             runAsNonRoot: false
             runAsUser: 0
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL], add: [CHOWN]}
+            capabilities: {drop: [ALL], add: [CHOWN, DAC_OVERRIDE]}
           resources:
             requests:
               cpu: 25m
@@ -423,6 +481,7 @@ spec:
               drop:
               - ALL
             readOnlyRootFilesystem: true
+            runAsUser: 64740
           env:
             - name: POD_NAME
               valueFrom:
@@ -456,10 +515,16 @@ spec:
               value: /host
             - name: STARLING_MOUNT_HELPER
               value: /run/mount-helper/socket
+            - name: STARLING_CONTAINERS
+              value: show
+            - name: STARLING_KUBERNETES_DOMAIN
+              value: cluster.local
             - name: STARLING_DAEMON_SET
               value: starling/starling
             - name: STARLING_MACHINE
               value: $(NODE_NAME)
+            - name: STARLING_POLICY
+              value: /etc/starling/policy/policy
             - name: STARLING_LOG_LEVEL
               value: info
             - name: STARLING_LOG_FORMAT
@@ -522,6 +587,7 @@ spec:
             - {name: machine-pods, mountPath: /host/var/log/containers, readOnly: true, recursiveReadOnly: IfPossible}
             - {name: machine-proc, mountPath: /host/proc, readOnly: true, recursiveReadOnly: IfPossible}
             - {name: machine-sys, mountPath: /host/sys, readOnly: true, recursiveReadOnly: IfPossible}
+            - {name: policy, mountPath: /etc/starling/policy, readOnly: true}
             - {name: api-server, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
       volumes:
         - name: identity
@@ -541,6 +607,8 @@ spec:
         # Cluster Autoscaler does not remove a machine with an emptyDir on disk.
         - name: tmp
           emptyDir: {medium: Memory, sizeLimit: 16Mi}
+        - name: policy
+          configMap: {name: "starling-policy"}
         # The same token volume that Kubernetes would mount into every container.
         - name: api-server
           projected:
@@ -569,7 +637,7 @@ metadata:
     app.kubernetes.io/part-of: starling
     app.kubernetes.io/version: 0.2.0
 spec:
-  replicas: 1
+  replicas: 2
   revisionHistoryLimit: 5
   selector:
     matchLabels:
@@ -598,6 +666,17 @@ spec:
           type: RuntimeDefault
       nodeSelector:
         kubernetes.io/os: linux
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          # The pods of the previous revision must not push both new pods onto one machine.
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: "starling"
+              app.kubernetes.io/instance: "starling"
+              app.kubernetes.io/component: ui
       containers:
         - name: ui
           image: localhost/starling-ui:0.2.0
@@ -619,6 +698,8 @@ spec:
               value: any=https://starling-api.starling.svc.cluster.local:9741
             - name: STARLING_GATEWAY_TARGETS_FILE
               value: /etc/starling/targets/targets
+            - name: STARLING_GATEWAY_ADDRESS_FILE
+              value: /tmp/addresses.json
             - name: STARLING_GATEWAY_ALLOWED_HOSTS
               value: starling-ui,starling-ui.starling,starling-ui.starling.svc,starling-ui.starling.svc.cluster.local
             - name: STARLING_CERTIFICATE_DIR
@@ -648,6 +729,10 @@ spec:
               port: metrics
             periodSeconds: 2
             timeoutSeconds: 2
+          resources:
+            requests:
+              cpu: 10m
+              memory: 96Mi
           volumeMounts:
             - {name: certificate, mountPath: /etc/starling/certificate, readOnly: true}
             - {name: trust, mountPath: /etc/starling/trust, readOnly: true}

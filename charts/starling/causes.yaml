@@ -83,6 +83,30 @@ container-throttled:
 pod-evicted:
   alert: StarlingPodEvicted
   advice: "`kubectl get events --all-namespaces --field-selector reason=Evicted` names the resource."
+port-closed:
+  alert: StarlingPortClosed
+  advice: Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.
+port-stalled:
+  alert: StarlingPortStalled
+  advice: Check whether the service is frozen, overloaded or out of file descriptors. `ss -ltnp` shows the queue.
+unit-restarting:
+  alert: StarlingUnitRestarting
+  advice: Read `journalctl -u <unit>` to find out why the service ends.
+mount-missing:
+  alert: StarlingMountMissing
+  advice: Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.
+mount-failing:
+  alert: StarlingMountFailing
+  advice: Read `dmesg`, and check the disk. Then unmount the file system, repair it and mount it again.
+route-missing:
+  alert: StarlingRouteMissing
+  advice: Check `ip route` and the DHCP client. If the route is gone on purpose, run `starling retire <node> route`.
+dns-failing:
+  alert: StarlingDnsFailing
+  advice: Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.
+link-slowed:
+  alert: StarlingLinkSlowed
+  advice: Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.
 machine-not-ready:
   alert: StarlingMachineNotReady
   advice: Read `kubectl describe node <machine>`, and check the kubelet and the container runtime.
@@ -155,6 +179,33 @@ notifications-failing:
 no-sender:
   alert: StarlingNoSender
   advice: Start one of those nodes, or set `STARLING_NOTIFY` on another node.
+running-out:
+  alert: StarlingRunningOut
+  advice: Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.
+kernel-limit:
+  alert: StarlingKernelLimit
+  advice: Find what uses the resource, or raise the limit with `sysctl`. docs/resources.md names the setting of each limit.
+process-limit:
+  alert: StarlingProcessLimit
+  advice: Look for a leak, or raise `LimitNOFILE` or `TasksMax` of the service.
+swap-full:
+  alert: StarlingSwapFull
+  advice: Find the process that uses most memory, or add memory or swap space.
+swap-thrashing:
+  alert: StarlingSwapThrashing
+  advice: Find the process that uses most memory, or add memory.
+cpu-steal:
+  alert: StarlingCpuSteal
+  advice: Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.
+memory-errors:
+  alert: StarlingMemoryErrors
+  advice: Find the module with `edac-util` or `ras-mc-ctl --error-count`, and replace the module.
+bond-degraded:
+  alert: StarlingBondDegraded
+  advice: Check the cable and the switch port of the link. `/proc/net/bonding` has the details.
+zfs-pool-full:
+  alert: StarlingZfsPoolFull
+  advice: Run `zfs list -o space`. Delete data or snapshots, or add disks to the pool.
 crash-loop:
   alert: StarlingCrashLoop
   advice: Read the end of the log before the last crash. Check the memory limit of the process, and the power of the machine.
@@ -185,3 +236,6 @@ job-overdue:
 policy-invalid:
   alert: StarlingPolicyInvalid
   advice: Correct the line that the finding names, or upgrade the nodes. `starling policy` shows what is in force.
+silenced-everywhere:
+  alert: StarlingSilencedEverywhere
+  advice: If nobody intended that, run `starling silence cancel` with the id, and check the member that asked for it.

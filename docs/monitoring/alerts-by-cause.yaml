@@ -12,7 +12,7 @@ groups:
       - alert: StarlingFinding
         expr: |-
           max by (node, cause, problem, severity, summary) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|container-crash-loop|container-throttled|pod-evicted|machine-not-ready|machine-condition|kubelet-disk|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|crash-loop|revoked|check-down|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|policy-invalid"}
+            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|container-crash-loop|container-throttled|pod-evicted|port-closed|port-stalled|unit-restarting|mount-missing|mount-failing|route-missing|dns-failing|link-slowed|machine-not-ready|machine-condition|kubelet-disk|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|policy-invalid|silenced-everywhere"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
               starling:target_node:timestamp{job=~"starling|starling-network"}
@@ -532,6 +532,118 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: "`kubectl get events --all-namespaces --field-selector reason=Evicted` names the resource."
+      - alert: StarlingPortClosed
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-closed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.
+      - alert: StarlingPortStalled
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-stalled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check whether the service is frozen, overloaded or out of file descriptors. `ss -ltnp` shows the queue.
+      - alert: StarlingUnitRestarting
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-restarting"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `journalctl -u <unit>` to find out why the service ends.
+      - alert: StarlingMountMissing
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-missing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.
+      - alert: StarlingMountFailing
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `dmesg`, and check the disk. Then unmount the file system, repair it and mount it again.
+      - alert: StarlingRouteMissing
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="route-missing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check `ip route` and the DHCP client. If the route is gone on purpose, run `starling retire <node> route`.
+      - alert: StarlingDnsFailing
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-failing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.
+      - alert: StarlingLinkSlowed
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="link-slowed"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.
       - alert: StarlingMachineNotReady
         expr: |-
           max by (node, cause, problem, severity, summary) (
@@ -840,6 +952,132 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Start one of those nodes, or set `STARLING_NOTIFY` on another node.
+      - alert: StarlingRunningOut
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="running-out"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.
+      - alert: StarlingKernelLimit
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="kernel-limit"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find what uses the resource, or raise the limit with `sysctl`. docs/resources.md names the setting of each limit.
+      - alert: StarlingProcessLimit
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="process-limit"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for a leak, or raise `LimitNOFILE` or `TasksMax` of the service.
+      - alert: StarlingSwapFull
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="swap-full"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the process that uses most memory, or add memory or swap space.
+      - alert: StarlingSwapThrashing
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="swap-thrashing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the process that uses most memory, or add memory.
+      - alert: StarlingCpuSteal
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cpu-steal"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.
+      - alert: StarlingMemoryErrors
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="memory-errors"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Find the module with `edac-util` or `ras-mc-ctl --error-count`, and replace the module.
+      - alert: StarlingBondDegraded
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="bond-degraded"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the cable and the switch port of the link. `/proc/net/bonding` has the details.
+      - alert: StarlingZfsPoolFull
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="zfs-pool-full"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Run `zfs list -o space`. Delete data or snapshots, or add disks to the pool.
       - alert: StarlingCrashLoop
         expr: |-
           max by (node, cause, problem, severity, summary) (
@@ -980,3 +1218,17 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Correct the line that the finding names, or upgrade the nodes. `starling policy` shows what is in force.
+      - alert: StarlingSilencedEverywhere
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="silenced-everywhere"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If nobody intended that, run `starling silence cancel` with the id, and check the member that asked for it.

@@ -50,7 +50,9 @@ describe('without helm', () => {
   });
 
   it('the dashboard shows every metric of node and gateway', () => {
-    const dashboard = read('charts', 'starling', 'dashboards', 'starling-internals.json');
+    const dashboard = ['starling.json', 'starling-internals.json']
+      .map((file) => read('charts', 'starling', 'dashboards', file))
+      .join('');
     const own = programMetrics.filter((metric) => metric.startsWith('starling_'));
     expect(own.length).toBeGreaterThan(20);
     expect(own.filter((metric) => !dashboard.includes(metric))).toEqual([]);
@@ -104,7 +106,8 @@ interface Schema {
 
 /** Wherever the schema lists properties, the value has exactly these. Types of Kubernetes are definitions, and not compared. */
 function compare({ properties }: Schema, value: unknown, path: string): void {
-  if (properties === undefined || typeof value !== 'object' || value === null) return;
+  // The policy has the form of a policy file, all of whose parts are optional.
+  if (properties === undefined || path === '.policy' || typeof value !== 'object' || value === null) return;
   expect(Object.keys(value).sort(), path).toEqual(Object.keys(properties).sort());
   for (const [name, inner] of Object.entries(properties))
     compare(inner, (value as Record<string, unknown>)[name], `${path}.${name}`);

@@ -34,7 +34,7 @@ describe.skipIf(helmSkipReason !== '')(
 describe.skipIf(helmSkipReason !== '')(`monitoring.enabled${helmSkipReason}`, () => {
   const options = [
     '--set',
-    'monitoring.enabled=true,monitoring.labels.release=stack,node.rules.backup-old.metric=a,node.rules.backup-old.above=1',
+    'monitoring.enabled=true,monitoring.labels.release=stack,node.rules.backup-old.metric=a,node.rules.backup-old.above=1,policy.rules.queue-long.metric=a,policy.rules.queue-long.above=1',
   ];
   const alertsWith = (...args: string[]) => {
     const rules = valueAt(findObject(objects(args), 'PrometheusRule'), 'spec.groups.0.rules');
@@ -65,7 +65,9 @@ describe.skipIf(helmSkipReason !== '')(`monitoring.enabled${helmSkipReason}`, ()
 
   it('gives each cause and each rule of the user an alert name of its own, while the released value keeps the names', () => {
     const names = alertsWith(...options).map(({ alert }) => alert);
-    expect(names).toEqual(expect.arrayContaining(['StarlingRaidDegraded', 'StarlingBackupOld', 'StarlingFinding']));
+    expect(names).toEqual(
+      expect.arrayContaining(['StarlingRaidDegraded', 'StarlingBackupOld', 'StarlingQueueLong', 'StarlingFinding']),
+    );
     expect(new Set(names).size).toBe(names.length);
     expect(alertsWith('--set', 'monitoring.rules.enabled=true').map(({ alert }) => alert)).not.toContain(
       'StarlingRaidDegraded',

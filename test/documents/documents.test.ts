@@ -166,12 +166,12 @@ describe('all documents', () => {
   });
 
   it('name existing settings, metrics and alerts', () => {
-    // Documents in test/ also name variables of the tests.
+    // Documents in test/ also name variables of the tests. Only the command line reads the login file.
     const settings = new Set([...nodeSettings, ...gatewaySettings].map(({ variable }) => variable));
     const metrics = new Set(metricNames);
     const alertNames = new Set([...alerts.map(({ alert }) => alert), ...[...causes.keys()].map(alertNameOf)]);
     const unknown = [
-      ...named(/\b(STARLING_(?!TEST_|LABLES)[A-Z_]+[A-Z])\b/g).filter(
+      ...named(/\b(STARLING_(?!TEST_|LABLES|GATEWAY_LOGIN_FILE)[A-Z_]+[A-Z])\b/g).filter(
         ({ document, name }) => !settings.has(name) && !document.startsWith('test/'),
       ),
       ...named(/\b((?:starling|process|nodejs)_[a-z0-9_]+[a-z])\b/g).filter(

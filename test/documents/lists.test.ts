@@ -33,9 +33,10 @@ it.each([
 
 it.each([
   ['charts/starling/values.schema.json', (type: string) => new RegExp(`[(|]${type}[|)].*https`)],
-  ['docs/notifications.md', (type: string) => new RegExp(`\`${type}:\``)],
+  ['docs/receivers.md', (type: string) => new RegExp(`\`${type}:`)],
   ['services/features/src/notifications/node.ts', (type: string) => new RegExp(`\`${type}:\`|a ${type}, or`)],
 ])('%s has the prefix of each receiver', (file, patternOf) => {
-  const types = Object.values(receivers).map(({ type }) => type);
+  // The scheme of a mail address takes the place of a prefix.
+  const types = Object.values(receivers).flatMap(({ type }) => (type === 'mail' ? [] : type));
   expect(types.filter((type) => !contains(join(services, '..', file), patternOf(type)))).toEqual([]);
 });

@@ -40,6 +40,23 @@ export function fleetDashboard(): DashboardBuilder {
       ),
     )
     .withPanel(chart('File systems', 'percentunit', { '{{node}} {{system_filesystem_mountpoint}}': fileSystems }))
+    .withRow(row('Checks'))
+    .withPanel(
+      chart('Checks that pass', 'short', {
+        '{{check}}': `min by (check) (starling_check_up{${network}})`,
+        '{{check}}: share of probers': `avg by (check) (starling_check_probe_success{${network}})`,
+      }).description('1 if a check passes, 0 if it is down. Needs a scrape of each node'),
+    )
+    .withPanel(
+      chart('Duration of checks', 's', {
+        '{{check}}': `max by (check) (starling_check_probe_duration_seconds{${network}})`,
+      }),
+    )
+    .withPanel(
+      chart('Certificates valid for', 's', {
+        '{{check}}': `min by (check) (starling_check_certificate_not_after_timestamp_seconds{${network}}) - time()`,
+      }),
+    )
     .withRow(row('Traffic and pressure'))
     .withPanel(
       chart('Disk traffic', 'Bps', {

@@ -8,7 +8,9 @@
 {{- if eq $rules.alertNames "cause" }}
 {{- $causes := .Files.Get "causes.yaml" | fromYaml }}
 {{- /* A rule of the user is a cause too. */}}
-{{- range $name, $rule := .Values.node.rules }}
+{{- $policyRules := dict }}
+{{- if kindIs "map" .Values.policy }}{{ $policyRules = default dict .Values.policy.rules }}{{ end }}
+{{- range $name, $rule := merge (deepCopy (default dict .Values.node.rules)) $policyRules }}
 {{- if and $rule (not (hasKey $causes $name)) }}{{ $_ := set $causes $name (dict "alert" (printf "Starling%s" (regexReplaceAll "[^A-Za-z0-9]+" $name " " | title | nospace))) }}{{ end }}
 {{- end }}
 {{- $others := regexFind "cause!~\"[^\"]*\"" $general.expr }}
