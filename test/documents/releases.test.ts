@@ -1,0 +1,43 @@
+/** The version, the releases and the stored files are the same in the sources and the manual. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { commits, currentVersion, root } from '../compatibility/releases.js';
+import { declaredDataFiles } from '../compatibility/stored-files.js';
+
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+/** Returns the cells of the table below a heading of docs/upgrade.md, without the header. */
+function tableBelow(heading: string): string[][] {
+  const section =
+    read('docs/upgrade.md')
+      .split(/^## /m)
+      .find((text) => text.startsWith(`${heading}\n`)) ?? '';
+  const rows = section.split('\n').filter((line) => line.startsWith('|'));
+  return rows.slice(2).map((row) =>
+    row
+      .split('|')
+      .slice(1, -1)
+      .map((cell) => cell.trim().replaceAll('`', '')),
+  );
+}
+
+it('the manual maps each version to the commit that the tests build', () => {
+  const [current, ...released] = tableBelow('Versions');
+  expect(current?.[0]).toBe(currentVersion);
+  expect(released.map(([version, commit]) => [version, commit])).toEqual(Object.entries(commits));
+});
+
+it('every workspace and the chart have the version of the package', () => {
+  const { packages } = JSON.parse(read('package-lock.json')) as { packages: Record<string, { version?: string }> };
+  for (const workspace of Object.keys(packages).filter((path) => !path.includes('node_modules'))) {
+    const { version } = JSON.parse(read(join(workspace, 'package.json'))) as { version: string };
+    expect([version, packages[workspace]?.version], workspace).toEqual([currentVersion, currentVersion]);
+  }
+  expect(read('charts/starling/Chart.yaml')).toContain(`version: ${currentVersion}\nappVersion: "${currentVersion}"\n`);
+});
+
+it('the manual lists every file of the data directory', () => {
+  const listed = tableBelow('Stored files').flatMap(([names = '']) => names.split(', '));
+  expect(listed.sort()).toEqual(declaredDataFiles());
+});
