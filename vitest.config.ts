@@ -1,43 +1,55 @@
 import { defineConfig } from 'vitest/config';
+import { compiledFile, importCompiled } from './test/support/compiled.js';
 import { testPath } from './test/support/installed.mjs';
 
 process.env['PATH'] = testPath;
 
-/**
- * One project for each kind of test; docs/testing.md says what belongs where. `nodes` marks tests that start the program of
- * the node, and `release` those that need a build of the last release.
- */
-const source = {
-  resolve: { conditions: ['source', 'module', 'node', 'default'] },
-  ssr: { resolve: { conditions: ['source', 'module', 'node', 'default'] } },
-};
-const project = (
-  name: string,
-  include: string[],
-  limits: { timeoutMs: number; isolated?: boolean; properties?: boolean; nodes?: boolean; release?: boolean },
-) => ({
-  ...source,
-  test: {
-    name,
-    include,
-    environment: 'node',
-    testTimeout: limits.timeoutMs,
-    hookTimeout: limits.timeoutMs,
-    setupFiles: limits.properties === true ? ['test/support/fast-check.ts'] : [],
-    globalSetup: [
-      ...(limits.nodes === true ? ['test/support/node-bundle.ts'] : []),
-      ...(limits.release === true ? ['test/compatibility/released-build.ts'] : []),
-    ],
-    // To load all modules again for each file takes half of the time of the unit tests.
-    isolate: limits.isolated === true,
-  },
-});
+interface ProjectOptions {
+  readonly timeoutMs: number;
+  /** Whether the tests import the sources. Other tests import the compiled code, which is faster but cannot be mocked. */
+  readonly sources?: boolean;
+  /** Whether each file gets a new process. Loading all modules again would take half of the time of the unit tests. */
+  readonly isolated?: boolean;
+  /** Whether the tests use fast-check. */
+  readonly properties?: boolean;
+  /** Whether the tests start the program of the node. */
+  readonly nodes?: boolean;
+  /** Whether the tests need builds of the releases. */
+  readonly release?: boolean;
+}
+
+/** Returns the project for one kind of test. docs/testing.md says which test belongs where. */
+function project(name: string, include: string[], options: ProjectOptions) {
+  const { timeoutMs, sources = false, isolated = false, properties = false, nodes = false, release = false } = options;
+  const conditions = sources ? ['source', 'module', 'node', 'default'] : ['node', 'default'];
+  return {
+    resolve: { conditions },
+    ssr: { resolve: { conditions } },
+    plugins: sources ? [] : [importCompiled],
+    test: {
+      name,
+      include,
+      environment: 'node',
+      testTimeout: timeoutMs,
+      hookTimeout: timeoutMs,
+      setupFiles: properties ? ['test/support/fast-check.ts'] : [],
+      globalSetup: [
+        ...(sources ? [] : ['test/support/compiled.ts']),
+        ...(nodes ? ['test/support/node-bundle.ts'] : []),
+        ...(release ? ['test/compatibility/released-build.ts'] : []),
+      ],
+      server: { deps: { external: sources ? [] : [compiledFile] } },
+      isolate: isolated,
+    },
+  };
+}
 
 export default defineConfig({
   test: {
     projects: [
       project('unit', ['services/*/src/**/*.test.ts', 'ui/src/**/*.test.ts', 'test/documents/**/*.test.ts'], {
         timeoutMs: 60_000,
+        sources: true,
         properties: true,
       }),
       project('property', ['test/property/**/*.test.ts', 'test/vectors/**/*.test.ts', 'test/fuzz/**/*.test.ts'], {
@@ -45,7 +57,7 @@ export default defineConfig({
         properties: true,
       }),
       project('simulation', ['test/simulation/**/*.test.ts', 'test/scenarios/**/*.test.ts'], { timeoutMs: 240_000 }),
-      project('conformance', ['test/conformance/**/*.test.ts'], { timeoutMs: 60_000, isolated: true }),
+      project('conformance', ['test/conformance/**/*.test.ts'], { timeoutMs: 60_000, sources: true, isolated: true }),
       project('integration', ['test/integration/**/*.test.ts'], { timeoutMs: 180_000, isolated: true, nodes: true }),
       project('ui', ['test/ui/**/*.test.ts'], { timeoutMs: 180_000, isolated: true, nodes: true }),
       project('compatibility', ['test/compatibility/**/*.test.ts'], {
@@ -54,7 +66,13 @@ export default defineConfig({
         nodes: true,
         release: true,
       }),
+      project('fixture', ['test/compatibility/write-fixture.ts'], {
+        timeoutMs: 600_000,
+        sources: true,
+        release: true,
+      }),
       project('incidents', ['test/incidents/**/*.test.ts'], { timeoutMs: 300_000, isolated: true, nodes: true }),
+      project('bench', ['test/bench/smoke.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('machine', ['test/machine/**/*.test.ts'], { timeoutMs: 60_000 }),
       project('chart', ['test/chart/**/*.test.ts'], { timeoutMs: 120_000 }),
       project('package', ['test/package/**/*.test.ts'], { timeoutMs: 300_000 }),

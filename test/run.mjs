@@ -1,60 +1,87 @@
 /**
  * `npm test`: installs what is missing, then checks everything that needs no cluster. The last line sums up.
- * `npm test -- --only unit,property` runs some of the projects of vitest.config.ts.
+ * `npm test -- --only unit,property` runs some of the checks and of the projects of vitest.config.ts.
+ * `npm test -- --thorough` lets the random tests try four times as many cases.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, constants, setPriority } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
-import { requireBuild, requirePackages, requireNode, root } from '../services/cli/setup.mjs';
+import { fail, requireBuild, requirePackages, requireNode, root, step } from '../services/cli/setup.mjs';
 import { describeMissingTool, missingTools } from './support/tools.mjs';
 
 /**
- * Groups of projects that run at the same time. The first starts real processes and mostly waits for them, so several of its
- * files run at once, whatever the number of processors; the second only computes, at a lower priority, in the time that the
- * first leaves.
+ * Groups of projects. The groups of one stage run at the same time, and the stages run one after the other. A project
+ * `onRequest` runs only if `--only` names it; .ci/run requests all of them.
  */
-const groups = {
-  processes: {
-    projects: ['conformance', 'compatibility', 'integration', 'ui'],
-    options: ['--maxWorkers=3'],
+const stages = [
+  {
+    // These tests start real processes and often wait for them, so several files run at once on any number of CPUs.
+    processes: { projects: ['conformance', 'compatibility', 'integration', 'ui'], workers: 4 },
+    // These tests only compute. They get a lower priority, and use the time that the first group leaves.
+    computing: {
+      projects: ['unit', 'property', 'simulation', 'chart'],
+      workers: availableParallelism(),
+      priority: constants.priority.PRIORITY_BELOW_NORMAL,
+    },
   },
-  computing: {
-    projects: ['unit', 'property', 'simulation', 'chart'],
-    priority: constants.priority.PRIORITY_BELOW_NORMAL,
-    // By default one processor stays free, even when the first group has ended.
-    options: [`--maxWorkers=${availableParallelism()}`],
+  // These tests measure the processes and the memory of the whole machine, which other tests would change.
+  { machine: { projects: ['machine'], workers: 1 } },
+  {
+    package: { projects: ['package'], workers: 1, onRequest: true },
+    bench: { projects: ['bench'], workers: 1, onRequest: true },
+  },
+  // These tests mostly wait, so many files run at once.
+  { incidents: { projects: ['incidents'], workers: 6, onRequest: true } },
+];
+
+const tool = (...path) => join(root, 'node_modules', ...path);
+/** Checks of the sources, by the name that `--only` takes. The checks of the style are slow, and run only on request. */
+const checks = {
+  types: {
+    'types of the tests': [tool('@typescript', 'native', 'bin', 'tsc'), '-p', 'test'],
+    'types of the page': [tool('vue-tsc', 'bin', 'vue-tsc.js'), '--noEmit', '-p', 'ui'],
+    'type-aware lint rules': [tool('oxlint', 'bin', 'oxlint'), '--type-aware', 'services', 'test/simulator'],
+  },
+  style: {
+    format: [tool('prettier', 'bin', 'prettier.cjs'), '--check', '--log-level', 'warn', '.'],
+    lint: [tool('eslint', 'bin', 'eslint.js'), '.', '--max-warnings', '0'],
   },
 };
-const { values } = parseArgs({ options: { only: { type: 'string' } } });
-const chosen = values.only?.split(',');
+
+const { values } = parseArgs({ options: { only: { type: 'string' }, thorough: { type: 'boolean' } } });
+const groups = stages.flatMap((stage) => Object.values(stage));
+const byDefault = ['types', ...groups.flatMap(({ projects, onRequest }) => (onRequest ? [] : projects))];
+const chosen = values.only?.split(',') ?? byDefault;
+const known = [...Object.keys(checks), ...groups.flatMap(({ projects }) => projects)];
+if (!chosen.every((name) => known.includes(name))) fail(`--only takes some of ${known.join(', ')}.`);
+if (values.thorough) process.env.STARLING_TEST_THOROUGH = '1';
 
 requireNode();
-const projects = chosen ?? [...Object.values(groups).flatMap((group) => group.projects), 'machine'];
 // The installation of the tools mostly waits for the network, so it runs beside the build.
 const toolScript = join(root, 'test', 'support', 'tools.mjs');
 const installation = once(
-  spawn(process.execPath, [toolScript, ...missingTools(projects)], { stdio: 'inherit' }),
+  spawn(process.execPath, [toolScript, ...missingTools(chosen)], { stdio: 'inherit' }),
   'close',
 );
 requirePackages();
 requireBuild();
+// Otherwise two groups would compile the simulator at the same time.
+step('Building the simulator', process.execPath, [tool('@typescript', 'native', 'bin', 'tsc'), '-b', 'test/simulator']);
 await installation;
-// The gate runs these two projects after `npm test`, which has made the checks.
-const checks = ['package', 'incidents'].includes(values.only) ? 0 : runChecks();
 
 mkdirSync(join(root, 'test-results'), { recursive: true });
-const reports = await Promise.all(Object.entries(groups).map(([name, group]) => runGroup(name, group)));
-const counts = { passed: 0, failed: await checks, skipped: 0 };
-// Runs alone: it measures the processes and the memory of the whole machine, which other tests would change.
-reports.push(await runGroup('machine', { projects: ['machine'] }));
-// Runs only on request: it installs the package several times, which takes minutes.
-if (chosen !== undefined) reports.push(await runGroup('package', { projects: ['package'] }));
-// Runs only on request too. Its tests mostly wait, so many files run at once.
-if (chosen !== undefined)
-  reports.push(await runGroup('incidents', { projects: ['incidents'], options: ['--maxWorkers=6'] }));
+const checking = runChecks();
+const reports = [];
+for (const stage of stages) {
+  if (stage.machine !== undefined && chosen.includes('machine')) await checking;
+  reports.push(...(await Promise.all(Object.entries(stage).map(([name, group]) => runGroup(name, group)))));
+}
+const counts = { ...(await checking), skipped: 0 };
+/** The number of skipped tests for each reason. */
+const skipCounts = new Map();
 for (const { title, code, report } of reports) {
   const failedBefore = counts.failed;
   counts.passed += report.numPassedTests;
@@ -68,6 +95,9 @@ for (const { title, code, report } of reports) {
     }
     for (const test of file.assertionResults) {
       if (test.status === 'failed') process.stdout.write(`failed: ${test.fullName}: ${firstLineOf(test)}\n`);
+      if (test.status !== 'pending' && test.status !== 'skipped') continue;
+      const reason = /\(skipped: (.*?)\)/.exec(test.fullName)?.[1] ?? `see ${relative(root, file.name)}`;
+      skipCounts.set(reason, (skipCounts.get(reason) ?? 0) + 1);
     }
   }
   if (code !== 0 && counts.failed === failedBefore) {
@@ -75,7 +105,8 @@ for (const { title, code, report } of reports) {
     counts.failed += 1;
   }
 }
-for (const name of missingTools(projects)) process.stdout.write(`${describeMissingTool(name)}\n`);
+for (const [reason, count] of skipCounts) process.stdout.write(`skipped: ${count} (${reason})\n`);
+for (const name of missingTools(chosen)) process.stdout.write(`${describeMissingTool(name)}\n`);
 process.stdout.write(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`);
 process.exit(counts.failed === 0 && (counts.passed > 0 || (values.only === 'incidents' && counts.skipped > 0)) ? 0 : 1);
 
@@ -84,8 +115,8 @@ function firstLineOf({ failureMessages = [] }) {
 }
 
 /** Runs the chosen projects of a group. Returns the exit code and vitest's JSON report. */
-async function runGroup(group, { projects: all, priority, options = [] }) {
-  const projects = all.filter((project) => chosen?.includes(project) ?? true);
+async function runGroup(group, { projects: all, workers, priority }) {
+  const projects = all.filter((project) => chosen.includes(project));
   const title = projects.join(', ');
   const empty = { numPassedTests: 0, numFailedTests: 0, numPendingTests: 0, numTodoTests: 0, testResults: [] };
   if (projects.length === 0) return { title, code: 0, report: empty };
@@ -95,7 +126,7 @@ async function runGroup(group, { projects: all, priority, options = [] }) {
     join(root, 'node_modules', 'vitest', 'vitest.mjs'),
     'run',
     ...projects.flatMap((name) => ['--project', name]),
-    ...options,
+    `--maxWorkers=${workers}`,
     '--reporter=default',
     '--reporter=json',
     `--outputFile.json=${file}`,
@@ -109,27 +140,19 @@ async function runGroup(group, { projects: all, priority, options = [] }) {
 }
 
 /**
- * Checks types, format and lint beside the tests, at the priority of those that compute: otherwise the longest check would
- * end last, on one processor. Returns how many checks failed.
+ * Runs the chosen checks beside the tests, at the priority of the tests that compute: otherwise the longest check would end
+ * last, on one CPU. Returns how many checks passed and failed.
  */
 async function runChecks() {
-  const tool = (...path) => join(root, 'node_modules', ...path);
-  const commands = {
-    'types of the tests': [tool('@typescript', 'native', 'bin', 'tsc'), '-p', 'test'],
-    'types of the page': [tool('vue-tsc', 'bin', 'vue-tsc.js'), '--noEmit', '-p', 'ui'],
-    format: [tool('prettier', 'bin', 'prettier.cjs'), '--check', '--log-level', 'warn', '.'],
-    'type-aware lint rules': [tool('oxlint', 'bin', 'oxlint'), '--type-aware', 'services', 'test/simulator'],
-    lint: [tool('eslint', 'bin', 'eslint.js'), '.', '--max-warnings', '0'],
-  };
-  let failed = 0;
-  for (const [name, args] of Object.entries(commands)) {
+  const results = { passed: 0, failed: 0 };
+  for (const [name, args] of chosen.flatMap((kind) => Object.entries(checks[kind] ?? {}))) {
     const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
     setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
     const { code, output } = await finished(child);
     process.stdout.write(code === 0 ? `Check of ${name}: passed\n` : `Check of ${name}: failed\n${output}\n`);
-    if (code !== 0) failed += 1;
+    results[code === 0 ? 'passed' : 'failed'] += 1;
   }
-  return failed;
+  return results;
 }
 
 async function finished(child) {

@@ -6,6 +6,8 @@ on:
   pull_request:
   # The release workflow runs these tests before it publishes.
   workflow_call:
+  schedule:
+    - cron: "17 3 * * *"
 
 permissions:
   contents: read
@@ -25,4 +27,7 @@ jobs:
           node-version: 20
       # Root is needed to install tools, and for the network namespaces of the test hosts.
       - name: Run the tests
-        run: sudo env "PATH=$PATH" .ci/run
+        env:
+          # The nightly run lets the random tests try all of their cases.
+          THOROUGH: ${{ github.event_name == 'schedule' && '1' || '0' }}
+        run: sudo env "PATH=$PATH" "STARLING_TEST_THOROUGH=$THOROUGH" .ci/run

@@ -200,7 +200,7 @@ it('a core survives arbitrary messages of a peer', () => {
   let merged = 0;
   let dials = 0;
   const reasons = new Set<string>();
-  for (let i = 0; i < runCount(6_000); i++) {
+  for (let i = 0; i < runCount(10_000); i++) {
     connection ??= rig.connect(senderKey(i), 'accepted', { peers: Math.floor(random() * 5) });
     clearOutputs(rig);
     const outputs = rig.receiveBytes(connection, anyBytes(random, rig.nowMs));

@@ -1,13 +1,14 @@
 /** Seeded mutations of bytes. `STARLING_TEST_FUZZ_RUNS` and `STARLING_TEST_FUZZ_SEED` change the length and the seed. */
 import { type Random, seededRandom } from '@starling/gossip';
 import { randomBytes } from '../../services/gossip/src/state/random.js';
+import { repetitions } from '../support/repetitions.js';
 
 const fuzzSeed = Number(process.env['STARLING_TEST_FUZZ_SEED'] ?? 1);
 
-/** The number of runs; by default enough for a few seconds. */
-export function runCount(byDefault: number): number {
+/** Returns the number of runs, given the number for a thorough run. */
+export function runCount(thoroughCount: number): number {
   const asked = process.env['STARLING_TEST_FUZZ_RUNS'];
-  return asked === undefined ? byDefault : Number(asked);
+  return asked === undefined ? repetitions(thoroughCount) : Number(asked);
 }
 
 export const fuzzRandom = (salt: number): Random => seededRandom((fuzzSeed * 65_537 + salt) >>> 0);

@@ -1,6 +1,6 @@
 /**
  * Kills the code that writes identity and incarnation a thousand times with kill -9, at seeded random moments, and a whole
- * node thirty times. Neither file is ever damaged, the id never changes, and the incarnation always grows.
+ * node thirty times (fewer times unless the run is thorough). Neither file is ever damaged, the id never changes, and the incarnation always grows.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -12,18 +12,19 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openIdentity } from '../../services/node/src/identity/identity.js';
 import { eventually } from '../support/eventually.js';
 import { ProcessNetwork } from './node-process.js';
+import { isThorough } from '../support/repetitions.js';
 
 /** Parallel processes, and identities per process, each in its own directory: starting Node.js takes most of the time. */
 const lanes = 2;
 const identities = 10;
-const restarts = 1_000;
+const restarts = isThorough ? 1_000 : 200;
 /** Approximate time in which a process opens its identities, and persists another incarnation, milliseconds. */
 const openingMs = 20;
 const keepingMs = 3;
 /** Average number of incarnations that a process persists for each identity, at most, before it is killed. */
 const maxIncarnations = 3;
 const nodeLanes = 3;
-const nodeRestarts = 30;
+const nodeRestarts = isThorough ? 30 : 12;
 /** Approximate time to start a node, and how long it runs afterwards, milliseconds. */
 const startingMs = 1_400;
 const runningMs = 500;

@@ -5,6 +5,7 @@ import { decodeMessage } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
 import type { SimulatedNode } from '../simulator/src/simulated-node.js';
 import { CoreNetwork } from '../support/core-network.js';
+import { repetitions } from '../support/repetitions.js';
 
 interface Topology {
   readonly seed: number;
@@ -81,7 +82,7 @@ describe('a record', () => {
         );
         expect(reasons.filter((reason) => reason !== 'credential-missing')).toEqual([]);
       }),
-      { numRuns: 25 },
+      { numRuns: repetitions(25) },
     );
   });
 
@@ -94,7 +95,7 @@ describe('a record', () => {
         network.run(9_000);
         expectEverythingOnce(network, 4);
       }),
-      { numRuns: 15 },
+      { numRuns: repetitions(15) },
     );
   });
 
@@ -123,7 +124,7 @@ describe('a record', () => {
         expectEverythingOnce(network, 9);
         expect(eventsOf(network, child, 'bundle-merged').filter(({ path }) => path === 'graft')).not.toEqual([]);
       }),
-      { numRuns: 15 },
+      { numRuns: repetitions(15) },
     );
   });
 });

@@ -33,6 +33,7 @@ import { describe, expect, it } from 'vitest';
 import { decodeMessage, encodeMessage } from '../../services/gossip/src/format/codec.js';
 import { mutate } from '../fuzz/mutation.js';
 import * as arbitrary from './arbitraries.js';
+import { repetitions } from '../support/repetitions.js';
 
 type Reencode = (bytes: Uint8Array) => Uint8Array | null;
 
@@ -175,7 +176,7 @@ describe.each(Object.entries(formats))('a %s', (name, { validBytes, reencode }) 
         const encoded = reencode(damaged);
         if (encoded !== null) expect(encoded).toEqual(knownPart(name, damaged, encoded));
       }),
-      { numRuns: 1_000 },
+      { numRuns: repetitions(1_000) },
     );
   });
 
@@ -186,7 +187,7 @@ describe.each(Object.entries(formats))('a %s', (name, { validBytes, reencode }) 
         const encoded = reencode(bytes);
         if (encoded !== null) expect(encoded).toEqual(knownPart(name, bytes, encoded));
       }),
-      { numRuns: 1_000 },
+      { numRuns: repetitions(1_000) },
     );
   });
 });

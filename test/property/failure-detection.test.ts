@@ -11,6 +11,7 @@ import {
   sampleRecord,
   toyKey,
 } from '../support/core-rig.js';
+import { repetitions } from '../support/repetitions.js';
 
 const origin = toyKey(51, 2);
 const intervalMs = 1_000;
@@ -105,7 +106,7 @@ it('does not suspect a node whose samples arrive within four times the interval'
       }
       expect(watched.states()).toEqual(['alive']);
     }),
-    { numRuns: 60 },
+    { numRuns: repetitions(60) },
   );
 });
 
@@ -121,7 +122,7 @@ it('suspects a silent node within five intervals, and clears the suspicion with 
       watched.arrive();
       expect(watched.states().at(-1)).toBe('alive');
     }),
-    { numRuns: 40 },
+    { numRuns: repetitions(40) },
   );
 });
 
@@ -151,7 +152,7 @@ it('does not count the time in which its own process was suspended', () => {
       expect(watched.states()).toEqual(['alive']);
       expect(timeUntil(watched, 'suspect')).toBeLessThanOrEqual(10 * intervalMs);
     }),
-    { numRuns: 40 },
+    { numRuns: repetitions(40) },
   );
 });
 
@@ -192,6 +193,6 @@ it('believes that a node failed only if two of its peers lost it and it does not
         else if (isLate) expect(watched.states().slice(0, 3)).toEqual(['alive', 'suspect', 'failed']);
       },
     ),
-    { numRuns: 60 },
+    { numRuns: repetitions(60) },
   );
 });

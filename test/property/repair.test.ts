@@ -15,6 +15,7 @@ import {
   type ToyKey,
   toyKey,
 } from '../support/core-rig.js';
+import { repetitions } from '../support/repetitions.js';
 
 const keys = Array.from({ length: 8 }, (_, i) => toyKey(11, i)).sort((a, b) => (a.id < b.id ? -1 : 1));
 const slowSample = {
@@ -240,7 +241,7 @@ describe('an exchange', () => {
         expect(currentBundles(a, [a, b])).toEqual(currentBundles(b, [a, b]));
         expect(currentBundles(a, [a, b]).length).toBeGreaterThanOrEqual(2);
       }),
-      { numRuns: 40 },
+      { numRuns: repetitions(40) },
     );
   });
 

@@ -2,6 +2,7 @@ import { pickMany, type Random, seededRandom } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import type { FaultyLink, Fault } from '../../services/features/src/mesh/record.js';
 import { type Impairment, LinkSimulation, type SimulatedHost } from './link-simulation.js';
+import { isThorough, repetitions } from '../support/repetitions.js';
 
 interface PlantedFault {
   /** Of the verdict that locates it. */
@@ -56,7 +57,7 @@ function lie(liar: SimulatedHost, victims: readonly SimulatedHost[], fault: Faul
 /** Plants one or two faults, and returns what was said about them within two minutes. */
 function plant(seed: number) {
   const random = seededRandom(seed);
-  const size = seed % 50 === 1 ? 300 : Math.round(6 * 50 ** (random() ** 3));
+  const size = seed % 50 === 1 && isThorough ? 300 : Math.round(6 * 50 ** (random() ** 3));
   const zones = pick(random, size < 15 ? [[null], ['a', 'b']] : [[null], ['a', 'b'], ['a', 'b', 'c']]);
   const simulation = new LinkSimulation(
     Array.from({ length: size }, (_, i) => zones[i % zones.length] ?? null),
@@ -85,11 +86,11 @@ function plant(seed: number) {
   return { simulation, seed, size, planted, accusations };
 }
 
-it('at least 95 % of 200 faults are located within two minutes, and nothing healthy is blamed', () => {
+it(`at least 95 % of ${repetitions(200)} faults are located within two minutes, and nothing healthy is blamed`, () => {
   const missed: string[] = [];
   const accused: string[] = [];
   let count = 0;
-  for (let seed = 1; count < 200; seed++) {
+  for (let seed = 1; count < repetitions(200); seed++) {
     const { simulation, size, planted, accusations } = plant(seed);
     const standing = simulation.verdicts.settled.map(({ id }) => id);
     const describe = (id: string) => `seed ${seed}, ${size} nodes: ${id.replaceAll(/:0+/g, ':')}`;
@@ -102,7 +103,7 @@ it('at least 95 % of 200 faults are located within two minutes, and nothing heal
 });
 
 it.each([0.05, 0.1, 0.3])('a host that loses %f is one verdict, which ends within three minutes', (lossRatio) => {
-  for (let seed = 1; seed <= 10; seed++) {
+  for (let seed = 1; seed <= repetitions(10); seed++) {
     const simulation = new LinkSimulation(['a', 'a', 'a', 'b', 'b', 'b'], seededRandom(seed));
     const culprit = simulation.hosts[3] as SimulatedHost;
     simulation.watch(simulation.hosts);

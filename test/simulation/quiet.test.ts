@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { faultFreeLinks } from '../simulator/src/link-faults.js';
 import type { SimulatedNode } from '../simulator/src/simulated-node.js';
 import { World } from '../simulator/src/world.js';
+import { repetitions } from '../support/repetitions.js';
 
 function quietNetwork(size: number, { seed = 1, loss = 0, explicit = 0 } = {}) {
   const options = { seed, sampleIntervalMs: 1_000, metrics: 4, tickMs: 1, isQuietEnabled: true };
@@ -53,7 +54,7 @@ describe('A quiet network', () => {
     const reader = nodes[7]!;
     act(() => world.give(reader, { type: 'network-watched' }));
     expect(new Set(run(2_000).flatMap(({ node, origin }) => (node === reader ? origin : []))).size).toBe(20);
-    for (let i = 0; i < 10; i++) {
+    for (let i = 0; i < repetitions(10); i++) {
       act(() => world.give(reader, { type: 'network-watched' }));
       run(20_000);
       expect(quietCount()).toBe(0);
@@ -89,7 +90,7 @@ describe('A quiet network', () => {
     [20, 1],
     [20, 14],
   ])('of %i nodes knows within 12 s that %i have died', (size, deaths) => {
-    for (const seed of [1, 2, 3]) {
+    for (let seed = 1; seed <= repetitions(3); seed++) {
       const { world, nodes, changes, act, run, quietCount } = quietNetwork(size, { seed });
       expect(quietCount()).toBe(size);
       const [living, dead] = [nodes.slice(0, size - deaths), nodes.slice(size - deaths)];

@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import { simulate } from '../simulator/src/simulate.js';
 import { planOf } from './plan-of.js';
+import { isThorough } from '../support/repetitions.js';
 
 type Sizes = Readonly<
   Record<string, { readonly nodes: number; readonly seconds: number; readonly seeds: readonly number[] }>
@@ -19,7 +20,7 @@ export const otherPlans: Sizes = {
   newcomer: { nodes: 200, seconds: 25, seeds: [1] },
   'churn-observer': { nodes: 30, seconds: 130, seeds: [1] },
   malicious: { nodes: 24, seconds: 40, seeds: [1, 2] },
-  accusers: { nodes: 14, seconds: 30, seeds: [1] },
+  accusers: { nodes: 14, seconds: isThorough ? 30 : 12, seeds: [1] },
   eclipse: { nodes: 20, seconds: 120, seeds: [1] },
   swarm: { nodes: 12, seconds: 40, seeds: [1, 2, 3, 4, 5, 6] },
 };
@@ -35,7 +36,7 @@ export const constantCostPlans: Sizes = {
 export function testPlans(sizes: Sizes): void {
   it.each(
     Object.entries(sizes).flatMap(([name, { nodes, seconds, seeds }]) =>
-      seeds.map((seed) => ({ name, nodes, seconds, seed })),
+      seeds.slice(0, isThorough ? undefined : 2).map((seed) => ({ name, nodes, seconds, seed })),
     ),
   )('$name holds with $nodes nodes and seed $seed', ({ name, nodes, seconds, seed }) => {
     const report = simulate({ plan: planOf(name), nodes, seconds, seed });

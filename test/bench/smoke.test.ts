@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { parts } from '../bench/parts.mjs';
+import { parts } from './parts.mjs';
 
 it.for(parts)('the part %s of the benchmark runs and returns figures', (part, { skip }) => {
   const folder = mkdtempSync(join(tmpdir(), 'starling-bench-'));

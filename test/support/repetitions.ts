@@ -1,0 +1,10 @@
+/**
+ * How often random tests repeat themselves. `npm test` tests every behaviour with a quarter of the cases, and
+ * `npm test -- --thorough` with all cases. The seeds are fixed, so the short run tries the first cases of the thorough run.
+ */
+export const isThorough = process.env['STARLING_TEST_THOROUGH'] === '1';
+
+/** Returns the number of cases for this run, given the number for a thorough run. */
+export function repetitions(thoroughCount: number): number {
+  return isThorough ? thoroughCount : Math.ceil(thoroughCount / 4);
+}
