@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { firstRelease, hasCommit, lastRelease, skipReason, unpack } from '../compatibility/releases.js';
+import { isInHistory, releases, skipReason, unpack } from '../compatibility/releases.js';
 import {
   chart,
   everyApi,
@@ -33,16 +33,16 @@ const keptFields = [
   ...['startup', 'liveness', 'readiness'].map((probe) => `spec.template.spec.containers.0.${probe}Probe.httpGet`),
 ];
 
-for (const commit of [lastRelease, firstRelease])
-  describe.skipIf(!has('helm') || !hasCommit(commit))(
-    `the values of ${commit}${helmSkipReason || skipReason(commit)}`,
+for (const release of releases)
+  describe.skipIf(!has('helm') || !isInHistory(release))(
+    `the values of ${release}${helmSkipReason || skipReason(release)}`,
     () => {
       let [folder, released, reusing] = ['', '', ''];
 
       beforeAll(() => {
         folder = mkdtempSync(join(tmpdir(), 'starling-released-'));
         [released, reusing] = [join(folder, 'charts', 'starling'), join(folder, 'reusing')];
-        unpack(commit, folder, 'charts/starling');
+        unpack(release, folder, 'charts/starling');
         cpSync(chart, reusing, { recursive: true });
         cpSync(join(released, 'values.yaml'), join(reusing, 'values.yaml'));
       });

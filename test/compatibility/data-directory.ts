@@ -1,7 +1,11 @@
 /** What a node must still know after it has opened the data directory of a release. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type { EventsResponse, HistoryResponse, RecordResponse, SelfResponse, NodesResponse } from '@starling/contract';
 import { expect } from 'vitest';
 import { deadlineMs } from './programs.js';
+import { betaHistoryModule } from './released-build.js';
 
 /** Returns the body of a response of the API; null unless the status is 200. */
 export type Get = <T>(path: string) => Promise<T | null>;
@@ -18,6 +22,26 @@ export interface Stored {
 /** Both in the tests and in the fixture, the CPU was ever busier during the hour before the first start. */
 export const recordedMetric = 'system.cpu.utilization';
 const poll = { timeout: deadlineMs, interval: 250 };
+
+/** Lets the code of 0.1.0-beta record an hour in which the CPU was ever busier, without waiting for it. */
+export async function recordHour(dataDir: string): Promise<void> {
+  const { openHistory } = (await import(pathToFileURL(betaHistoryModule).href)) as {
+    openHistory: (options: object) => Promise<{ record: (readings: object[]) => void; close: () => Promise<void> }>;
+  };
+  let [content, second] = ['', 0];
+  const startMs = Date.now() - 3_600_000;
+  const history = await openHistory({
+    file: { read: () => null, write: (text: string) => (content = text) },
+    clock: { now: () => ({ monotonicMs: 1_000 * second, wallMs: startMs + 1_000 * second }) },
+    predecessor: () => null,
+    version: '0.1.0',
+  });
+  const metric = { name: recordedMetric, attributes: {}, unit: '1', type: 'gauge', exponent: -3 };
+  for (; second <= 3_600; second++) history.record([{ metric, value: second / 3_600 }]);
+  await history.close();
+  mkdirSync(dataDir, { recursive: true, mode: 0o700 });
+  writeFileSync(join(dataDir, 'history'), content, { mode: 0o600 });
+}
 
 /** Waits until `get` shows the recorded hour of a node. */
 export async function expectRecordedHour(get: Get, node: string): Promise<void> {

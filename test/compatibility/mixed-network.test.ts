@@ -1,41 +1,44 @@
-/** Nodes, gateways and command lines of the last release and of today, in one network. The tests build on one another. */
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+/** Nodes, gateways and command lines of the releases and of today, in one network. The tests build on one another. */
+import { readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { pathToFileURL } from 'node:url';
 import type { NodeResponse, NodesResponse, SnapshotMessage } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { disagreementOf, failedIn } from '../integration/local-nodes.js';
 import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
 import type { ReceivedNotification } from '../integration/notification-server.js';
-import { expectRecordedHour, expectWhole, recordedMetric } from './data-directory.js';
+import { expectRecordedHour, expectWhole, recordedMetric, recordHour } from './data-directory.js';
 import { deadlineMs, fillQueues, getJson, queueSettings, readStream, run, startGateway, today } from './programs.js';
-import { released, releasedHistoryModule } from './released-build.js';
-import { hasCommit, lastRelease, skipReason } from './releases.js';
+import { programsOf } from './released-build.js';
+import { gossipingReleases, lastRelease, skipReason } from './releases.js';
 
-type Version = 'old' | 'new';
-const programs = { old: released, new: today };
+const programs = { beta: programsOf('0.1.0-beta'), old: programsOf(lastRelease), new: today };
+type Version = keyof typeof programs;
 const directions = [
+  ['beta', 'new'],
   ['old', 'new'],
+  ['new', 'beta'],
   ['new', 'old'],
 ] as const;
+const senders = ['beta-1', 'old-1', 'new-1'];
+const reason = skipReason(...gossipingReleases);
 const poll = { timeout: deadlineMs, interval: 250 };
 
 let network: ProcessNetwork;
 const nodes = new Map<string, NodeProcess>();
 const node = (name: string) => nodes.get(name) as NodeProcess;
 const view = (name: string) => node(name).get<NodesResponse>('/v1/nodes');
-const gateways = { old: '', new: '' };
+const gateways = { beta: '', old: '', new: '' };
 
 /** What the webhook accepted about the queues of `old-1`, such as "begun a by new-1". */
 const notifications: string[] = [];
-let rejectedSender = '';
+/** The senders whose messages the webhook accepts. */
+let acceptedSenders = senders;
 const webhook = createServer((request, response) => {
   void json(request).then((body) => {
     const { sender, status, findings } = body as ReceivedNotification;
-    if (sender === rejectedSender) return void response.writeHead(503).end();
+    if (!acceptedSenders.includes(sender)) return void response.writeHead(503).end();
     for (const { name, text } of findings) {
       const queue = /Queue (\w) is full/.exec(text)?.[1];
       if (name === 'old-1' && queue !== undefined) notifications.push(`${status} ${queue} by ${sender}`);
@@ -43,26 +46,6 @@ const webhook = createServer((request, response) => {
     response.end();
   });
 });
-
-/** Lets the code of the release record an hour in which the CPU was ever busier, without waiting for it. */
-async function recordHour(dataDir: string): Promise<void> {
-  const { openHistory } = (await import(pathToFileURL(releasedHistoryModule).href)) as {
-    openHistory: (options: object) => Promise<{ record: (readings: object[]) => void; close: () => Promise<void> }>;
-  };
-  let [content, second] = ['', 0];
-  const startMs = Date.now() - 3_600_000;
-  const history = await openHistory({
-    file: { read: () => null, write: (text: string) => (content = text) },
-    clock: { now: () => ({ monotonicMs: 1_000 * second, wallMs: startMs + 1_000 * second }) },
-    predecessor: () => null,
-    version: '0.1.0',
-  });
-  const metric = { name: recordedMetric, attributes: {}, unit: '1', type: 'gauge', exponent: -3 };
-  for (; second <= 3_600; second++) history.record([{ metric, value: second / 3_600 }]);
-  await history.close();
-  mkdirSync(dataDir, { recursive: true, mode: 0o700 });
-  writeFileSync(join(dataDir, 'history'), content, { mode: 0o600 });
-}
 
 async function start(name: string, version: Version, settings: Record<string, string> = {}): Promise<void> {
   const seeds = [...nodes.values()].map(({ address }) => address);
@@ -81,14 +64,14 @@ function ended(code: number, text: string | RegExp) {
   return { code, output: expect.stringMatching(text) as string };
 }
 
-describe.skipIf(!hasCommit(lastRelease))(`commit ${lastRelease} beside today's${skipReason(lastRelease)}`, () => {
+describe.skipIf(reason !== '')(`0.1.0-beta ("beta") and ${lastRelease} ("old") beside today's ("new")${reason}`, () => {
   beforeAll(async () => {
     network = await ProcessNetwork.open();
     await new Promise<void>((resolve) => webhook.listen(0, '127.0.0.1', resolve));
     const notify = { STARLING_NOTIFY: `http://127.0.0.1:${(webhook.address() as AddressInfo).port}` };
     await start('old-1', 'old', notify);
     await start('new-1', 'new', notify);
-    await start('old-2', 'old');
+    await start('beta-1', 'beta', notify);
     await start('new-2', 'new');
   });
 
@@ -100,7 +83,7 @@ describe.skipIf(!hasCommit(lastRelease))(`commit ${lastRelease} beside today's${
   it('old and new nodes form one network and agree on its state', async () => {
     for (const name of nodes.keys())
       await expect.poll(async () => disagreementOf(await view(name), [...nodes.keys()]), poll).toBe('');
-    for (const name of ['old-1', 'new-1']) fillQueues(node(name), { a: 2 });
+    for (const name of senders) fillQueues(node(name), { a: 2 });
   });
 
   it.each(directions)('%s nodes show the values, conditions and history of %s nodes', async (viewer, other) => {
@@ -113,27 +96,32 @@ describe.skipIf(!hasCommit(lastRelease))(`commit ${lastRelease} beside today's${
   });
 
   it.each(directions)('the %s gateway streams the view of %s nodes', async (gateway, target) => {
-    const targets = [node(`${target}-1`), node(`${gateway}-1`)] as const;
-    gateways[gateway] = (await startGateway(network, programs[gateway].gateway, targets)).url;
-    const messages = await readStream<SnapshotMessage>(`${gateways[gateway]}/v1/stream`);
+    const others = senders.filter((name) => name !== `${target}-1`).map(node);
+    gateways[gateway] ||= (
+      await startGateway(network, programs[gateway].gateway, [node(`${target}-1`), ...others])
+    ).url;
+    const messages = await readStream<SnapshotMessage>(`${gateways[gateway]}/v1/stream?target=${target}-1`);
     const snapshot = messages.find(({ type }) => type === 'snapshot');
     expect(snapshot?.asOf.name).toBe(`${target}-1`);
     expect(snapshot?.nodes.map(({ name }) => name).sort()).toEqual([...nodes.keys()].sort());
   });
 
-  it('the old gateway gets only signed values of one node, which its page verifies', async () => {
-    const { values = {} } = (await getJson<NodeResponse>(`${gateways.old}/v1/nodes/old-1`))?.node ?? {};
-    expect(Object.keys(values).sort()).toEqual(Object.keys((await node('old-1').self()).node.values).sort());
+  it('the beta gateway gets only signed values of one node, which its page verifies', async () => {
+    const { values = {} } = (await getJson<NodeResponse>(`${gateways.beta}/v1/nodes/old-1`))?.node ?? {};
+    const signed = await node('old-1').get<NodeResponse>('/v1/self?deprecated=false');
+    expect(Object.keys(values).sort()).toEqual(Object.keys(signed?.node.values ?? {}).sort());
   });
 
-  it('old nodes answer the requests of the new page', async () => {
-    expect(await getJson(`${gateways.new}/v1/nodes/new-1?deprecated=false`)).toMatchObject({ asOf: { name: 'old-1' } });
+  it('beta nodes answer the requests of the new page', async () => {
+    expect(await getJson(`${gateways.new}/v1/nodes/new-1?deprecated=false`)).toMatchObject({
+      asOf: { name: 'beta-1' },
+    });
     const messages = await readStream<SnapshotMessage>(`${gateways.new}/v1/stream?deprecated=false`);
-    expect(messages.find(({ type }) => type === 'snapshot')?.asOf.name).toBe('old-1');
+    expect(messages.find(({ type }) => type === 'snapshot')?.asOf.name).toBe('beta-1');
   });
 
   it.each(directions)('the %s command line works against %s nodes', async (cli, other) => {
-    const status = ended(3, /Queue a is full[^]*new-2[^]*old-2/);
+    const status = ended(3, /Queue a is full[^]*beta-1[^]*new-2[^]*old-1/);
     expect(await starling(cli, cli, other, 'status')).toEqual(status);
     const command = (...args: string[]) => starling(cli, other, other, ...args);
     const trust = node('old-1').program.trustDir;
@@ -144,21 +132,28 @@ describe.skipIf(!hasCommit(lastRelease))(`commit ${lastRelease} beside today's${
     expect(await command('notify', 'test')).toEqual(ended(0, 'webhook'));
   });
 
-  it('an old and a new sender send each notification once, and each continues what the other sent', async () => {
+  it("today's status names the nodes of the releases", async () => {
+    const { output } = await starling('new', 'new', 'new', 'status');
+    // The prereleases report the version 0.1.0 too.
+    expect(output).toMatch(/\nVersions are mixed: [\d.]+ on 2 nodes; 0\.1\.0 on beta-1 and old-1\.\n/);
+  });
+
+  it('senders of all versions send each notification once, and each continues what another sent', async () => {
     await expect.poll(() => notifications, poll).not.toEqual([]);
-    const [first, second] = notifications[0]?.endsWith('old-1') ? ['old-1', 'new-1'] : ['new-1', 'old-1'];
-    // A sender reports the end of a problem only if it knows that the other one has reported the beginning.
-    rejectedSender = first;
+    const first = notifications[0]?.split(' ').at(-1) ?? '';
+    const [second = '', third = ''] = senders.filter((name) => name !== first);
+    // A sender reports the end of a problem only if it knows that another sender has reported the beginning.
+    acceptedSenders = [second];
     fillQueues(node('old-1'), { a: 0, b: 2 });
     await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(3);
-    rejectedSender = second;
+    acceptedSenders = [third];
     fillQueues(node('old-1'), { a: 0, b: 0 });
     await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(4);
     expect([...notifications].sort()).toEqual([
       `begun a by ${first}`,
       `begun b by ${second}`,
       `ended a by ${second}`,
-      `ended b by ${first}`,
+      `ended b by ${third}`,
     ]);
   });
 
@@ -181,23 +176,26 @@ describe.skipIf(!hasCommit(lastRelease))(`commit ${lastRelease} beside today's${
     }
   });
 
-  it('an old node that is upgraded keeps its identity, history, missing nodes and forgotten nodes', async () => {
-    const [missing, forgotten] = [await node('new-2').id(), await node('old-2').id()];
-    await start('old-3', 'old');
-    await expect.poll(async () => disagreementOf(await view('old-1'), [...nodes.keys()]), poll).toBe('');
-    await Promise.all(['new-2', 'old-2', 'old-3'].map((name) => node(name).kill()));
+  it('a beta node that is upgraded keeps its identity, history, missing nodes and forgotten nodes', async () => {
+    await start('old-2', 'old');
+    await start('beta-2', 'beta');
+    const missing = await node('new-2').id();
+    const forgotten = await node('old-2').id();
+    for (const name of senders)
+      await expect.poll(async () => disagreementOf(await view(name), [...nodes.keys()]), poll).toBe('');
+    await Promise.all(['new-2', 'old-2', 'beta-2'].map((name) => node(name).kill()));
     const failedAt = (name: string) => expect.poll(async () => failedIn(await view(name)), poll);
-    for (const name of ['old-1', 'new-1']) await failedAt(name).toEqual(['new-2', 'old-2', 'old-3']);
-    // Each version follows what the other one forgets.
-    expect(await starling('old', 'new', 'new', 'forget', 'old-3')).toEqual(ended(0, 'old-3'));
-    expect(await starling('new', 'old', 'old', 'forget', 'old-2')).toEqual(ended(0, 'old-2'));
-    for (const name of ['old-1', 'new-1']) await failedAt(name).toEqual(['new-2']);
+    for (const name of senders) await failedAt(name).toEqual(['beta-2', 'new-2', 'old-2']);
+    // Each version follows what another version forgets.
+    expect(await starling('beta', 'new', 'new', 'forget', 'beta-2')).toEqual(ended(0, 'beta-2'));
+    expect(await starling('new', 'beta', 'beta', 'forget', 'old-2')).toEqual(ended(0, 'old-2'));
+    for (const name of senders) await failedAt(name).toEqual(['new-2']);
 
-    const { id, incarnation } = (await node('old-1').self()).node;
-    // No other node remains from which the upgraded one could learn anything.
-    for (const name of ['new-1', 'old-1']) await node(name).kill('SIGTERM');
-    const { program } = node('old-1');
-    fillQueues(node('old-1'), {});
+    const { id, incarnation } = (await node('beta-1').self()).node;
+    // No other node remains from which the upgraded node could learn anything.
+    for (const name of ['new-1', 'old-1', 'beta-1']) await node(name).kill('SIGTERM');
+    const { program } = node('beta-1');
+    fillQueues(node('beta-1'), {});
     const upgraded = network.run({ ...program, script: today.node });
     await expectWhole((path) => upgraded.get(path), { id, incarnation, missing, forgotten });
     expect(readdirSync(program.dataDir).join()).not.toContain('damaged');

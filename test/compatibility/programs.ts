@@ -11,7 +11,7 @@ import type { Programs } from './released-build.js';
 import { root } from './releases.js';
 
 /** The default rules of the release, which does not start with a file that switches off any other. */
-const releasedRules = [
+export const releasedRules = [
   'filesystem-full',
   'filesystem-filling',
   'inodes-used',
@@ -30,7 +30,7 @@ const releasedRules = [
 
 export const today: Programs = {
   node: nodeProgram,
-  gateway: join(root, 'services', 'gateway', 'dist', 'main.js'),
+  gateway: join(root, 'services', 'gateway', 'dist', 'bundle.js'),
   cli: join(root, 'services', 'cli', 'bin', 'starling.mjs'),
 };
 

@@ -1,13 +1,13 @@
-/** Builds the last release once for each machine, with the packages of its own lock file. */
+/** Builds the releases once for each machine, with the packages of their own lock files. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { hasCommit, lastRelease, unpack } from './releases.js';
+import { commits, gossipingReleases, isInHistory, type Release, unpack } from './releases.js';
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'starling-releases');
 /** Raise the number when the way of building changes. */
-const built = join(cache, `${lastRelease}-1`);
+const buildNumber = 2;
 const services = ['node', 'gateway', 'cli'];
 
 /** Scripts that Node.js runs. */
@@ -17,37 +17,49 @@ export interface Programs {
   readonly cli: string;
 }
 
-export const released: Programs = {
-  node: join(built, 'services', 'node', 'dist', 'main.js'),
-  gateway: join(built, 'services', 'gateway', 'dist', 'main.js'),
-  cli: join(built, 'services', 'cli', 'dist', 'starling.js'),
-};
+/** Returns the folder with the sources, packages and bundles of a release. */
+export function folderOf(release: Release): string {
+  return join(cache, `${commits[release]}-${buildNumber}`);
+}
 
-/** The module with which the release writes the file `history`. */
-export const releasedHistoryModule = join(built, 'services', 'node', 'dist', 'history.js');
+export function programsOf(release: Release): Programs {
+  const script = (service: string, name: string): string => join(folderOf(release), 'services', service, 'dist', name);
+  return {
+    node: script('node', 'bundle.js'),
+    gateway: script('gateway', 'bundle.js'),
+    cli: script('cli', 'starling.js'),
+  };
+}
+
+/** The module with which 0.1.0-beta writes the file `history`. */
+export const betaHistoryModule = join(folderOf('0.1.0-beta'), 'services', 'node', 'dist', 'history.js');
 
 /** The global setup of vitest. */
 export async function setup(): Promise<void> {
-  if (existsSync(built) || !hasCommit(lastRelease)) return;
-  process.stdout.write(`Building commit ${lastRelease} in ${built} ...\n`);
-  mkdirSync(cache, { recursive: true });
-  const folder = mkdtempSync(`${built}.partial-`);
-  try {
-    await buildIn(folder);
-    // Another checkout may have finished first.
-    if (!existsSync(built)) renameSync(folder, built);
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+  for (const release of gossipingReleases) {
+    const built = folderOf(release);
+    if (existsSync(built) || !isInHistory(release)) continue;
+    process.stdout.write(`Building ${release} in ${built} ...\n`);
+    mkdirSync(cache, { recursive: true });
+    const folder = mkdtempSync(`${built}.partial-`);
+    try {
+      await buildIn(folder, release);
+      // Another checkout may have finished first.
+      if (!existsSync(built)) renameSync(folder, built);
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
   }
 }
 
-async function buildIn(folder: string): Promise<void> {
-  unpack(lastRelease, folder);
+async function buildIn(folder: string, release: Release): Promise<void> {
+  unpack(release, folder);
   const options = ['--omit=dev', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
   execFileSync('npm', ['ci', ...options, ...services.map((name) => `--workspace=services/${name}`)], { cwd: folder });
-  for (const name of services) await bundle(join(folder, 'services', name), name === 'node');
+  for (const name of services)
+    await bundle(join(folder, 'services', name), name === 'node' && release === '0.1.0-beta');
   const files = {
-    'services/cli/dist/starling.js': `import { main } from './main.js';\nprocess.exitCode = await main(process.argv.slice(2));\n`,
+    'services/cli/dist/starling.js': `import { main } from './bundle.js';\nprocess.exitCode = await main(process.argv.slice(2));\n`,
     // The gateway does not start without a page, and no test opens the released one.
     'ui/dist/index.html': '<!doctype html>\n',
   };
@@ -57,7 +69,7 @@ async function buildIn(folder: string): Promise<void> {
   }
 }
 
-/** Bundles with the options of the release's own `services/node/bundle.mjs`. */
+/** Bundles with the options of the release's own `bundle.mjs`. */
 async function bundle(service: string, withHistory: boolean): Promise<void> {
   const { build } = await import('vite');
   const main = join(service, 'src', 'main.ts');
@@ -72,7 +84,7 @@ async function bundle(service: string, withHistory: boolean): Promise<void> {
       minify: false,
       ssr: true,
       rollupOptions: {
-        input: { main, ...(withHistory && { history: join(service, 'src', 'history', 'history.ts') }) },
+        input: { bundle: main, ...(withHistory && { history: join(service, 'src', 'history', 'history.ts') }) },
         treeshake: { moduleSideEffects: (id) => !id.includes('/@kubernetes/client-node/') },
         output: { entryFileNames: '[name].js', chunkFileNames: 'chunk-[name].js' },
       },

@@ -1,26 +1,38 @@
 /** The released commits, taken from the git history. */
 import { execFileSync, spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export const root = join(import.meta.dirname, '..', '..');
 
-/** The newest release. Its nodes form one network with today's. */
-export const lastRelease = 'abbc974';
-/** Programs and chart values written against it keep working; its nodes do not. */
-export const firstRelease = '4f608e4';
+export const currentVersion = (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string })
+  .version;
 
-/** False in a shallow clone and in a copy without `.git`. */
-export function hasCommit(commit: string): boolean {
-  return spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status === 0;
+/** The commit of each release, newest first. docs/upgrade.md has the same table. */
+export const commits = { '0.1.0': '1a66a3bb', '0.1.0-beta': 'abbc974', '0.1.0-alpha': '4f608e4' } as const;
+
+export type Release = keyof typeof commits;
+
+export const releases = Object.keys(commits) as Release[];
+export const lastRelease = '0.1.0' satisfies Release;
+/** The releases whose nodes form one network with today's nodes. */
+export const gossipingReleases = ['0.1.0', '0.1.0-beta'] as const satisfies Release[];
+
+/** Returns false in a shallow clone and in a copy without `.git`. */
+export function isInHistory(release: Release): boolean {
+  return spawnSync('git', ['cat-file', '-e', `${commits[release]}^{commit}`], { cwd: root }).status === 0;
 }
 
-/** Suffix for titles of tests that need the commit. */
-export function skipReason(commit: string): string {
-  return hasCommit(commit) ? '' : ` (skipped: commit ${commit} is not in the git history)`;
+/** Returns the suffix for the titles of tests that need the releases. It is empty if the tests can run. */
+export function skipReason(...needed: readonly Release[]): string {
+  return needed.every(isInHistory) ? '' : ' (skipped: the git history lacks the releases; git fetch --unshallow)';
 }
 
-/** Writes the files of a commit into a folder: all, or those below `paths`. */
-export function unpack(commit: string, folder: string, ...paths: string[]): void {
-  const archive = execFileSync('git', ['archive', commit, ...paths], { cwd: root, maxBuffer: 256 * 1024 * 1024 });
+/** Writes the files of a release into a folder: all, or those below `paths`. */
+export function unpack(release: Release, folder: string, ...paths: string[]): void {
+  const archive = execFileSync('git', ['archive', commits[release], ...paths], {
+    cwd: root,
+    maxBuffer: 256 * 1024 * 1024,
+  });
   execFileSync('tar', ['-x', '-C', folder], { input: archive });
 }

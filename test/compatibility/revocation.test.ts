@@ -1,4 +1,4 @@
-/** A revocation in a network with a node of the last release, which keeps relaying the revoked one. */
+/** A revocation in a network with a node of 0.1.0-beta, which keeps relaying the revoked one. */
 import { join } from 'node:path';
 import type { PeersResponse, RevocationsResponse } from '@starling/contract';
 import { revocationsKind } from '@starling/features';
@@ -7,12 +7,12 @@ import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.js'
 import { formatProgress, planEntries } from '../../services/cli/src/hosts/revocation-plan.js';
 import { cluster, ProcessNetwork, requestApi } from '../integration/node-process.js';
 import { deadlineMs } from './programs.js';
-import { released } from './released-build.js';
-import { hasCommit, lastRelease } from './releases.js';
+import { programsOf } from './released-build.js';
+import { isInHistory } from './releases.js';
 
 const poll = { timeout: deadlineMs, interval: 250 };
 
-it.skipIf(!hasCommit(lastRelease))(
+it.skipIf(!isInHistory('0.1.0-beta'))(
   'An old node is named as too old, and is not banned for what it relays',
   async () => {
     const network = await ProcessNetwork.open();
@@ -20,7 +20,7 @@ it.skipIf(!hasCommit(lastRelease))(
     const operator = new OperatorFolder(join(network.folder, 'operator'));
     await operator.create(cluster, []);
     const signer = operator.signer();
-    const old = network.run({ ...(await network.prepare('old')), script: released.node });
+    const old = network.run({ ...(await network.prepare('old')), script: programsOf('0.1.0-beta').node });
     const stolen = await network.start('stolen', [old.address]);
     const current = await network.start('current', [old.address], { STARLING_OPERATOR_KEYS: signer.id });
     const names = async () => (await current.nodes()).map(({ name }) => name).sort();

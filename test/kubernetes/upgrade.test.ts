@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { hasCommit, lastRelease, unpack } from '../compatibility/releases.js';
+import { currentVersion, isInHistory, lastRelease, unpack } from '../compatibility/releases.js';
 import { chart, helm, kubectl } from './support/kubectl.js';
 import {
   createNamespace,
@@ -22,10 +22,8 @@ const namespace = 'starling-upgrade';
 const nodes = 3;
 const previous = mkdtempSync(join(tmpdir(), 'starling-previous-'));
 const previousChart = join(previous, 'charts', 'starling');
-const hasPrevious = hasCommit(lastRelease);
-const withoutPrevious = hasPrevious
-  ? ''
-  : ` (commit ${lastRelease} is not in the git history: from this chart to itself)`;
+const hasPrevious = isInHistory(lastRelease);
+const withoutPrevious = hasPrevious ? '' : ` (${lastRelease} is not in the git history: from this chart to itself)`;
 
 beforeAll(async () => {
   if (hasPrevious) unpack(lastRelease, previous, 'charts/starling');
@@ -35,6 +33,9 @@ beforeAll(async () => {
     'node.persistence.enabled=true',
     'node.podDisruptionBudget.enabled=true',
     'networkPolicy.enabled=true',
+    // The cluster has only today's images.
+    `image.node.tag=${currentVersion}`,
+    `image.ui.tag=${currentVersion}`,
   ];
   await install(namespace, values, hasPrevious ? previousChart : chart);
   await waitForNetwork(namespace, nodes, 180_000);

@@ -1,0 +1,248 @@
+/**
+ * A sample of each stored file that 0.1.0 does not have. samples.test.ts compares what today's code writes with the
+ * fixture, and reads the fixture back. To add a file, add its sample here, and let the test write the fixture:
+ *
+ *     npx vitest run --project compatibility test/compatibility/samples.test.ts --update
+ */
+import { createPrivateKey, sign } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { AddressMemory } from '@starling/runtime';
+import { expect, onTestFinished } from 'vitest';
+import { formatInvitation, type Invitation, parseInvitation } from '../../services/cli/src/hosts/invitation.js';
+import { operatorIdOf } from '../../services/cli/src/hosts/keys.js';
+import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.js';
+import { savedReceivers, saveReceivers } from '../../services/cli/src/hosts/receivers.js';
+import * as journal from '../../services/features/src/changes/stored-journal.js';
+import { stripSlots } from '../../services/features/src/checks/record.js';
+import { formatSavedVotes, parseSavedVotes } from '../../services/features/src/checks/saved-votes.js';
+import { parseSavedHealth } from '../../services/features/src/cluster-health/saved-health.js';
+import { parseStoredExpectations } from '../../services/features/src/expectations/stored.js';
+import type { StoredFile } from '../../services/features/src/feature.js';
+import { formatIncidents, parseIncidents } from '../../services/features/src/incidents/stored-incidents.js';
+import { LongHistory } from '../../services/features/src/long-history/long-history.js';
+import { packPolicy, unpackPolicy } from '../../services/features/src/policy/packing.js';
+import { policyEntryKey, policyKind } from '../../services/features/src/policy/record.js';
+import type { EntryDraft, ReplicatedEntry, ReplicatedKind } from '../../services/features/src/replicated/entries.js';
+import { type Replica, replicate } from '../../services/features/src/replicated/node.js';
+
+export interface Sample {
+  readonly write: (file: StoredFile) => Promise<unknown>;
+  readonly read: (file: StoredFile) => Promise<unknown>;
+  /** What `read` must return. */
+  readonly expected: unknown;
+}
+
+const timeMs = Date.UTC(2027, 0, 15, 8);
+const nodeId = 'ab'.repeat(32);
+
+/** Returns the sample of a file that has one function to format and one function to parse it. */
+function textSample<Value>(
+  format: (value: NoInfer<Value>) => string,
+  parse: (text: string) => Value,
+  value: NoInfer<Value>,
+): Sample {
+  return { write: (file) => file.write(format(value)), read: (file) => file.read(parse), expected: value };
+}
+
+const addresses: Sample = {
+  write: async (file) => {
+    const memory = new AddressMemory({ file });
+    await memory.loaded;
+    memory.remember('web.example', ['192.0.2.1', '2001:db8::1']);
+  },
+  read: async (file) => {
+    const memory = new AddressMemory({ file });
+    await memory.loaded;
+    return memory.recall('web.example');
+  },
+  expected: ['192.0.2.1', '2001:db8::1'],
+};
+
+const incidents = textSample(formatIncidents, parseIncidents, [
+  {
+    id: '0123456789ab',
+    outcome: 'resolved',
+    source: 'observed',
+    startMs: timeMs,
+    lastMs: timeMs + 600_000,
+    finding: {
+      key: `${nodeId}/filesystem-full:/data`,
+      cause: 'filesystem-full',
+      id: 'filesystem-full:/data',
+      severity: 'warning',
+      subject: { type: 'node', nodes: [nodeId] },
+      node: nodeId,
+      name: 'web-1',
+      text: '/data is 91.0 % full',
+      sentence: 'web-1: /data is 91.0 % full',
+      phrase: 'has a full disk',
+      pluralPhrase: 'have full disks',
+      since: new Date(timeMs).toISOString(),
+      evidence: { value: 0.91 },
+      isCondition: true,
+    },
+    steps: [{ afterMs: 60_000, severity: 'critical', text: '/data is 98.0 % full', evidence: { value: 0.98 } }],
+  },
+]);
+
+function openLongHistory(file: StoredFile, elapsedMs: () => number): Promise<LongHistory> {
+  const clock = { now: () => ({ monotonicMs: elapsedMs(), wallMs: timeMs + elapsedMs() }) };
+  return LongHistory.open({ file, clock, publish: () => undefined, phase: 0, nodeCount: () => 1, roomBytes: () => 0 });
+}
+
+/** The CPU is half busy for a day. */
+const longHistory: Sample = {
+  write: async (file) => {
+    let elapsedMs = 0;
+    const history = await openLongHistory(file, () => elapsedMs);
+    const metric = { name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge', exponent: -3 } as const;
+    for (; elapsedMs <= 86_400_000; elapsedMs += 60_000) history.record([{ metric, value: 0.5 }], []);
+    await history.save();
+  },
+  read: async (file) => {
+    const history = await openLongHistory(file, () => 86_400_000);
+    return (['month', 'year'] as const).map((span) =>
+      history.recap(span).series.map(({ metric, means }) => [metric, means.find((mean) => mean !== null)]),
+    );
+  },
+  expected: Array(2).fill([['system.cpu.utilization', expect.closeTo(0.5, 1)]]),
+};
+
+/** Returns the sample of the file of a replicated kind with one signed entry. */
+function replicaSample(
+  kind: ReplicatedKind,
+  draft: EntryDraft,
+  describe: (entry: ReplicatedEntry) => unknown,
+  expected: unknown,
+): Sample {
+  // Node.js computes the public key `x` from `d`.
+  const jwk = { kty: 'OKP', crv: 'Ed25519', d: Buffer.alloc(32, 1).toString('base64url'), x: '' };
+  const key = createPrivateKey({ format: 'jwk', key: jwk });
+  const signer = { id: operatorIdOf(key), sign: (message: Uint8Array) => sign(null, message, key) };
+  const withReplica = async (file: StoredFile, use: (replica: Replica) => unknown): Promise<unknown> => {
+    const context = {
+      self: { id: nodeId, cluster: 'starling' },
+      network: { statuses: () => [], record: () => undefined, onRecord: () => undefined },
+      publish: () => undefined,
+      storage: () => file,
+      guard: (work: () => unknown) => void work(),
+      clock: { now: () => ({ wallMs: timeMs }) },
+      log: console,
+    };
+    const replica = await replicate(context, { kind, maySign: () => true });
+    const result = await use(replica);
+    await replica.stop();
+    return result;
+  };
+  return {
+    write: (file) => withReplica(file, (replica) => replica.put(draft, signer)),
+    read: (file) => withReplica(file, (replica) => replica.entries().map(describe)),
+    expected: [expected],
+  };
+}
+
+const notify = 'https://hooks.example/a,ntfy:https://ntfy.example/b';
+
+function emptyOperatorFolder(): OperatorFolder {
+  const folder = new OperatorFolder(mkdtempSync(join(tmpdir(), 'starling-sample-')));
+  onTestFinished(() => rmSync(folder.path, { recursive: true }));
+  return folder;
+}
+
+/** An invitation with the fields that 0.1.0 does not write. */
+const invitation: Invitation = {
+  cluster: 'starling',
+  seeds: ['web-1:9740'],
+  operatorKeys: [nodeId],
+  settings: { STARLING_API_REMOTE: 'true' },
+  name: 'web-2',
+  labels: 'zone=a',
+  notify,
+  roots: 'a root',
+  node: { certificate: 'a certificate', key: 'a key' },
+};
+
+/** The files of the command line. */
+export const operatorSamples: Readonly<Record<string, Sample>> = {
+  invitation: {
+    // The sentences above the block are for people, and may change.
+    write: (file) => file.write(formatInvitation(invitation).replace(/^[^]*?(?=-----BEGIN)/, '')),
+    read: (file) => file.read((text) => parseInvitation(text, 'The sample')),
+    expected: { ...invitation, version: 1 },
+  },
+  receivers: {
+    write: (file) => {
+      const folder = emptyOperatorFolder();
+      saveReceivers(folder, notify);
+      return file.write(readFileSync(folder.file('receivers'), 'utf8'));
+    },
+    read: (file) =>
+      file.read((text) => {
+        const folder = emptyOperatorFolder();
+        writeFileSync(folder.file('receivers'), text);
+        return savedReceivers(folder);
+      }),
+    expected: notify,
+  },
+};
+
+/** The files of the data directory. */
+export const samples: Readonly<Record<string, Sample>> = {
+  'changes.json': textSample(journal.serializeState, journal.parseState, {
+    changes: [{ type: 'upgraded', atMs: timeMs, subject: 'postgresql-16', detail: '16.6-1', others: 2 }],
+    occurrences: { 'upgraded postgresql-16': [timeMs] },
+    facts: { bootId: 'a boot id', kernel: '6.8.0-52-generic', name: 'web-1', version: '0.2.0', policy: '0123abcd' },
+    packages: { path: '/var/log/dpkg.log', inode: 7, size: 4_096, modifiedMs: timeMs },
+  }),
+  'checks.json': textSample(formatSavedVotes, parseSavedVotes, {
+    names: ['shop'],
+    atMs: timeMs,
+    votes: [
+      {
+        check: 0xfedcba98,
+        outcome: 'wrong-status',
+        status: 502,
+        durationMs: 12,
+        sinceMs: timeMs - 60_000,
+        certificate: { notBeforeMs: timeMs - 86_400_000, notAfterMs: timeMs + 86_400_000 },
+        strip: '111132'.padStart(stripSlots, '0'),
+      },
+    ],
+  }),
+  'cluster-health.json': textSample(JSON.stringify, parseSavedHealth, {
+    endpoints: [{ host: '192.0.2.1', port: 6_443 }],
+    hasNameResolved: true,
+    failed: [{ part: 'dns', state: 'failed', sinceMs: timeMs, reason: 'no answer' }],
+  }),
+  'expectations.json': textSample(JSON.stringify, parseStoredExpectations, {
+    kinds: ['port'],
+    entries: [
+      {
+        kind: 'port',
+        name: '443',
+        traits: { owner: 'nginx', unit: 'nginx.service' },
+        state: 'new',
+        isReported: false,
+        fault: '',
+        presentMs: 60_000,
+        bootId: 'a boot id',
+        bestLevel: 0,
+      },
+    ],
+    loops: [{ unit: 'shop.service', count: 5, result: 'exit-code' }],
+    retirements: ['0123456789abcd 012345'],
+  }),
+  'history-long': longHistory,
+  'incidents-recent.json': incidents,
+  'incidents.json': incidents,
+  'policy.json': replicaSample(
+    policyKind,
+    { key: policyEntryKey, expiresAtMs: null, value: packPolicy('rules: {}\n') },
+    ({ key, value }) => [key, unpackPolicy(value)],
+    [policyEntryKey, 'rules: {}\n'],
+  ),
+  'receiver-addresses.json': addresses,
+  'seed-addresses.json': addresses,
+};

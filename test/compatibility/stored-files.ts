@@ -1,0 +1,30 @@
+/** Finds the files that the programs store, in a folder and in the sources. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { root } from './releases.js';
+
+export const fixtures = join(import.meta.dirname, 'fixtures');
+
+/** Returns the relative paths of all regular files below a folder, sorted. */
+export function filesIn(folder: string): string[] {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => relative(folder, join(parentPath, name)))
+    .sort();
+}
+
+/** Matches the options of a stored file, and the declaration of a replicated kind, which has a file of its name. */
+const declaration =
+  /\bname: '(?<file>[\w.-]+)',\s+maxBytes\b[^\n]*?,\s+content:|\breplicatedKind\(\{\s+name: '(?<kind>[\w-]+)'/g;
+
+/** Returns the files of the data directory that the sources declare, including files that only some nodes write. */
+export function declaredDataFiles(): string[] {
+  const sources = ['features', 'node']
+    .map((service) => join(root, 'services', service, 'src'))
+    .flatMap((folder) => filesIn(folder).map((name) => join(folder, name)))
+    .filter((path) => !/\.(?:test|fixture)\.ts$/.test(path));
+  const declared = sources
+    .flatMap((path) => [...readFileSync(path, 'utf8').matchAll(declaration)])
+    .map(({ groups }) => groups?.['file'] ?? `${groups?.['kind']}.json`);
+  return [...new Set(['identity.key', 'incarnation', ...declared])].sort();
+}
