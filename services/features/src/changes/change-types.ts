@@ -1,17 +1,17 @@
 /** What each type of change means: its words, and how likely it is to matter for a fault that follows. */
 import { type Change as ListedChange, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import type { Change, ChangeType } from './record.js';
+import type { JournalEntry, ChangeType } from './record.js';
 
 interface TypeDefinition {
   /** 3 for a change of software, 2 for a deliberate act on one part, 1 for what is often only a consequence. */
   readonly weight: 1 | 2 | 3;
-  readonly describe: (change: Change) => string;
+  readonly describe: (change: JournalEntry) => string;
 }
 
 const describePackages =
   (verb: string) =>
-  ({ subject, others }: Change): string => {
+  ({ subject, others }: JournalEntry): string => {
     const names = subject === '' ? [] : subject.split(', ');
     const isOne = names.length + others === 1;
     const rest = `${others}${names.length > 0 ? ' more' : ''} ${others === 1 ? 'package' : 'packages'}`;
@@ -22,12 +22,12 @@ const describePackages =
 
 const describeWorkload =
   (predicate: string) =>
-  ({ subject }: Change): string =>
+  ({ subject }: JournalEntry): string =>
     `${subject || 'a service'} ${predicate}`;
 
 const describePort =
   (predicate: string) =>
-  ({ subject, detail }: Change): string =>
+  ({ subject, detail }: JournalEntry): string =>
     `port ${subject}${detail === '' ? '' : ` (${detail})`} ${predicate}`;
 
 export const typeDefinitions: Readonly<Record<ChangeType, TypeDefinition>> = {
@@ -55,7 +55,7 @@ export const typeDefinitions: Readonly<Record<ChangeType, TypeDefinition>> = {
 };
 
 /** A change as the whole network sees it. Its time is by the clock of this node. */
-export interface PlacedChange extends Change {
+export interface PlacedChange extends JournalEntry {
   /** The node whose machine changed; null for a mark of the whole network. */
   readonly node: NodeId | null;
   readonly signer: NodeId;

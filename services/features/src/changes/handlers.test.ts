@@ -2,11 +2,16 @@ import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
 import type { FeatureContext } from '../feature.js';
 import { changeHandlers } from './handlers.js';
-import { type Change, type Journal, makeChange } from './record.js';
+import { type JournalEntry, type JournalRecord, makeChange } from './record.js';
 
 const nowMs = Date.UTC(2026, 11, 22, 12);
-let journals: Record<string, Journal>;
-const journalOf = (...changes: Change[]): Journal => ({ isObserving: true, kernel: '', system: '', changes });
+let journals: Record<string, JournalRecord>;
+const journalOf = (...changes: JournalEntry[]): JournalRecord => ({
+  isObserving: true,
+  kernel: '',
+  system: '',
+  changes,
+});
 
 const context = {
   self: { id: 'a' },

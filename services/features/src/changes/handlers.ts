@@ -5,14 +5,14 @@ import type { FeatureContext } from '../feature.js';
 import { type FinderView, finderViewOf } from '../finder.js';
 import { type PlacedChange, toListedChange } from './change-types.js';
 import { changesBetween, observedJournalOf } from './network-journal.js';
-import { type Change, makeChange, maxSubjectBytes } from './record.js';
+import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
 
 /** An answer has at most this many changes; the newest are kept. */
 const maxListed = 5_000;
 
 export function changeHandlers(
   { network, self, clock }: Pick<FeatureContext, 'network' | 'self' | 'clock'>,
-  addMark: (mark: Change) => Promise<void>,
+  addMark: (mark: JournalEntry) => Promise<void>,
 ): Pick<RouteHandlers, 'listChanges' | 'addMark'> {
   const currentView = (): FinderView =>
     finderViewOf({

@@ -2,7 +2,7 @@
 import { TokenBucket } from '@starling/gossip';
 import type { FeatureContext } from '../feature.js';
 import { fitChanges, withoutNames } from './journal.js';
-import { type Change, type Journal, journalKind, maxChanges, maxJournalBytes } from './record.js';
+import { type JournalEntry, type JournalRecord, journalKind, maxChanges, maxJournalBytes } from './record.js';
 
 /** The journals of all machines together cost each node at most this many bytes per second, in the long run. */
 const networkBytesPerSecond = 1_000;
@@ -13,7 +13,7 @@ const maxChangesInLargeNetwork = 12;
 const burstRecords = 3;
 
 export interface JournalPublisherOptions extends Pick<FeatureContext, 'publish'> {
-  readonly header: Omit<Journal, 'changes'>;
+  readonly header: Omit<JournalRecord, 'changes'>;
   readonly showsNames: boolean;
   readonly nodeCount: () => number;
 }
@@ -27,14 +27,14 @@ export class JournalPublisher {
   readonly #budget = new TokenBucket(networkBytesPerSecond / maxJournalBytes, burstRecords, 0);
   #budgetClockMs = 0;
   #updatedAtMs: number | null = null;
-  #published: readonly Change[] | null = null;
+  #published: readonly JournalEntry[] | null = null;
 
   constructor(options: JournalPublisherOptions) {
     this.#options = options;
   }
 
   /** Publishes the changes unless they are published already. */
-  update(changes: readonly Change[], monotonicMs: number, timing: Timing = 'in-budget'): void {
+  update(changes: readonly JournalEntry[], monotonicMs: number, timing: Timing = 'in-budget'): void {
     const { header, showsNames, nodeCount, publish } = this.#options;
     this.#budgetClockMs += (monotonicMs - (this.#updatedAtMs ?? monotonicMs)) / Math.max(1, nodeCount());
     this.#updatedAtMs = monotonicMs;

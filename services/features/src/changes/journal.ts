@@ -1,6 +1,6 @@
 /** The changes that a machine keeps: routine changes are left out, and a flood of one kind cannot displace the others. */
 import { typeDefinitions } from './change-types.js';
-import { type Change, type ChangeType, journalKind, maxChanges, maxJournalBytes } from './record.js';
+import { type JournalEntry, type ChangeType, journalKind, maxChanges, maxJournalBytes } from './record.js';
 
 /** The times at which each change has happened, oldest first, by type and subject. */
 export type Occurrences = Readonly<Record<string, readonly number[]>>;
@@ -29,16 +29,16 @@ const routineGroups: readonly (readonly ChangeType[])[] = [
 const packageTypes: readonly ChangeType[] = ['upgraded', 'installed', 'removed'];
 
 export class MachineJournal {
-  #changes: readonly Change[];
+  #changes: readonly JournalEntry[];
   readonly #occurrences: Map<string, readonly number[]>;
 
-  constructor(changes: readonly Change[] = [], occurrences: Occurrences = {}) {
+  constructor(changes: readonly JournalEntry[] = [], occurrences: Occurrences = {}) {
     this.#changes = changes;
     this.#occurrences = new Map(Object.entries(occurrences));
   }
 
   /** Oldest first. The array is replaced whenever its content changes. */
-  get changes(): readonly Change[] {
+  get changes(): readonly JournalEntry[] {
     return this.#changes;
   }
 
@@ -47,14 +47,14 @@ export class MachineJournal {
   }
 
   /** Adds a change. If the change turns out to be routine, its earlier occurrences are removed instead. */
-  add(change: Change): void {
+  add(change: JournalEntry): void {
     const group = routineGroups.find((types) => types.includes(change.type));
     // Each clock step has another size, and is still the same routine.
-    const subjectOf = ({ type, subject }: Change): string => (type === 'clock-step' ? '' : subject);
+    const subjectOf = ({ type, subject }: JournalEntry): string => (type === 'clock-step' ? '' : subject);
     const routineMs =
       group === undefined ? [] : this.#noteOccurrence(`${change.type} ${subjectOf(change)}`, change.atMs);
     if (routineMs.length > 0) {
-      const isPartOfRoutine = (other: Change): boolean =>
+      const isPartOfRoutine = (other: JournalEntry): boolean =>
         group?.includes(other.type) === true &&
         subjectOf(other) === subjectOf(change) &&
         routineMs.some((atMs) => Math.abs(other.atMs - atMs) <= 2 * periodTolerance.ms);
@@ -101,7 +101,7 @@ export class MachineJournal {
   }
 }
 
-function isPackageRun({ type }: Change): boolean {
+function isPackageRun({ type }: JournalEntry): boolean {
   return packageTypes.includes(type);
 }
 
@@ -109,9 +109,9 @@ function isPackageRun({ type }: Change): boolean {
  * Returns at most `maxCount` changes that fit in a record. Marks, and the changes of each weight, are classes; the
  * largest class loses its oldest change first. So a hundred pods that stop do not displace one kernel upgrade.
  */
-export function fitChanges(changes: readonly Change[], maxCount: number): Change[] {
+export function fitChanges(changes: readonly JournalEntry[], maxCount: number): JournalEntry[] {
   const kept = [...changes];
-  const classOf = ({ type }: Change): number => (type === 'mark' ? 0 : typeDefinitions[type].weight);
+  const classOf = ({ type }: JournalEntry): number => (type === 'mark' ? 0 : typeDefinitions[type].weight);
   const bytes = (): number => journalKind.encode({ isObserving: true, kernel: '', system: '', changes: kept }).length;
   while (kept.length > maxCount || headerBytes + bytes() > maxJournalBytes) {
     const sizes = [0, 1, 2, 3].map((number) => kept.filter((change) => classOf(change) === number).length);
@@ -125,7 +125,7 @@ export function fitChanges(changes: readonly Change[], maxCount: number): Change
 }
 
 /** Returns the change without the names of packages, units, containers, pods and programs. */
-export function withoutNames(change: Change): Change {
+export function withoutNames(change: JournalEntry): JournalEntry {
   const { type, subject, others } = change;
   if (isPackageRun(change))
     return { ...change, subject: '', detail: '', others: others + (subject === '' ? 0 : subject.split(', ').length) };

@@ -1,7 +1,7 @@
 /** Facts that a machine has one of, such as its kernel, and the changes between two states of these facts. */
 import { release, uptime } from 'node:os';
 import type { SystemFiles } from '../consumers/system-files.js';
-import { type Change, makeChange } from './record.js';
+import { type JournalEntry, makeChange } from './record.js';
 
 /** An empty text stands for a fact that is unknown. */
 export interface MachineFacts {
@@ -28,10 +28,10 @@ export function readUptimeMs(files: SystemFiles): number {
 }
 
 /** `bootMs` and `nowMs` are Unix times. */
-export function changesOfFacts(before: MachineFacts, now: MachineFacts, bootMs: number, nowMs: number): Change[] {
+export function changesOfFacts(before: MachineFacts, now: MachineFacts, bootMs: number, nowMs: number): JournalEntry[] {
   const differs = (fact: keyof MachineFacts): boolean =>
     before[fact] !== now[fact] && before[fact] !== '' && now[fact] !== '';
-  const changes: Change[] = [];
+  const changes: JournalEntry[] = [];
   if (differs('kernel')) changes.push(makeChange('kernel', bootMs, now.kernel, before.kernel));
   else if (differs('bootId')) changes.push(makeChange('boot', bootMs));
   if (differs('name')) changes.push(makeChange('renamed', nowMs, now.name, before.name));

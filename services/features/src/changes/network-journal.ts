@@ -3,7 +3,7 @@ import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import type { PlacedChange } from './change-types.js';
-import { type Journal, journalKind } from './record.js';
+import { type JournalRecord, journalKind } from './record.js';
 
 export type JournalView = Pick<FinderView, 'nodes' | 'record'>;
 
@@ -48,7 +48,7 @@ function machinesOfMark(target: string, nodes: readonly NodeStatus[]): (NodeId |
 }
 
 /** Returns the journal of a node that observes its machine. Without such a journal, the machine's changes are unknown. */
-export function observedJournalOf({ record }: JournalView, node: NodeId): Journal | undefined {
+export function observedJournalOf({ record }: JournalView, node: NodeId): JournalRecord | undefined {
   const journal = record(journalKind, node);
   return journal?.isObserving === true ? journal : undefined;
 }

@@ -21,11 +21,11 @@ import { addressesOf } from './addresses.js';
 import { changeHandlers } from './handlers.js';
 import { JournalPublisher } from './journal-publisher.js';
 import { readSystemFacts, readUptimeMs } from './machine-facts.js';
-import { emptyState, MachineObserver } from './observer.js';
+import { emptyObserverState, MachineObserver } from './observer.js';
 import { withPrecedingChanges } from './preceding.js';
 import type { PresentThing } from './presence.js';
 import { RunningWorkloads } from './running-workloads.js';
-import { journalFile, parseState, serializeState } from './stored-journal.js';
+import { journalFile, parseJournalFile, serializeState } from './stored-journal.js';
 
 const settings = {
   ...consumerSettings,
@@ -49,7 +49,7 @@ export const changesFeature: Feature<typeof settings> = {
     const { root } = context.machine;
     const isObserving = context.settings.changes;
     const file = context.storage(journalFile);
-    const stored = (await file.read(parseState)) ?? emptyState;
+    const stored = (await file.read(parseJournalFile)) ?? emptyObserverState;
     const files = openSystemFiles(root);
     const { bootId, kernel, system } = readSystemFacts(files);
     const workloads = new RunningWorkloads(root);
@@ -74,7 +74,7 @@ export const changesFeature: Feature<typeof settings> = {
           addresses: () => (root === '' ? readAddresses() : null),
         },
       },
-      isObserving ? stored : { ...emptyState, changes: stored.changes.filter(({ type }) => type === 'mark') },
+      isObserving ? stored : { ...emptyObserverState, changes: stored.changes.filter(({ type }) => type === 'mark') },
     );
     const publisher = new JournalPublisher({
       header: isObserving ? { isObserving, kernel, system } : { isObserving, kernel: '', system: '' },

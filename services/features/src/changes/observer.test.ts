@@ -5,11 +5,11 @@ import { typeDefinitions } from './change-types.js';
 import { withoutNames } from './journal.js';
 import type { MachineFacts } from './machine-facts.js';
 import { ChangingMachine, dpkgLines } from './machine.fixture.js';
-import { emptyState, MachineObserver, type ObserverState } from './observer.js';
+import { emptyObserverState, MachineObserver, type ObserverState } from './observer.js';
 import type { PresentThing } from './presence.js';
-import { type Change, maxChanges } from './record.js';
+import { type JournalEntry, maxChanges } from './record.js';
 import { RunningWorkloads } from './running-workloads.js';
-import { parseState, serializeState } from './stored-journal.js';
+import { parseJournalFile, serializeState } from './stored-journal.js';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -25,14 +25,14 @@ let observer: MachineObserver;
 
 const wallMs = (): number => startMs + elapsedMs + clockErrorMs;
 const observe = (): void => observer.observe({ monotonicMs: elapsedMs, wallMs: wallMs() });
-const describeChange = (change: Change): string => typeDefinitions[change.type].describe(change);
+const describeChange = (change: JournalEntry): string => typeDefinitions[change.type].describe(change);
 const texts = (): string[] => observer.journal.changes.map(describeChange);
 
-function startNode(state: ObserverState = emptyState): void {
+function startNode(state: ObserverState = emptyObserverState): void {
   const workloads = new RunningWorkloads(machine.tree.root);
   const lists = { workloads: () => workloads.list(), ports: () => ports, mounts: () => null, addresses: () => null };
   const sources = { root: machine.tree.root, facts: () => facts, uptimeMs: () => elapsedMs - bootedAtMs, lists };
-  observer = new MachineObserver(sources, parseState(serializeState(state)));
+  observer = new MachineObserver(sources, parseJournalFile(serializeState(state)));
   observe();
 }
 
@@ -280,5 +280,5 @@ it('a node that hides consumers hides the names of packages, units and programs'
 
 it.each(['', '{}', 'null', '{"journal":"zz","occurrences":{},"facts":null,"packages":null}'])(
   'the stored text %j is reported as damaged',
-  (text) => expect(() => parseState(text)).toThrow(),
+  (text) => expect(() => parseJournalFile(text)).toThrow(),
 );

@@ -5,17 +5,17 @@ import { MachineJournal, type Occurrences } from './journal.js';
 import { changesOfFacts, type MachineFacts } from './machine-facts.js';
 import { PackageLog, type PackagePosition } from './package-log.js';
 import { PresenceTracker, type PresenceTypes, type PresentThing } from './presence.js';
-import { type Change, makeChange } from './record.js';
+import { type JournalEntry, makeChange } from './record.js';
 
 /** What a node stores between two starts. */
 export interface ObserverState {
-  readonly changes: readonly Change[];
+  readonly changes: readonly JournalEntry[];
   readonly occurrences: Occurrences;
   readonly facts: MachineFacts | null;
   readonly packages: PackagePosition | null;
 }
 
-export const emptyState: ObserverState = { changes: [], occurrences: {}, facts: null, packages: null };
+export const emptyObserverState: ObserverState = { changes: [], occurrences: {}, facts: null, packages: null };
 
 type ListName = 'workloads' | 'ports' | 'mounts' | 'addresses';
 
@@ -91,7 +91,7 @@ export class MachineObserver {
   }
 
   /** A step moves the wall clock against both other clocks. A suspend moves it only against the monotonic clock. */
-  #checkClock(now: Now, bootMs: number): Change[] {
+  #checkClock(now: Now, bootMs: number): JournalEntry[] {
     const previous = this.#previous;
     this.#previous = { ...now, bootMs };
     if (previous === null) return [];

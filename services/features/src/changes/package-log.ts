@@ -1,6 +1,6 @@
 /** Notices runs of the package manager: by name from the log of dpkg, and otherwise from the date of the package database. */
 import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
-import { type Change, makeChange, maxSubjectBytes } from './record.js';
+import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
 
 /** How far the packages have been read. The node stores it, and so also finds the runs during which it was stopped. */
 export interface PackagePosition {
@@ -53,7 +53,7 @@ export class PackageLog {
   }
 
   /** Returns a change for each run that began or went on since the last call. `isRunning` tells which packages to name first. */
-  read(isRunning: (packageName: string) => boolean): Change[] {
+  read(isRunning: (packageName: string) => boolean): JournalEntry[] {
     const before = this.#position;
     for (const path of new Set([before?.path ?? dpkgLog, dpkgLog, ...databases])) {
       const stats = statOrNull(this.#root + path);
@@ -71,11 +71,11 @@ export class PackageLog {
     return [];
   }
 
-  #onDatabaseChanged(atMs: number): Change[] {
+  #onDatabaseChanged(atMs: number): JournalEntry[] {
     return this.#continueRun(atMs).startMs === atMs ? [makeChange('packages', atMs)] : [];
   }
 
-  #onActions(actions: readonly PackageAction[], isRunning: (packageName: string) => boolean): Change[] {
+  #onActions(actions: readonly PackageAction[], isRunning: (packageName: string) => boolean): JournalEntry[] {
     const runs = new Set(
       actions.map((action) => {
         const run = this.#continueRun(action.atMs);
@@ -114,7 +114,7 @@ function summarizeRun(
   startMs: number,
   actions: readonly PackageAction[],
   isRunning: (name: string) => boolean,
-): Change {
+): JournalEntry {
   const rankOf = ({ name, type }: PackageAction): number =>
     4 * Number(companionPattern.test(name)) + 2 * Number(!isRunning(name)) + Number(type !== 'upgraded');
   const ranked = [...new Map(actions.map((action) => [action.name, action])).values()].sort(

@@ -3,16 +3,16 @@ import { describe, expect, it } from 'vitest';
 import { completeFinding, type FindingDraft, finderViewOf } from '../finder.js';
 import { JournalPublisher } from './journal-publisher.js';
 import { withPrecedingChanges } from './preceding.js';
-import { type Change, type ChangeType, type Journal, journalKind, makeChange } from './record.js';
+import { type JournalEntry, type ChangeType, type JournalRecord, journalKind, makeChange } from './record.js';
 
 const startMs = Date.UTC(2026, 11, 22, 6, 12);
 const now = new Date(startMs + 60_000).toISOString();
 
 /** A change that happened this many minutes before the fault began. */
-const before = (minutes: number, type: ChangeType, subject = '', detail = ''): Change =>
+const before = (minutes: number, type: ChangeType, subject = '', detail = ''): JournalEntry =>
   makeChange(type, startMs - minutes * 60_000, subject, detail);
 
-interface Machine extends Partial<Journal> {
+interface Machine extends Partial<JournalRecord> {
   readonly fault?: string;
   readonly status?: Partial<NodeStatus>;
 }

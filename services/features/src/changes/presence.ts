@@ -2,7 +2,7 @@
  * Turns successive lists of things that exist, such as units or ports, into changes. A thing that lives less than ten
  * minutes is no change: cron jobs, backups and test servers come and go all day.
  */
-import { type Change, type ChangeType, makeChange } from './record.js';
+import { type JournalEntry, type ChangeType, makeChange } from './record.js';
 
 export interface PresentThing {
   /** Identifies the thing across restarts. */
@@ -50,10 +50,10 @@ export class PresenceTracker {
   }
 
   /** Returns the changes since the previous list. While the machine is booting, things that appear are no changes. */
-  update(things: readonly PresentThing[], nowMs: number, isBooting = false): Change[] {
+  update(things: readonly PresentThing[], nowMs: number, isBooting = false): JournalEntry[] {
     const previousMs = this.#previousMs;
     this.#previousMs = nowMs;
-    const changes: Change[] = [];
+    const changes: JournalEntry[] = [];
     const presentKeys = new Set(things.map(({ key }) => key));
     for (const [key, tracked] of this.#tracked)
       if (!presentKeys.has(key)) changes.push(...this.#onAbsent(tracked, nowMs));
@@ -83,13 +83,13 @@ export class PresenceTracker {
     this.#tracked.set(thing.key, { thing, sinceMs, lastSeenMs: nowMs, isPresent: true, standing });
   }
 
-  #onNew(thing: PresentThing, atMs: number, nowMs: number): Change[] {
+  #onNew(thing: PresentThing, atMs: number, nowMs: number): JournalEntry[] {
     const standing = thing.isPermanent === true ? 'established' : 'young';
     this.#tracked.set(thing.key, { thing, sinceMs: atMs, lastSeenMs: nowMs, isPresent: true, standing });
     return standing === 'established' ? [changeOf(this.#types.came, thing, atMs)] : [];
   }
 
-  #onPresent(tracked: Tracked, thing: PresentThing, atMs: number, nowMs: number): Change[] {
+  #onPresent(tracked: Tracked, thing: PresentThing, atMs: number, nowMs: number): JournalEntry[] {
     const { thing: before, isPresent: wasPresent, standing, sinceMs } = tracked;
     const isReplaced = hasNew(before.instances, thing.instances) && hasNew(thing.instances, before.instances);
     if (standing === 'young' && isReplaced) return this.#onNew(thing, atMs, nowMs);
@@ -103,7 +103,7 @@ export class PresenceTracker {
   }
 
   /** A thing that has ended is dated by the last list that had it, so that it precedes a fault which its end caused. */
-  #onAbsent(tracked: Tracked, nowMs: number): Change[] {
+  #onAbsent(tracked: Tracked, nowMs: number): JournalEntry[] {
     const { thing, isPresent: wasPresent, standing, lastSeenMs } = tracked;
     tracked.isPresent = false;
     if (standing !== 'established' || nowMs - lastSeenMs > minLifetimeMs) this.#tracked.delete(thing.key);
@@ -115,6 +115,6 @@ function hasNew(before: readonly string[] = [], now: readonly string[] = []): bo
   return now.some((item) => !before.includes(item));
 }
 
-function changeOf(type: ChangeType, { subject, detail }: PresentThing, atMs: number): Change {
+function changeOf(type: ChangeType, { subject, detail }: PresentThing, atMs: number): JournalEntry {
   return makeChange(type, atMs, subject, detail);
 }

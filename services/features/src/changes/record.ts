@@ -28,7 +28,7 @@ export const changeTypes = [
 ] as const;
 export type ChangeType = (typeof changeTypes)[number];
 
-export interface Change {
+export interface JournalEntry {
   readonly type: ChangeType;
   /** Unix time, by the clock of the node that keeps the journal. */
   readonly atMs: number;
@@ -40,7 +40,7 @@ export interface Change {
   readonly others: number;
 }
 
-export interface Journal {
+export interface JournalRecord {
   /** False if the node does not observe its machine, so that the journal contains only marks. */
   readonly isObserving: boolean;
   /** The release of the running kernel. */
@@ -48,7 +48,7 @@ export interface Journal {
   /** The name and version of the operating system. */
   readonly system: string;
   /** Oldest first. */
-  readonly changes: readonly Change[];
+  readonly changes: readonly JournalEntry[];
 }
 
 export const maxChanges = 40;
@@ -59,7 +59,7 @@ export const maxJournalBytes = 2_400;
 const maxTimeMs = 8e15;
 
 /** Returns a change whose texts and time fit in a record. */
-export function makeChange(type: ChangeType, atMs: number, subject = '', detail = '', others = 0): Change {
+export function makeChange(type: ChangeType, atMs: number, subject = '', detail = '', others = 0): JournalEntry {
   return {
     type,
     atMs: Math.max(0, Math.round(atMs)),
@@ -69,7 +69,7 @@ export function makeChange(type: ChangeType, atMs: number, subject = '', detail 
   };
 }
 
-function encodeJournal({ isObserving, kernel, system, changes }: Journal): Uint8Array {
+function encodeJournal({ isObserving, kernel, system, changes }: JournalRecord): Uint8Array {
   const writer = new Writer().u8(Number(isObserving));
   writer.text(truncateText(kernel, maxDetailBytes)).text(truncateText(system, maxDetailBytes)).u8(changes.length);
   for (const { type, atMs, subject, detail, others } of changes)
@@ -77,14 +77,14 @@ function encodeJournal({ isObserving, kernel, system, changes }: Journal): Uint8
   return writer.finish();
 }
 
-function decodeJournal(payload: Uint8Array): Journal | null {
+function decodeJournal(payload: Uint8Array): JournalRecord | null {
   const reader = new Reader(payload);
   const isObserving = (reader.u8() & 1) === 1;
   const kernel = reader.text(maxDetailBytes);
   const system = reader.text(maxDetailBytes);
   const count = reader.u8();
   if (count > maxChanges) return null;
-  const changes: Change[] = [];
+  const changes: JournalEntry[] = [];
   for (let i = 0; i < count && !reader.failed; i++) {
     const type = changeTypes[reader.u8()];
     const atMs = reader.varintUpTo(maxTimeMs);
@@ -97,7 +97,7 @@ function decodeJournal(payload: Uint8Array): Journal | null {
   return reader.failed ? null : { isObserving, kernel, system, changes };
 }
 
-export const journalKind: RecordKind<Journal> = {
+export const journalKind: RecordKind<JournalRecord> = {
   name: 'journal',
   number: kinds.journal,
   summary: 'The newest changes of the machine, such as upgrades and restarts, and the marks that the node took.',

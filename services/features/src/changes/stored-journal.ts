@@ -12,7 +12,7 @@ export function serializeState({ changes, occurrences, facts, packages }: Observ
 }
 
 /** @throws Error if the file is damaged */
-export function parseState(text: string): ObserverState {
+export function parseJournalFile(text: string): ObserverState {
   const { journal, occurrences, facts, packages } = JSON.parse(text) as Omit<ObserverState, 'changes'> & {
     journal: unknown;
   };

@@ -8,7 +8,7 @@
 import type { Reader, Writer } from '@starling/gossip/format';
 
 /** Oldest first; undefined where nothing was measured. */
-export type Values = readonly (number | undefined)[];
+export type PackedValues = readonly (number | undefined)[];
 
 const scales = { linear: 0, logarithmic: 1 } as const;
 const maxStepByte = 253;
@@ -19,7 +19,7 @@ const logExponents = { min: -32, max: -3 } as const;
 /** The size of the fields beside the values, at most. */
 export const packedOverheadBytes = 14;
 
-export function writeValues(writer: Writer, values: Values): Writer {
+export function writeValues(writer: Writer, values: PackedValues): Writer {
   const known = values.filter((value): value is number => Number.isFinite(value));
   const isLinear = known.some((value) => value < 0);
   const positions = isLinear ? known : known.filter((value) => value > 0).map(Math.log2);
@@ -47,7 +47,7 @@ export function writeValues(writer: Writer, values: Values): Writer {
 export function readValues(
   reader: Reader,
   maxCount: number,
-): { readonly length: number; readonly decode: () => Values } {
+): { readonly length: number; readonly decode: () => PackedValues } {
   const scale = reader.u8();
   const step = 2 ** reader.svarint();
   const base = reader.svarint();

@@ -3,13 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { gaugeNamed, VirtualNode } from './history.fixture.js';
 import { parseFile, parseHistory } from './history-store.js';
 import { incrementKind } from './increment.js';
-import { readValues, type Values, writeValues } from './packed-values.js';
+import { readValues, type PackedValues, writeValues } from './packed-values.js';
 import { recapDetailKind, recapDetailOf, withDetail } from './recap-detail.js';
 import { decodeRecap, encodeRecap, type Recap } from './record.js';
 
-const roundTrip = (values: Values): Values =>
+const roundTrip = (values: PackedValues): PackedValues =>
   readValues(new Reader(writeValues(new Writer(), values).finish()), 400).decode();
-const worstError = (read: Values = [], original: Values): number =>
+const worstError = (read: PackedValues = [], original: PackedValues): number =>
   Math.max(
     ...original.map((value, i) => (value === read[i] ? 0 : Math.abs((read[i] ?? Number.NaN) / (value ?? 0) - 1))),
   );
@@ -17,7 +17,7 @@ const worstError = (read: Values = [], original: Values): number =>
 const usual = (count: number): number[] => Array.from({ length: count }, (_, i) => 150_000 + 50_000 * Math.sin(i));
 
 describe('packed values', () => {
-  it.each<[string, Values, number]>([
+  it.each<[string, PackedValues, number]>([
     ['rates beside a peak of 1,000 times their size', [...usual(300), 1.5e8, 0, undefined], 0.022],
     ['values that span nine powers of ten', [1, 30, 1e3, 4e5, 1e9], 0.045],
     ['a disk that fills', [0.5, 0.501, 0.7, 0.9], 0.002],

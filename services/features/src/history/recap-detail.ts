@@ -6,7 +6,7 @@
  */
 import { kinds, limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
-import { packedOverheadBytes, readValues, type Values, writeValues } from './packed-values.js';
+import { packedOverheadBytes, readValues, type PackedValues, writeValues } from './packed-values.js';
 import { type Recap, type RecapSeries, recapSteps } from './record.js';
 
 type SeriesValues = Omit<RecapSeries, 'metric'>;
@@ -78,7 +78,7 @@ export function writeDetails(writer: Writer, details: readonly SeriesDetail[]): 
 export function readDetails(reader: Reader): SeriesDetail[] {
   const count = reader.u8();
   if (count > limits.maxRecapSeries) reader.fail();
-  const read = (maxCount: number): Values => readValues(reader, maxCount).decode();
+  const read = (maxCount: number): PackedValues => readValues(reader, maxCount).decode();
   const { hour, day } = recapSteps;
   const details: SeriesDetail[] = [];
   for (let i = 0; i < count && !reader.failed; i++)

@@ -1,6 +1,6 @@
 /** Month and year records (kinds 66 and 67): means and maxima of the last 30 and 366 days of a machine (PROTOCOL 4.20). */
 import { encodeUtf8, kinds, Reader, Writer } from '@starling/gossip/format';
-import { packedOverheadBytes, readValues, type Values, writeValues } from '../history/packed-values.js';
+import { packedOverheadBytes, readValues, type PackedValues, writeValues } from '../history/packed-values.js';
 import { maxMetricBytes } from '../history/record.js';
 import type { RecordKind } from '../record-kind.js';
 
@@ -15,8 +15,8 @@ export interface LongSeries {
   /** The `metricId`. Values of a counter are rates per second. */
   readonly metric: string;
   /** Both lists have the same length, and end at the `endMs` of the record. */
-  readonly means: Values;
-  readonly maxima: Values;
+  readonly means: PackedValues;
+  readonly maxima: PackedValues;
 }
 
 export interface LongRecap {
@@ -53,7 +53,11 @@ export function fitLongRecap(recap: LongRecap, maxBytes = maxLongRecapBytes): Lo
   return { endMs: recap.endMs, stepMs: recap.stepMs * factor, series };
 }
 
-function mergeIntervals(values: Values, factor: number, combine: (known: readonly number[]) => number): Values {
+function mergeIntervals(
+  values: PackedValues,
+  factor: number,
+  combine: (known: readonly number[]) => number,
+): PackedValues {
   const merged: (number | undefined)[] = [];
   for (let end = values.length; end > 0; end -= factor) {
     const known = values.slice(Math.max(0, end - factor), end).filter((value) => value !== undefined);
@@ -86,10 +90,10 @@ function decodeLongRecap(payload: Uint8Array): LongRecap | null {
     // Each read decodes again, so that a record which stays in memory takes only its bytes.
     series.push({
       metric,
-      get means(): Values {
+      get means(): PackedValues {
         return means.decode();
       },
-      get maxima(): Values {
+      get maxima(): PackedValues {
         return maxima.decode();
       },
     });

@@ -3,7 +3,7 @@
  * interval, so a clock that is wrong for a while overwrites only the slots of that while, and never the whole past.
  */
 import type { Reader, Writer } from '@starling/gossip/format';
-import { readValues, type Values, writeValues } from '../history/packed-values.js';
+import { readValues, type PackedValues, writeValues } from '../history/packed-values.js';
 import type { LongSeries } from './record.js';
 
 export class Ring {
@@ -43,7 +43,7 @@ export class Ring {
   before(endInterval: number): Omit<LongSeries, 'metric'> {
     let start = endInterval - this.#count;
     while (start < endInterval && this.#get(this.#means, start) === undefined) start++;
-    const valuesOf = (slots: Float32Array): Values =>
+    const valuesOf = (slots: Float32Array): PackedValues =>
       Array.from({ length: endInterval - start }, (_, i) => this.#get(slots, start + i));
     return { means: valuesOf(this.#means), maxima: valuesOf(this.#maxima) };
   }

@@ -143,7 +143,9 @@ function noteOf({ content, firstMs }: (typeof cards.value)[number]): string {
   const detail = props.details.detail.value;
   const capacity = detail === null ? '' : capacityOf(content.chart, detail.node, detail.metrics);
   const isShort = firstMs - oldestMs.value > shortHistoryMs;
-  return [capacity, isShort ? `values begin at ${formatSince(firstMs, pageTimeMs())}` : '']
+  // `firstMs` is the middle of a step, and the middle of today may still be to come.
+  const halfStepMs = ((content.timesMs[1] ?? 0) - (content.timesMs[0] ?? 0)) / 2;
+  return [capacity, isShort ? `values begin at ${formatSince(firstMs - halfStepMs, pageTimeMs())}` : '']
     .filter((text) => text !== '')
     .join(', ');
 }
