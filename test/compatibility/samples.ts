@@ -190,7 +190,7 @@ export const operatorSamples: Readonly<Record<string, Sample>> = {
 
 /** The files of the data directory. */
 export const samples: Readonly<Record<string, Sample>> = {
-  'changes.json': textSample(journal.serializeState, journal.parseState, {
+  'changes.json': textSample(journal.serializeState, journal.parseJournalFile, {
     changes: [{ type: 'upgraded', atMs: timeMs, subject: 'postgresql-16', detail: '16.6-1', others: 2 }],
     occurrences: { 'upgraded postgresql-16': [timeMs] },
     facts: { bootId: 'a boot id', kernel: '6.8.0-52-generic', name: 'web-1', version: '0.2.0', policy: '0123abcd' },
