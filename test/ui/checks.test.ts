@@ -23,6 +23,7 @@ it.skipIf(browserSkipReason !== '')(
       .poll(() => row.innerText(), poll)
       .toMatch(/down from 3 of 3 places since \d\d:\d\d: connection refused/);
     expect(await row.getByRole('img', { name: /^Failures between .* and now$/ }).count()).toBe(3);
+    await expect.poll(() => page.getByTestId('headline').innerText(), poll).toMatch(/A service needs attention/);
     for (const width of [1_440, 390]) {
       await page.setViewportSize({ width, height: 900 });
       await page.screenshot({ path: join('test-results', `checks-${width}.png`) });

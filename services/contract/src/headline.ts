@@ -84,7 +84,10 @@ function absenceClause(nodes: readonly DescribedNode[], verb: string, formatTime
 
 /** The findings are about pairs of nodes, zones or the whole network. */
 function networkSentence(findings: readonly Finding[], formatTime: (iso: string) => string): string {
-  return `The network needs attention${sinceText(findings, formatTime)}: ${sentenceList(groupByCause(findings).map(titleOf))}.`;
+  // Findings about checks are no faults of the network between the machines.
+  const checks = new Set(findings.map(({ evidence }) => evidence['check']));
+  const subject = checks.has(undefined) ? 'The network needs' : checks.size === 1 ? 'A service needs' : 'Services need';
+  return `${subject} attention${sinceText(findings, formatTime)}: ${sentenceList(groupByCause(findings).map(titleOf))}.`;
 }
 
 function sinceText(findings: readonly Finding[], formatTime: (iso: string) => string): string {

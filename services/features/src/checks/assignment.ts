@@ -7,9 +7,11 @@ import { policyStatusKind } from '../policy/record.js';
 import { isSelected } from '../policy/selector.js';
 import type { ServiceCheck } from './definition.js';
 
-export const probersPerCheck = 3;
+const probersPerCheck = 3;
+const hashedIdDigits = 16;
 
-export type Candidate = Pick<NodeStatus, 'id' | 'name' | 'labels'>;
+type Candidate = Pick<NodeStatus, 'id' | 'name' | 'labels'> & { readonly zone: string | null };
+type ScoredNode = { readonly id: NodeId; readonly score: number };
 export type Assignment = ReadonlyMap<ServiceCheck, readonly NodeId[]>;
 
 /** Remembers the last assignment, since computing it costs the number of checks times the number of nodes. */
@@ -20,7 +22,7 @@ export class Assigner {
     { checks, source }: Pick<PolicyInForce, 'checks' | 'source'>,
     { nodes, record }: Pick<FinderView, 'nodes' | 'record'>,
   ): Assignment {
-    const candidates = nodes.filter(({ id, state }) => {
+    const able = nodes.filter(({ id, state }) => {
       // A suspect node stays a prober. Otherwise a node that is cut off would soon decide every check alone.
       if (state !== 'alive' && state !== 'suspect') return false;
       const status = record(policyStatusKind, id);
@@ -29,12 +31,20 @@ export class Assigner {
       return status?.runsChecks === true && (source === 'file' ? status.watchesFile : status.source === 'signed');
     });
     const last = this.#last;
-    const isSame = ({ id, labels }: Candidate, index: number): boolean =>
+    const isSame = ({ id, labels }: NodeStatus, index: number): boolean =>
       last?.candidates[index]?.id === id && last.candidates[index].labels === labels;
-    if (last?.checks === checks && last.candidates.length === candidates.length && candidates.every(isSame))
-      return last.assignment;
-    const assignment = new Map(checks.map((check) => [check, probersOf(check, candidates)]));
-    this.#last = { checks, candidates: candidates.map(({ id, name, labels }) => ({ id, name, labels })), assignment };
+    if (last?.checks === checks && last.candidates.length === able.length && able.every(isSame)) return last.assignment;
+    const candidates = able.map(({ id, name, labels }) => ({ id, name, labels, zone: zoneOf(labels) }));
+    // Many checks share one selector, and matching labels costs more than hashing.
+    const selections = new Map<string, readonly Candidate[]>();
+    const selectedFor = ({ on }: ServiceCheck): readonly Candidate[] => {
+      const key = JSON.stringify(on);
+      const selected = selections.get(key) ?? candidates.filter((candidate) => isSelected(on, candidate));
+      selections.set(key, selected);
+      return selected;
+    };
+    const assignment = new Map(checks.map((check) => [check, probersOf(check, selectedFor(check))]));
+    this.#last = { checks, candidates, assignment };
     return assignment;
   }
 }
@@ -43,32 +53,30 @@ export class Assigner {
  * Rendezvous hashing: the nodes with the highest scores for the name of the check probe it, and a node that joins or leaves
  * moves only its own share. The best node of each zone comes before the second node of any zone.
  */
-export function probersOf(check: ServiceCheck, candidates: readonly Candidate[]): NodeId[] {
-  const selected = candidates.filter((candidate) => isSelected(check.on, candidate));
+function probersOf(check: ServiceCheck, selected: readonly Candidate[]): NodeId[] {
   if (check.isOnEachNode) return selected.map(({ id }) => id);
-  const seed = hashText(check.name, 0x811c9dc5);
-  const scored = selected.map(({ id, labels }) => ({
-    id,
-    zone: zoneOf(labels),
-    score: hashText(id.slice(0, 16), seed),
-  }));
-  const chosen: typeof scored = [];
-  while (chosen.length < Math.min(probersPerCheck, scored.length)) {
-    const remaining = scored.filter((node) => !chosen.includes(node));
-    const inNewZone = remaining.filter(({ zone }) => !chosen.some((node) => node.zone === zone));
-    chosen.push(
-      (inNewZone.length > 0 ? inNewZone : remaining).reduce((best, node) =>
-        node.score > best.score || (node.score === best.score && node.id < best.id) ? node : best,
-      ),
-    );
+  const seed = hashText(check.name, check.name.length, 0x811c9dc5);
+  const leadersByZone = new Map<string | null, ScoredNode[]>();
+  for (const { id, zone } of selected) {
+    const score = hashText(id, hashedIdDigits, seed);
+    const leaders = leadersByZone.get(zone) ?? [];
+    if (score >= (leaders[probersPerCheck - 1]?.score ?? 0))
+      leadersByZone.set(zone, [...leaders, { id, score }].sort(compareScores).slice(0, probersPerCheck));
   }
-  return chosen.map(({ id }) => id);
+  const zones = [...leadersByZone.values()];
+  const bestOfZones = zones.flatMap((leaders) => leaders.slice(0, 1)).sort(compareScores);
+  const others = zones.flatMap((leaders) => leaders.slice(1)).sort(compareScores);
+  return [...bestOfZones, ...others].slice(0, probersPerCheck).map(({ id }) => id);
 }
 
-/** FNV-1a over UTF-16 code units, followed by the final mix of MurmurHash3 (PROTOCOL 4.22). */
-function hashText(text: string, seed: number): number {
+function compareScores(a: ScoredNode, b: ScoredNode): number {
+  return b.score - a.score || (a.id < b.id ? -1 : 1);
+}
+
+/** FNV-1a over the first `length` UTF-16 code units, followed by the final mix of MurmurHash3 (PROTOCOL 4.22). */
+function hashText(text: string, length: number, seed: number): number {
   let hash = seed;
-  for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
+  for (let index = 0; index < length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return (hash ^ (hash >>> 16)) >>> 0;
