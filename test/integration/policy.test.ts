@@ -1,4 +1,5 @@
 /** Three real nodes get a policy from the command line, and check a server of the test. */
+import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -11,7 +12,7 @@ import {
   type RulesResponse,
 } from '@starling/contract';
 import { signEntry } from '@starling/features';
-import { packPolicy, policyEntryKey, policyKind } from '@starling/features/policy';
+import { maxPackedPolicyBytes, packPolicy, policyEntryKey, policyKind } from '@starling/features/policy';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.js';
 import { main } from '../../services/cli/src/main.js';
@@ -144,6 +145,16 @@ it.each([0, 2])('of two simultaneous edits through host-0 and host-%i, the loser
   expect(codes.filter((code) => code === 1).length).toBe(output.match(/somebody else/g)?.length ?? 0);
   await expect.poll(async () => new Set(await policies()).size, poll).toBe(1);
   expect(codes[texts.indexOf((await policies())[0] ?? '')]).toBeOneOf([0, 3]);
+});
+
+it('a policy of the largest size passes the API and the gossip, and a larger one is rejected', async () => {
+  const noise = createHash('shake256', { outputLength: 6_000 }).digest('base64');
+  let text = `${policyText(75)}# ${noise}`;
+  expect((await run(applying(text))).output).toMatch(/the limit is 5400.*Nothing was changed/);
+  while (packPolicy(text).length > maxPackedPolicyBytes)
+    text = text.slice(0, text.length - 1 - (packPolicy(text).length - maxPackedPolicyBytes));
+  await run(applying(text));
+  await expect.poll(policies, poll).toEqual(Array(3).fill(text));
 });
 
 it('a job that fails or is overdue is a finding without any rule, until the job is retired', async () => {
