@@ -48,7 +48,7 @@ export default defineConfig({
   test: {
     projects: [
       project('unit', ['services/*/src/**/*.test.ts', 'ui/src/**/*.test.ts', 'test/documents/**/*.test.ts'], {
-        timeoutMs: 60_000,
+        timeoutMs: 180_000,
         sources: true,
         properties: true,
       }),
@@ -74,7 +74,7 @@ export default defineConfig({
       project('incidents', ['test/incidents/**/*.test.ts'], { timeoutMs: 300_000, isolated: true, nodes: true }),
       project('bench', ['test/bench/smoke.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('machine', ['test/machine/**/*.test.ts'], { timeoutMs: 60_000 }),
-      project('chart', ['test/chart/**/*.test.ts'], { timeoutMs: 120_000 }),
+      project('chart', ['test/chart/**/*.test.ts'], { timeoutMs: 400_000 }),
       project('package', ['test/package/**/*.test.ts'], { timeoutMs: 300_000 }),
       project('kubernetes', ['test/kubernetes/**/*.test.ts'], { timeoutMs: 900_000, isolated: true }),
     ],

@@ -6,11 +6,14 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { availableParallelism, constants, setPriority } from 'node:os';
+import { availableParallelism, setPriority } from 'node:os';
 import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { fail, requireBuild, requirePackages, requireNode, root, step } from '../services/cli/setup.mjs';
 import { describeMissingTool, missingTools } from './support/tools.mjs';
+
+/** The nice value of work that only computes. With a higher value, busy test processes would starve such work into timeouts. */
+const computingPriority = 4;
 
 /**
  * Groups of projects. The groups of one stage run at the same time, and the stages run one after the other. A project
@@ -19,12 +22,14 @@ import { describeMissingTool, missingTools } from './support/tools.mjs';
 const stages = [
   {
     // These tests start real processes and often wait for them, so several files run at once on any number of CPUs.
-    processes: { projects: ['conformance', 'compatibility', 'integration', 'ui'], workers: 4 },
-    // These tests only compute. They get a lower priority, and use the time that the first group leaves.
+    processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 4 },
+    // In the group above, these long files would start last, and keep one CPU idle at the end.
+    browser: { projects: ['ui'], workers: 2 },
+    // These tests only compute. They get a lower priority, and use the time that the other groups leave.
     computing: {
       projects: ['unit', 'property', 'simulation', 'chart'],
       workers: availableParallelism(),
-      priority: constants.priority.PRIORITY_BELOW_NORMAL,
+      priority: computingPriority,
     },
   },
   // These tests measure the processes and the memory of the whole machine, which other tests would change.
@@ -147,7 +152,7 @@ async function runChecks() {
   const results = { passed: 0, failed: 0 };
   for (const [name, args] of chosen.flatMap((kind) => Object.entries(checks[kind] ?? {}))) {
     const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
-    setPriority(child.pid, constants.priority.PRIORITY_BELOW_NORMAL);
+    setPriority(child.pid, computingPriority);
     const { code, output } = await finished(child);
     process.stdout.write(code === 0 ? `Check of ${name}: passed\n` : `Check of ${name}: failed\n${output}\n`);
     results[code === 0 ? 'passed' : 'failed'] += 1;

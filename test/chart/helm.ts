@@ -25,6 +25,8 @@ export interface ProcessResult {
 export function run(program: string, args: readonly string[], input = ''): ProcessResult {
   return spawnSync(program, args, {
     encoding: 'utf8',
+    // Helm and promtool run hundreds of times, and spend a quarter of each short run on collecting garbage.
+    env: { ...process.env, GOGC: '800' },
     cwd: root,
     input,
     maxBuffer: 32 * 1024 * 1024,
