@@ -55,8 +55,11 @@ for (const release of releases)
           for (const before of render(released, ...values)) {
             const after = findObject(upgraded, before.kind, before.metadata.name);
             if (!['StatefulSet', 'DaemonSet', 'Deployment'].includes(before.kind)) continue;
-            for (const field of keptFields)
+            for (const field of keptFields) {
+              // The gateway had no spread constraints, and may gain some.
+              if (before.kind === 'Deployment' && field.endsWith('Constraints') && !valueAt(before, field)) continue;
               expect(valueAt(after, field), `${variant}: ${before.kind} ${field}`).toEqual(valueAt(before, field));
+            }
           }
         }
       });

@@ -3,7 +3,6 @@
  * data directory, and the invitation of that host. The programs of any version can run in it.
  */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -80,7 +79,7 @@ export class Site {
     };
     writeFileSync(site.file('rules.json'), JSON.stringify(rules));
     mkdirSync(site.file('textfiles'));
-    await once(site.#webhook.listen(0, '127.0.0.1'), 'listening');
+    await new Promise<void>((resolve) => site.#webhook.listen(0, '127.0.0.1', resolve));
     return site;
   }
 
@@ -171,5 +170,5 @@ export class Site {
 }
 
 async function stop(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
-  if (child.kill(signal)) await once(child, 'exit');
+  if (child.kill(signal)) await new Promise((resolve) => child.once('exit', resolve));
 }

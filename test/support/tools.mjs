@@ -26,7 +26,7 @@ const tools = {
   actionlint: { projects: ['chart'], conda: 'actionlint=1.7.12' },
   amtool: { projects: ['integration', 'chart'], unpack: 'prometheus-alertmanager' },
   caddy: { projects: ['integration', 'ui'], unpack: 'caddy' },
-  chromium: { projects: ['ui', 'integration', 'package', 'incidents'], apt: 'chromium' },
+  chromium: { projects: ['ui', 'integration', 'package', 'bench', 'incidents'], apt: 'chromium' },
   dnsmasq: { projects: ['incidents'], unpack: 'dnsmasq-base' },
   helm: { projects: ['chart'], conda: 'kubernetes-helm=3.19.0' },
   ip: { projects: ['integration', 'machine', 'package', 'incidents'], apt: 'iproute2' },
