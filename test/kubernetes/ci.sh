@@ -23,13 +23,21 @@ for target in node ui; do
   "$cluster" build -t "localhost/starling-$target:$version" --target "$target" . >"$results/build.log" 2>&1 || { tail -n 40 "$results/build.log"; broken "the image $target cannot be built"; }
 done
 export STARLING_TEST_VALUES=$PWD/test/kubernetes/first-machine.yaml
-"$cluster" run -- npx vitest run --project kubernetes --maxWorkers 3 --reporter=default --reporter=json --outputFile.json="$results/tests.json"
-# A file that could not run has no tests that failed; it counts as one.
-counts=$(node -e '
-  const report = JSON.parse(require("node:fs").readFileSync(process.argv[1], "utf8"));
-  const broken = report.testResults.filter((file) => file.status === "failed" && file.assertionResults.every((test) => test.status !== "failed"));
-  console.log(report.numPassedTests, report.numFailedTests + broken.length, report.numPendingTests + report.numTodoTests);
-' "$results/tests.json") || counts="0 1 0"
-read -r passed failed skipped <<<"$counts"
+run_tests() { # arguments of vitest; adds the results to the sums
+  local counts
+  rm -f "$results/tests.json"
+  "$cluster" run -- npx vitest run --project kubernetes "$@" --reporter=default --reporter=json --outputFile.json="$results/tests.json"
+  # A file that could not run has no tests that failed; it counts as one.
+  read -ra counts <<<"$(node -e '
+    const report = JSON.parse(require("node:fs").readFileSync(process.argv[1], "utf8"));
+    const broken = report.testResults.filter((file) => file.status === "failed" && file.assertionResults.every((test) => test.status !== "failed"));
+    console.log(report.numPassedTests, report.numFailedTests + broken.length, report.numPendingTests + report.numTodoTests);
+  ' "$results/tests.json" || echo 0 1 0)"
+  passed=$((passed + counts[0])) failed=$((failed + counts[1])) skipped=$((skipped + counts[2]))
+}
+# This file stops DNS, cert-manager and the API server for the whole cluster, so it runs alone.
+alone=test/kubernetes/health.test.ts
+STARLING_TEST_ALONE=true run_tests "$alone"
+run_tests --maxWorkers 3 --exclude "$alone"
 
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

@@ -166,8 +166,9 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     forward?.close();
     chat?.close();
     for (const repair of repairs.reverse()) await repair().catch(() => undefined);
-    await Promise.all(addedMachines.map((name) => machine('remove', name).catch(() => undefined)));
+    // The pods of a removed machine would hold the namespace for a minute, so the namespace goes first.
     await Promise.all([removeNamespace(namespace), removeNamespace('shop')]);
+    await Promise.all(addedMachines.map((name) => machine('remove', name).catch(() => undefined)));
   });
 
   it('a rolling restart of CoreDNS, a short outage of the API server and a new machine cause no notification', async () => {
@@ -319,6 +320,7 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
   });
 
   it('the other web UI, and the command in any pod, answer when the machine of a web UI has died', async () => {
+    await untilHealthy(three);
     await machine('stop', 'node-2');
     await stage(Promise.resolve(() => machine('start', 'node-2')));
     forward?.close();
