@@ -7,6 +7,7 @@ import { FailedUnits } from '../../services/features/src/consumers/failed-units.
 import { KillLog } from '../../services/features/src/consumers/kill-log.js';
 import { expectationCauses } from '../../services/features/src/expectations/causes.js';
 import type { Reading } from '../../services/features/src/feature.js';
+import { kubeletDiskReadings } from '../../services/features/src/machines/kubelet-disk.js';
 import { sharedNameReadings } from '../../services/features/src/membership/shared-name.js';
 import { thresholdsOf } from '../../services/features/src/mesh/node.js';
 import { readingOfSink } from '../../services/features/src/notifications/node.js';
@@ -53,7 +54,7 @@ beforeAll(async () => {
   units.readings(0);
   await setImmediate();
   measured.push(...kills.readings(0), ...units.readings(0), readingOfSink({ name: 'chat', failureReason: 'timeout' }));
-  measured.push({ metric: certificateMetric, value: 1 });
+  measured.push({ metric: certificateMetric, value: 1 }, ...kubeletDiskReadings(measured));
   measured.push(...sharedNameReadings({ id: 'a', name: 'db' }, [{ id: 'b', name: 'db', state: 'alive' } as never]));
 });
 afterAll(() => machine.remove());

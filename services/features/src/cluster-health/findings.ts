@@ -1,7 +1,7 @@
 /** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
 import type { Finding } from '@starling/contract';
 import { completeFinding, type FinderView, type FindingDraft } from '../finder.js';
-import { type Observation, observationsOf, startOf } from './observations.js';
+import { type Observation, observationsOf, failureStartOf } from './observations.js';
 import { clusterHealthKind, type ClusterPart, clusterParts } from './record.js';
 
 interface Wording {
@@ -70,7 +70,7 @@ function findingsOfPart(wording: Wording, all: readonly Observation[], scope: st
   if (isMajority(confirmed.length)) {
     const machines = affected.length === all.length ? 'all machines' : `${affected.length} of ${all.length} machines`;
     // The median ignores a machine that had the fault before the others, or that states a false time.
-    const middle = [...confirmed].sort((a, b) => startOf(a) - startOf(b))[confirmed.length >> 1];
+    const middle = [...confirmed].sort((a, b) => failureStartOf(a) - failureStartOf(b))[confirmed.length >> 1];
     const { cause, subject, verb } = wording;
     return [
       {
@@ -80,7 +80,7 @@ function findingsOfPart(wording: Wording, all: readonly Observation[], scope: st
         severity: 'critical',
         text: `${subject} ${verb} ${machines}`,
         phrases: [`${verb} ${machines}`, `${verb} ${machines}`],
-        since: middle && isoTime(startOf(middle), nowMs),
+        since: middle && isoTime(failureStartOf(middle), nowMs),
         evidence: { reason: middle?.reason ?? '', affected: affected.length, machines: all.length },
       },
     ];
@@ -92,9 +92,9 @@ function findingsOfPart(wording: Wording, all: readonly Observation[], scope: st
     id: wording.id,
     severity: 'critical',
     text: isAlone ? `${wording.onMachine}; ${wording.elsewhere}` : wording.onMachine,
-    since: isoTime(startOf(observation), nowMs),
+    since: isoTime(failureStartOf(observation), nowMs),
     evidence: { reason: observation.reason },
-    isQuiet: isMajority(affected.length) && nowMs - startOf(observation) < 2 * observation.windowMs,
+    isQuiet: isMajority(affected.length) && nowMs - failureStartOf(observation) < 2 * observation.windowMs,
   }));
 }
 

@@ -21,6 +21,6 @@ export function observationsOf(view: FinderView): Observation[] {
 }
 
 /** Returns when the failure began, by the clock of the network. */
-export function startOf({ sinceMs, node }: Observation): number {
+export function failureStartOf({ sinceMs, node }: Observation): number {
   return sinceMs - 1_000 * (node.clockOffsetSeconds ?? 0);
 }

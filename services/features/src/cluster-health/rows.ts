@@ -2,7 +2,7 @@
 import { type CheckInfo, printable, zoneOf } from '@starling/contract';
 import type { FinderView } from '../finder.js';
 import { extendStrip } from './day-strip.js';
-import { type Observation, observationsOf, startOf } from './observations.js';
+import { type Observation, observationsOf, failureStartOf } from './observations.js';
 import { type ClusterPart, clusterParts } from './record.js';
 
 const labels: Readonly<Record<ClusterPart, Pick<CheckInfo, 'name' | 'url'>>> = {
@@ -22,7 +22,7 @@ export function clusterCheckRows(view: FinderView): CheckInfo[] {
 }
 
 function rowOf(part: ClusterPart, all: readonly Observation[], view: FinderView): CheckInfo {
-  const failed = all.filter(({ state }) => state === 'failed').sort((a, b) => startOf(a) - startOf(b));
+  const failed = all.filter(({ state }) => state === 'failed').sort((a, b) => failureStartOf(a) - failureStartOf(b));
   const shown = [...failed, ...all.filter(({ state }) => state !== 'failed')].slice(0, maxPlaces);
   const places = shown.map((observation) => placeOf(observation, view));
   const machines = `${all.length} ${all.length === 1 ? 'machine' : 'machines'}`;
@@ -54,7 +54,7 @@ function placeOf(observation: Observation, { asOf, nameOf }: FinderView): CheckI
     zone: zoneOf(node.labels),
     label: nameOf(node.id),
     state: hasFailed ? 'down' : 'up',
-    since: hasFailed ? new Date(Math.min(startOf(observation), nowMs)).toISOString() : null,
+    since: hasFailed ? new Date(Math.min(failureStartOf(observation), nowMs)).toISOString() : null,
     reason: hasFailed ? printable(reason) : null,
     durationSeconds: null,
     strip: extendStrip(strip, observation, atMs, nowMs),

@@ -13,7 +13,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { openSystemFiles } from '../consumers/system-files.js';
 import type { Feature } from '../feature.js';
 import { containerFindings } from './findings.js';
-import { type ContainerProblem, containersKind, maxProblems } from './record.js';
+import { type ContainerProblem, containersKind, maxContainerProblems } from './record.js';
 import { RestartTracker } from './restarts.js';
 import { containerSettings } from './settings.js';
 import { ThrottlingTracker } from './throttling.js';
@@ -42,7 +42,7 @@ export const containersFeature: Feature<typeof containerSettings> = {
               return known ?? { fault, name, sinceMs: Math.round(wallMs) };
             })
             .sort((a, b) => a.sinceMs - b.sinceMs || (a.name < b.name ? -1 : 1))
-            .slice(0, maxProblems / 2);
+            .slice(0, maxContainerProblems / 2);
         const problems = [
           ...problemsOf('crash-loop', restarts.scan(monotonicMs)),
           ...problemsOf('throttled', throttling.scan(monotonicMs)),

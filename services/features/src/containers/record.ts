@@ -19,7 +19,7 @@ export interface ContainersRecord {
   readonly problems: readonly ContainerProblem[];
 }
 
-export const maxProblems = 16;
+export const maxContainerProblems = 16;
 const max = { nameBytes: 160, timeMs: 8.64e15 } as const;
 
 function encode({ isNotifying, problems }: ContainersRecord): Uint8Array {
@@ -33,7 +33,7 @@ function decode(payload: Uint8Array): ContainersRecord | null {
   const reader = new Reader(payload);
   const isNotifying = reader.u8() !== 0;
   const count = reader.u8();
-  if (count > maxProblems) return null;
+  if (count > maxContainerProblems) return null;
   const problems: ContainerProblem[] = [];
   for (let i = 0; i < count && !reader.failed; i++) {
     const fault = containerFaults[reader.u8()];
@@ -48,7 +48,7 @@ export const containersKind: RecordKind<ContainersRecord> = {
   name: 'containers',
   number: 33,
   summary: 'The containers of a Kubernetes machine that crash in a loop or are throttled.',
-  maxBytes: 2 + maxProblems * (11 + max.nameBytes),
+  maxBytes: 2 + maxContainerProblems * (11 + max.nameBytes),
   examples: [
     { isNotifying: false, problems: [] },
     { isNotifying: true, problems: [{ fault: 'crash-loop', name: 'shop/web-1 (main)', sinceMs: 1_795_521_600_000 }] },

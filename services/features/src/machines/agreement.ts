@@ -5,12 +5,12 @@
 import type { NodeStatus } from '@starling/contract';
 import { keyOf, type MachineReport, type MachinesRecord } from './record.js';
 
-export interface Member {
+export interface ScopeMember {
   readonly node: Pick<NodeStatus, 'id' | 'state' | 'ageSeconds' | 'clockOffsetSeconds'>;
   readonly record: MachinesRecord;
 }
 
-export interface Agreement {
+export interface AgreedReports {
   readonly reports: readonly MachineReport[];
   /** False if the DaemonSet has only one member that can vote, so that nobody has confirmed the reports. */
   readonly isConfirmed: boolean;
@@ -24,7 +24,7 @@ const handoverSeconds = 60;
 const clockToleranceMs = 60_000;
 
 /** `members` are the nodes of one DaemonSet. */
-export function agreeOnReports(members: readonly Member[], nowMs: number): Agreement {
+export function agreeOnReports(members: readonly ScopeMember[], nowMs: number): AgreedReports {
   const elected = lowestIds(members.filter(({ node, record }) => node.state === 'alive' && record.isStarting !== true));
   const lastElected = elected[watcherCount - 1]?.node.id;
   // The overdue reports of a watcher outlast that watcher until another node has taken over.
@@ -41,8 +41,8 @@ export function agreeOnReports(members: readonly Member[], nowMs: number): Agree
 }
 
 /** Takes linear time, because finders run often and a DaemonSet may have thousands of members. */
-function lowestIds(members: readonly Member[]): Member[] {
-  const lowest: Member[] = [];
+function lowestIds(members: readonly ScopeMember[]): ScopeMember[] {
+  const lowest: ScopeMember[] = [];
   for (const member of members) {
     const position = lowest.findIndex(({ node }) => member.node.id < node.id);
     lowest.splice(position < 0 ? lowest.length : position, 0, member);
@@ -52,7 +52,7 @@ function lowestIds(members: readonly Member[]): Member[] {
 }
 
 /** A report that a record repeats counts once. A report from the future does not count, because it would never expire. */
-function votesOf({ node, record }: Member, nowMs: number): ReadonlyMap<string, MachineReport> {
+function votesOf({ node, record }: ScopeMember, nowMs: number): ReadonlyMap<string, MachineReport> {
   const latestMs = nowMs + 1_000 * (node.clockOffsetSeconds ?? 0) + clockToleranceMs;
   const valid = record.machines.filter(
     ({ isOverdue, sinceMs }) => sinceMs <= latestMs && (node.state === 'alive' || isOverdue),

@@ -1,7 +1,7 @@
 /** The agreed reports of all DaemonSets in the network, joined with the nodes that they are about. */
 import type { NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder.js';
-import { agreeOnReports, type Member } from './agreement.js';
+import { agreeOnReports, type ScopeMember } from './agreement.js';
 import { type MachineReport, machinesKind } from './record.js';
 
 export interface ReportedMachine extends MachineReport {
@@ -17,7 +17,7 @@ const machinesByView = new WeakMap<FinderView, readonly ReportedMachine[]>();
 export function reportedMachines(view: FinderView): readonly ReportedMachine[] {
   const known = machinesByView.get(view);
   if (known !== undefined) return known;
-  const membersByScope = new Map<string, Member[]>();
+  const membersByScope = new Map<string, ScopeMember[]>();
   for (const node of view.nodes) {
     const record = view.record(machinesKind, node.id);
     if (record !== undefined) append(membersByScope, record.scope, { node, record });

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '@starling/gossip';
 import type { FeatureContext } from '../feature.js';
-import { agreeOnReports, lastKnownMark, type Member, watcherCount } from './agreement.js';
+import { agreeOnReports, lastKnownMark, type ScopeMember, watcherCount } from './agreement.js';
 import type { Cluster, ClusterSnapshot, ClusterWatch } from './cluster.js';
 import { Inquiries } from './inquiries.js';
 import { type MachineReport, machinesKind, type MachinesRecord } from './record.js';
@@ -99,7 +99,7 @@ export class MachineWatcher {
     if (cluster === null) return this.#publish(isElected ? this.#lastKnown() : []);
     await this.#retireDeleted(cluster, own);
     const { wallMs: nowMs, monotonicMs } = clock.now();
-    const members = own.flatMap((node): Member | [] => {
+    const members = own.flatMap((node): ScopeMember | [] => {
       const record = network.record(machinesKind, node.id);
       return record === undefined ? [] : { node, record };
     });
