@@ -11,5 +11,5 @@ const scopePath: Routes['getScope']['path'] = '/v1/scope';
 export const fetchScope = (from: string | null): Promise<ScopeResponse> => request(urlOf(scopePath, from));
 export const fetchExpectations = (node: string, from: string | null): Promise<ExpectationsResponse> =>
   request(urlOf(listPath, from, { node }));
-export const retireExpectation = (node: string, what: string, from: string | null): Promise<ExpectationsResponse> =>
+export const requestRetirement = (node: string, what: string, from: string | null): Promise<ExpectationsResponse> =>
   request(urlOf(retirePath, from, { node, what }), 'POST');

@@ -55,7 +55,7 @@ export interface Sighting {
  * - `removed`: somebody removed the subject for good.
  * - `covered`: another finding reports the cause.
  */
-export type Verdict = 'unexplained' | 'starting' | 'stopped' | 'removed' | 'covered';
+export type AbsenceVerdict = 'unexplained' | 'starting' | 'stopped' | 'removed' | 'covered';
 
 /** This is also the form in the stored file. */
 export interface Entry {
@@ -79,11 +79,11 @@ export interface SavedLedger {
   readonly entries: readonly Entry[];
 }
 
-export interface Scan {
+export interface KindScan {
   readonly kind: ExpectationKind;
   readonly sightings: readonly Sighting[];
   /** By name, for the entries that `absentFrom` returned. */
-  readonly verdicts: ReadonlyMap<string, Verdict>;
+  readonly verdicts: ReadonlyMap<string, AbsenceVerdict>;
   /** Monotonic. */
   readonly nowMs: number;
 }
@@ -123,7 +123,7 @@ export class Ledger {
     );
   }
 
-  update({ kind, sightings, verdicts, nowMs }: Scan): void {
+  update({ kind, sightings, verdicts, nowMs }: KindScan): void {
     const elapsedMs = nowMs - (this.#scannedAtMs.get(kind) ?? nowMs);
     const unseen = new Map(this.entries(kind).map((entry): [string, Entry] => [entry.name, entry]));
     let room = maxEntriesOfKind - unseen.size;
@@ -201,7 +201,7 @@ export class Ledger {
     entry.state = entry.isReported ? 'failing' : 'working';
   }
 
-  #noteAbsence(entry: Entry, verdict: Verdict, nowMs: number): void {
+  #noteAbsence(entry: Entry, verdict: AbsenceVerdict, nowMs: number): void {
     const absentMs = nowMs - (this.#absentSinceMs.get(entry) ?? nowMs);
     const isOverdue = absentMs >= (entry.bootId === this.#bootId ? graceMs[entry.kind] : bootGraceMs);
     const isGone = isExpected(entry)

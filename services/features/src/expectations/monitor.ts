@@ -15,7 +15,7 @@ import type { StoredExpectations } from './stored.js';
 import { Systemd } from './systemd.js';
 import { type RestartLoop, UnitWatcher } from './unit-watcher.js';
 
-export interface MonitorOptions {
+export interface ExpectationOptions {
   readonly machine: MachineAccess;
   /** The kinds that this node observes. */
   readonly kinds: readonly ExpectationKind[];
@@ -46,7 +46,7 @@ const seriesByKind: Readonly<Record<ExpectationKind, { attribute: string; missin
 };
 
 export class ExpectationMonitor {
-  readonly #options: MonitorOptions;
+  readonly #options: ExpectationOptions;
   readonly #ledger: Ledger;
   readonly #units: UnitWatcher;
   readonly #observers: readonly Observer[];
@@ -56,7 +56,7 @@ export class ExpectationMonitor {
   #nextScanMs = Number.NEGATIVE_INFINITY;
   #isScanning = false;
 
-  constructor(options: MonitorOptions, nowMs: number) {
+  constructor(options: ExpectationOptions, nowMs: number) {
     const { machine, kinds, saved, queryDns } = options;
     const bootId = machine.read('/proc/sys/kernel/random/boot_id')?.trim() ?? '';
     const systemd = new Systemd(machine);

@@ -1,6 +1,6 @@
 /** Observes the mounts that hold data, and whether their file systems still answer. */
 import { truncateText } from '@starling/gossip/format';
-import { earnMs, type Entry, type Sighting, type Verdict } from './ledger.js';
+import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
 import type { Observer } from './observer.js';
 import { maxNameBytes } from './record.js';
@@ -58,7 +58,7 @@ export class MountObserver implements Observer {
     return [...sightings.values()];
   }
 
-  async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, Verdict>> {
+  async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, AbsenceVerdict>> {
     const configured = [...(this.#fstab ?? [])].flatMap(([path, options]) => (isOnDemand(options) ? [] : nameOf(path)));
     const isRemoved = ({ name, traits }: Entry): boolean =>
       this.#isAutomount(name) || (traits.isConfigured === true && this.#fstab !== null && !configured.includes(name));

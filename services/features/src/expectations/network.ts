@@ -1,6 +1,6 @@
 /** Observes the default routes, the resolvers and the speeds of the network links. */
 import type { DnsQuery, DnsResult } from '../probes/dns.js';
-import { earnMs, type Entry, type Sighting, type Verdict } from './ledger.js';
+import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
 import type { Observer } from './observer.js';
 
@@ -67,7 +67,7 @@ export class ResolverObserver implements Observer {
     return this.#failure === null ? [{ name: 'resolvers', earnMs: earnMs.managed, fault: null }] : [];
   }
 
-  async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, Verdict>> {
+  async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, AbsenceVerdict>> {
     return new Map(absent.map(({ name }) => [name, this.#isRouteAbsent() ? 'covered' : 'unexplained']));
   }
 

@@ -1,4 +1,4 @@
-import type { Entry, Sighting, Verdict } from './ledger.js';
+import type { Entry, Sighting, AbsenceVerdict } from './ledger.js';
 import type { ExpectationKind } from './record.js';
 
 /** Finds the subjects of one kind on the machine. */
@@ -11,7 +11,7 @@ export interface Observer {
    */
   observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<readonly Sighting[] | null>;
   /** Returns a verdict by name. An absence without a verdict is unexplained. */
-  explain?(absent: readonly Readonly<Entry>[]): Promise<ReadonlyMap<string, Verdict>>;
+  explain?(absent: readonly Readonly<Entry>[]): Promise<ReadonlyMap<string, AbsenceVerdict>>;
   /** Returns words for the finding about an absent subject. */
   describeAbsence?(): string;
   /** Whether the next scan should come early, to confirm a suspicion. */

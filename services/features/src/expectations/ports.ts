@@ -1,6 +1,6 @@
 /** Observes the listening ports. The observer reads what the kernel reports, and never connects to a port. */
 import { AcceptQueues } from './accept-queues.js';
-import { earnMs, type Entry, type Sighting, type Verdict } from './ledger.js';
+import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
 import type { Observer } from './observer.js';
 import { findOwners, type PortOwner } from './port-owners.js';
@@ -68,7 +68,7 @@ export class PortObserver implements Observer {
     });
   }
 
-  async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, Verdict>> {
+  async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, AbsenceVerdict>> {
     const { systemd, units } = this.#options;
     const onlyEnded = units.endedServices.length === 1 ? units.endedServices[0] : undefined;
     const guesses = this.#guessedUnits;
@@ -78,7 +78,7 @@ export class PortObserver implements Observer {
     const isInTransition = ['initializing', 'starting', 'stopping'].includes(await systemd.systemState());
     const answers = isInTransition ? null : await systemd.show(absent.flatMap((entry) => unitOf(entry) ?? []));
     return new Map(
-      absent.map((entry): [string, Verdict] => {
+      absent.map((entry): [string, AbsenceVerdict] => {
         const unit = unitOf(entry);
         const properties = answers?.get(unit ?? '');
         if (unit !== undefined && properties !== undefined)
@@ -89,7 +89,7 @@ export class PortObserver implements Observer {
     );
   }
 
-  #verdictOf(entry: Entry, unit: string, properties: UnitProperties): Verdict {
+  #verdictOf(entry: Entry, unit: string, properties: UnitProperties): AbsenceVerdict {
     const { bootId, isUnitReported, systemMonotonicMs } = this.#options;
     const { LoadState, ActiveState, Job = '', ActiveEnterTimestampMonotonic = '0' } = properties;
     if (isUnitReported(unit)) return 'covered';

@@ -1,5 +1,4 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
 import { openSystemFiles, type SystemFiles } from '../consumers/system-files.js';
 import { openFileCounter, ProcessLimits } from './process-limits.js';
@@ -16,7 +15,13 @@ function limitsOf(
       ),
     ),
   ];
-  const system: SystemFiles = { read: (path) => files[path] ?? '', list, listDirectories: list, readLink: () => '' };
+  const system: SystemFiles = {
+    read: (path) => files[path] ?? '',
+    list,
+    listDirectories: list,
+    readLink: () => '',
+    inode: () => 0,
+  };
   return new ProcessLimits(system, (pid) => counts[pid] ?? 0, showsNames);
 }
 
@@ -61,7 +66,7 @@ it.skipIf(process.platform !== 'linux')('a real process that has used up its ope
   const script = 'ulimit -n 77; for fd in $(seq 3 76); do eval "exec $fd</dev/null"; done; echo ready; read -r line';
   const child = spawn('bash', ['-c', script]);
   onTestFinished(() => void child.kill());
-  await once(child.stdout, 'data');
+  await new Promise((resolve) => child.stdout.once('data', resolve));
   expect(summary(new ProcessLimits(openSystemFiles(''), openFileCounter(''), true), 0)).toContainEqual([
     'bash',
     1,

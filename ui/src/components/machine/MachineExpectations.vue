@@ -2,7 +2,7 @@
 /** The ports, mounts, routes, resolvers and links that a machine is expected to have, each with a button to retire it. */
 import { computed, reactive, ref } from 'vue';
 import { type ExpectationInfo, printable } from '@starling/contract';
-import { fetchExpectations, retireExpectation } from '../../api/expectations.js';
+import { fetchExpectations, requestRetirement } from '../../api/expectations.js';
 import { isNotFound } from '../../api/rest.js';
 import { usePage } from '../../stores/page.js';
 import { usePoll } from '../../stores/poll.js';
@@ -54,7 +54,7 @@ const rows = computed(() =>
 async function retire({ id, state }: ExpectationInfo): Promise<void> {
   error.value = '';
   try {
-    await retireExpectation(props.nodeId, id, page.from);
+    await requestRetirement(props.nodeId, id, page.from);
     requested.set(id, state);
   } catch (cause) {
     error.value = (cause as Error).message;
