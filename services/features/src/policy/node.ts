@@ -42,7 +42,7 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
   'signer-not-allowed':
     'its STARLING_OPERATOR_KEYS does not contain the key that signed the policy. A node reads that setting only at its start',
   'bad-signature': 'the signature is invalid, or was made for another cluster',
-  superseded: 'it has a newer policy',
+  superseded: 'it has a newer policy, which somebody else has applied',
   full: 'the policy is too large',
 };
 
