@@ -14,7 +14,7 @@ import { limits, type Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import type { LazyBody } from './json-body.js';
 import { findId } from './route-parts.js';
-import { dayMs, readRange, readTime } from './time-query.js';
+import { dayMs, readRange, readQueryTime } from './time-query.js';
 
 /** The fast and the slow metrics. */
 const maxSeriesOfNode = 2 * limits.maxMetrics;
@@ -40,7 +40,7 @@ export function historyHandlers(view: NetworkReader, findings: FindingsReader, c
     getNodeHistory: ({ params: { id }, query }) => historyOf(view, query, clock.now().wallMs, findId(view, id)),
     getHistory: ({ query }) => historyOf(view, query, clock.now().wallMs),
     listEvents: async ({ query: { from = '7d', node } }) => {
-      const fromMs = readTime('from', from, { nowMs: clock.now().wallMs, maxAgeMs: 7 * dayMs });
+      const fromMs = readQueryTime('from', from, { nowMs: clock.now().wallMs, maxAgeMs: 7 * dayMs });
       return {
         asOf: view.asOf(),
         events: await view.events(fromMs, node === undefined ? undefined : findId(view, node), findings.incidents()),
@@ -96,7 +96,7 @@ export async function nodesAt(
   at: string,
   nowMs: number,
 ): Promise<NodesResponse> {
-  const atMs = readTime('at', at, { nowMs, maxAgeMs: dayMs });
+  const atMs = readQueryTime('at', at, { nowMs, maxAgeMs: dayMs });
   const nodes = await view.nodesAt(atMs);
   const counts = { alive: 0, suspect: 0, failed: 0, left: 0 };
   const ids = new Set<string>();

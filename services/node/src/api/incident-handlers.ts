@@ -4,7 +4,7 @@ import { causeOf, describeIncident, endOf, findIncident, type LoggedIncident } f
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
 import { throwUnknownNode } from './route-parts.js';
-import { readTime } from './time-query.js';
+import { readQueryTime } from './time-query.js';
 
 /** An answer has at most this many incidents; the newest are kept. */
 const maxIncidents = 5_000;
@@ -16,7 +16,7 @@ export function incidentHandlers(
 ): Pick<RouteHandlers, 'listIncidents' | 'getIncident'> {
   return {
     listIncidents: async ({ query: { from = '31d', node, cause } }) => {
-      const fromMs = readTime('from', from, { nowMs: clock.now().wallMs, maxAgeMs: Number.POSITIVE_INFINITY });
+      const fromMs = readQueryTime('from', from, { nowMs: clock.now().wallMs, maxAgeMs: Number.POSITIVE_INFINITY });
       const logged = findings.incidents();
       const only = node === undefined ? undefined : findSubject(view, logged, node);
       const isWanted = (incident: LoggedIncident): boolean =>

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { readRange, readTime } from './time-query.js';
+import { readRange, readQueryTime } from './time-query.js';
 
 const nowMs = Date.parse('2026-12-22T12:00:30Z');
 const dayMs = 86_400_000;
-const isoOf = (text: string) => new Date(readTime('from', text, { nowMs, maxAgeMs: dayMs })).toISOString();
+const isoOf = (text: string) => new Date(readQueryTime('from', text, { nowMs, maxAgeMs: dayMs })).toISOString();
 
 describe('a time in a query', () => {
   it('is a moment with a time zone, or how long ago', () => {

@@ -1,6 +1,6 @@
 /** Reads the times in queries, such as `?from=2h&to=2026-12-22T14:00:00Z&step=5m`. */
 import { ProblemError } from '@starling/contract';
-import { parseDuration, readTime as readAnyTime } from '@starling/runtime';
+import { parseDuration, readTime } from '@starling/runtime';
 import type { TimeRange } from '../network-reader.js';
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
@@ -17,9 +17,13 @@ const maxHistoryAgeMs = 366 * dayMs;
 const maxSteps = 100_000;
 
 /** Unix time, in the past. @throws ProblemError */
-export function readTime(name: string, text: string, { nowMs, maxAgeMs }: { nowMs: number; maxAgeMs: number }): number {
+export function readQueryTime(
+  name: string,
+  text: string,
+  { nowMs, maxAgeMs }: { nowMs: number; maxAgeMs: number },
+): number {
   // In a query, an unescaped "+" is a space.
-  const time = readAnyTime(text.replace(/(?<=\d\d:\d\d[\d:.]*) +(?=\d\d:?\d\d$)/, '+'), nowMs);
+  const time = readTime(text.replace(/(?<=\d\d:\d\d[\d:.]*) +(?=\d\d:?\d\d$)/, '+'), nowMs);
   if (!time.ok) refuse(`${name}: ${time.reason}.`);
   const atMs = time.value;
   // The clock of the client may be ahead.
@@ -39,8 +43,8 @@ export function readRange(
   nowMs: number,
 ): TimeRange {
   const [fromMs, toMs] = [
-    readTime('from', from, { nowMs, maxAgeMs: maxHistoryAgeMs }),
-    readTime('to', to, { nowMs, maxAgeMs: maxHistoryAgeMs }),
+    readQueryTime('from', from, { nowMs, maxAgeMs: maxHistoryAgeMs }),
+    readQueryTime('to', to, { nowMs, maxAgeMs: maxHistoryAgeMs }),
   ];
   if (fromMs >= toMs) refuse(`from=${from} is not before to=${to}.`);
   const spanMs = toMs - fromMs;
