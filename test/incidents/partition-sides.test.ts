@@ -1,0 +1,44 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type GatewayStatus, paths } from '@starling/contract';
+import { expect } from 'vitest';
+import { eventually } from '../support/eventually.js';
+import { Fleet, incident } from './fleet/fleet.js';
+import { dropBetween, packets, zoneOf } from './fleet/network-faults.js';
+
+incident(
+  'the gateway shows a death and a full disk beyond a partition, and leaves only a node that has failed',
+  async () => {
+    // The hosts also see the disks of the real machine, which may be nearly full.
+    const rules = { 'filesystem-full': { above: 0.99, critical: 0.995 } };
+    const fleet = await Fleet.start({ hosts: 6, senders: [], rules });
+    const fallback = async () => (await fleet.get<GatewayStatus>(paths.gateway))?.fallback;
+
+    await dropBetween(zoneOf(fleet, 'zone-a'), zoneOf(fleet, 'zone-b'), packets.all);
+    await fleet.untilFindings([/^zone-b is cut off or down/]);
+    await fleet.host(5).powerOff();
+    await fleet.host(6).fillDisk();
+    const expected = [
+      /zone-b is cut off: host-4 and host-6 are running/,
+      /host-5: missing/,
+      /host-6: \/srv is [\d.]+ % full/,
+      /^host-4 +cut off/m,
+      /views on its side agree\nThe network has been split since/,
+    ];
+    let output = '';
+    const showsBothSides = async () => {
+      ({ output } = await fleet.starling('status'));
+      return expected.every((pattern) => pattern.test(output));
+    };
+    await eventually(() => `the status shows both sides:\n${output}`, showsBothSides, 90_000, 3_000);
+
+    // A stopped process stands for a node on a busy machine, whose kernel still accepts connections.
+    const designated = fleet.host(1);
+    const pid = designated.pid ?? Number.NaN;
+    process.kill(pid, 'SIGSTOP');
+    await sleep(3_500);
+    process.kill(pid, 'SIGCONT');
+    expect(await fallback()).toBeNull();
+    await designated.powerOff();
+    await eventually('the gateway shows another node', fallback, 30_000);
+  },
+);
