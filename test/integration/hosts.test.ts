@@ -199,6 +199,13 @@ describe('A revoked host', () => {
     await untilListed('web-2', ['web-1', 'web-2'], 'web-3');
     await untilListed('web-1', ['web-1', 'web-2'], 'web-3');
     for (const seed of ['web-1', 'web-2'])
-      expect(await checkSeedAs('web-3', seed)).toMatchObject({ state: 'rejected' });
+      expect((await checkSeedAs('web-3', seed)).text).toContain('says that this host is revoked');
+    const textsOfRevoked = async () =>
+      (await get<NodesResponse>('web-3', '/v1/nodes'))?.findings?.map(({ text }) => text);
+    await eventually(
+      'web-3 knows why',
+      async () => /because it was revoked/.test(String(await textsOfRevoked())),
+      deadlineMs,
+    );
   });
 });
