@@ -51,7 +51,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     ['partition', 10, /^5 of 10 nodes are missing \(since/, [/5 nodes are missing.*region us-east-2/s]],
     ['busy', 300, /^All 300 nodes have busy CPUs \(since/, [/300 nodes have busy CPUs/]],
     ['died-last-night', 300, /^1 of 300 nodes needs attention \(since .* is missing\.$/, [/-01\s*missing.*since/s]],
-    ['cut-off', 10, /^All 10 nodes need attention \(since .* is cut off/, [/is cut off/, /9 nodes are silent/]],
+    ['cut-off', 10, /^All 10 nodes need attention \(since .* is cut off/, [/cut off from/, /9 nodes are silent/]],
   ])('says on the first screen what is wrong: %s with %i nodes', async (situation, nodes, headline, causes) => {
     const standIn = await startStandIn({ nodes, situation, seed: 1 });
     closing.push(() => standIn.close());

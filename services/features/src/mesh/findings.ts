@@ -2,7 +2,7 @@
 import { compareNames, type Finding, listOf, type NodeStatus } from '@starling/contract';
 import { completeFinding, type FinderView, type FindingDraft, type Phrases } from '../finder.js';
 import type { Testimony } from './blame.js';
-import { type Fault, zoneOf } from './record.js';
+import { type Fault, shortZoneOf } from './record.js';
 import { groupBy, medianOf } from './statistics.js';
 import type { SettledVerdict } from './verdicts.js';
 
@@ -157,7 +157,7 @@ export function mergeMissingZones(findings: readonly Finding[], view: FinderView
   if (missing.length === 0 || view.asOf.cutOffSince !== undefined) return findings;
   const members = view.nodes.filter(({ state }) => state !== 'left');
   let merged = findings;
-  for (const [zone, nodes] of groupBy(members, ({ labels }) => zoneOf(labels))) {
+  for (const [zone, nodes] of groupBy(members, ({ labels }) => shortZoneOf(labels))) {
     if (zone === null || nodes.length < 2 || nodes.some(({ state }) => state === 'alive')) continue;
     const ids = new Set(nodes.map(({ id }) => id));
     const ofZone = missing.filter(({ node }) => ids.has(node));

@@ -16,7 +16,7 @@ import { isNetworkFinding, meshFindings, mergeMissingZones } from './findings.js
 import { LagWindow } from './lag-window.js';
 import { burstsPerWindow, LinkMonitor, type Thresholds, ticksPerWindow } from './link-monitor.js';
 import { overviewOf } from './overview.js';
-import { type LinkReport, linksKind, type LinkTotals, noLinks, zoneOf } from './record.js';
+import { type LinkReport, linksKind, type LinkTotals, noLinks, shortZoneOf } from './record.js';
 import { mtuSuspicion } from './size-check.js';
 import { Verdicts } from './verdicts.js';
 
@@ -185,7 +185,7 @@ class Mesh {
     const isChanged = outline !== this.#published.outline;
     if (nowMs - atMs < this.#windowMs / (isChanged ? 15 : repeats > 0 ? 6 : 1)) return;
     this.#published = { outline, atMs: nowMs, repeats: Number(isChanged) };
-    this.#zones = new Map(this.#context.network.statuses().map(({ id, labels }) => [id, zoneOf(labels)]));
+    this.#zones = new Map(this.#context.network.statuses().map(({ id, labels }) => [id, shortZoneOf(labels)]));
     const report = this.report();
     const faults = [...report.bad.map(({ peer, fault }) => `${peer} ${fault}`), ...(report.moved ?? [])].join();
     // A new or ended fault wakes the network, whose nodes then judge it and notify without delay.
@@ -199,7 +199,7 @@ class Mesh {
       const report = state === 'alive' ? network.record(linksKind, id) : undefined;
       if (report === undefined) return [];
       const bad = report.bad.filter(({ fault }) => rule(`network-${fault}`) !== undefined);
-      return { id, zone: zoneOf(labels), report: { ...report, bad } };
+      return { id, zone: shortZoneOf(labels), report: { ...report, bad } };
     });
   }
 }

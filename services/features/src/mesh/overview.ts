@@ -1,7 +1,7 @@
 /** Loss and round trip of the whole network, from the links records of its nodes. */
 import type { NetworkResponse, NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { type FaultyLink, type LinkReport, zoneOf } from './record.js';
+import { type FaultyLink, type LinkReport, shortZoneOf } from './record.js';
 import { groupBy, medianOf } from './statistics.js';
 
 type Overview = Pick<NetworkResponse, 'nodes' | 'zones' | 'badLinks'>;
@@ -18,7 +18,7 @@ export function overviewOf(
     .map(({ id, name, labels, state }) => ({
       id,
       name,
-      zone: zoneOf(labels),
+      zone: shortZoneOf(labels),
       report: state === 'alive' ? reportOf(id) : undefined,
     }));
   const alive = new Set(nodes.filter(({ report }) => report !== undefined).map(({ id }) => id));

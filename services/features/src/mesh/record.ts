@@ -1,5 +1,5 @@
 /** Links records (kind 1,024): totals of the links of a node, and its few bad ones (PROTOCOL 4.18). */
-import { zoneOf as fullZoneOf } from '@starling/contract';
+import { zoneOf } from '@starling/contract';
 import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
@@ -42,8 +42,8 @@ const perRatio = 10_000;
 const perMs = 100;
 
 /** The zone of a node as links records name it; null if it has none. */
-export function zoneOf(labels: Readonly<Record<string, string>>): string | null {
-  const zone = fullZoneOf(labels);
+export function shortZoneOf(labels: Readonly<Record<string, string>>): string | null {
+  const zone = zoneOf(labels);
   return zone ? truncateText(zone, linkLimits.zoneBytes) : null;
 }
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
 import { SenderNetwork } from './notifier.fixture.js';
 
-it.each([3, 6, 12])('three senders send one message for one death while records take %d s', async (seconds) => {
+it.each([6, 12, 14])('three senders send one message for one death while records take %d s', async (seconds) => {
   const network = await SenderNetwork.start(3);
   network.recordDelayMs = 1_000 * seconds;
   await network.run(15);

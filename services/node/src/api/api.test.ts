@@ -73,6 +73,7 @@ describe('the API over mutual TLS', () => {
         'openStream',
         'getGateway',
         'listConnections',
+        'getDisagreement',
         'getSession',
         'signIn',
         'signOut',
