@@ -49,7 +49,7 @@ export function alertRules(names: 'shared' | 'cause'): string {
   const text = withoutKubernetes(readFileSync(join(chart, 'alerts.yaml'), 'utf8'))
     .replaceAll('PODS', jobs)
     // Both jobs export a machine, and its problem must be one alert.
-    .replaceAll(/\(job,\s+(?=(?:node|id|zone)\b)/g, '(');
+    .replaceAll(/\(job,\s+(?=(?:node|id|zone|kubernetes_node)\b)/g, '(');
   const { records, alerts } = parse(text) as { readonly records: readonly object[]; readonly alerts: readonly Alert[] };
   const rules = (names === 'cause' ? splitByCause(alerts) : alerts).map(
     ({ alert, expr, for: duration, severity, summary, description }) => ({
