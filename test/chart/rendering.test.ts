@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { currentVersion } from '../compatibility/releases.js';
 import { readRules } from '../../services/features/src/conditions/rules-file.js';
 import { readSettings } from '../../services/node/src/settings.js';
 import { readGatewaySettings } from '../../services/gateway/src/settings.js';
@@ -57,7 +58,7 @@ describe.skipIf(helmSkipReason !== '')(`every variant in ci/${helmSkipReason}`, 
             readOnlyRootFilesystem: true,
             capabilities: { drop: ['ALL'] },
           });
-          expect(container.image, name).toMatch(/^localhost\/starling-(node|ui):0\.1\.0$/);
+          expect(container.image, name).toMatch(new RegExp(`^localhost/starling-(node|ui):${currentVersion}$`));
           const variables = (container.env ?? []).map((variable) => variable.name);
           expect(variables, name).toEqual([...new Set(variables)]);
           // Kubernetes does not update a file that is mounted with subPath.

@@ -144,6 +144,14 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     });
     afterAll(() => standIn?.close());
 
+    it('says that versions are mixed, and lists the older nodes', async () => {
+      const page = await open(standIn, '?view=table');
+      const versions = page.getByRole('button', { name: '2 versions' });
+      expect(await versions.getAttribute('title')).toMatch(/^Versions are mixed: 0\.2\.0 on \d+ nodes; 0\.1\.0 on /);
+      await versions.click();
+      await expect.poll(() => page.getByRole('searchbox').inputValue()).toBe('-0.2.0');
+    });
+
     it.each(['graph', 'map', 'table'])('has a %s that everybody can read', async (view) => {
       const page = await open(standIn, `?view=${view}`);
       const attention = page.getByRole('region', { name: 'Needs attention' });

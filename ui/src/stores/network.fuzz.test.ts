@@ -273,7 +273,7 @@ it('survives arbitrary data', () => {
   const random = fuzzRandom(41);
   const verdicts = { message: 0, unknown: 0, malformed: 0 };
   let viewChanges = 0;
-  for (let i = 1; i <= runCount(1_000); i++) {
+  for (let i = 1; i <= runCount(4_000); i++) {
     const data = anyData(random);
     const { verdict } = readMessage(data);
     verdicts[verdict] += 1;
@@ -354,7 +354,7 @@ it('accepts only messages that a second validator of the same schemas accepts', 
     targets: lenient(schemas.targetsMessage),
   };
   let taken = 0;
-  for (let i = 0; i < runCount(50); i++) {
+  for (let i = 0; i < runCount(200); i++) {
     const message = validMessage(random);
     expect(readMessage(JSON.stringify(message)).verdict, JSON.stringify(message)).toBe('message');
     expect(contractError(lenientSchemas[message.type] as object, message)).toBeNull();
