@@ -302,7 +302,7 @@ it('survives arbitrary data', () => {
 it('keeps its limits when a node keeps inventing names', () => {
   const random = fuzzRandom(42);
   receive(JSON.stringify(validSnapshot(random)));
-  for (let i = 1; i <= runCount(200); i++) {
+  for (let i = 1; i <= runCount(800); i++) {
     const invented = Array.from({ length: 20 }, (_, j) =>
       nodeOf(j, {
         sequence: i,
@@ -329,7 +329,7 @@ it('keeps its limits when a node keeps inventing names', () => {
     vi.advanceTimersByTime(1_000);
     if (i % 20 === 0) expectWithinBounds();
   }
-  expect(network.newest.value?.sequence).toBe(5 + runCount(200));
+  expect(network.newest.value?.sequence).toBe(5 + runCount(800));
   expect(network.timeline.value.events).toHaveLength(maxEvents);
   expectRecovery(random, 'afterwards');
 });
