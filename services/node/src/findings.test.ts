@@ -34,7 +34,12 @@ beforeEach(() => {
 });
 
 const report = (conditions: readonly Condition[]) =>
-  apply(core.merge({ origin: other, via: third, sequence: ++sequence, descriptor, conditions }, now.monotonicMs));
+  apply(
+    core.merge(
+      { origin: other, via: third, sequence: ++sequence, timeMs: now.wallMs, descriptor, conditions },
+      now.monotonicMs,
+    ),
+  );
 const reportGarbage = () => {
   const records = [{ kind: conditionsKind.number, payload: Uint8Array.of(200, 1, 2) }];
   apply(core.merge({ origin: other, via: third, sequence: ++sequence, records }, now.monotonicMs));

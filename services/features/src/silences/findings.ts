@@ -1,14 +1,12 @@
 /** Which findings a silence mutes. They stay findings. */
 import { type Finding, type NodeStatus, printable, type Silence } from '@starling/contract';
+import { isAbsence } from '../causes.js';
 import type { ReplicatedEntry } from '../replicated/entries.js';
 import { announcementCause } from './announcements.js';
 import { decodeSilence } from './record.js';
 
 type Selector = Pick<Silence, 'node' | 'label' | 'rule'>;
 type NamedNode = Pick<NodeStatus, 'id' | 'name' | 'labels'>;
-
-/** The rule `missing` also matches these causes: nobody knows in advance how an absence will be reported. */
-const otherAbsences: ReadonlySet<string> = new Set(['shut-down', 'zone-unreachable']);
 
 /** Returns the silences that are neither cancelled nor requested with a revoked key. The silence that ends last comes first. */
 export function silencesOf(entries: readonly ReplicatedEntry[], isRevoked: (keyId: string) => boolean): Silence[] {
@@ -76,7 +74,8 @@ function jointSilenceOf(
 
 /** One end of a pair is enough, since work on a machine disturbs its links. Of a zone or the network, all nodes must match. */
 function mutes(selector: Selector, { cause, id, subject }: Finding, nodes: ReadonlyMap<string, NamedNode>): boolean {
-  const rules = otherAbsences.has(cause) ? [cause, id, 'missing'] : [cause, id];
+  // Nobody knows in advance how an absence will be reported, but no planned work includes a crash loop.
+  const rules = isAbsence({ cause }) && cause !== 'crash-loop' ? [cause, id, 'missing'] : [cause, id];
   if (selector.rule !== null && !rules.includes(selector.rule)) return false;
   if (selector.node === null && selector.label === null) return true;
   const isSelected = (nodeId: string): boolean => {
