@@ -32,7 +32,7 @@ it.each([
   ['server -h', ['--help']],
 ])('passes the values of "%s" to the command, and returns its exit code', async (line, values) => {
   expect(await run(line)).toBe(3);
-  expect(received).toHaveBeenLastCalledWith(values);
+  expect(received.mock.lastCall?.[0]).toEqual(values);
 });
 
 it.each([
