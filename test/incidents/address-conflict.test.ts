@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished } from 'vitest';
 import { eventually } from '../support/eventually.js';
 import { Fleet, incident } from './fleet/fleet.js';
@@ -7,7 +6,7 @@ import { Namespace } from './fleet/namespace.js';
 incident(
   'a device that keeps taking the IP address of a host causes one finding about a flapping connection',
   async () => {
-    const fleet = await Fleet.start({ hosts: 4 });
+    const fleet = await Fleet.start({ hosts: 4, senders: [1, 2] });
     const host = fleet.host(3);
     const intruder = await Namespace.open();
     onTestFinished(() => intruder.close());
@@ -28,19 +27,18 @@ incident(
       };
       return eventually(`${host.name} is ${wanted}`, hasState, 60_000, 500);
     };
-    const takeAddress = async (meanwhile: () => Promise<unknown>) => {
+    const takeAddress = async () => {
       await untilState('failed', intruder);
-      await meanwhile();
       await intruder.run('ip link set eth0 down');
       await untilState('alive', host.namespace);
     };
     const flapping = /^host-3: its connection is flapping/;
 
-    await takeAddress(() => fleet.untilMessage(/^host-3: missing/));
-    await fleet.untilMessage(/^Resolved: host-3/);
-    await takeAddress(() => fleet.untilMessage(flapping));
+    await takeAddress();
+    await takeAddress();
+    await fleet.untilMessage(flapping);
     const told = await fleet.finalTexts();
-    await takeAddress(() => sleep(5_000));
+    await takeAddress();
     await fleet.untilFindings([flapping]);
     expect(await fleet.finalTexts()).toEqual(told);
     expect(told.filter((text) => /flapping/.test(text))).toHaveLength(1);

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type GatewayStatus, paths } from '@starling/contract';
+import { type GatewayStatus, paths, type PeersResponse } from '@starling/contract';
 import { expect } from 'vitest';
 import { eventually } from '../support/eventually.js';
 import { Fleet, incident } from './fleet/fleet.js';
@@ -15,12 +15,19 @@ incident(
 
     await dropBetween(zoneOf(fleet, 'zone-a'), zoneOf(fleet, 'zone-b'), packets.all);
     await fleet.untilFindings([/^zone-b is cut off or down/]);
-    await fleet.host(5).powerOff();
-    await fleet.host(6).fillDisk();
+    // The two survivors must be peers. Otherwise each may be left alone, and a node without peers considers nobody failed.
+    const findPeer = async () => {
+      const { peers = [] } = (await fleet.get<PeersResponse>(paths.peers, fleet.host(4))) ?? {};
+      return [5, 6].find((number) => peers.some(({ name }) => name === `host-${number}`));
+    };
+    const full = await eventually('host-4 has a peer in its zone', findPeer, 30_000);
+    const dead = full === 5 ? 6 : 5;
+    await fleet.host(dead).powerOff();
+    await fleet.host(full).fillDisk();
     const expected = [
-      /zone-b is cut off: host-4 and host-6 are running/,
-      /host-5: missing/,
-      /host-6: \/srv is [\d.]+ % full/,
+      new RegExp(`zone-b is cut off: host-4 and host-${full} are running`),
+      new RegExp(`host-${dead}: missing`),
+      new RegExp(`host-${full}: /srv is [\\d.]+ % full`),
       /^host-4 +cut off/m,
       /views on its side agree\nThe network has been split since/,
     ];

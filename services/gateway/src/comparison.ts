@@ -140,7 +140,10 @@ async function compareViews(
 }
 
 async function digestOf(target: Target): Promise<string | null> {
-  return (await target.readSelf())?.node.view ?? null;
+  const self = await target.readSelf();
+  if (self === null) return null;
+  // Nodes without peers consider nobody failed, so their digests are equal although each node is a side of its own.
+  return self.asOf.cutOffSince === undefined ? self.node.view : `cut off ${self.asOf.node}`;
 }
 
 async function viewOf(target: Target): Promise<(NodesResponse & { readonly name: string }) | null> {

@@ -37,7 +37,7 @@ it('a gateway that reaches both sides of a partition shows the death and the ful
   expect(sentencesOf(findings)).toEqual([
     'host-5: missing',
     'host-6: / is 99.0 % full',
-    'zone-b is cut off: host-4 and host-6 are running, but out of reach of host-1',
+    'zone-b is cut off: host-4 and host-6 are running, but out of reach of host-1; no side reaches host-5',
   ]);
   expect(headlineOf(viewOf(1, true).nodes, findings, () => 'noon')).toBe(
     'The network needs attention (since noon): zone-b is cut off. ' +
@@ -59,5 +59,17 @@ it('without zones, a host that runs on the far side is cut off, and only the dea
     'host-5: missing',
     'host-6: / is 99.0 % full',
     'host-6: running, but cut off from host-1',
+  ]);
+});
+
+it('a far host without any peer does not make the other far hosts look merely silent', () => {
+  const view = viewOf(1, true);
+  const nodes = view.nodes.map((node) => ({ ...node, state: node.id === '6' ? 'alive' : 'suspect' }) as const);
+  const alone = { name: 'host-6', asOf: { node: '6', name: 'host-6', time: splitAt, cutOffSince: splitAt }, nodes };
+  const sides = sidesOf([view, { ...alone, findings: findingsOf(alone) }]);
+  const disagreement = { shown: 'host-1', other: 'host-6', since: splitAt, total: 3, differences: [], sides };
+  expect(sentencesOf(withOtherSides(view.findings, view, disagreement))).toEqual([
+    'host-6: cut off from all 5 other nodes',
+    'zone-b is cut off: host-6 is running, but out of reach of host-1; no side reaches host-4 and host-5',
   ]);
 });

@@ -27,7 +27,9 @@ export function withOtherSides(
   const own = findings.flatMap((finding) => rewordIfRunning(finding, running, nameOf(view.asOf.node), nameOf));
   const byKey = new Map(own.map((finding) => [finding.key, finding]));
   const states = new Map(view.nodes.map(({ id, state }) => [id, state]));
+  // To a node without peers, every other node is silent, which says nothing about those nodes.
   const isNews = (finding: Finding): boolean =>
+    finding.cause !== 'silent' &&
     finding.subject.nodes.every((id) =>
       isAbsence(finding) && finding.cause !== 'crash-loop'
         ? isUnreached(states.get(id)) && !running.has(id)
@@ -69,5 +71,10 @@ function rewordIfRunning(
   if (finding.cause !== 'zone-unreachable') return [finding];
   const names = listOf(nodes.map(nameOf).sort());
   const text = `${finding.name} ${phrase}: ${names} ${nodes.length === 1 ? 'is' : 'are'} running, but out of reach of ${viewer}`;
-  return [withText({ ...finding, phrase, pluralPhrase }, text)];
+  const lost = finding.subject.nodes
+    .filter((id) => !running.has(id))
+    .map(nameOf)
+    .sort();
+  const rest = lost.length === 0 ? '' : `; no side reaches ${listOf(lost)}`;
+  return [withText({ ...finding, phrase, pluralPhrase }, `${text}${rest}`)];
 }
