@@ -215,3 +215,14 @@ it('the overview has a row for each part, whose strips grow without a new record
   ]);
   expect(rows[0]?.places.slice(0, 2).map(({ strip }) => strip.slice(-6))).toEqual(['011111', '011322']);
 });
+
+it('one member cannot pose as most machines by repeating a part', async () => {
+  stage('dns', ['n2']);
+  await pass(100);
+  const record = machineOf('n2').record as ClusterHealth;
+  const failed = record.parts.filter(({ state }) => state === 'failed');
+  const decodeWith = (parts: ClusterHealth['parts']) =>
+    clusterHealthKind.decode(clusterHealthKind.encode({ ...record, parts }));
+  expect(decodeWith(failed)?.parts).toHaveLength(1);
+  expect(decodeWith([...failed, ...failed])).toBeNull();
+});

@@ -62,6 +62,8 @@ function decode(payload: Uint8Array): ClusterHealth | null {
     const reason = reader.text(max.reasonBytes);
     const strip = reader.text(stripSlots);
     if (strip.length !== stripSlots || !/^[0-3]+$/.test(strip)) return null;
+    // Findings count parts as machines, so a repeated part would let one member pose as a majority.
+    if (parts.some((earlier) => earlier.part === part)) return null;
     if (part !== undefined && state !== undefined) parts.push({ part, state, sinceMs, reason, strip });
   }
   return reader.failed ? null : { atMs, windowMs, parts };
