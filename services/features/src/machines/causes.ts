@@ -1,6 +1,9 @@
 /** The causes that follow from what Kubernetes reports about machines. */
 import type { Causes } from '../cause.js';
 
+/** The default threshold of `kubelet-disk`. Healthy machines cross it while their image cache grows. */
+export const imageCacheShare = 0.82;
+
 export const kubernetesMachineCauses: Causes = {
   'machine-not-ready': {
     class: 'machine',
@@ -17,15 +20,29 @@ export const kubernetesMachineCauses: Causes = {
   },
   'kubelet-disk': {
     class: 'machine',
-    phrases: ['is close to evicting pods', 'are close to evicting pods'],
+    phrases: ['is near the disk limit of its kubelet', 'are near the disk limits of their kubelets'],
     meaning:
-      'A file system that holds pods or images is nearly 85 % full. By default, the kubelet then deletes unused images and evicts pods.',
-    advice:
-      'Free space or enlarge the disk. If unused images fill the disk, lower `imageGCHighThresholdPercent` of the kubelet. If your kubelet has other thresholds, change the rule.',
+      'A file system that holds pods or images is nearly 85 % full. By default, the kubelet then deletes unused images, and evicts pods if that is not enough. With the default threshold, no notification is sent.',
+    advice: 'If unused images fill the disk, nothing needs to be done. Otherwise free space or enlarge the disk.',
     rule: {
       metric: 'starling.kubernetes.disk.utilization',
-      above: 0.82,
-      text: '{system.filesystem.mountpoint} is {value} full; by default, the kubelet evicts pods from 85 % on',
+      above: imageCacheShare,
+      text: '{system.filesystem.mountpoint} is {value} full; from 85 % on, the kubelet deletes images and may evict pods',
+    },
+  },
+  'kubelet-disk-full': {
+    class: 'machine',
+    phrases: ['is close to evicting pods', 'are close to evicting pods'],
+    meaning:
+      'A file system that holds pods or images stays above 87 %, although the kubelet deletes unused images from 85 % on.',
+    advice: 'Free space or enlarge the disk. If your kubelet has other thresholds, change the rule.',
+    replaces: ['kubelet-disk'],
+    rule: {
+      metric: 'starling.kubernetes.disk.utilization',
+      // The kubelet deletes images every 5 minutes. A large pull just before that does not lift this mean to the threshold.
+      above: 0.87,
+      overSeconds: 15 * 60,
+      text: '{system.filesystem.mountpoint} stays {value} full; the kubelet frees too little space and may evict pods',
     },
   },
   'machine-without-node': {

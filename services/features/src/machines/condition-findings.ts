@@ -1,6 +1,6 @@
 /** Findings about machines that run, but that Kubernetes reports as NotReady or with another bad condition. */
 import type { FindingDraft } from '../finder.js';
-import { conditionEffects } from './node-conditions.js';
+import { conditionEffects, isCertainFault } from './node-conditions.js';
 import { append, type ReportedMachine } from './reported-machines.js';
 
 /** A record names only about a hundred machines, so from this number on a fault counts as common in any cluster. */
@@ -20,8 +20,10 @@ export function nodeConditionFindings(machines: readonly ReportedMachine[]): Fin
     if (first !== undefined && isCommon(overdue.length)) return [commonFinding(first, group.length)];
     return overdue.flatMap((machine) => {
       const alive = machine.nodes.find(({ state }) => state === 'alive');
+      if (alive === undefined) return [];
+      const finding = machineFinding(machine, alive.id);
       // The other machines will be overdue in a moment, and the common finding then sends the notification.
-      return alive === undefined ? [] : { ...machineFinding(machine, alive.id), isQuiet: isCommon(group.length) };
+      return isCommon(group.length) ? { ...finding, isQuiet: true } : finding;
     });
   });
 }
@@ -44,11 +46,12 @@ function machineFinding(machine: ReportedMachine, subject: string): FindingDraft
     id: `machine-condition:${reason}`,
     severity: effect === undefined ? 'warning' : 'critical',
     text: `Kubernetes reports ${reason}${effect === undefined ? '' : `: ${effect}`}`,
+    isQuiet: !isCertainFault(reason),
   };
 }
 
 function commonFinding(first: ReportedMachine, count: number): FindingDraft {
-  const { cause, severity, since } = machineFinding(first, '');
+  const { cause, severity, since, isQuiet = false } = machineFinding(first, '');
   const type = typeOf(first);
   const isListComplete = count < manyMachines;
   const share = count >= first.scopeSize ? 'all' : `${isListComplete ? '' : 'at least '}${count} of ${first.scopeSize}`;
@@ -61,6 +64,7 @@ function commonFinding(first: ReportedMachine, count: number): FindingDraft {
     text: `Kubernetes ${phrase}`,
     phrases: [phrase, phrase],
     since,
+    isQuiet,
     evidence: { condition: type, affected: count, machines: first.scopeSize },
   };
 }

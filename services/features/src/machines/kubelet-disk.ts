@@ -1,5 +1,7 @@
 /** The usage of the file systems on which the kubelet keeps pods and images, whose rule warns before evictions begin. */
+import type { Finding } from '@starling/contract';
 import type { Reading } from '../feature.js';
+import { imageCacheShare } from './causes.js';
 
 const kubeletDiskMetric = 'starling.kubernetes.disk.utilization';
 
@@ -26,4 +28,16 @@ export function kubeletDiskReadings(readings: readonly Reading[]): Reading[] {
     .filter((disk) => disk.isUnmeasurable !== true)
     .filter((disk) => usual.includes(mountpointOf(disk)) || otherMountpoints.has(mountpointOf(disk)))
     .map(({ metric, value, reason }) => ({ metric: { ...metric, name: kubeletDiskMetric }, value, reason }));
+}
+
+/**
+ * Makes `kubelet-disk` non-alerting unless the user has set another threshold. The kubelet lets unused images fill a disk
+ * to 85 % and then deletes them down to 80 %, so a healthy machine can stay above the default threshold for weeks.
+ */
+export function quietImageCache(findings: readonly Finding[]): Finding[] {
+  return findings.map((finding) =>
+    finding.cause === 'kubelet-disk' && finding.evidence['threshold'] === imageCacheShare
+      ? { ...finding, isQuiet: true }
+      : finding,
+  );
 }

@@ -280,7 +280,11 @@ it.each([
   ['DiskPressure', true, ['n2: Kubernetes reports DiskPressure: the kubelet evicts pods to free disk space']],
   ['DiskPressure', false, []],
   ['KernelDeadlock', true, ['n2: Kubernetes reports KernelDeadlock']],
-  ['GpuFellOffBus', true, ['n2: Kubernetes reports GpuFellOffBus']],
+  ['GpuFellOffBus', true, ['(n2: Kubernetes reports GpuFellOffBus)']],
+  ['UpdateAvailable', false, ['(n2: Kubernetes reports UpdateAvailable=False)']],
+  ['KubeletConfigChanged', true, []],
+  ['GpuNotReady', false, []],
+  ['GpuNotReady', true, ['n2: Kubernetes reports GpuNotReady']],
   ['StorageReady', false, ['n2: Kubernetes reports StorageReady=False']],
   ['StorageReady', true, []],
   ['EtcdIsVoter', true, []],
@@ -306,6 +310,20 @@ it('a bad condition of most machines is one finding, and an unknown property of 
   expect(sentences()).toEqual(['(n1: Kubernetes reports PIDPressure: the kubelet evicts pods to free process ids)']);
   await pass(30);
   expect(sentences()).toEqual(['Kubernetes reports PIDPressure on 3 of 4 machines']);
+});
+
+it('unknown conditions of most machines send no notification, and do not displace a fault', async () => {
+  addNodes(names(3));
+  await pass(10);
+  const conditions = ['A', 'B', 'C', 'D', 'DiskPressure'].map((type) => ({ type, isTrue: true }));
+  machines.set('n1', { conditions: [{ type: 'A', isTrue: true }] });
+  machines.set('n2', { conditions });
+  machines.set('n3', { conditions: [{ type: 'A', isTrue: false }] });
+  await pass(70);
+  expect(sentences()).toContain('(Kubernetes reports A on 2 of 3 machines)');
+  expect(sentences().filter((sentence) => !sentence.startsWith('('))).toEqual([
+    'n2: Kubernetes reports DiskPressure: the kubelet evicts pods to free disk space',
+  ]);
 });
 
 it('shows evicted pods with their machine for an hour, without a notification', async () => {

@@ -10,11 +10,20 @@ export const conditionEffects: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** `False` is the fault for these types, such as `KernelReady` of Amazon EKS. */
-const goodWhenTrue = /(?:Ready|Healthy|Available)$/;
+const goodWhenTrue = /(?<!Not|Un)(?:Ready|Healthy|Available)$/;
 /** These types state facts: a role in K3s and RKE2, and notices of GKE and AKS. */
-const informational = /^(?:EtcdIsVoter|SysctlChanged|Swap|VMEventScheduled|Deprecated.*)$/;
-const namesFault = /Pressure|Unavailable|Unhealthy|Problem|Deadlock|Read[Oo]nly|Frequent|Corrupt|Fail|Error/;
+const informational = /^(?:EtcdIsVoter|.*Changed|Swap|VMEventScheduled|Deprecated.*)$/;
+const namesFault =
+  /Pressure|Un[Aa]vailable|Un[Hh]ealthy|Not(?:Ready|Healthy|Available)|Problem|Deadlock|Read[Oo]nly|Frequent|Corrupt|Fail|Error|XfsShutdown/;
 const maxPerMachine = 4;
+
+/**
+ * Returns true if the name of a bad condition states a fault. Any other bad condition is a guess: `RebootScheduled` and
+ * `UpdateAvailable=False` also occur on healthy machines.
+ */
+export function isCertainFault(condition: string): boolean {
+  return namesFault.test(condition) || /(?:Ready|Healthy)=False$/.test(condition);
+}
 
 /** Returns the bad conditions, such as `DiskPressure` or `KernelReady=False`, by the name of the machine. */
 export function badConditionsOf(machines: readonly ClusterMachine[]): ReadonlyMap<string, readonly string[]> {
@@ -36,6 +45,7 @@ export function badConditionsOf(machines: readonly ClusterMachine[]): ReadonlyMa
       name,
       conditions
         .flatMap(({ type, isTrue }) => (isBad(type, isTrue) ? `${type}${isTrue ? '' : '=False'}` : []))
+        .sort((a, b) => Number(isCertainFault(b)) - Number(isCertainFault(a)))
         .slice(0, maxPerMachine),
     ]),
   );

@@ -12,7 +12,7 @@ import { readDuration, readText, setting } from '@starling/runtime';
 import { containerSettings } from '../containers/settings.js';
 import { type Feature, FeatureStartError, type Reading, type RunningFeature } from '../feature.js';
 import { machineFindings, reviewAbsences } from './findings.js';
-import { kubeletDiskReadings } from './kubelet-disk.js';
+import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
 import { MachineWatcher } from './watcher.js';
 
 const settings = {
@@ -42,7 +42,7 @@ export const machinesFeature: Feature<typeof settings> = {
     let kubeletDisks: readonly Reading[] = [];
     return {
       findings: machineFindings,
-      review: reviewAbsences,
+      review: (findings, view) => quietImageCache(reviewAbsences(findings, view)),
       reviewStage: 'filter',
       onReadings: (readings, isComplete) => {
         if (hasKubelet && isComplete) kubeletDisks = kubeletDiskReadings(readings);
