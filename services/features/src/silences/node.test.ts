@@ -151,7 +151,7 @@ it('a silence of all nodes alerts for two minutes, and a silence of one node is 
   await node.add({ rule: 'silenced-everywhere' }, { name: 'leaf/web-3', key: 'c3'.repeat(16) });
   const text = expect.stringMatching(/^leaf\/web-3 has silenced silenced-everywhere on all nodes until/) as string;
   expect(node.announced()).toMatchObject([{ text, isQuiet: false }]);
-  const subject: Finding['subject'] = { type: 'network', nodes: [], name: '' };
+  const subject = { type: 'network' as const, nodes: [], name: '' };
   expect(node.review([findingOf('', 'silenced-everywhere', { subject })])?.[0]?.silence).toBeUndefined();
   node.now.monotonicMs += 120_000;
   expect(node.announced()).toMatchObject([{ isQuiet: true }]);
