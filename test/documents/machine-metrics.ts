@@ -46,7 +46,7 @@ export const meanings: Readonly<Record<string, string>> = {
   'starling.kernel.limit.utilization': 'Used share of each [limit of the kernel](../resources.md#limits-of-the-kernel)',
   'system.paging.utilization': 'Used share of the swap space',
   'starling.swap.shortage_ratio':
-    'Used share of the swap space while less than a fifth of the memory is available; otherwise 0',
+    'Used share of the swap space while less than a tenth of the memory is available; otherwise 0',
   'starling.swap.thrashed_pages':
     'Pages swapped in while as many were swapped out, on kernels without pressure figures',
   'starling.cpu.steal_ratio': 'Share of the CPU time that the hypervisor gave to other machines',

@@ -13,6 +13,7 @@ export interface Socket {
   readonly cgroup?: string;
   readonly program?: string;
   readonly isLoopback?: boolean;
+  readonly uid?: number;
   /** The source ports of the connections that wait to be accepted. */
   readonly waiting?: readonly number[];
 }
@@ -140,15 +141,16 @@ export class MadeUpMachine {
   #read(path: string): string | null {
     if (path === '/proc/self/mountinfo') return [...this.mounts.values()].map((line) => `1 1 ${line}\n`).join('');
     if (path !== '/proc/net/tcp') return this.files.get(path) ?? null;
-    const line = (local: string, peer: string, state: string, queue: number, inode: number): string =>
-      `   0: ${local} ${peer} ${state} 00000000:${hex(queue, 8)} 00:00000000 00000000     0        0 ${inode} 1 0\n`;
-    const listeners = [...this.ports].map(([port, { isLoopback, waiting = [], inode }]) =>
+    const line = (local: string, peer: string, state: string, queue: number, inode: number, uid = 0): string =>
+      `   0: ${local} ${peer} ${state} 00000000:${hex(queue, 8)} 00:00000000 00000000     ${uid}        0 ${inode} 1 0\n`;
+    const listeners = [...this.ports].map(([port, { isLoopback, waiting = [], inode, uid }]) =>
       line(
         `${isLoopback === true ? '0100007F' : '00000000'}:${hex(port, 4)}`,
         '00000000:0000',
         '0A',
         waiting.length,
         inode,
+        uid,
       ),
     );
     const connections = [...this.ports].flatMap(([port, { waiting = [] }]) =>

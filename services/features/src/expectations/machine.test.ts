@@ -114,6 +114,19 @@ describe('the network of a machine', () => {
     expect([...(await isolated.run(7_200)), ...(await internal.run(600))]).toEqual([]);
   });
 
+  it('causes no message when Wi-Fi or a link of Hyper-V becomes slower', async () => {
+    const setSpeeds = ({ files }: MadeUpMachine, speed: string): unknown =>
+      files.set('/sys/class/net/eth0/speed', speed).set('/sys/class/net/wlan0/speed', speed);
+    const machine = await start((first) => {
+      first.links.set('/sys/class/net/eth0', '../../devices/LNXSYSTM:00/ACPI0004:00/VMBUS:00/000d3a/net/eth0');
+      first.links.set('/sys/class/net/wlan0', '../../devices/pci0/net/wlan0');
+      first.links.set('/sys/class/net/wlan0/phy80211', '../../ieee80211/phy0');
+      setSpeeds(first, '866');
+    });
+    setSpeeds(machine, '400');
+    expect(await machine.run(600)).toEqual([]);
+  });
+
   it('has a link that becomes slower, until the new speed is accepted', async () => {
     const speed = '/sys/class/net/eth0/speed';
     const machine = await start(({ links, files }) => {

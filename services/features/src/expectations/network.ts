@@ -89,6 +89,11 @@ export class ResolverObserver implements Observer {
   }
 }
 
+/**
+ * Matches the device paths of links whose speed may change without a fault. Virtual interfaces state an invented speed,
+ * the speed on Hyper-V and Azure follows the present host, and USB adapters move between networks.
+ */
+const variableLink = /\/(?:virtual|usb\d*|virtio\d+|(?:VMBUS|MSFT1000):\d+)\//;
 /** A link must be slower in scans this far apart, because it renegotiates while its peer boots. */
 const slowLinkMs = 60_000;
 
@@ -99,8 +104,9 @@ export function linkObserver(machine: MachineAccess): Observer {
     observe: async (known, nowMs) => {
       const sightings: Sighting[] = [];
       for (const name of machine.list('/sys/class/net')) {
-        // Virtual interfaces state an invented speed, and USB adapters move between networks.
-        if (/\/virtual\/|\/usb\d*\/|\/virtio\d+\//.test(machine.readLink(`/sys/class/net/${name}`))) continue;
+        if (variableLink.test(machine.readLink(`/sys/class/net/${name}`))) continue;
+        // Some Wi-Fi drivers state their present bit rate as the speed.
+        if (machine.readLink(`/sys/class/net/${name}/phy80211`) !== '') continue;
         const speed = Number(await machine.readAsync(`/sys/class/net/${name}/speed`));
         const best = known.find((entry) => entry.name === name)?.bestLevel ?? 0;
         // A link without a carrier has no speed. Old drivers then report 65,535 or 2^32 - 1.

@@ -9,14 +9,21 @@ import type { Systemd } from './systemd.js';
 
 export interface PortOwner {
   readonly traits: Traits;
-  /** `session`: a person started the program. `container`: people start and stop containers without a trace. */
-  readonly origin: 'system' | 'session' | 'container';
+  /**
+   * - `session`: a person started the program.
+   * - `container`: people start and stop containers without a trace.
+   * - `account`: the program runs as a user who can log in, and the kernel does not tell who started the program.
+   */
+  readonly origin: 'system' | 'session' | 'container' | 'account';
 }
 
 /** These programs hold the ports of unrelated services. */
 const genericProgram = /^(?:systemd$|node$|python|java|ruby|perl|php|dotnet|beam|deno|bun|socat|nc\b)/;
 /** These units hold the ports of all containers. */
 const containerRuntime = /^(?:docker|snap\.docker\.dockerd|podman|containerd)\.service$/;
+
+/** The default range of the ids of people in login.defs(5). */
+const loginUids = { first: 1_000, last: 60_000 } as const;
 
 /** Returns the owners by inode. */
 export async function findOwners(
@@ -42,13 +49,15 @@ export async function findOwners(
         tellingProgram ?? unit?.replace(/\.(?:service|socket)$/, '') ?? program ?? `user ${users.get(uid) ?? uid}`;
       const service = unit ?? tellingProgram;
       const traits = { owner, ...(unit !== undefined && { unit }), ...(service !== undefined && { service }) };
-      return [inode, { traits, origin: originOf(group, unit ?? '', program ?? '') }];
+      return [inode, { traits, origin: originOf(group, unit ?? '', program ?? '', Number(uid)) }];
     }),
   );
 }
 
-function originOf(group: string, unit: string, program: string): PortOwner['origin'] {
+function originOf(group: string, unit: string, program: string, uid: number): PortOwner['origin'] {
   if (group.startsWith('/user.slice/')) return 'session';
   const isContainer = /docker|libpod|machine\.slice/.test(group) || containerRuntime.test(unit);
-  return isContainer || program === 'docker-proxy' ? 'container' : 'system';
+  if (isContainer || program === 'docker-proxy') return 'container';
+  const isUnattributed = unit === '' && ['', '/'].includes(group);
+  return isUnattributed && uid >= loginUids.first && uid <= loginUids.last ? 'account' : 'system';
 }

@@ -146,6 +146,14 @@ describe('ordinary administration causes no message', () => {
       },
     ],
     [
+      'a server of a developer on a kernel that does not tell the control group of a socket',
+      async (machine) => {
+        machine.listen(3000, { uid: 1_000 });
+        await machine.run(2 * hour);
+        machine.ports.delete(3000);
+      },
+    ],
+    [
       'a new server that runs for 50 minutes',
       async (machine) => {
         machine.listen(8000, { program: 'python3' });
@@ -170,6 +178,36 @@ describe('ordinary administration causes no message', () => {
     for (const port of [41_781, 6010, 9740]) machine.ports.delete(port);
     expect(await machine.run(600)).toEqual([]);
   });
+});
+
+it('the random ports of NFS are not expected on a machine with a widened port range, but its fixed port is', async () => {
+  const machine = await startServer((first) => {
+    first.files.set('/proc/sys/net/ipv4/ip_local_port_range', '1024\t65535\n');
+    first.listen(17_211, { cgroup: '/system.slice/rpc-statd.service' });
+    first.ports.set(9_313, { inode: 0 });
+    first.ports.set(2_049, { inode: 0 });
+  });
+  for (const port of [17_211, 9_313, 2_049]) machine.ports.delete(port);
+  expect(await machine.run(600)).toEqual(['port 2049 (user root) has stopped listening']);
+});
+
+it('a forwarded display is not expected, even if the kernel does not tell its login session', async () => {
+  const machine = await startServer((first) => first.listen(6010, { isLoopback: true, uid: 1_000 }));
+  machine.ports.delete(6010);
+  expect(await machine.run(600)).toEqual([]);
+});
+
+it('a unit that starts on demand need not return after a reboot, but Docker must', async () => {
+  const machine = await startServer((first) => {
+    first.startUnit('cups.service', [631]);
+    first.startUnit('docker.service', [8080]);
+  });
+  machine.reboot();
+  machine.startUnit('nginx.service', [443]);
+  machine.listen(5432);
+  machine.endUnit('cups.service', { ActiveState: 'inactive', TriggeredBy: 'cups.socket cups.path' });
+  machine.endUnit('docker.service', { ActiveState: 'inactive', TriggeredBy: 'docker.socket' });
+  expect(await machine.run(600)).toEqual(['port 8080 (docker) has stopped listening']);
 });
 
 it('a newcomer is expected after an hour, and a restart of the node does not lose that time', async () => {

@@ -21,6 +21,11 @@ export interface PortOptions {
 
 /** The default range of ports that the kernel assigns at random. Some servers widen the range over their fixed ports. */
 const randomPorts = { first: 32_768, last: 60_999 } as const;
+/** These services let the kernel choose their ports, so the ports differ after every start. */
+const randomPortOwner = /^(?:rpc[.-]|nfs-mountd$|containerd$|tailscaled$)/;
+const nfsPort = 2_049;
+/** sshd opens these loopback ports for the forwarded X11 displays of login sessions. */
+const forwardedDisplays = { first: 6_010, last: 6_063 } as const;
 /** systemd calls most services active at once, although they may need minutes to open their ports. */
 const unitStartMs = 150_000;
 
@@ -47,16 +52,18 @@ export class PortObserver implements Observer {
   }
 
   async observe(_known: readonly Readonly<Entry>[], nowMs: number): Promise<Sighting[] | null> {
-    const listeners = this.#readFixedListeners();
+    const range = this.#options.machine.read('/proc/sys/net/ipv4/ip_local_port_range')?.match(/\d+/g)?.map(Number);
+    const [firstRandom = randomPorts.first, lastRandom = randomPorts.last] = range ?? [];
+    const listeners = this.#readListenersOutside(Math.max(randomPorts.first, firstRandom), lastRandom);
     if (listeners === null) return null;
     await this.#updateOwners(listeners);
     await this.#queues.update(listeners, nowMs);
     const names = new Set(listeners.map(({ name }) => name));
     this.#guessedUnits = new Map([...this.#guessedUnits].filter(([name]) => !names.has(name)));
-    return listeners.map(({ name, inode, isLoopbackOnly }): Sighting => {
+    return listeners.map((listener): Sighting => {
+      const { name, inode } = listener;
       const owner = this.#owners.get(inode) ?? null;
-      // A loopback port of a login session is a tunnel, a forwarded display or a development server.
-      if (owner === null || (owner.origin === 'session' && isLoopbackOnly))
+      if (owner === null || isTransient(listener, owner, firstRandom))
         return { name, earnMs: earnMs.never, fault: null };
       const waiting = this.#queues.waitingAt(name);
       return {
@@ -91,7 +98,7 @@ export class PortObserver implements Observer {
 
   #verdictOf(entry: Entry, unit: string, properties: UnitProperties): AbsenceVerdict {
     const { bootId, isUnitReported, systemMonotonicMs } = this.#options;
-    const { LoadState, ActiveState, Job = '', ActiveEnterTimestampMonotonic = '0' } = properties;
+    const { LoadState, ActiveState, Job = '', TriggeredBy = '', ActiveEnterTimestampMonotonic = '0' } = properties;
     if (isUnitReported(unit)) return 'covered';
     if (ActiveState === 'failed') return 'unexplained';
     if (ActiveState === 'active')
@@ -100,17 +107,16 @@ export class PortObserver implements Observer {
         : 'unexplained';
     if (ActiveState !== 'inactive' || !['', '0'].includes(Job)) return 'starting';
     if (LoadState === 'not-found' || LoadState === 'masked') return 'removed';
+    // A unit that a socket, path or timer starts on demand, such as CUPS, need not run after a boot. Docker has a socket
+    // too, but its containers stay down until the daemon starts.
+    if (TriggeredBy !== '' && unit !== 'docker.service') return 'stopped';
     // A unit that ran before the reboot and has not started since was not stopped by anybody: it did not come back.
     return entry.bootId === bootId || entry.state === 'stopped' ? 'stopped' : 'unexplained';
   }
 
   /** A port that the kernel has assigned at random is another port after the next start of its service. */
-  #readFixedListeners(): Listener[] | null {
-    const { machine } = this.#options;
-    const range = machine.read('/proc/sys/net/ipv4/ip_local_port_range')?.match(/\d+/g)?.map(Number);
-    const first = Math.max(randomPorts.first, range?.[0] ?? 0);
-    const last = range?.[1] ?? randomPorts.last;
-    return readListeners(machine)?.filter(({ port }) => port < first || port > last) ?? null;
+  #readListenersOutside(first: number, last: number): Listener[] | null {
+    return readListeners(this.#options.machine)?.filter(({ port }) => port < first || port > last) ?? null;
   }
 
   /** Programs are started only when a new socket has appeared. */
@@ -126,4 +132,14 @@ export class PortObserver implements Observer {
     }
     this.#owners = new Map(listeners.map(({ inode }) => [inode, owners.get(inode) ?? null]));
   }
+}
+
+/** Whether a port is not meant to last. `firstRandom` is the lowest port that this kernel assigns at random. */
+function isTransient({ port, inode, isLoopbackOnly }: Listener, owner: PortOwner, firstRandom: number): boolean {
+  // A loopback port of a login session is a tunnel, a forwarded display or a development server.
+  const isDisplay = port >= forwardedDisplays.first && port <= forwardedDisplays.last;
+  if (isLoopbackOnly && (owner.origin === 'session' || (isDisplay && owner.traits.unit === undefined))) return true;
+  // A socket of the kernel itself, such as the socket of the NFS lock manager, has no inode.
+  const isChosenByKernel = (inode === '0' && port !== nfsPort) || randomPortOwner.test(owner.traits.owner ?? '');
+  return port >= firstRandom && isChosenByKernel;
 }

@@ -9,6 +9,7 @@ const properties = [
   'Result',
   'Job',
   'NRestarts',
+  'TriggeredBy',
   'ActiveEnterTimestampMonotonic',
 ] as const;
 

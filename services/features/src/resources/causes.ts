@@ -41,7 +41,7 @@ export const resourceCauses: Causes = {
   'swap-full': {
     class: 'machine',
     phrases: ['is running out of swap', 'are running out of swap'],
-    meaning: 'The swap space is nearly full while less than a fifth of the memory is available.',
+    meaning: 'The swap space is nearly full while less than a tenth of the memory is available.',
     advice: 'Find the process that uses most memory, or add memory or swap space.',
     rule: {
       metric: 'starling.swap.shortage_ratio',

@@ -48,6 +48,10 @@ it('the worker that is nearest to its limit stands for its program, and a sandbo
   expect(summary(limitsOf(files, counts, false), 0)).toEqual([['a process', 0.9, '1,000 open files']]);
 });
 
+it('PostgreSQL has no share, because its cache of open files fills the limit by design', () => {
+  expect(summary(limitsOf(processFiles(1, 'postgres', 1_024), { 1: 993 }), 0)).toEqual([]);
+});
+
 it('a service at its limit of tasks has a share, unless that limit is a sandbox', () => {
   const unit = (name: string, used: number, max: string) => ({
     [`/sys/fs/cgroup/system.slice/${name}/pids.current`]: `${used}\n`,

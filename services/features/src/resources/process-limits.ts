@@ -20,6 +20,8 @@ const scanIntervalMs = 60_000;
 const notableShare = 0.5;
 /** A lower limit is a sandbox, which is meant to be full: sshd allows its unprivileged child no further file. */
 const minLimit = 32;
+/** PostgreSQL keeps a cache of open files that ends ten files below its limit, for example during a `pg_dump`. */
+const fillsLimitByDesign = /^(?:postgres|postmaster)$/;
 const maxSeries = 8;
 const maxProcesses = 8_192;
 const procFileSystemType = 0x9fa0;
@@ -105,6 +107,7 @@ export class ProcessLimits {
     const max = Number(/^Max open files +(\d+)/m.exec(this.#files.read(`/proc/${pid}/limits`))?.[1]);
     if (!(max >= minLimit)) return null;
     const name = this.#files.read(`/proc/${pid}/comm`).trim() || 'a process';
+    if (fillsLimitByDesign.test(name)) return null;
     return { name, limit: 'open files', used: this.#countOpenFiles(pid), max };
   }
 

@@ -25,6 +25,7 @@ function messagesOf(
   minutes: number,
   shareAt: (minute: number) => number,
   stepSeconds: number,
+  uptimeAtStartSeconds = 86_400,
 ) {
   const timeLeft = new TimeLeft();
   const conditions = new ConditionMonitor({ 'running-out': defaultRules['running-out']! });
@@ -37,7 +38,8 @@ function messagesOf(
     });
     messages.push(...(changes?.begun ?? []).map(({ text }) => ({ minute, text })));
     messages.push(...(changes?.ended ?? []).map(() => ({ minute, text: 'Resolved' })));
-    timeLeft.update([{ metric, value: Math.min(1, shareAt(minute)) }], second * 1_000);
+    const uptime = { metric: gauge('system.uptime'), value: uptimeAtStartSeconds + second };
+    timeLeft.update([uptime, { metric, value: Math.min(1, shareAt(minute)) }], second * 1_000);
   }
   return messages;
 }
@@ -50,6 +52,12 @@ describe.each([10, 15])('with a reading every %i s', (step) => {
     expect(message?.minute).toBeLessThanOrEqual(41);
     expect(Math.abs(50 - (message?.minute ?? 0) - stated)).toBeLessThanOrEqual(2);
     expect(others).toEqual([]);
+  });
+
+  it('a database that fills its memory after a boot predicts nothing, unless the growth goes on', () => {
+    const growth = (minute: number) => 0.1 + 0.07 * minute;
+    expect(messagesOf(memory, 40, (minute) => Math.min(0.82, growth(minute)), step, 30)).toEqual([]);
+    expect(messagesOf(memory, 12, growth, step, 30)).toHaveLength(1);
   });
 
   it('a leak in steps is found, and resolves when its service is restarted', () => {

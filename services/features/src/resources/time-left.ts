@@ -9,6 +9,8 @@ interface ShareKind {
   /** A forecast begins between these shares. Below, growth is ordinary; above, the rule about the share itself reports. */
   readonly from: number;
   readonly until: number;
+  /** Replaces `from` shortly after a boot. */
+  readonly fromAfterBoot?: number;
 }
 
 export const timeLeftMetric = 'starling.time_left';
@@ -17,7 +19,7 @@ const mountpoint = 'system.filesystem.mountpoint';
 /** By the name of the metric. */
 const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
   Object.entries<ShareKind>({
-    'system.memory.utilization': { resource: () => 'memory', from: 0.6, until: 0.95 },
+    'system.memory.utilization': { resource: () => 'memory', from: 0.6, fromAfterBoot: 0.85, until: 0.95 },
     'starling.swap.shortage_ratio': { resource: () => 'swap space', from: 0.6, until: 0.9 },
     'system.filesystem.utilization': {
       resource: (attributes) => `space on ${attributes[mountpoint]}`,
@@ -46,6 +48,8 @@ const maxShares = 128;
 const minHoldMs = 120_000;
 /** A forecast that has been reported also ends when its share falls this far below its value at the last estimate. */
 const reliefShare = 0.05;
+/** For this long after a boot, databases and JVMs fill their memory at a steady rate, which looks like a leak. */
+const warmUpSeconds = 15 * 60;
 
 interface Tracked {
   readonly forecast: Forecast;
@@ -59,6 +63,8 @@ export class TimeLeft {
   /** `readings` are all that the machine has. */
   update(readings: readonly Reading[], nowMs: number): void {
     const tracked = new Map<string, Tracked>();
+    const uptimeSeconds = readings.find(({ metric }) => metric.name === 'system.uptime')?.value;
+    const isWarmingUp = uptimeSeconds !== undefined && uptimeSeconds < warmUpSeconds;
     for (const { metric, value: share } of readings) {
       const kind = shareKinds.get(metric.name);
       if (kind === undefined) continue;
@@ -67,7 +73,8 @@ export class TimeLeft {
       if (known === undefined && ((share ?? 0) < minTrackedShare || tracked.size >= maxShares)) continue;
       const entry = known ?? { forecast: new Forecast(), estimate: null };
       tracked.set(resource, entry);
-      if (share !== undefined) estimate(entry, kind, share, nowMs);
+      const from = isWarmingUp ? (kind.fromAfterBoot ?? kind.from) : kind.from;
+      if (share !== undefined) estimate(entry, { ...kind, from }, share, nowMs);
     }
     this.#tracked = tracked;
   }

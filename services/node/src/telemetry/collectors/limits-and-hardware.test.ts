@@ -74,7 +74,7 @@ it.each<[string, (second: number) => Files]>([
       'proc/sys/net/ipv4/neigh/default/gc_thresh3': '1024\n',
     }),
   ],
-  ['98.0 % of the swap space is in use, and little memory is available', () => ({ 'proc/meminfo': meminfo(100, 20) })],
+  ['98.0 % of the swap space is in use, and little memory is available', () => ({ 'proc/meminfo': meminfo(80, 20) })],
   ['The machine is thrashing; pages swapped in and out: 900 /s', (second) => swapping(900 * second, 5_000 * second)],
   [
     'The hypervisor withheld 60.0 % of the CPU time in the last 2 min (CPU steal)',
@@ -101,6 +101,7 @@ it.each<[string, (second: number) => Files]>([
     () => ({ 'proc/sys/fs/file-nr': '9500\t0\t9223372036854775807\n' }),
   ],
   ['a full swap area beside plenty of memory', () => ({ 'proc/meminfo': meminfo(600, 0) })],
+  ['a full swap area beside a database that holds 85 % of the memory', () => ({ 'proc/meminfo': meminfo(150, 0) })],
   ['a program that wakes up from swap', (second) => swapping(9_000 * second, 7)],
   [
     'swapping to compressed memory on a kernel with pressure figures',

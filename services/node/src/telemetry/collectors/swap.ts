@@ -7,7 +7,7 @@ const utilization = gauge('system.paging.utilization', '1', rounding.thousandth)
 const shortage = gauge('starling.swap.shortage_ratio', '1', rounding.thousandth);
 const thrashed = counter('starling.swap.thrashed_pages', '{page}', rounding.whole);
 /** While more than this share of the memory is available, a full swap area only holds pages that nobody needs. */
-const plentyAvailable = 0.2;
+const plentyAvailable = 0.1;
 
 export const swap: Collector = {
   name: 'swap',
