@@ -50,6 +50,7 @@ export async function startStandIn({ port = 0, ...options }: StandInOptions): Pr
       onViewed: () => undefined,
       findings: findingsOfView(state),
       handlers: {
+        listChanges: () => ({ asOf: state.asOf(), changes: [], omitted: 0, withoutJournal: [] }),
         listChecks: () => ({ asOf: state.asOf(), slotSeconds: 1_800, checks: [] }),
         listExpectations: () => ({ asOf: state.asOf(), nodes: [] }),
         getScope: () => ({ asOf: state.asOf(), ...describeScope({ lists: [undefined], checks: 0, senders: 1 }) }),

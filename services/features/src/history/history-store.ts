@@ -34,6 +34,7 @@ export class HistoryStore {
   readonly #files: HistoryFiles;
   #whole: { readonly step: number; readonly base: IncrementBase } | null = null;
   #savedStep = 0;
+  #recentWrite: Promise<void> = Promise.resolve();
 
   constructor(files: HistoryFiles) {
     this.#files = files;
@@ -61,18 +62,21 @@ export class HistoryStore {
     this.#savedStep = step;
     const increment = incrementKind.encode(makeIncrement(whole.base, recap, steps, savePeriod.whole));
     const incidents = encodeRecap({ endMs: 0, lag: 0, series: [], incidents: recap.incidents ?? [] });
-    void this.#files.recent.write(serializeHistory(new Writer().blob(increment).bytes(incidents).finish()));
+    this.#recentWrite = this.#files.recent.write(
+      serializeHistory(new Writer().blob(increment).bytes(incidents).finish()),
+    );
   }
 
-  /** Writes the whole past. Never rejects. */
-  write(recap: Recap, step: number): Promise<void> {
+  /** Writes the whole past, and resolves when no write of either file is pending. Never rejects. */
+  async write(recap: Recap, step: number): Promise<void> {
     this.#whole = { step, base: baseOf(recap) };
     this.#savedStep = step;
     const text = serializeHistory(encodeRecap(recap));
     const detail = recapDetailOf(recap);
-    if (detail.series.length === 0) return this.#files.whole.write(text);
     // Released nodes read only the first two words of the file, so the detail follows as two more words.
-    return this.#files.whole.write(`${text.trimEnd()} ${serializeHistory(recapDetailKind.encode(detail))}`);
+    const wholeText =
+      detail.series.length === 0 ? text : `${text.trimEnd()} ${serializeHistory(recapDetailKind.encode(detail))}`;
+    await Promise.all([this.#files.whole.write(wholeText), this.#recentWrite]);
   }
 }
 
