@@ -48,15 +48,16 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       [/Processes waited for disks/],
     ],
     ['two-causes', 300, /^20 of 300 nodes need attention/, [/are missing/, /14 nodes wait for their disks/, /silent/]],
-    ['partition', 10, /^5 of 10 nodes are missing \(since/, [/5 nodes are missing.*region us-east-2/s]],
+    ['partition', 10, /^5 of 10 nodes are cut off \(since/, [/5 nodes are cut off.*region us-east-2/s]],
     ['busy', 300, /^All 300 nodes have busy CPUs \(since/, [/300 nodes have busy CPUs/]],
     ['died-last-night', 300, /^1 of 300 nodes needs attention \(since .* is missing\.$/, [/-01\s*missing.*since/s]],
-    ['cut-off', 10, /^All 10 nodes need attention \(since .* is cut off/, [/cut off from/, /9 nodes are silent/]],
+    ['cut-off', 10, /^1 of 10 nodes needs attention \(since .* is cut off\.$/, [/cut off from all 9/]],
   ])('says on the first screen what is wrong: %s with %i nodes', async (situation, nodes, headline, causes) => {
     const standIn = await startStandIn({ nodes, situation, seed: 1 });
     closing.push(() => standIn.close());
     const page = await open(standIn);
-    expect(await page.getByTestId('headline').innerText()).toMatch(headline);
+    // The findings of the other side of a partition arrive with the gateway's first comparison of views.
+    await expect.poll(() => page.getByTestId('headline').innerText(), { timeout: 30_000 }).toMatch(headline);
     const items = await page.getByRole('region', { name: 'Needs attention' }).locator('[data-cause]').all();
     expect(items).toHaveLength(causes.length);
     for (const [i, cause] of causes.entries()) {
