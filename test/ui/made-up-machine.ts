@@ -95,6 +95,7 @@ const fastRows: readonly Row[] = [
   [counter('starling.pressure.memory.some', 's', hundredth), none],
   [counter('starling.pressure.memory.full', 's', hundredth), none],
   [counter('starling.pressure.io.some', 's', hundredth), waiting],
+  [counter('starling.pressure.disk', 's', hundredth), waiting],
   [counter('starling.pressure.io.full', 's', hundredth), (machine) => 0.6 * waiting(machine)],
 ];
 

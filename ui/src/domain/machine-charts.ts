@@ -1,7 +1,7 @@
 /** Which charts the page of a machine has, and which findings each of them explains. */
 import { type Finding, type MetricInfo, printable } from '@starling/contract';
 import { isRatio, metricTitle } from './format.js';
-import { shownMetric } from './metric-choice.js';
+import { drawnMetric, shownMetric } from './metric-choice.js';
 import { isOwnMetric } from './metric-groups.js';
 
 export interface ChartLine {
@@ -119,7 +119,7 @@ export function explains(chart: Chart, problem: Pick<Finding, 'id'> & Partial<Pi
 
 /** The id of the metric that a rule judged; empty for other findings. */
 export function metricOf({ evidence }: Finding): string {
-  return String(evidence['metric'] ?? '');
+  return drawnMetric(String(evidence['metric'] ?? ''));
 }
 
 function chartOf({ title, lines, causes = [], collector, minTop }: ChartPlan, metrics: readonly Metric[]): Chart {

@@ -40,7 +40,7 @@ it('prefers a metric that tells the nodes apart: that of a condition, or the fir
   const telling = (...more: typeof nodes) => tellingMetric(viewOfSnapshot(snapshotOf([...nodes, ...more]), 0));
   expect(telling()).toBe('memory');
   const condition = { id: 'io-pressure', severity: 'warning', since: '', value: 1, threshold: 0.5, text: '' } as const;
-  const waiting = { ...condition, metric: 'starling.pressure.io.some' };
+  const waiting = { ...condition, metric: 'starling.pressure.disk' };
   expect(telling(nodeOf(2, { conditions: [waiting], values: values(0.5, 0.1, 1) }))).toBe('starling.pressure.io.some');
   expect(tellingMetric(viewOfSnapshot(snapshotOf(nodes.slice(0, 1)), 0))).toBeNull();
 });

@@ -48,7 +48,8 @@ export function chooseMetric(metrics: readonly ShownMetric[], wanted: string | n
 export function tellingMetric({ nodes, metrics }: NetworkView): string | null {
   const known = [...nodes.values()].filter(({ node }) => node.state === 'alive');
   for (const { node, readings } of known)
-    for (const { metric = '' } of node.conditions ?? []) if (readings.has(metric)) return metric;
+    for (const { metric = '' } of node.conditions ?? [])
+      if (readings.has(drawnMetric(metric))) return drawnMetric(metric);
   const lasting = [...metrics.keys()].filter((id) => !id.startsWith('starling.pressure.'));
   const differs = lasting.find((id) => {
     const values = known.flatMap(({ readings }) => readings.get(id) ?? []).sort((a, b) => a - b);
@@ -56,4 +57,9 @@ export function tellingMetric({ nodes, metrics }: NetworkView): string | null {
     return values.length > 1 && high > minTelling && high - low >= high / 2;
   });
   return differs ?? null;
+}
+
+/** Returns the metric that stands for a rule's metric. Nodes publish the pressure on busy disks only during a condition. */
+export function drawnMetric(ruleMetric: string): string {
+  return ruleMetric === 'starling.pressure.disk' ? 'starling.pressure.io.some' : ruleMetric;
 }

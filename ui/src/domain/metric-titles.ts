@@ -18,6 +18,7 @@ const titles: Readonly<Record<string, string>> = {
   'starling.pressure.memory.some': 'Waiting for memory',
   'starling.pressure.memory.full': 'All tasks waiting for memory',
   'starling.pressure.io.some': 'Waiting for disks',
+  'starling.pressure.disk': 'Waiting for a busy disk',
   'starling.pressure.io.full': 'All tasks waiting for disks',
   'system.filesystem.utilization': 'Disk $ used',
   'system.filesystem.usage': 'Disk $',
