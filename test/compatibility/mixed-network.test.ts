@@ -107,9 +107,17 @@ describe.skipIf(reason !== '')(`0.1.0-beta ("beta") and ${lastRelease} ("old") b
   });
 
   it('the beta gateway gets only signed values of one node, which its page verifies', async () => {
-    const { values = {} } = (await getJson<NodeResponse>(`${gateways.beta}/v1/nodes/old-1`))?.node ?? {};
-    const signed = await node('old-1').get<NodeResponse>('/v1/self?deprecated=false');
-    expect(Object.keys(values).sort()).toEqual(Object.keys(signed?.node.values ?? {}).sort());
+    const differences = async () => {
+      const response = await fetch(`${gateways.beta}/v1/nodes/old-1`);
+      if (!response.ok) return response.text();
+      const shown = Object.keys(((await response.json()) as NodeResponse).node.values);
+      const signed = Object.keys(
+        (await node('old-1').get<NodeResponse>('/v1/self?deprecated=false'))?.node.values ?? {},
+      );
+      return [...shown.filter((id) => !signed.includes(id)), ...signed.filter((id) => !shown.includes(id))];
+    };
+    // A node that has just started still gains series.
+    await expect.poll(differences, poll).toEqual([]);
   });
 
   it('beta nodes answer the requests of the new page', async () => {
