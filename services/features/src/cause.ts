@@ -1,7 +1,7 @@
 /** What a feature declares about each kind of finding that it reports. docs/extending.md has an example. */
 import type { Rule } from './conditions/rules.js';
 
-/** What one subject does, and what several do: `['has a full disk', 'have full disks']`. */
+/** A predicate for one subject, and its plural: `['has a full disk', 'have full disks']`. */
 export type Phrases = readonly [one: string, several: string];
 
 /**

@@ -18,12 +18,16 @@ export interface JournalPublisherOptions extends Pick<FeatureContext, 'publish'>
   readonly nodeCount: () => number;
 }
 
-/** `in-budget`: with the next sample, if the budget allows it. The other two timings overdraw the budget if they must. */
+/**
+ * `in-budget` publishes with the next sample, if the budget allows it. The other two timings may overdraw the budget.
+ */
 export type Timing = 'in-budget' | 'next-bundle' | 'at-once';
 
 export class JournalPublisher {
   readonly #options: JournalPublisherOptions;
-  /** Counts whole journals. Its clock runs more slowly as the network grows, which lowers its rate. */
+  /**
+   * The budget counts whole journals. Its clock runs more slowly as the network grows, which lowers the refill rate.
+   */
   readonly #budget = new TokenBucket(networkBytesPerSecond / maxJournalBytes, burstRecords, 0);
   #budgetClockMs = 0;
   #updatedAtMs: number | null = null;

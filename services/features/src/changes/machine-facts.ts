@@ -1,4 +1,4 @@
-/** Facts that a machine has one of, such as its kernel, and the changes between two states of these facts. */
+/** Single-valued facts of a machine, such as its kernel, and the changes between two readings of these facts. */
 import { release, uptime } from 'node:os';
 import type { SystemFiles } from '../consumers/system-files.js';
 import { type JournalEntry, makeChange } from './record.js';

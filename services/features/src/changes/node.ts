@@ -37,9 +37,9 @@ const settings = {
   ),
 } as const;
 
-/** Several conditions may begin at once, and one look at the machine serves them all. */
+/** Minimum time between two scans for new conditions. One scan serves all conditions that begin together. */
 const minScanGapMs = 2_000;
-/** A condition that has not been worded for this long has ended. */
+/** A condition counts as ended if `explainCondition` has not been called for it for this long. */
 const conditionGapMs = 40_000;
 
 export const changesFeature: Feature<typeof settings> = {
@@ -92,13 +92,13 @@ export const changesFeature: Feature<typeof settings> = {
     const update = (isForCondition: boolean): Promise<void> | undefined => {
       if (isObserving) observer.observe(clock.now(), isForCondition);
       publisher.update(observer.journal.changes, clock.now().monotonicMs, isForCondition ? 'next-bundle' : 'in-budget');
-      // A routine alone is no reason to write to the disk.
+      // Write the file only if the journal has changed, and not for a mere new occurrence of a routine change.
       return observer.journal.changes === savedChanges ? undefined : save();
     };
     guard(() => update(false));
     await save();
 
-    /** When each condition was last worded, on the monotonic clock. */
+    /** When `explainCondition` was last called for each condition, on the monotonic clock. */
     const explainedAtMs = new Map<string, number>();
     let scannedAtMs = Number.NEGATIVE_INFINITY;
     return {

@@ -27,7 +27,7 @@ export interface PresenceTypes {
 }
 
 const minLifetimeMs = 10 * 60_000;
-/** Further things are ignored until others are forgotten. */
+/** Maximum number of tracked things. Further things are ignored until tracked things are forgotten. */
 const maxThings = 4_096;
 
 interface Tracked {

@@ -2,7 +2,7 @@
 import { BlockList, isIP } from 'node:net';
 
 const forbiddenIpv4: readonly (readonly [network: string, prefix: number])[] = [
-  // Linux sends a connection to 0.0.0.0 to the own machine.
+  // Linux routes a connection to 0.0.0.0 to the local machine.
   ['0.0.0.0', 8],
   // Link-local addresses include the metadata services of most clouds.
   ['169.254.0.0', 16],

@@ -142,7 +142,7 @@ function isProtocol(text: string): text is CheckTarget['protocol'] {
   return Object.hasOwn(defaultPorts, text);
 }
 
-/** A field that cannot have an effect is an error, since its author relies on it. */
+/** Rejects fields that have no effect for the protocol, since the author of the check would rely on them. */
 function rejectForeignFields(fields: Fields, { protocol }: CheckTarget): void {
   if (protocol.startsWith('http')) return;
   for (const field of protocol === 'dns' ? ['status', 'redirects'] : ['status', 'redirects', 'contains']) {

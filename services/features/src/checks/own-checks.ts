@@ -25,7 +25,10 @@ export interface OwnChecksOptions extends Pick<FeatureContext, 'policy' | 'publi
 
 /** After a start or a new policy, the node waits for the records of the other nodes. It would otherwise probe every check. */
 const settleMs = 2_000;
-/** Unchanged votes are published again after this time, with a sample, so that they stay fresh and wake nobody. */
+/**
+ * Unchanged votes are published again after this time to stay fresh. They travel with a sample, which preserves idle
+ * mode.
+ */
 const refreshMs = 55_000;
 /** Votes that change within this time share one urgent record. */
 const batchMs = 250;
@@ -77,7 +80,7 @@ export class OwnChecks {
     this.#isAssignmentStale = true;
   }
 
-  /** Call it with each measurement. `isThorough` asks for a new assignment although no member has changed its state. */
+  /** Call this method with each measurement. `isThorough` recomputes the assignment even if no member has changed. */
   update(isThorough: boolean): void {
     const { monotonicMs } = this.#options.clock.now();
     const policy = this.#options.policy();
@@ -102,7 +105,7 @@ export class OwnChecks {
 
   #assign(): void {
     const { network, self } = this.#options;
-    // A node that still fetches the network knows too few nodes, and would choose itself too often.
+    // Wait while this node catches up: it knows too few nodes, and would assign itself too many checks.
     if (network.asOf().catchingUpSince !== undefined) return;
     this.#isAssignmentStale = false;
     this.#nodes = network.statuses();

@@ -115,7 +115,10 @@ class Probe {
     return known ?? steps[this.#step].error;
   }
 
-  /** The probe connects only to the addresses that this method returns, so a name cannot change after the guard. */
+  /**
+   * Resolves the host and drops forbidden addresses. The probe connects only to the result, so a second DNS answer
+   * cannot bypass the address guard.
+   */
   async #allowedAddressesOf(host: string): Promise<readonly string[]> {
     this.#step = 'dns';
     const addresses = await this.#options.resolveHost(host, this.#end.signal);
@@ -227,7 +230,10 @@ class Probe {
   }
 }
 
-/** An address must be equal, since 10.0.0.1 is a part of 10.0.0.17. The parts of a TXT record form one text. */
+/**
+ * Matches a DNS record. An IP address must match exactly, since 10.0.0.1 is a substring of 10.0.0.17. The parts of a
+ * TXT record are joined first.
+ */
 function recordContains(record: string | object, wanted: string): boolean {
   if (Array.isArray(record)) return record.join('').includes(wanted);
   const text = typeof record === 'string' ? record : Object.values(record).join(' ');

@@ -89,7 +89,7 @@ export class Prober {
     const { clock, probe } = this.#options;
     const { intervalMs, name } = task.check;
     const start = clock.now();
-    // An error of the probe itself withdraws the vote, so that the last result does not stay green.
+    // If the probe throws, the vote becomes `pending`, so that an old passing result does not remain.
     let result: CheckResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
     try {
       result = await probe(task.check);

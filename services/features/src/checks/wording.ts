@@ -10,7 +10,7 @@ import type { CheckPlace, CheckVerdict } from './verdicts.js';
 
 type NameOf = FinderView['nameOf'];
 
-/** Such as `connection refused` or `HTTP status 502`. */
+/** Returns the outcome of a vote in words, such as `connection refused` or `HTTP status 502`. */
 export function describeVote(check: ServiceCheck, { outcome, status, certificate }: Vote): string {
   const dateOf = (timeMs: number | undefined): string =>
     timeMs === undefined ? 'an unknown date' : formatTimestamp(timeMs / 1_000);
@@ -42,7 +42,7 @@ export function describePlace({ node }: CheckPlace, { check, places }: CheckVerd
   return isAlone ? describeZone(zone) : `${nameOf(node.id)} in ${describeZone(zone)}`;
 }
 
-/** Such as `down from 3 of 3 places` or `fails only from zone-b`. */
+/** Returns a verdict in words, such as `down from 3 of 3 places` or `fails only from zone-b`. */
 export function summarizeVerdict(verdict: CheckVerdict, nameOf: NameOf): string {
   const { check, state, places, failing } = verdict;
   const noun = check.isOnEachNode ? 'node' : 'place';

@@ -118,7 +118,7 @@ export function explainNotReady(findings: readonly Finding[], view: FinderView):
     const { node, cause, severity, since, evidence } = finding;
     if (cause === apiCause && node !== '' && notReadyNodes.has(node)) return [];
     if (cause !== notReady) return finding;
-    // A finding about the whole cluster has the empty node.
+    // In a finding about the whole Kubernetes cluster, `node` is the empty string.
     if (node === '') return withoutApi.has('') ? [] : finding;
     if (!withoutApi.has(node)) return withoutApi.has('') && hasFailed(node) ? [] : finding;
     const text = 'runs, but Kubernetes reports NotReady: it cannot reach the API server';

@@ -23,8 +23,8 @@ export class PartTracker {
   }
 
   /**
-   * `isCutOff` stops the clock of a new failure. A node without any peer has probably lost its whole network, and would
-   * otherwise report DNS and the API server to the others at the moment of the repair.
+   * While `isCutOff` is true, new failures are discarded. A node without any peer has probably lost its whole network,
+   * and would otherwise report DNS and the API server as failed when the network returns.
    */
   update(result: RoundResult, now: Now, windowMs: number, isCutOff: boolean): void {
     for (const part of clusterParts) {
@@ -40,7 +40,7 @@ export class PartTracker {
 
 function afterSuccess(part: ClusterPart, before: TrackedPart | undefined, now: Now, windowMs: number): TrackedPart {
   const passed = { changedAtMs: now.monotonicMs, hasLastProbePassed: true };
-  // One lucky probe does not resolve a finding.
+  // A failed part recovers only after two successful probes in a row.
   if (before?.health.state === 'failed')
     return { ...passed, health: before.hasLastProbePassed ? { ...before.health, state: 'recovered' } : before.health };
   if (before?.health.state === 'recovered' && now.monotonicMs - before.changedAtMs < windowMs / 2) return before;
@@ -58,7 +58,8 @@ function afterFailure(
   if (before === undefined || before.health.state === 'working')
     return { ...failed, health: { part, state: 'failing', sinceMs: Math.round(now.wallMs), reason } };
   if (before.health.state === 'failing' && now.monotonicMs - before.changedAtMs < windowMs) return before;
-  // The reason of a lasting failure stays the same, so that a changing error does not keep the network awake.
+  // Keep the first reason of a lasting failure, so that a changing error text does not keep the network out of idle
+  // mode.
   return {
     ...failed,
     health: { ...before.health, state: 'failed', ...(before.health.state !== 'failed' && { reason }) },

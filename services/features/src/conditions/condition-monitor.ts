@@ -1,4 +1,4 @@
-/** Judges the readings of this machine by rules. Knows no clock: the caller passes the time. */
+/** Evaluates the rules against the readings of this machine. The caller passes the time. */
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { ruleOf, withOverflow, worstFirst } from './overflow.js';
@@ -8,14 +8,14 @@ import { type SavedSeries, WatchedRule } from './watched-rule.js';
 import type { Withdrawal, WithdrawalReason } from './withdrawals.js';
 
 export interface ConditionChanges {
-  /** Nothing has changed but texts, or start times after the clock was set. */
+  /** True if only texts have changed, or start times after a clock step. */
   readonly isOnlyText?: true;
-  /** What the node publishes: the worst first, and a count of those that do not fit. */
+  /** The conditions to publish, worst first. If there are too many, the last entry counts the omitted conditions. */
   readonly current: readonly Condition[];
-  /** New ones, and those that have become critical. */
+  /** New conditions, and conditions that have become critical. */
   readonly begun: readonly Condition[];
   readonly ended: readonly Condition[];
-  /** The conditions of `ended` that have had no good value. */
+  /** The conditions in `ended` that ended without a good value, for example because their rule was changed. */
   readonly withdrawn: readonly Withdrawal[];
 }
 
@@ -30,7 +30,7 @@ export interface SavedConditions {
     readonly series: readonly SavedSeries[];
     readonly isUnmatched?: boolean;
   }[];
-  /** As they were published. */
+  /** The conditions as they were last published. */
   readonly current: readonly Condition[];
 }
 
@@ -40,9 +40,11 @@ export interface MonitorOptions {
   readonly explain?: (rule: string, metric: MetricDefinition) => readonly string[];
 }
 
-/** Texts contain values that change all the time. Between two records that differ only in their texts, milliseconds. */
+/** Minimum time between two records that differ only in their texts. Texts contain values that change all the time. */
 const textIntervalMs = 60_000;
-/** A text whose value has changed by this share is published after the shorter interval, so that it agrees with the charts. */
+/**
+ * If a value has changed by this share, its text is published after `changedValueIntervalMs`, to agree with the charts.
+ */
 const notableChange = 0.02;
 const changedValueIntervalMs = 5_000;
 const maxSavedSeries = 2_000;
@@ -51,7 +53,7 @@ export class ConditionMonitor {
   readonly #explain: NonNullable<MonitorOptions['explain']>;
   #rules = new Map<string, WatchedRule>();
   #notices: readonly Notice[] = [];
-  /** By id, the worst first. Includes those that do not fit in the record. */
+  /** All conditions by id, worst first, including conditions that do not fit in the record. */
   #all: ReadonlyMap<string, Condition>;
   #current: readonly Condition[];
   #reportedAtMs = Number.NEGATIVE_INFINITY;
@@ -98,7 +100,9 @@ export class ConditionMonitor {
     this.#notices = notices;
   }
 
-  /** Returns null if nothing has to be reported. `isComplete`: the readings are all that this machine has. */
+  /**
+   * Returns null if nothing has to be reported. `isComplete` is true if `readings` has all readings of this machine.
+   */
   update(readings: readonly Reading[], isComplete: boolean, now: Now): ConditionChanges | null {
     const byName = new Map<string, Reading[]>();
     for (const reading of readings) {
@@ -168,7 +172,7 @@ export class ConditionMonitor {
     return { current, begun, ended, withdrawn, ...(isOnlyText && { isOnlyText }) };
   }
 
-  /** Returns null if the condition, which has ended, is resolved. */
+  /** Returns why an ended condition was withdrawn, or null if the condition is resolved. */
   #withdrawalReasonOf(condition: Condition): WithdrawalReason | null {
     // A notice has no metric, and ends when the rules are corrected.
     if (condition.metric === '') return null;

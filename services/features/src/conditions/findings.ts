@@ -4,7 +4,7 @@ import type { FinderView, FindingDraft } from '../finder.js';
 import { ruleOf } from './overflow.js';
 
 export function conditionFindings({ asOf, nodes }: FinderView): FindingDraft[] {
-  // What a node published before it failed is no longer true.
+  // Ignore nodes that are not alive, because their last published conditions may be outdated.
   const alive = nodes.filter(({ state, conditions }) => state === 'alive' && conditions !== undefined);
   return alive.flatMap((node) =>
     (node.conditions ?? []).map(({ id, severity, text, since, ...evidence }) => {
@@ -24,7 +24,10 @@ export function conditionFindings({ asOf, nodes }: FinderView): FindingDraft[] {
   );
 }
 
-/** `since`, corrected by the clock offset of its node. Unchanged if the result is no valid date: a node can send any time. */
+/**
+ * Returns `since` corrected by the node's clock offset. A node can send any time, so `since` is returned unchanged if
+ * the result is not a valid date.
+ */
 function correctedTime({ since }: Pick<ConditionInfo, 'since'>, { clockOffsetSeconds = 0 }: NodeStatus): string {
   if (clockOffsetSeconds === 0) return since;
   const time = new Date(Date.parse(since) - clockOffsetSeconds * 1_000);

@@ -1,4 +1,4 @@
-/** One rule, applied to one series. */
+/** Evaluates one rule for one series. */
 import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { ClockSteps } from '../clock-steps.js';
@@ -8,15 +8,15 @@ import type { Measure, Rule } from './rules.js';
 import { attributeOf } from './selection.js';
 import { TimeWindow } from './time-window.js';
 
-/** What a judgement needs to continue after a restart, or under a changed rule. */
+/** The state that an evaluation needs to continue after a restart, or under a changed rule. */
 export interface JudgementState {
   readonly condition: Condition | null;
-  /** The value from which an increase without an end of time counts. */
+  /** The value from which an increase is counted if the rule's window is infinite. */
   readonly baseline: number | null;
 }
 
 const daySeconds = 86_400;
-/** The time that is judged if the rule names none. A change cannot be seen in a single value. */
+/** Default window of each measure, for rules without `over`. A rate, increase or forecast needs more than one value. */
 const usualSeconds: Readonly<Record<Measure, number>> = {
   mean: 0,
   age: 0,
@@ -63,12 +63,12 @@ export class Judgement {
     return { condition: this.#condition, baseline: this.#baseline };
   }
 
-  /** What was last compared with the threshold, for people; null while there are too few values. */
+  /** The value last compared with the threshold, formatted for display; null while there are too few values. */
   get valueText(): string | null {
     return this.#measured === null ? null : this.#format(this.#measured);
   }
 
-  /** Keeps the values seen so far, if the rule still judges them in the same way. */
+  /** Applies a changed rule. The collected values are kept if the measure and the window are unchanged. */
   changeRule(rule: Rule): void {
     if (rule.measure !== this.#rule.measure || rule.overSeconds !== this.#rule.overSeconds) this.#window = null;
     this.#rule = rule;
@@ -77,14 +77,14 @@ export class Judgement {
     this.#critical = new Latch(this.#condition?.severity === 'critical');
   }
 
-  /** The series has no value at present. Its condition stays. */
+  /** Notes that the series has no value at present. An active condition stays active. */
   interrupt(): void {
     this.#warning.interrupt();
     this.#measured = null;
   }
 
   add(value: number, reason: string | undefined, now: Now): void {
-    // Other nodes date the start by the clock that this machine has when it publishes, so the start follows that clock.
+    // Move the start time with each clock step, because other nodes correct it by this machine's current clock offset.
     if (this.#condition !== null && this.#clockSteps !== null) {
       const stepMs = this.#clockSteps.take(now);
       if (stepMs !== 0)
@@ -92,7 +92,7 @@ export class Judgement {
     }
     const window = this.#record(value, now.monotonicMs);
     const measured = this.#measureIn(window, now.wallMs);
-    // Sums that overflow in both directions have no result, which must not count as a good one.
+    // Sums that overflow in both directions give NaN. Treat NaN as no value, so that it cannot resolve a condition.
     this.#measured = Number.isNaN(measured) ? null : measured;
     if (this.#measured !== null) this.#judge(this.#measured, reason, now);
   }
@@ -116,14 +116,14 @@ export class Judgement {
     return this.#window;
   }
 
-  /** Null while there are too few values to begin a condition or to end one. */
+  /** Returns the value to compare with the threshold, or null while the window has too few values. */
   #measureIn(window: TimeWindow, wallMs: number): number | null {
     const measure = this.#measure;
     if (measure === 'age') return wallMs / 1_000 - unixSecondsOf(this.#newest);
     if (measure === 'increase' && this.#overSeconds === Number.POSITIVE_INFINITY)
       return this.#newest - (this.#baseline ?? this.#newest);
     if (measure === 'increase') {
-      // A part of the time can prove that an increase is too large, but not that it is small.
+      // A partial window can prove that an increase is too large, but not that the increase is small enough.
       const { above } = this.#rule;
       const isEnough = above !== undefined && (this.#condition === null || window.increase > above);
       return window.isFull || isEnough ? rounded(window.increase) : null;
@@ -145,7 +145,7 @@ export class Judgement {
     }
     const isCritical =
       critical !== undefined && this.#critical.update(excessOver(critical), critical, monotonicMs, keepMs);
-    // A condition that is about to end keeps its last bad value, since a good one would contradict it.
+    // While a condition waits to resolve, keep its last bad value: a good value would contradict the text.
     if (excessOver(threshold) <= 0) return;
     if (this.#condition === null) this.#clockSteps = new ClockSteps({ monotonicMs, wallMs });
     this.isRuleChanged = false;
@@ -182,7 +182,7 @@ export class Judgement {
   }
 }
 
-/** Sums have rounding errors, which must not lift a value that equals the threshold beyond it. */
+/** Removes the rounding errors of sums, so that a value equal to the threshold does not appear to cross it. */
 function rounded(value: number): number {
   return Number(value.toPrecision(10));
 }

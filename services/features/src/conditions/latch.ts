@@ -1,12 +1,15 @@
-/** Decides when a threshold no longer counts as crossed, so that a condition does not come and go. */
+/** Hysteresis: decides when a threshold no longer counts as crossed, so that a condition does not flap. */
 
-/** A value that is back by this share of the threshold is clearly good. */
+/** A value is clearly good if it is at least this share of the threshold away from the threshold, on the good side. */
 const hysteresis = 0.02;
-/** A value that is good, but not clearly, must stay good for this long. It may be the best one possible, as 1 for `up`. */
+/**
+ * A good value close to the threshold resolves the condition after this time. Such a value may be the best possible,
+ * such as 1 for `up`.
+ */
 const marginMs = 30_000;
 /** How long values must be good, by the number of times that the problem has returned. */
 const holdsMs = [0, 15_000, 300_000];
-/** Returns are forgotten after this time without a bad value. */
+/** The count of returns is reset after this time without a bad value. */
 const memoryMs = 30 * 60_000;
 
 export class Latch {
@@ -23,7 +26,7 @@ export class Latch {
   /**
    * Returns whether the threshold counts as crossed.
    * @param excess how far the value is beyond the threshold; 0 or negative for a good value
-   * @param keepMs replaces all times and the margin
+   * @param keepMs how long values must be good; overrides `holdsMs` and `marginMs`
    */
   update(excess: number, threshold: number, nowMs: number, keepMs?: number): boolean {
     if (excess > 0) {
@@ -43,7 +46,7 @@ export class Latch {
     return this.#isSet;
   }
 
-  /** Time without values does not count as good. */
+  /** Restarts the wait for good values, because time without values does not count as good. */
   interrupt(): void {
     this.#goodSinceMs = null;
   }

@@ -1,4 +1,13 @@
-/** Judges this machine by its readings, and publishes, saves and logs what is wrong with it. */
+/**
+ * Finds what is wrong with this machine, such as a full disk, without a central rule engine.
+ *
+ * Each node evaluates rules against its own readings (condition-monitor.ts). The default rules apply first, then the
+ * policy, then the node's rules file (rules-source.ts). A series that crosses a threshold becomes a condition, and
+ * hysteresis keeps the condition from flapping (latch.ts). The node logs its conditions, saves them across restarts and
+ * publishes them as a record. Every node turns these records into findings (findings.ts):
+ *
+ *   db-1: /data is 97 % full
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { findNodes, formatTimestamp, type NodeStatus, ProblemError, type RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
@@ -36,7 +45,7 @@ export const certificateMetric: MetricDefinition = {
 };
 /** The most conditions that one update logs. A rule may apply to thousands of series. */
 const maxLogged = 50;
-/** Between two rules records that differ only in their numbers of series. */
+/** Minimum time between two rules records that differ only in their series counts. */
 const countIntervalMs = 60_000;
 
 export const conditionsFeature: Feature<typeof settings> = {
@@ -68,7 +77,7 @@ class OwnConditions {
   #metrics: readonly MetricDefinition[] = [];
   #summaries: RuleSummaries = { rules: [], omitted: 0 };
   #summarizedAtMs = Number.NEGATIVE_INFINITY;
-  /** What the file holds, without the values that change all the time. */
+  /** The saved file's content without its values and texts. The file is rewritten only when this key changes. */
   #savedKey: string;
   saving: Promise<void> = Promise.resolve();
 
@@ -77,11 +86,12 @@ class OwnConditions {
     this.#source = source;
     this.#file = file;
     this.#monitor = new ConditionMonitor(source.ruleSet.rules, { saved, explain: context.explanations });
-    // Some doubts need complete readings. Until the first of them, the doubts from before a restart stay.
+    // Some doubts about rules need complete readings, so keep the saved doubts until the first complete readings
+    // arrive.
     const savedDoubts = saved?.current.filter(({ id }) => id.startsWith('rule-doubtful:')) ?? [];
     this.#monitor.setNotices([...savedDoubts, ...source.notices]);
     this.#savedKey = keyOf(saved ?? { rules: [], current: [] });
-    // Otherwise other nodes would see this one without its conditions for a moment, and report them as resolved.
+    // Publish the saved conditions at once. Otherwise other nodes would briefly report these conditions as resolved.
     if (saved === null) return;
     if (saved.current.length > 0) context.publish(conditionsKind, saved.current);
     context.publish(rulesKind, summarizeRules(this.#monitor.rules, []));
@@ -103,7 +113,7 @@ class OwnConditions {
     if (withdrawals !== null) publish(withdrawalsKind, withdrawals);
     if (changes !== null) {
       this.#log(changes);
-      // A new number in a text must not keep the network awake.
+      // A change of text alone is not urgent, so that changing values do not keep the network out of idle mode.
       publish(conditionsKind, changes.current, { isUrgent: !changes.isOnlyText });
     }
     if (changes !== null || isComplete) this.#save();
@@ -184,7 +194,7 @@ function keyOf(saved: SavedConditions): string {
   return JSON.stringify(saved, (key, value: unknown) => (key === 'value' || key === 'text' ? undefined : value));
 }
 
-/** By name, or by the beginning of the id. A node that runs is preferred to its predecessors. @throws ProblemError */
+/** Finds a node by name or id prefix, preferring a running node to its predecessors. @throws ProblemError */
 function findNode(nodes: readonly NodeStatus[], wanted: string): NodeStatus {
   const [node, other] = findNodes(nodes, wanted);
   if (node === undefined) throw new ProblemError('unknown-node', `No node has the name or id ${wanted}.`);
@@ -192,7 +202,10 @@ function findNode(nodes: readonly NodeStatus[], wanted: string): NodeStatus {
   return node;
 }
 
-/** Judged like a metric, but not published: every credential contains these times. */
+/**
+ * Returns the remaining share of the certificate's lifetime as a reading for the rules. The reading is not published,
+ * because the node's credential already contains these times.
+ */
 export function certificateReading(
   { notBeforeMs, notAfterMs }: { readonly notBeforeMs: number; readonly notAfterMs: number },
   { wallMs }: Now,

@@ -7,8 +7,9 @@ export function ruleOf({ id }: Pick<Condition, 'id'>): string {
 }
 
 /**
- * Critical ones come first. Within a severity the rules take turns, so that one with many series hides no other. Within a
- * rule the order of `previousIds` holds, so that the same ones stay visible; new ones follow, the worst value first.
+ * Sorts conditions, critical first. Within a severity the rules take turns, so that a rule with many series hides no
+ * other rule. Within a rule, the order of `previousIds` is kept, so that the same conditions stay visible; new
+ * conditions follow, worst value first.
  */
 export function worstFirst(conditions: readonly Condition[], previousIds: readonly string[]): Condition[] {
   const places = new Map(previousIds.map((id, place) => [id, place]));
@@ -27,7 +28,9 @@ export function worstFirst(conditions: readonly Condition[], previousIds: readon
     .map(({ condition }) => condition);
 }
 
-/** Replaces the last conditions by one that counts them, which nodes of every release can show. */
+/**
+ * Replaces the conditions that do not fit by a summary condition that counts them. Every release can show the summary.
+ */
 export function withOverflow(sorted: readonly Condition[]): readonly Condition[] {
   if (sorted.length <= limits.maxConditions) return sorted;
   const hidden = sorted.slice(limits.maxConditions - 1);

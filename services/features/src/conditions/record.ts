@@ -2,25 +2,25 @@
 import { encodeUtf8, kinds, limits, Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
-/** In increasing order. */
+/** The severities, from lowest to highest. */
 export const severities = ['warning', 'critical'] as const;
 
 export interface Condition {
   /** Unique within the node, and the same while the condition lasts, such as `filesystem-full:/data`. */
   readonly id: string;
   readonly severity: (typeof severities)[number];
-  /** By the wall clock of the node: milliseconds since 1970. */
+  /** When the condition began, in Unix milliseconds by the node's clock. */
   readonly sinceMs: number;
-  /** The `metricId` of the metric that was judged. */
+  /** The `metricId` of the evaluated series. */
   readonly metric: string;
   /** What was compared, such as a mean or a rate, in the unit of the metric; a rate is per second. */
   readonly value: number;
   readonly threshold: number;
-  /** For people, without the name of the node, such as `/data is 97 % full`. */
+  /** The description for users, without the node's name, such as `/data is 97 % full`. */
   readonly text: string;
 }
 
-/** Sizes in UTF-8. */
+/** Maximum field sizes, in bytes of UTF-8. */
 const max = { idBytes: 192, metricBytes: 256, textBytes: 192 } as const;
 /** The last time that a `Date` can hold. */
 const maxTimeMs = 8.64e15;
@@ -48,7 +48,7 @@ export function publishedId(id: string): string {
   return truncateText(id.slice(0, max.idBytes), max.idBytes - ending.length) + ending;
 }
 
-/** Null for invalid bytes. */
+/** Returns null for an invalid payload. */
 export function decodeConditions(payload: Uint8Array): readonly Condition[] | null {
   const reader = new Reader(payload);
   const count = reader.u8();
@@ -56,7 +56,8 @@ export function decodeConditions(payload: Uint8Array): readonly Condition[] | nu
   const conditions: Condition[] = [];
   for (let i = 0; i < count && !reader.failed; i++) {
     const id = reader.text(max.idBytes);
-    // A severity of a later release is a higher one. Skipping the condition would make the node look healthy.
+    // Read an unknown severity from a later release as critical. Skipping the condition would make the node look
+    // healthy.
     const severity = severities[reader.u8()] ?? 'critical';
     const sinceMs = reader.varintUpTo(maxTimeMs);
     const metric = reader.text(max.metricBytes);

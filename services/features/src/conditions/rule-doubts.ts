@@ -2,9 +2,9 @@
 import type { Rule } from './rules.js';
 
 export interface CheckedRule {
-  /** With the default in place of a threshold that can never be crossed. */
+  /** The rule, in which the default threshold replaces a threshold that can never be crossed. */
   readonly rule: Rule;
-  /** Each follows "The rule x is doubtful: ". */
+  /** Each doubt completes the sentence "The rule x is doubtful: ". */
   readonly doubts: readonly string[];
 }
 
@@ -13,12 +13,15 @@ interface Range {
   readonly max: number;
 }
 
-/** Of the metrics of the node itself, whose range is known. */
+/** Matches Starling's built-in metrics whose values are shares from 0 to 1. */
 const ownShare = /^(?:system|starling)\.(?:.*[._])?(?:utilization|ratio|pressure|iowait)(?:$|\.)/;
 const ownFlag = /^starling\.(?:source\.failed|filesystem\.read_only)$/;
 const userFlag = /(?:^|_)(?:up|healthy)$|^probe_success$/;
 
-/** `given`: the fields that the file names. `original`: the default rule that it changes. */
+/**
+ * Checks a rule for likely mistakes. `given` has the fields that the user wrote; `original` is the rule that they
+ * change.
+ */
 export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | undefined): CheckedRule {
   const doubts: string[] = [];
   const isAbove = rule.above !== undefined;
@@ -50,7 +53,10 @@ export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | und
   return { rule: checked, doubts };
 }
 
-/** A ratio of users may exceed 1, as that of compression does, but rarely by far. */
+/**
+ * Returns true if the metric is a share, so that the threshold was probably meant as a percentage. A user's `_ratio`
+ * metric may exceed 1, as a compression ratio does, so it counts only from a threshold of 20.
+ */
 function isShare({ metric, measure }: Rule, threshold: number): boolean {
   if (measure === 'increase' && metric.includes('pressure')) return false;
   const isFar = threshold >= 20;

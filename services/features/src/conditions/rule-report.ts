@@ -11,10 +11,10 @@ import type { WatchedSeries, WatchedRule } from './watched-rule.js';
 type Match = RuleInfo['matches'][number];
 
 const defaults: ReadonlyMap<string, Rule> = new Map(Object.entries(defaultRules as Rules));
-/** Of one rule in an answer. */
+/** Maximum number of series that a response lists for one rule. */
 const maxMatches = 1_000;
 
-/** Such as `age of backup_timestamp_seconds where job=home above 90000`. */
+/** Returns a rule in one line, such as `age of backup_timestamp_seconds where job=home above 90000`. */
 export function describeRule({ metric, measure, where, except, above, below, critical, overSeconds }: Rule): string {
   const filter = (word: string, attributes: AttributeFilter = {}): string[] =>
     Object.entries(attributes).map(([key, list], i) => `${i === 0 ? word : 'and'} ${key}=${list.join('|')}`);
@@ -55,7 +55,7 @@ function describeUnusedPatterns(patterns: readonly string[]): string[] {
   return patterns.map((pattern) => `no series has ${pattern}`);
 }
 
-/** The same for a name and its spelling in Prometheus, which has underscores and ends with the unit. */
+/** Normalizes a metric name, so that it equals its Prometheus spelling, which has underscores and a unit suffix. */
 function stemOf(name: string): string {
   const words = name
     .trim()
@@ -64,7 +64,10 @@ function stemOf(name: string): string {
   return words.replace(/(?:_(?:total|ratio|seconds|bytes|celsius|percent|per_second))+$/, '');
 }
 
-/** Rules without a match come first, then the others of the file: the record may not hold all. */
+/**
+ * Summarizes the rules for the record. The record may not hold all rules, so unmatched rules come first, then the
+ * user's other rules, then the default rules.
+ */
 export function summarizeRules(rules: readonly WatchedRule[], metrics: readonly MetricDefinition[]): RuleSummaries {
   const summaries = rules.map(({ name, rule, series, isUnmatched, unusedPatterns }) => ({
     name,
@@ -121,7 +124,7 @@ function matchOf({ judgement, hasValue }: WatchedSeries): Match {
   return { metric: metricId(metric), state, value: valueText, text: condition?.text ?? null };
 }
 
-/** The rules of another node. Of its series, only those with a published condition are known. */
+/** Describes the rules of another node. Only series with a published condition are known. */
 export function reportOtherRules({ rules }: RuleSummaries, conditions: NodeStatus['conditions'] = []): RuleInfo[] {
   return rules.map(({ name, definition, series, mismatch }) => {
     const original = defaults.get(name);

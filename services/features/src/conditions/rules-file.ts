@@ -1,4 +1,4 @@
-/** How a file changes the default rules. */
+/** Parses a rules file, and applies its changes to the default rules. */
 import type { Result } from '@starling/gossip';
 import { readDuration, suggestName } from '@starling/runtime';
 import { getNodeValue, type Node as JsonNode, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
@@ -8,7 +8,7 @@ import { readThreshold } from './thresholds.js';
 
 export interface RuleSet {
   readonly rules: Rules;
-  /** By the name of a rule: why it may not do what its author meant. */
+  /** For each rule name, the reasons why the rule may not do what its author meant. */
   readonly doubts: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -101,7 +101,10 @@ export function changeRule(
   return { ok: true, value: { rules: Object.fromEntries(rules), doubts } };
 }
 
-/** Null for a rule that is switched off. `original` is the rule that the entry changes. */
+/**
+ * Reads one entry of a rules file. The value is null if the entry switches the rule off. `original` is the rule that
+ * the entry changes.
+ */
 function readRule(
   name: string,
   node: JsonNode,

@@ -1,10 +1,10 @@
-/** Rules records (kind 20): the rules of a node, and how many series each of them judges (PROTOCOL 4.8). */
+/** Rules records (kind 20): the rules of a node, and how many series each rule evaluates (PROTOCOL 4.8). */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
 export interface RuleSummary {
   readonly name: string;
-  /** What it compares, for people. Empty for a default rule that the file does not change. */
+  /** The rule in one line, for display. Empty for an unchanged default rule. */
   readonly definition: string;
   readonly series: number;
   /** Why a rule that should have series has none. For a rule with series, a list of the patterns that match nothing. */

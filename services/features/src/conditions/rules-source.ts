@@ -1,4 +1,7 @@
-/** The rules that are in force: the default rules, then the policy, then the rules file. Follows the changes of both. */
+/**
+ * Provides the rules in force: the default rules, changed by the policy and then by the rules file. Follows changes of
+ * the policy and the file.
+ */
 import type { MetricDefinition } from '@starling/gossip';
 import { loadTextFile, type Log, readTextFile } from '@starling/runtime';
 import { FeatureStartError } from '../feature.js';
@@ -21,7 +24,7 @@ export class RulesSource {
   /** Why the present content of the file is not in force. */
   #error: string | null = null;
   #seriesDoubts: RuleSet['doubts'] = new Map();
-  /** The content, or the error of reading it: as last applied, and as last seen. */
+  /** `#applied` is the file content or read error that was last applied; `#seen` is the result of the last poll. */
   #applied = '';
   #seen = '';
   #isReadable = true;
@@ -59,7 +62,7 @@ export class RulesSource {
     return this.#ruleSet;
   }
 
-  /** By the name of a rule: the doubts about the file, and the doubts that `compareWith` has found. */
+  /** For each rule name, the doubts from parsing the rule and the doubts that `compareWith` has found. */
   get doubts(): RuleSet['doubts'] {
     const doubts = new Map(this.#ruleSet.doubts);
     for (const [name, reasons] of this.#seriesDoubts) doubts.set(name, [...(doubts.get(name) ?? []), ...reasons]);
@@ -82,10 +85,13 @@ export class RulesSource {
     return [{ id: 'rules-invalid', text: `The old rules apply, since the file is invalid: ${this.#error}` }, ...doubts];
   }
 
-  /** Resolves to whether rules or notices have changed. A content counts once it was seen twice: it may be half written. */
+  /**
+   * Resolves to true if the rules or notices have changed. New content is applied only after two polls have read it,
+   * because the file may be half written.
+   */
   async poll(nowMs: number): Promise<boolean> {
     if (this.#path === null || nowMs < this.#nextPollAtMs) return false;
-    // A file system that hangs must not collect reads.
+    // Block further polls until this read ends, so that reads do not pile up on a hanging file system.
     this.#nextPollAtMs = Number.POSITIVE_INFINITY;
     const content = await loadTextFile(this.#path).catch((error: NodeJS.ErrnoException) => error);
     this.#nextPollAtMs = nowMs + pollMs;

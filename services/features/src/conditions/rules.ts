@@ -2,39 +2,47 @@
 import { causes } from '../causes.js';
 
 /**
- * What is compared with the threshold: the mean of a gauge over `over`, the increase per second of a counter in that time, its
- * increase, the value that a gauge will have in a day if it continues to grow as it did in that time, or the seconds that have
- * passed since a Unix time.
+ * What a rule compares with its threshold:
+ * - `mean`: the mean of a gauge over the window `over`.
+ * - `rate`: the increase per second in the window.
+ * - `increase`: the total increase in the window.
+ * - `forecast`: the value that a gauge will have in a day if it keeps growing as it did in the window.
+ * - `age`: the seconds since the Unix time that the metric holds.
  */
 export const measures = ['mean', 'rate', 'increase', 'forecast', 'age'] as const;
 
 export type Measure = (typeof measures)[number];
 
-/** By attribute, patterns of which one must fit. A `*` stands for any text. */
+/** A list of patterns for each attribute. At least one pattern of each list must match. A `*` matches any text. */
 export type AttributeFilter = Readonly<Record<string, readonly string[]>>;
 
 export interface Rule {
   /** Name of the metric. The rule applies to each set of its attributes. */
   readonly metric: string;
-  /** Only the series that fit `where`, and do not fit `except`. */
+  /** The rule evaluates only the series that match `where` and do not match `except`. */
   readonly where?: AttributeFilter;
   readonly except?: AttributeFilter;
   /** By default the mean of a gauge, and the rate of a counter. */
   readonly measure?: Measure;
-  /** The condition begins above this value, or below it. One of both is set. */
+  /** The threshold. Exactly one of `above` and `below` is set. */
   readonly above?: number;
   readonly below?: number;
   /** Beyond this value, the condition is critical instead of a warning. */
   readonly critical?: number;
-  /** Length of time that is judged, seconds. By default only the newest value of a gauge, and one minute of a counter. */
+  /** The evaluation window in seconds. The default is the newest value for a gauge, and one minute for a counter. */
   readonly overSeconds?: number;
-  /** How long values must be good before the condition ends, seconds. By default it depends on how often it has returned. */
+  /**
+   * How long values must be good before the condition resolves, in seconds. The default grows if the condition flaps.
+   */
   readonly keepSeconds?: number;
   /** If true, a series without a value is reported and keeps its condition. Otherwise the condition ends with its series. */
   readonly expectsValues?: boolean;
-  /** The default rule of the same name, which applies while this one matches nothing. */
+  /** The default rule of the same name, which applies while this rule matches nothing. */
   readonly fallback?: Rule;
-  /** For people. Placeholders: `{value}`, `{over}`, `{metric}`, `{time}`, `{reason}`, and attributes, such as `{hw.name}`. */
+  /**
+   * The condition's text. Placeholders are `{value}`, `{over}`, `{metric}`, `{time}`, `{reason}`, and attributes such
+   * as `{hw.name}`.
+   */
   readonly text: string;
 }
 

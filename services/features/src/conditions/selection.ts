@@ -1,4 +1,4 @@
-/** Which series a rule judges. */
+/** Selects the series that a rule evaluates. */
 import type { MetricDefinition } from '@starling/gossip';
 import type { AttributeFilter, Rule } from './rules.js';
 
@@ -24,12 +24,15 @@ export function findUnusedPatterns(filter: AttributeFilter, series: readonly Met
   );
 }
 
-/** Only an empty pattern fits an attribute that a series lacks: a mistyped name with `*` must not exclude everything. */
+/**
+ * Returns true if the attributes match the filter. A missing attribute matches only an empty pattern, so that a
+ * mistyped attribute name with `*` does not exclude every series.
+ */
 export function fits(filter: AttributeFilter, attributes: Attributes): boolean {
   return Object.entries(filter).every(([key, patterns]) => {
     const value = attributeOf(attributes, key);
     if (value === undefined) return patterns.includes('');
-    // The completion of a shell ends a folder with a slash, and the kernel names a mount point without one.
+    // Accept a trailing slash in a mount point: shell completion adds the slash, but the kernel omits it.
     const isFolder = key.endsWith('mountpoint');
     return patterns.some(
       (pattern) =>

@@ -1,4 +1,4 @@
-/** Finds the mistakes in a rule that show only beside the series of its metric. */
+/** Finds the mistakes in a rule that show only when the rule is compared with the series of its metric. */
 import type { MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
 import type { Rule, Rules } from './rules.js';
@@ -38,7 +38,8 @@ function describeUnknownAttributes({ text, except = {} }: Rule, series: readonly
     if (suggestion !== '') doubts.push(`"except" has no effect, since there is no attribute ${key}${suggestion}`);
     const values = new Set(series.map(({ attributes }) => attributeOf(attributes, key)?.toLowerCase()));
     for (const pattern of patterns) {
-      // A machine need not have what a rule excludes. A pattern is doubtful only if another reading of it would match.
+      // An exception may name something that this machine lacks. Report a pattern only if it would match when read as a
+      // list or a regular expression, or in another letter case.
       const parts = pattern
         .toLowerCase()
         .split(/[,|]/)

@@ -1,4 +1,4 @@
-/** Points kept of a window: more precision would not change a judgement about minutes or hours. */
+/** Maximum number of points per window. More points would not change an evaluation over minutes or hours. */
 const maxPoints = 60;
 /** A shorter pause between two values never begins a new window. Slow readings are up to 100 s apart. */
 const minPauseMs = 150_000;
@@ -7,18 +7,21 @@ interface Point {
   readonly atMs: number;
   value: number;
   /**
-   * Of the values since the previous point, each times the milliseconds since the one before: a quiet node measures more
-   * rarely. A running total would lose its precision for ever to one huge value.
+   * Sum of the values since the previous point, each weighted by the milliseconds since the preceding value, because a
+   * node in idle mode measures less often. Each point has its own sum, since one huge value would permanently ruin the
+   * precision of a running total.
    */
   readonly sum: number;
-  /** The total of these milliseconds. They are whole, so that a constant whole value is exactly its own mean. */
+  /** Sum of the weights in `sum`. Weights are integers, so that the mean of a constant integer is exact. */
   readonly weight: number;
 }
 
-/** The values of one metric over a sliding length of time. A pause of a tenth of that length begins a new window. */
+/**
+ * A sliding window over one series. A pause longer than a tenth of the window and than `minPauseMs` empties the window.
+ */
 export class TimeWindow {
   readonly #lengthMs: number;
-  /** The first is the newest that is as old as the window, if there is one. */
+  /** The points, oldest first. In a full window, the first point is the last point at or before the window's start. */
   #points: Point[];
   #newest: Point;
 
@@ -40,7 +43,7 @@ export class TimeWindow {
     while (this.#points.length > 1 && (this.#points[1] as Point).atMs <= atMs - this.#lengthMs) this.#points.shift();
   }
 
-  /** A counter begins again at 0: lowers all values so far by the newest, so that their differences stay. */
+  /** Handles a counter reset: subtracts the newest value from all stored values, which preserves their differences. */
   resetCounter(): void {
     const { value } = this.#newest;
     for (const point of this.#allPoints) point.value -= value;
@@ -60,8 +63,8 @@ export class TimeWindow {
   }
 
   /**
-   * Growth per second that lasted for the whole window: the smallest between the means of its quarters. A single step
-   * changes at most two of these three differences, so it is no trend.
+   * The growth per second that lasted for the whole window: the flattest of the three slopes between the means of the
+   * window's quarters. A single step changes at most two slopes, so a step is not a trend.
    */
   get trend(): number {
     const last = this.#points.length - 1;
@@ -79,7 +82,7 @@ export class TimeWindow {
     return Math.max(0, Math.min(...slopes)) + Math.min(0, Math.max(...slopes));
   }
 
-  /** From the oldest value to the newest. */
+  /** The newest value minus the oldest value. */
   get increase(): number {
     return this.newest - this.#oldest.value;
   }
@@ -99,7 +102,7 @@ export class TimeWindow {
   }
 }
 
-/** Of the values after the first point, up to the last. */
+/** Returns the time-weighted mean of the values after the first point, up to the last point. */
 function meanOf(points: readonly Point[]): number {
   let [sum, weight] = [0, 0];
   for (const point of points.slice(1)) {

@@ -1,4 +1,6 @@
-/** Rules that match nothing. One file often serves machines of several kinds, so a match on any node is enough. */
+/**
+ * Reports rules that match nothing. One rules file often serves different machines, so a match on any node is enough.
+ */
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { mismatchSeparator, type RuleSummary, rulesKind } from './rules-record.js';

@@ -1,4 +1,4 @@
-/** One rule with all its series, including those that have vanished. */
+/** Tracks one rule with all its series, including series that have vanished. */
 import { formatTimestamp } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import type { Reading } from '../feature.js';
@@ -21,9 +21,9 @@ export interface WatchedSeries {
   readonly identity: Reading['identity'];
   missingSinceMs: number | null;
   hasValue: boolean;
-  /** When it was first found without a value and without a reason for that. */
+  /** When the series first lacked a value without a known reason, such as a failed source. */
   gap: Now | null;
-  /** True until its first value since the start of the node. */
+  /** True until the series has its first value since the node started. */
   isAwaited: boolean;
 }
 
@@ -33,21 +33,24 @@ const gapMs = 15_000;
 const firstValueMs = 30_000;
 /** After a start, a series whose source is not known is awaited this long while any source has failed. */
 const unknownSourceMs = 300_000;
-/** Of one rule. Labels that change all the time must not fill the memory. */
+/** Maximum number of missing series that one rule remembers, so that ever-changing labels cannot fill the memory. */
 const maxMissing = 1_000;
 const missingAdvice = 'If that is intended, change the rule, for example with "optional" or "except"';
 
 export class WatchedRule {
   readonly name: string;
   #rule: Rule;
-  /** By the id of the metric. */
+  /** The key is the `metricId` of the series. */
   readonly #series = new Map<string, WatchedSeries>();
   /** The new ids of the series that were renamed in the last update, by their old ids. */
   readonly #renamed = new Map<string, string>();
-  /** Monotonic; null before the first complete readings. */
+  /** Time of the first complete readings under this rule, on the monotonic clock; null until then. */
   #startedAtMs: number | null = null;
   #isSettled = false;
-  /** Before a restart or a change of the rule. Waiting again would report the problem as resolved, and then as new. */
+  /**
+   * Whether the rule was unmatched before a restart or a rule change. If so, the rule is reported without a new wait,
+   * which would resolve the finding and then fire it again.
+   */
   #wasUnmatched: boolean;
 
   constructor(name: string, rule: Rule, saved: readonly SavedSeries[] = [], wasUnmatched = false) {
@@ -106,7 +109,7 @@ export class WatchedRule {
     return this.#series.get(id)?.judgement.metric;
   }
 
-  /** Forgets the series that have vanished, and those that the rule no longer selects. */
+  /** Applies a changed rule, and forgets the series that have vanished or that the rule no longer selects. */
   changeRule(rule: Rule): void {
     this.#wasUnmatched = this.isUnmatched;
     this.#rule = rule;
@@ -142,13 +145,13 @@ export class WatchedRule {
     const [first] = missing.sort((a, b) => a.sinceMs - b.sinceMs);
     if (first === undefined) return conditions;
     const subject = missing.length === 1 ? first.metric : `${missing.length} series, such as ${first.metric}`;
-    // Time alone does not end it: every end is shown as "Resolved".
+    // This condition has no timeout, because its end would be shown as "Resolved".
     const text = `The rule ${this.name} no longer gets a value for ${subject}. ${missingAdvice}`;
     const id = `no-data:${this.name}`;
     return [...conditions, { ...first, id, severity: 'warning', value: missing.length, threshold: 0, text }];
   }
 
-  /** The series that a restart must not forget, those with a condition first. */
+  /** Returns the series to save across a restart. Series with a condition come first. */
   save(): SavedSeries[] {
     return this.series
       .filter(({ judgement }) => judgement.condition !== null || judgement.rule.expectsValues === true)
@@ -203,7 +206,10 @@ export class WatchedRule {
     this.#series.set(metricId(metric), { ...series, judgement: new Judgement(this.name, rule, metric, state) });
   }
 
-  /** After a restart, the same series of a second exporter must not end the condition of one that has not answered. */
+  /**
+   * Returns true if the reading must be ignored: after a restart, a second exporter of the same series must not resolve
+   * a condition whose own exporter has not answered yet.
+   */
   #awaitsOtherSource(id: string, reading: Reading, failedSources: ReadonlySet<string>): boolean {
     const { isAwaited = false, judgement, sources: [source] = [] } = this.#series.get(id) ?? {};
     if (!isAwaited || judgement?.condition === null || source === undefined || source === reading.sources?.[0])
@@ -228,7 +234,7 @@ export class WatchedRule {
         if (reading === undefined && !mayReturn) this.#series.delete(id);
         if (reading === undefined || judgement.condition === null) continue;
       }
-      // The rule `source-failed` reports these, with the cause.
+      // Skip series whose source has failed: the rule `source-failed` reports the source, with the reason.
       if (reading?.reason !== undefined || mayReturn) continue;
       series.gap ??= now;
       if (now.monotonicMs - series.gap.monotonicMs >= gapMs) series.missingSinceMs ??= Math.round(series.gap.wallMs);
@@ -242,6 +248,8 @@ export interface UpdateContext {
   readonly now: Now;
   /** Whether the readings are all that this machine has. */
   readonly isComplete: boolean;
-  /** As in `sources` of a reading. One that has not answered since the start has no readings at all. */
+  /**
+   * The failed sources, named as in `Reading.sources`. A source that has not answered since the start has no readings.
+   */
   readonly failedSources: ReadonlySet<string>;
 }

@@ -30,7 +30,7 @@ export interface PublishedWithdrawal {
   readonly reason: WithdrawalReason;
 }
 
-/** Returns FNV-1a with 32 bits of the id as the record of conditions has it. */
+/** Returns the 32-bit FNV-1a hash of the condition's published id. */
 export function hashOfId(id: string): number {
   return encodeUtf8(publishedId(id)).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
 }
@@ -63,7 +63,10 @@ export const withdrawalsKind: RecordKind<readonly PublishedWithdrawal[]> = {
   },
 };
 
-/** Returns why a condition that has ended is not resolved, or undefined if it is. `record` is the record of its node. */
+/**
+ * Returns why an ended condition was withdrawn, or undefined if it is resolved. `record` is its node's withdrawals
+ * record.
+ */
 export function withdrawalOf(id: string, record: readonly PublishedWithdrawal[] = []): WithdrawalReason | undefined {
   const wanted = hashOfId(id);
   return record.find(({ idHash }) => idHash === wanted)?.reason;
