@@ -28,3 +28,15 @@ it('a node is cut off while none of its seeds has been in DNS for 90 s', () => {
   };
   expect([isCutOff(89, true), isCutOff(90, true), isCutOff(91, false)]).toEqual([false, true, false]);
 });
+
+it('a node that is rejected after a day with a peer is cut off since that rejection', () => {
+  const at = (second: number) => ({ monotonicMs: 1_000 * second, wallMs: 1_000 * second });
+  const isolation = new Isolation(at(0));
+  const reason = 'closed by the other side: revoked';
+  isolation.onEvent({ type: 'peer-up', connection: 1 } as EngineEvent, at(1));
+  isolation.onEvent({ type: 'peer-down', connection: 1, reason } as EngineEvent, at(86_400));
+  isolation.update(0, true, at(86_400));
+  expect(isolation.cutOffSince).toBeNull();
+  isolation.update(0, true, at(86_410));
+  expect(isolation.cutOffSince).toEqual(at(86_400));
+});

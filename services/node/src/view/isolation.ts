@@ -16,6 +16,8 @@ export class Isolation {
   #hasHadPeers = false;
   #hasDialFailed = false;
   #cutOffSince: Now | null = null;
+  /** When each present connection was opened, on the monotonic clock. */
+  readonly #openedAtMs = new Map<number, number>();
 
   constructor(startedAt: Now) {
     this.#aloneSince = startedAt;
@@ -27,7 +29,14 @@ export class Isolation {
   }
 
   onEvent(event: EngineEvent, now: Now): void {
+    if (event.type === 'peer-up') this.#openedAtMs.set(event.connection, now.monotonicMs);
     if (event.type !== 'dial-failed' && event.type !== 'peer-down') return;
+    if (event.type === 'peer-down') {
+      // A connection that has lasted was a real one, even if a rejection ends it, as after a revocation.
+      const openedAtMs = this.#openedAtMs.get(event.connection) ?? now.monotonicMs;
+      this.#openedAtMs.delete(event.connection);
+      if (now.monotonicMs - openedAtMs >= isolationGraceMs) this.#aloneSince = now;
+    }
     // This end may complete a handshake just before the other end rejects this node.
     if (event.type === 'dial-failed' || describeRefusal(event.reason) !== null) {
       this.#hasDialFailed = true;
