@@ -243,6 +243,24 @@ it('a full log drops transient incidents first, and then the oldest', () => {
   expect(rig.summary.map(([cause]) => cause).filter((cause) => cause !== 'many')).toEqual(['second']);
 });
 
+it('a noisy node does not push the incidents of other nodes out of a full log', () => {
+  const rig = new Rig();
+  rig.see(1, findingOf('a', 'rare'));
+  rig.see(2, ...Array.from({ length: incidentLimits.maxClosed + 10 }, (_, i) => findingOf('b', `many:${i}`)));
+  rig.see(3);
+  expect(rig.summary).toHaveLength(incidentLimits.maxClosed);
+  expect(rig.summary).toContainEqual(['rare', 1, 2, 'resolved']);
+});
+
+it('a node with ever new conditions behind more-conditions keeps a limited number of incidents open', () => {
+  const rig = new Rig();
+  const overflow = findingOf('b', 'more-conditions', { isCondition: true });
+  for (let i = 0; i < 3 * incidentLimits.maxHiddenPerNode; i++)
+    rig.see(1 + i, overflow, findingOf('b', `job-failed:${i}`, { isCondition: true }));
+  expect(rig.log.openCount).toBe(incidentLimits.maxHiddenPerNode + 2);
+  expect(new Set(rig.log.incidents.map(({ outcome }) => outcome))).toEqual(new Set(['open', 'unknown']));
+});
+
 it('a long incident keeps a limited number of texts, among them the first and the newest', () => {
   const rig = new Rig();
   for (let minute = 2; minute < 90; minute++) rig.see(minute, disk(minute));

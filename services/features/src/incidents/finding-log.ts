@@ -10,6 +10,10 @@ import { outcomesIn } from './outcome.js';
 export const incidentLimits = {
   /** Beyond this number, closed incidents are dropped: transient ones first, then those that ended first. */
   maxClosed: 2_000,
+  /** A full log drops a node's incidents beyond this number first, so that one noisy node cannot erase the others' past. */
+  closedSharePerNode: 200,
+  /** Maximum number of a node's incidents that stay open without a finding. Further incidents end with an unknown outcome. */
+  maxHiddenPerNode: 100,
   /** Further findings get an incident when others have closed. */
   maxOpen: 5_000,
   maxSteps: 12,
@@ -97,6 +101,7 @@ export class FindingLog {
     }
     if (vanishedIds.size === 0) return;
     const outcomeOf = outcomesIn(findings, view);
+    const hiddenByNode = new Map<string, number>();
     for (const id of vanishedIds) {
       const incident = this.#byId.get(id);
       if (incident === undefined) continue;
@@ -105,6 +110,11 @@ export class FindingLog {
       else {
         const outcome = this.isWithdrawn(incident.finding) ? 'withdrawn' : outcomeOf(incident.finding);
         if (outcome !== 'open') this.#change({ ...incident, outcome, lastMs: Math.max(incident.startMs, nowMs) });
+        // Ever new conditions behind `more-conditions` would otherwise fill `maxOpen`, and keep all nodes out of the log.
+        else if (incident.finding.isCondition) {
+          const hidden = countUp(hiddenByNode, incident.finding.node);
+          if (hidden > incidentLimits.maxHiddenPerNode) this.#change({ ...incident, outcome: 'unknown' });
+        }
       }
     }
     this.#dropOldest();
@@ -190,16 +200,28 @@ export class FindingLog {
   #dropOldest(): void {
     const excess = this.#byId.size - this.#openIds.size - incidentLimits.maxClosed;
     if (excess <= 0) return;
-    const rankOf = ({ finding }: LoggedIncident): number => Number(!isTransient(finding));
-    const closed = this.incidents.filter(({ outcome }) => outcome !== 'open');
-    for (const { id, finding } of closed
-      .sort((a, b) => rankOf(a) - rankOf(b) || a.lastMs - b.lastMs)
-      .slice(0, excess)) {
+    const newestFirst = this.incidents.filter(({ outcome }) => outcome !== 'open').sort((a, b) => b.lastMs - a.lastMs);
+    const closedByNode = new Map<string, number>();
+    const rankOf = ({ finding }: LoggedIncident): number => {
+      if (isTransient(finding)) return 0;
+      return countUp(closedByNode, finding.node) > incidentLimits.closedSharePerNode ? 1 : 2;
+    };
+    const ranked = newestFirst.map((incident) => ({ incident, rank: rankOf(incident) }));
+    ranked.sort((a, b) => a.rank - b.rank || a.incident.lastMs - b.incident.lastMs);
+    for (const { incident } of ranked.slice(0, excess)) {
+      const { id, finding } = incident;
       this.#byId.delete(id);
       this.#datedHere.delete(id);
       if (this.#newestIds.get(finding.key) === id) this.#newestIds.delete(finding.key);
     }
   }
+}
+
+/** Adds one to the count of the node, and returns the new count. */
+function countUp(counts: Map<string, number>, node: string): number {
+  const count = (counts.get(node) ?? 0) + 1;
+  counts.set(node, count);
+  return count;
 }
 
 function isTransient({ cause }: Finding): boolean {
