@@ -11,9 +11,9 @@ const lostTogetherMs = 10_000;
 /** Longer than a reboot. */
 export const defaultShutdownGraceMs = 300_000;
 
-/** @param refusal why the last connections of this node were rejected; null if they were not */ export const shutdownText =
-  'shut down and has not returned';
+export const shutdownText = 'shut down and has not returned';
 
+/** @param refusal why the last connections of this node were rejected; null if they were not */
 export function membershipFindings(
   view: FinderView,
   shutdownGraceMs = defaultShutdownGraceMs,
