@@ -172,7 +172,8 @@ export class CheckSimulation {
     return (this.#statuses ??= this.hosts.map(({ id, name, labels, state, stateSinceMs, clockOffsetSeconds }) => {
       const stateSinceSeconds = (Date.now() - stateSinceMs) / 1_000;
       const ageSeconds = state === 'alive' ? 0 : stateSinceSeconds;
-      return { id, name, labels, state, stateSinceSeconds, ageSeconds, clockOffsetSeconds } as NodeStatus;
+      const stop = state === 'left' && { stopReason: 'shut-down' };
+      return { id, name, labels, state, stateSinceSeconds, ageSeconds, clockOffsetSeconds, ...stop } as NodeStatus;
     }));
   }
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { type Votes, votesKind } from '../../services/features/src/checks/record.js';
+import { hostedChecksKind, type Votes, votesKind } from '../../services/features/src/checks/record.js';
 import { maxVoteAgeMs } from '../../services/features/src/checks/verdicts.js';
 import { CheckSimulation, type SimulatedHost, simulationStartMs } from './check-simulation.js';
 
@@ -73,6 +73,20 @@ describe('a majority decides', () => {
     await simulation.advance(120);
     expect(simulation.sentences()).toEqual(['shop: fails only from zone-b: no connection within 5s (quiet)']);
     expect(simulation.alerts.size).toBe(0);
+  });
+
+  it('with two zones, the firewall of the zone with two votes alerts nobody, but an outage does', async () => {
+    const simulation = await CheckSimulation.start(3, shop, ['zone-a', 'zone-b']);
+    simulation.answer = ({ labels }) => (labels['zone'] === 'zone-a' ? timedOut : {});
+    await simulation.advance(120);
+    expect(simulation.findings()).toMatchObject([{ cause: 'check-partial' }]);
+    expect(simulation.alerts.size).toBe(0);
+    simulation.answer = () => timedOut;
+    await simulation.advance(80);
+    expect(simulation.sentences()).toEqual(['shop: down from 3 of 3 places: no connection within 5s']);
+    simulation.answer = ({ labels }) => (labels['zone'] === 'zone-a' ? refused : {});
+    await simulation.advance(80);
+    expect(simulation.sentences()).toEqual(['shop: down from 2 of 3 places: connection refused']);
   });
 
   it('one lying prober, and any number of nodes that are no probers, decide nothing', async () => {
@@ -183,6 +197,45 @@ describe('a service on a machine of the network', () => {
     // The machine is back for good, and its service is not.
     await simulation.advance(100);
     expect(simulation.sentences()).toEqual(['shop: down from 3 of 3 places: no connection within 5s']);
+  });
+
+  it('a check of a machine that was shut down sends no message, unless the machine keeps rebooting', async () => {
+    const simulation = await CheckSimulation.start(6, { shop: 'http://host-6' });
+    const machine = simulation.hosts[5]!;
+    simulation.answer = () => timedOut;
+    await simulation.kill(machine, 'left');
+    await simulation.advance(600);
+    expect(simulation.sentences()).toEqual([expect.stringMatching(/; its machine host-6 was shut down \(quiet\)$/)]);
+    simulation.boot(machine);
+    await simulation.advance(60);
+    expect(simulation.alerts.size).toBe(0);
+    await simulation.kill(machine, 'left');
+    await simulation.advance(20);
+    expect([...simulation.alerts.keys()]).toEqual(['network/check:shop']);
+  });
+
+  it('a member cannot hide the outage of a named host by claiming the check and leaving', async () => {
+    const simulation = await CheckSimulation.start(6, shop);
+    const liar = simulation.probersOf('shop')[0]!;
+    simulation.setRecord(liar, hostedChecksKind, [votesOf(liar).votes[0]!.check]);
+    simulation.answer = () => refused;
+    await simulation.kill(liar, 'left');
+    await simulation.advance(80);
+    expect(simulation.sentences()).toEqual(['shop: down from 3 of 3 places: connection refused']);
+  });
+
+  it('a local service gets time to start after a reboot', async () => {
+    const simulation = await CheckSimulation.start(3, { db: { url: 'tcp://localhost:5432', each: true } });
+    const machine = simulation.hosts[2]!;
+    await simulation.advance(300);
+    await simulation.kill(machine, 'left');
+    simulation.answer = (host) => (host === machine ? refused : {});
+    simulation.boot(machine);
+    await simulation.advance(140);
+    expect(simulation.sentences()).toEqual(['host-3: db is down: connection refused (quiet)']);
+    expect(simulation.alerts.size).toBe(0);
+    await simulation.advance(20);
+    expect(simulation.sentences()).toEqual(['host-3: db is down: connection refused']);
   });
 
   it('a failure long after the machine vanished has a message of its own', async () => {

@@ -2,6 +2,7 @@
  * Turns verdicts into findings. A check that is down and a check that is unknown share the id `check:<name>`. The unknown state
  * is non-alerting, so a sender does not announce "resolved" just because votes are missing.
  */
+import { isIP } from 'node:net';
 import { formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { ServiceCheck } from './definition.js';
@@ -15,6 +16,8 @@ const expiringShare = 0.15;
 const maxExpiringMs = 30 * 86_400_000;
 /** Added to the interval of a check: the time in which the probers notice that a machine has gone or returned. */
 const noticeMs = 90_000;
+/** A failure that begins within this time of the start of a node was found by the node's first probe. */
+const firstProbeMs = 30_000;
 
 export function checkFindings(verdicts: readonly CheckVerdict[], view: FinderView): FindingDraft[] {
   return [
@@ -90,8 +93,16 @@ function localFindings(
       phrases: ['has a service that is down', 'have services that are down'],
       since: new Date(sinceMs).toISOString(),
       evidence: evidenceOf(check, vote),
+      isQuiet: mayStillBeStarting(check, node, sinceMs, view),
     },
   ];
+}
+
+/** After a boot, the node often probes before its local service listens. The next probe decides whether to notify. */
+function mayStillBeStarting(check: ServiceCheck, node: NodeStatus, failureStartMs: number, view: FinderView): boolean {
+  const uptimeMs = 1_000 * node.stateSinceSeconds;
+  const startedAtMs = Date.parse(view.asOf.time) - uptimeMs;
+  return uptimeMs < check.intervalMs + noticeMs && Math.abs(failureStartMs - startedAtMs) <= firstProbeMs;
 }
 
 function evidenceOf({ name, url }: ServiceCheck, failure: Vote | undefined): Record<string, string> {
@@ -151,28 +162,36 @@ function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): Node
     const name = given?.toLowerCase() ?? '';
     return name !== '' && (name === host || host.startsWith(`${name}.`) || name.startsWith(`${host}.`));
   };
+  // Any member can claim a check in its record, so a claim counts only where no name identifies the machine.
+  const takesClaims = check.machine === null && isIP(host) !== 0;
   const isHost = ({ id, name, labels }: NodeStatus): boolean =>
     isNamed(name) ||
     isNamed(labels['machine']) ||
-    (check.machine === null && record(hostedChecksKind, id)?.includes(check.id) === true);
+    (takesClaims && record(hostedChecksKind, id)?.includes(check.id) === true);
   const hosts = nodes.filter((node) => node.stopReason !== 'retired' && isHost(node));
   return hosts.length === 1 ? hosts[0] : undefined;
 }
 
 /**
- * Returns the words for a check that is down because its machine is missing, or null if the machine does not explain the
- * failure. The finding about the machine sends the message then. A failure that begins long after the machine vanished has
- * another cause: the address may have moved to another machine.
+ * Returns the words for a check that is down because its machine is missing or shut down, or null if the machine does
+ * not explain the failure. The finding about the machine sends the message then. A failure that begins long after the
+ * machine vanished has another cause: the address may have moved to another machine.
  */
-function explainByMachine({ check, failing }: CheckVerdict, machine: NodeStatus, view: FinderView): string | null {
+function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: FinderView): string | null {
+  const { check, failing, sinceMs } = verdict;
   if (!failing.some(({ vote }) => vote !== undefined && isUnreached(vote.outcome))) return null;
   const nowMs = Date.parse(view.asOf.time);
   const firstFailureMs = Math.min(...failing.map(({ sinceMs }) => sinceMs));
   const toleranceMs = check.intervalMs + noticeMs;
   const name = view.nameOf(machine.id);
-  if (machine.state === 'suspect' || machine.state === 'failed') {
-    const lastSeenMs = nowMs - 1_000 * machine.ageSeconds;
-    return firstFailureMs <= lastSeenMs + toleranceMs ? `its machine ${name} does not report` : null;
+  const lastSeenMs = nowMs - 1_000 * machine.ageSeconds;
+  const hasFailedWithMachine = firstFailureMs <= lastSeenMs + toleranceMs;
+  if (machine.state === 'suspect' || machine.state === 'failed')
+    return hasFailedWithMachine ? `its machine ${name} does not report` : null;
+  if (machine.stopReason === 'shut-down') {
+    // A short shutdown sends no message, so it must not explain an older outage: a loop of reboots would hide the outage.
+    const isOlderOutage = sinceMs !== null && sinceMs < lastSeenMs - toleranceMs;
+    return hasFailedWithMachine && !isOlderOutage ? `its machine ${name} was shut down` : null;
   }
   const stateSinceMs = nowMs - 1_000 * machine.stateSinceSeconds;
   const hasJustReturned = machine.state === 'alive' && nowMs - stateSinceMs < toleranceMs;

@@ -77,7 +77,7 @@ export function addCheckMetrics(registry: Registry, ownVerdicts: () => readonly 
     state === 'unknown' ? undefined : Number(state !== 'down');
   add(
     'starling_check_up',
-    'CheckVerdict of the probers on a check that this node probes: 0 if it is down, otherwise 1; absent while it is unknown',
+    'Verdict of the probers on a check that this node probes: 0 if it is down, otherwise 1; absent while it is unknown',
     ({ verdict, place }) => isUp(verdict.check.isOnEachNode ? place.state : verdict.state),
   );
   add('starling_check_probe_success', "This node's own vote on a check: 1 if it passes, 0 if it fails", ({ place }) =>

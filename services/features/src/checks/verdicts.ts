@@ -1,5 +1,5 @@
 /** Counts the votes of the probers. Every node runs this pure code over its own view, and reaches the same verdicts. */
-import type { NodeStatus } from '@starling/contract';
+import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import type { Assignment } from './assignment.js';
@@ -105,10 +105,24 @@ function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdic
     certificate,
     isFaultOfProbers: false,
   });
-  if (failing.length >= votesForDown) return verdict('down', failing[votesForDown - 1]);
+  const isDown = failing.length >= votesForDown && (check.isOnEachNode || !isOneZoneBlocked(failing, places));
+  if (isDown) return verdict('down', failing[votesForDown - 1]);
   const isDecided = passing.length >= votesForUp || (places.length > 0 && inState('unknown').length === 0);
   if (!isDecided) return verdict('unknown');
   return failing.length > 0 ? verdict('partial', failing[0]) : verdict('up', passing[votesForUp - 1]);
+}
+
+/**
+ * With two zones, one zone holds two of the three votes, and its firewall must not decide. Only connections that get no
+ * answer are discounted, so a lying prober in the other zone cannot hide a service that refuses or answers wrongly.
+ */
+function isOneZoneBlocked(failing: readonly CheckPlace[], places: readonly CheckPlace[]): boolean {
+  const zones = new Set(failing.map(({ node }) => zoneOf(node.labels)));
+  if (zones.size > 1 || zones.has(null)) return false;
+  const hasOtherZone = places.some(({ node }) => zoneOf(node.labels) !== null && !zones.has(zoneOf(node.labels)));
+  const isUnanswered = ({ vote }: CheckPlace): boolean =>
+    vote?.outcome === 'connect-timeout' || vote?.outcome === 'unreachable';
+  return hasOtherZone && failing.every(isUnanswered);
 }
 
 function hasNotReached({ vote }: CheckPlace): boolean {
