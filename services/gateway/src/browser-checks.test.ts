@@ -33,6 +33,13 @@ describe.each(['page.example', '127.0.0.1:8080'])('behind a proxy that sends the
     expect(problemOf(await post({ origin: rebound, [pageOriginHeader]: rebound })).type).toMatch(/foreign-host$/);
   });
 
+  it('a page on the default port cannot act, nor can another site if the proxy removes Origin', async () => {
+    const defaultPort = await post({ origin: 'https://page.example', 'sec-fetch-site': 'same-site' });
+    expect(problemOf(defaultPort).type).toMatch(/foreign-origin$/);
+    expect(problemOf(await post({ 'sec-fetch-site': 'cross-site' })).type).toMatch(/foreign-origin$/);
+    expect((await post({ 'sec-fetch-site': 'same-origin' })).status).toBe(200);
+  });
+
   it('only the page itself can open the stream', async () => {
     const { headers } = await rig.request(paths.gateway, { headers: { ...signedIn, [pageOriginHeader]: origin } });
     expect(await openStream(headers[streamKeyHeader], origin)).toBe(101);

@@ -69,8 +69,11 @@ export function addBrowserChecks(app: FastifyInstance, hosts: readonly string[],
       isOriginProven = isSameSecret(key, streamKeyOf(headers.origin ?? ''));
     }
     // The browser's own statement holds even if a proxy answers CORS requests.
-    if (/^(?:cross|same)-site$/.test(headers['sec-fetch-site']?.toString() ?? '')) isOriginProven = false;
-    done(browserProblem(request, reply, allowedHosts, isOriginProven));
+    if (isFromOtherOrigin(request)) isOriginProven = false;
+    // Origin alone can mislead: a proxy may remove Origin, or remove the port from Host.
+    const isForeignAction = isFromOtherOrigin(request) && request.method !== 'GET' && request.method !== 'HEAD';
+    const problem = browserProblem(request, reply, allowedHosts, isOriginProven);
+    done(problem ?? (isForeignAction ? foreignOriginProblem() : undefined));
   });
   app.addHook('onSend', ({ headers, routeOptions }, reply, payload, done) => {
     const origin = headers[pageOriginHeader]?.toString();
@@ -105,10 +108,18 @@ function browserProblem(
   const isPageFile = method === 'GET' && routeOptions.url === '/*' && headers.upgrade === undefined;
   // The scheme may differ if a proxy in front of the gateway terminates TLS.
   if (origin !== undefined && !isOriginProven && !isPageFile && hostOf(origin) !== host?.toLowerCase())
-    return new ProblemError('foreign-origin', 'Only the page served by this gateway may send requests.');
+    return foreignOriginProblem();
   if (method === 'GET' || method === 'HEAD' || writingPaths.has(routeOptions.url)) return undefined;
   void reply.header('allow', 'GET, HEAD');
   return new ProblemError('method-not-allowed', 'This path is read-only: use GET.');
+}
+
+function isFromOtherOrigin({ headers }: FastifyRequest): boolean {
+  return /^(?:cross|same)-site$/.test(headers['sec-fetch-site']?.toString() ?? '');
+}
+
+function foreignOriginProblem(): ProblemError {
+  return new ProblemError('foreign-origin', 'Only the page served by this gateway may send requests.');
 }
 
 function hostOf(origin: string): string {
