@@ -1,6 +1,6 @@
-import { decodeText } from '@starling/runtime';
+import { decodeText, describeIgnoredSettings, readTable, setting } from '@starling/runtime';
 import { describe, expect, it } from 'vitest';
-import { readSinks } from './addresses.js';
+import { readHeartbeatAddress, readSinks } from './addresses.js';
 import { parseHeaders } from './headers-file.js';
 
 function sinksOf(text: string) {
@@ -27,6 +27,8 @@ it.each([
   ['smtps://ops@example.org:secret@mail.example?to=ops@example.org', 'mail'],
   ['https://a.webhook.office.com:443/webhookb2/1@2/IncomingWebhook/3', 'teams'],
   ['http://relay:8080/send?to=ops@example.org', 'webhook'],
+  ['http://relay:8080/send/ops@example.org', 'webhook'],
+  ['https://matrix.example:8448/hooks/@bot:example.org/secret', 'webhook'],
 ])('%s is of the type %s', (address, type) => {
   expect(sinksOf(address)[0]?.receiver.type).toBe(type);
 });
@@ -66,6 +68,8 @@ it.each(['ntfy:secret', 'htps://a.example/secret', 'slak:https://a.example/secre
 
 it.each([
   ['https://secret:2024#Pw@a.example/x', '%23'],
+  ['https://secret:2024/P/w#@a.example/x', '%23'],
+  ['https://secret:/P/w@a.example/x', '%2F'],
   ['https://secret:2024/Pw=@a.example/x', '%2F'],
   ['smtp://secret@example.org:12?Pw@a.example?to=a@b.example', '%3F'],
   ['https://api.telegram.org/botsecret/sendMessage', 'chat_id'],
@@ -78,6 +82,14 @@ it.each([
   ['smtps://ops:secret@a.example?to=a@b.example&tls=off', 'does not apply'],
 ])('%s is rejected with what it lacks, and without its secret', (address, advice) => {
   expect(() => sinksOf(address)).toThrow(new RegExp(`^(?!.*secret).*${advice}`));
+});
+
+it('two heartbeat addresses are never joined into one address', () => {
+  const table = { heartbeat: setting('HEARTBEAT', null, readHeartbeatAddress, '') };
+  const args = ['--heartbeat', 'https://a.example/1', '--heartbeat', 'https://b.example/2'];
+  expect(readTable(table, {}, args).values.heartbeat?.url().href).toBe('https://b.example/2');
+  expect(describeIgnoredSettings(table, {}, args)).toEqual([expect.stringContaining('The last one counts')]);
+  expect(readHeartbeatAddress('https://a.example/1,https://b.example/2').ok).toBe(false);
 });
 
 describe('a headers file', () => {

@@ -69,14 +69,19 @@ const unescapedPasswordReason =
 /**
  * In `https://user:2024#Pw@host/x`, a URL parser takes `user` for the host and 2024 for the port, and both would be
  * published as the receiver's name. An "@" in a query value, or after an IP address or a standard port, is ordinary.
+ * An "@" after a port and a folder is ordinary too, as in `https://relay.example:8443/send/ops@example.org`.
  */
 function hasUnescapedPassword(address: string): boolean {
-  const [, host = '', port, rest = ''] = /^\w+:\/\/(?:[^/?#]*@)?([^/?#:[]*):([^/?#]*)([/?#].*)$/s.exec(address) ?? [];
+  const [, host = '', port = '', rest = ''] =
+    /^\w+:\/\/(?:[^/?#]*@)?([^/?#:[]*):([^/?#]*)([/?#].*)$/s.exec(address) ?? [];
   if (port === '443' || port === '80' || host === 'localhost' || /^[\d.]+$/.test(host)) return false;
+  if (/^\d+$/.test(port) && /^\/[^/?#@]+\/[^#]*$/.test(rest)) return false;
   return rest.replace(/\?[\w.-]+=[^#]*/, '').includes('@');
 }
 
 export function readHeartbeatAddress(text: string): Result<NamedAddress> {
+  // A URL parser reads a list as one address, and the first server would get the secret of the second address.
+  if (/[,;\s]https?:\/\//.test(text)) return { ok: false, reason: 'it takes one address, not a list' };
   if (hasUnescapedPassword(text)) return { ok: false, reason: unescapedPasswordReason };
   const url = parseUrl(text);
   if (url === null) return { ok: false, reason: 'it is not an http:// or https:// address' };

@@ -18,11 +18,15 @@ export const pushover: Receiver = {
       : 'Pushover needs an address of the form api.pushover.net/1/messages.json?token=APP_TOKEN&user=USER_KEY',
   request: (message, context, url) => {
     const link = linkOf(message, context);
+    const level = levelOf(message);
+    // The emergency priority repeats its alarm until somebody acknowledges the message, so good news never gets it.
+    const isResolvedEmergency = level === 'resolved' && url?.searchParams.get('priority') === '2';
     return jsonRequest({
       title: `Starling: ${context.cluster}`,
-      priority: priorities[levelOf(message)],
+      priority: priorities[level],
       ...(link !== null && { url: link }),
       ...Object.fromEntries(url?.searchParams ?? []),
+      ...(isResolvedEmergency && { priority: priorities.resolved }),
       message: linesOf(message, context.now, { maxBytes: 4_096, maxCharacters: 1_024 }).join('\n'),
     });
   },

@@ -121,6 +121,12 @@ it('a priority, title or tag in the address wins over the default', () => {
   expect(bodyOf('gotify:https://a.example?token=a&priority=3')).toMatchObject({ priority: 3 });
 });
 
+it('the emergency priority of Pushover applies to a problem, and not to its resolved message', () => {
+  const address = 'https://api.pushover.net?token=a&user=b&priority=2&retry=60&expire=3600';
+  expect(JSON.parse(requestTo(address, item('full')).body)).toMatchObject({ priority: '2' });
+  expect(JSON.parse(requestTo(address, item('full', { status: 'ended' })).body)).toMatchObject({ priority: -1 });
+});
+
 describe('PagerDuty', () => {
   function eventsOf(severity: 'warning' | 'critical', fields: Partial<MessageItem> = {}, id = 'filesystem-full:/data') {
     const finding = findingOf(node, id, { severity });
