@@ -2,7 +2,14 @@
 import { defineCommand } from '../command.js';
 import { networkSettingsError, newNetworkSettings } from '../hosts/invitation.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
-import { readNotifyFlag, receiverNames, savedReceivers, saveReceivers, wantedSenders } from '../hosts/receivers.js';
+import {
+  invitedSenders,
+  readNotifyFlag,
+  receiverNames,
+  savedReceivers,
+  saveReceivers,
+  wantedSenders,
+} from '../hosts/receivers.js';
 import { commandName } from '../installation.js';
 import { CommandError, commandExitCodes, UsageError } from '../usage.js';
 
@@ -66,9 +73,7 @@ export const init = defineCommand({
       'They admit and revoke hosts. Back the folder up, and keep spare-operator.key elsewhere.',
       '',
       `Seeds: ${network.seeds.join(', ')}`,
-      receivers === ''
-        ? 'Notifications: none. To get them, repeat this command with --notify.'
-        : `Notifications: ${receiverNames(receivers).join(', ')}. The first ${wantedSenders} hosts that you invite from now on send them.`,
+      ...describeNotifications(receivers, invitedSenders(folder, Date.now())),
       `Operator keys: ${folder.network().operatorKeys.join(',')}`,
       '',
       old === null
@@ -85,4 +90,17 @@ function withPorts(seeds: string): string[] {
     .split(/[\s,]+/)
     .filter((seed) => seed !== '')
     .map((seed) => (/^(?:[^:]+|\[.*\])$/.test(seed) ? `${seed}:9740` : seed));
+}
+
+/** `init` changes no host, so the lines say which hosts get the receivers, and which hosts keep their old receivers. */
+function describeNotifications(receivers: string, senders: readonly string[]): string[] {
+  const lacking = wantedSenders - senders.length;
+  const nextHosts = lacking === 1 ? 'host that you invite sends' : `${lacking} hosts that you invite send`;
+  const summary =
+    receivers === ''
+      ? 'Notifications: none. To get them, repeat this command with --notify.'
+      : `Notifications: ${receiverNames(receivers).join(', ')}.${lacking > 0 ? ` The next ${nextHosts} them.` : ''}`;
+  if (senders.length === 0) return [summary];
+  const flag = receivers === '' ? ' with --notify none' : '';
+  return [summary, `These senders keep their receivers until you invite them again${flag}: ${senders.join(', ')}.`];
 }

@@ -146,6 +146,15 @@ describe('the receivers of init', () => {
     expect(readFileSync(join(scratch, 'operator', 'network.json'), 'utf8')).not.toContain('secret');
   });
 
+  it('do not change on invited senders, and a repeated init says so', async () => {
+    const { operator } = await setUp();
+    expect((await operator('init', '--notify', mail)).stdout).toContain('The next 3 hosts that you invite');
+    for (const name of ['a', 'b', 'c']) await operator('invite', name);
+    const { stdout } = await operator('init', '--notify', 'https://ntfy.sh/secret');
+    expect(stdout).toContain('keep their receivers until you invite them again: a, b, c.');
+    expect(stdout).not.toContain('The next');
+  });
+
   it('give way to those of invite, and "none" removes them from the host', async () => {
     const { operator, host, admit } = await setUp();
     await operator('init', '--notify', mail);

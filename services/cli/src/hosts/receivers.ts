@@ -40,19 +40,23 @@ export function savedReceivers(folder: OperatorFolder): string {
   return asSettingValue(text);
 }
 
-/**
- * Returns the saved receivers if the host is a sender already or the network lacks senders, and otherwise undefined.
- * Revoked and expired hosts do not count as senders.
- */
+/** Returns the saved receivers if the host is a sender already or the network lacks senders, and otherwise undefined. */
 export function defaultReceivers(folder: OperatorFolder, name: string, nowMs: number): string | undefined {
   const receivers = savedReceivers(folder);
   if (receivers === '') return undefined;
+  const senders = invitedSenders(folder, nowMs);
+  return senders.length < wantedSenders || senders.includes(name) ? receivers : undefined;
+}
+
+/** Returns the names of the hosts whose newest invitation contains receivers, except revoked and expired hosts. */
+export function invitedSenders(folder: OperatorFolder, nowMs: number): string[] {
   const revokedKeys = new Set(folder.revocations().map(({ key }) => key));
   const newest = new Map(folder.invitations().map((invitation) => [invitation.name, invitation]));
-  const senders = [...newest.values()].filter(
-    ({ isSender = false, key, expiresAt }) => isSender && !revokedKeys.has(key) && Date.parse(expiresAt) > nowMs,
-  );
-  return senders.length < wantedSenders || senders.some((sender) => sender.name === name) ? receivers : undefined;
+  return [...newest.values()]
+    .filter(
+      ({ isSender = false, key, expiresAt }) => isSender && !revokedKeys.has(key) && Date.parse(expiresAt) > nowMs,
+    )
+    .map(({ name }) => name);
 }
 
 /** systemd would read quotes, backslashes and spaces in a value, so they are written as escapes of a URL. */
