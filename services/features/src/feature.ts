@@ -16,7 +16,10 @@ import type { RecordKind } from './record-kind.js';
 export type SettingTable = Readonly<Record<string, SettingDefinition<unknown>>>;
 
 export interface Feature<Table extends SettingTable = SettingTable> {
-  /** They join the settings of the node. Their values are logged as JSON, so a value must keep a secret in a closure. */
+  /**
+   * Settings that are added to the node's settings. Values are logged as JSON, so a value must hide a secret in a
+   * closure.
+   */
   readonly settings?: Table;
   /** Runs before the node connects to its peers. @throws FeatureStartError */
   start(context: FeatureContext<ValidSettingValues<Table>>): RunningFeature | Promise<RunningFeature>;
@@ -29,27 +32,42 @@ export interface FeatureContext<Settings = unknown> {
   readonly network: KnownNetwork;
   /** Whether somebody looks at this node, or the network is so small that every node publishes in full (PROTOCOL 8.1). */
   readonly isWatched: () => boolean;
-  /** Whether nobody looks and nothing happens. Periodic work should then be rare; an urgent record ends it (PROTOCOL 8.15). */
+  /**
+   * Whether the node is in idle mode, in which periodic work should be rare. An urgent record ends idle mode (PROTOCOL
+   * 8.15).
+   */
   readonly isQuiet: () => boolean;
   /** The present findings of all features. Do not call it from a finder. */
   readonly findings: () => readonly Finding[];
   /** Adds the present silences to findings that are no longer among `findings()`. */
   readonly withSilences: (findings: readonly Finding[]) => readonly Finding[];
-  /** Replaces the record of this kind that this node publishes. It goes out with the next sample, or at once if urgent. */
+  /** Replaces this node's record of this kind. The record is sent with the next sample, or at once if it is urgent. */
   readonly publish: <Value>(kind: RecordKind<Value>, value: Value, options?: { readonly isUrgent?: boolean }) => void;
   /** The members that have not announced a kind of record or a capability of the protocol, because they are too old. */
   readonly nodesWithout: (kindOrCapability: number | string) => readonly NodeId[];
-  /** The rule after the changes of the rules file; undefined if it is switched off. Call it at each use: the file is reloaded. */
+  /**
+   * Returns the rule in force, or undefined if it is switched off. Call this function at each use, since rules are
+   * reloaded.
+   */
   readonly rule: (name: string) => Rule | undefined;
-  /** The policy in force; null without one. It is the same object until it changes, so call it at each use. */
+  /**
+   * Returns the policy in force, or null. The object is replaced when the policy changes, so call this function at each
+   * use.
+   */
   readonly policy: () => PolicyInForce | null;
   /** What the features add to the text of a condition. */
   readonly explanations: (rule: string, metric: MetricDefinition) => readonly string[];
-  /** Makes every node forget these absent nodes: those that failed or left, and silent ones while this node is cut off. */
+  /**
+   * Makes every node forget these absent nodes. A node is absent if it has failed or left, or if it is silent while
+   * this node is cut off.
+   */
   readonly retire: (nodes: readonly NodeId[]) => void;
   /** Marks the farewell of this process as final, so that other nodes do not expect it back. It does not stop the node. */
   readonly retireSelf: () => void;
-  /** What a revoked node has signed, or a revoked key has asked for, must no longer count. Call it at each use. */
+  /**
+   * Whether a node or key is revoked, so that its signatures and requests must be ignored. The answer can change at any
+   * time.
+   */
   readonly isRevoked: (nodeOrKeyId: string) => boolean;
   /** Replaces the nodes and keys that the engine, the transport and the API reject. */
   readonly setRevoked: (revoked: RevokedIds) => void;
@@ -78,7 +96,7 @@ export interface OwnNode {
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** The validity of the present certificate, Unix time. */
   readonly certificate: () => { readonly notBeforeMs: number; readonly notAfterMs: number };
-  /** Returns who keeps the request for a new certificate waiting, or null. */
+  /** Returns the component that has not answered the request for a new certificate, or null. */
   readonly renewalObstacle?: () => 'cert-manager' | 'the API server' | null;
 }
 
@@ -95,7 +113,7 @@ export interface OwnMachine {
 export interface KnownNetwork {
   asOf(): AsOf;
   statuses(): NodeStatus[];
-  /** The length of `statuses()`, without its cost. */
+  /** Returns the length of `statuses()` without building the list. */
   nodeCount(): number;
   /** The current record of a node; undefined if it has published none since it started, or it is unreadable. */
   record<Value>(kind: RecordKind<Value>, node: NodeId): Value | undefined;
@@ -103,7 +121,9 @@ export interface KnownNetwork {
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void;
   /** Lets the API show the long history of this machine, which the node does not publish in a large network. */
   provideOwnLongHistory(read: (span: LongSpan) => LongRecap): void;
-  /** The last recap of the node that this one replaces, dated by the clock of this node; null if none is known. */
+  /**
+   * Returns the last recap of the node that this node replaces, with times on this node's clock; null if none is known.
+   */
   predecessor(): { readonly nodeId: NodeId; readonly recap: Recap } | null;
 }
 
@@ -111,13 +131,13 @@ export interface StoredFileOptions {
   /** The name of the file in the data directory. Its format is a promise to all later releases. */
   readonly name: string;
   readonly maxBytes: number;
-  /** What it holds, for the log, such as `history of this machine`. */
+  /** A description of the content for log messages, such as `history of this machine`. */
   readonly content: string;
 }
 
 /** Neither method rejects: errors are logged. */
 export interface StoredFile {
-  /** Null if there is no file. A file for which `parse` throws is renamed, so that nothing overwrites it. */
+  /** Resolves to null if there is no file. If `parse` throws, the file is renamed so that it is not overwritten. */
   read<T>(parse: (text: string) => T): Promise<T | null>;
   /** Replaces the content atomically. */
   write(text: string): Promise<void>;
@@ -134,7 +154,10 @@ export interface Reading {
   readonly sources?: readonly string[] | undefined;
   /** Names what is measured, if its attributes may change. A condition then continues under the new attributes. */
   readonly identity?: string | undefined;
-  /** Its subject exists, but has no value. The reading keeps a series that had one, and otherwise causes nothing. */
+  /**
+   * True if the subject exists but cannot be measured. Such a reading keeps an existing series, but starts no new
+   * series.
+   */
   readonly isUnmeasurable?: boolean;
 }
 
@@ -151,7 +174,10 @@ export const reviewStages = ['filter', 'merge', 'annotate', 'policy', 'silence']
 
 export type ReviewStage = (typeof reviewStages)[number];
 
-/** Every part is optional. An error in one, except in `stop` and `handlers`, is logged and becomes a finding; the node continues. */
+/**
+ * The hooks of a feature, all optional. If a hook other than `stop` or `handlers` throws, the error is logged and
+ * becomes a finding, and the node continues.
+ */
 export interface RunningFeature {
   readonly findings?: Finder;
   /** Changes the findings of all features, for example to replace several by their common cause. A pure function. */
@@ -160,17 +186,20 @@ export interface RunningFeature {
   readonly reviewStage?: ReviewStage;
   /** The routes of `apiRoutes` that this feature serves. */
   readonly handlers?: Partial<RouteHandlers>;
-  /** Called with each measurement of this machine. `isComplete`: the readings include the slow metrics. */
+  /** Called with each measurement of this machine. `isComplete` is true if the readings include the slow metrics. */
   readonly onReadings?: (readings: readonly Reading[], isComplete: boolean) => void;
-  /** Values that join the slow metrics of this machine: rules judge them, and the node publishes them. */
+  /**
+   * Returns values to add to the slow metrics of this machine. Rules evaluate these values, and the node publishes
+   * them.
+   */
   readonly readings?: () => readonly Reading[];
   /** Words that follow the text of a condition of this machine, after a semicolon, such as its cause. */
   readonly explainCondition?: (rule: string, metric: MetricDefinition) => string | undefined;
-  /** Answers `context.rule`. */
+  /** Implements `context.rule` for all features. */
   readonly rule?: FeatureContext['rule'];
-  /** Answers `context.policy`. */
+  /** Implements `context.policy` for all features. */
   readonly policy?: FeatureContext['policy'];
-  /** Answers `context.withSilences`. */
+  /** Implements `context.withSilences` for all features. */
   readonly withSilences?: FeatureContext['withSilences'];
   /** Called for every event of the engine, after the view has applied it. `views-compared` comes with each measurement. */
   readonly onEvent?: (event: EngineEvent, now: Now) => void;
@@ -178,7 +207,7 @@ export interface RunningFeature {
   readonly stop?: () => void | Promise<void>;
 }
 
-/** The node does not start, and shows the message to the operator. */
+/** Thrown by `start` to abort the node's startup. The node shows the message to the operator. */
 export class FeatureStartError extends Error {
   override readonly name = 'FeatureStartError';
 }

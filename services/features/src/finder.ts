@@ -1,4 +1,4 @@
-/** From what a node knows to what is wrong. Each feature words its own findings; this file completes and orders them. */
+/** Turns a node's view into findings. Each feature drafts its own findings; this file completes and sorts them. */
 import { type AsOf, distinctName, type Finding, type NodeStatus, printable, sortFindings } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { Phrases } from './cause.js';
@@ -14,7 +14,7 @@ export interface NetworkSnapshot {
 }
 
 export interface FinderView extends Required<NetworkSnapshot> {
-  /** Returns a name that is safe to show, and that differs from those of all other nodes. */
+  /** Returns a name for the node that is safe to show and unique in the network. */
   readonly nameOf: (node: NodeId) => string;
 }
 
@@ -25,7 +25,9 @@ export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text
   readonly subject: NodeId | (Finding['subject'] & { readonly name: string });
   /** By default the phrases in the table of causes. */
   readonly phrases?: Phrases;
-  /** By default the cause. It must differ between the findings of one node, and between all that are not about one node. */
+  /**
+   * Defaults to the cause. The id must be unique among the findings of one node, or among all findings without a node.
+   */
   readonly id?: string;
   /** ISO 8601, by the clock of the node whose view it is. */
   readonly since?: string | null | undefined;
@@ -34,7 +36,10 @@ export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text
   readonly isQuiet?: boolean;
 }
 
-/** A pure function. It runs about once a second, so its cost must be linear in the number of nodes. */
+/**
+ * Drafts findings from a view. A finder is pure and runs about once a second, so its cost must be linear in the node
+ * count.
+ */
 export type Finder = (view: FinderView) => readonly FindingDraft[];
 
 export function finderViewOf({ asOf, nodes, record = (): undefined => undefined }: NetworkSnapshot): FinderView {
@@ -44,7 +49,7 @@ export function finderViewOf({ asOf, nodes, record = (): undefined => undefined 
   return { asOf, nodes, record, nameOf };
 }
 
-/** Critical findings come first, then those that have lasted longest. */
+/** Runs the finders and sorts their findings: critical first, then oldest first. */
 export function runFinders(finders: readonly Finder[], view: FinderView): Finding[] {
   return sortFindings(finders.flatMap((find) => find(view)).map((draft) => completeFinding(draft, view)));
 }

@@ -155,7 +155,10 @@ function proberFindings(verdicts: readonly CheckVerdict[], { nameOf }: FinderVie
   ];
 }
 
-/** Returns the one node that runs the service: by `machine` of the check, by the host in the URL, or by the node's own record. */
+/**
+ * Returns the node that runs the service, found by the check's `machine`, the URL's host or a `hosted-checks` record.
+ * Returns undefined unless exactly one node matches.
+ */
 function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): NodeStatus | undefined {
   const host = (check.machine ?? check.target.host).toLowerCase();
   const isNamed = (given: string | undefined): boolean => {

@@ -35,7 +35,10 @@ export interface CheckVerdict {
   readonly isFaultOfProbers: boolean;
 }
 
-/** Probers publish their votes every minute. The rest is for lost records, and for the rare samples of a large network. */
+/**
+ * Maximum age of a vote. Probers publish every minute; the margin covers lost records and a large network's rare
+ * samples.
+ */
 export const maxVoteAgeMs = 300_000;
 /** A prober is blamed only if it fails to reach at least this many hosts that other probers reach. */
 const minUnreachedHosts = 3;
@@ -91,7 +94,7 @@ function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdic
     places.filter((place) => place.state === state).sort((a, b) => a.sinceMs - b.sinceMs);
   const failing = inState('down');
   const passing = inState('up');
-  // On each node, one failure is a fault, and the check is up only if all nodes pass.
+  // For a check with `each`, one failing node makes the check down, and the check is up only if all nodes pass.
   const votesForDown = check.isOnEachNode ? 1 : majorityOf(places);
   const votesForUp = check.isOnEachNode ? Math.max(1, places.length) : majorityOf(places);
   const certificates = places.flatMap(({ vote }) => vote?.certificate ?? []);

@@ -3,9 +3,9 @@ import { fieldOf, type SystemFiles } from './system-files.js';
 
 export interface Usage {
   readonly cpuSeconds: number;
-  /** Anonymous and shared memory: what the kernel cannot drop. */
+  /** Anonymous and shared memory, which the kernel cannot drop like the page cache. */
   readonly memoryBytes: number;
-  /** Read and written since the group exists. */
+  /** Bytes read and written since the group was created. */
   readonly ioBytes: number;
 }
 
@@ -16,9 +16,12 @@ export interface GroupUsage extends Usage {
 }
 
 export interface MemoryEvents {
-  /** Version 1 counts only the kills in groups that still exist. */
+  /** The number of OOM kills. Cgroup v1 counts only the kills in groups that still exist. */
   readonly kills: number;
-  /** Version 1 also counts when dropping the page cache was enough. */
+  /**
+   * How often the group reached its memory limit. Cgroup v1 also counts cases in which dropping the page cache was
+   * enough.
+   */
   readonly limitHits: number;
 }
 
@@ -28,10 +31,10 @@ export interface Cgroups {
   /** Whether `limitHits` proves that the limit caused a kill. */
   readonly isExact: boolean;
   usage(path: string): GroupUsage;
-  /** Null without a limit. */
+  /** Returns the group's memory limit, or null if the group has no limit. */
   limitBytes(path: string): number | null;
   memoryEvents(path: string): MemoryEvents;
-  /** The part of `memoryEvents` that also grows without kills, and is therefore read with each scan. */
+  /** Reads `limitHits` alone. In cgroup v1 this counter also grows without kills, so every scan reads it. */
   limitHits?(path: string): number;
 }
 
@@ -97,7 +100,9 @@ function limitOf(text: string): number | null {
   return bytes > 0 && bytes < maxLimitBytes ? bytes : null;
 }
 
-/** A sum over devices would count twice what passes through LVM, RAID or encryption. */
+/**
+ * Returns the bytes of the busiest device. A sum over devices would count I/O through LVM, RAID or encryption twice.
+ */
 function busiestDevice(text: string, readAndWritten: RegExp): number {
   return Math.max(0, ...[...text.matchAll(readAndWritten)].map(([, read, written]) => Number(read) + Number(written)));
 }

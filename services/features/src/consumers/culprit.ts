@@ -18,7 +18,7 @@ interface Counters {
 }
 
 const substantialShare = 0.2;
-/** From this share of stolen time on, the busiest service is a victim rather than the cause. */
+/** Above this share of stolen CPU time, the hypervisor is blamed instead of the busiest service. */
 const dominantStealShare = 1 / 3;
 const ticksPerSecond = 100;
 

@@ -6,7 +6,10 @@ import type { Reading } from '../feature.js';
 
 const intervalMs = 30_000;
 const timeoutMs = 10_000;
-/** Each becomes a condition, of which a node publishes 16. */
+/**
+ * Maximum number of failed units that are named. Each unit becomes a condition, and a node publishes only 16
+ * conditions.
+ */
 const maxUnits = 8;
 const toleratedFailures = 2;
 /** The words of systemctl when the socket of D-Bus does not exist. Version 253 and later say "system scope bus". */
@@ -31,7 +34,9 @@ export class FailedUnits {
     this.#list = list;
   }
 
-  /** The last answer; asks again in the background if that is old. */
+  /**
+   * Returns readings from the last answer of systemctl, and starts a new query in the background if that answer is old.
+   */
   readings(nowMs: number): Reading[] {
     if (nowMs - this.#askedAtMs >= intervalMs) void this.#ask(nowMs);
     const counts = this.#units.slice(0, maxUnits).map((unit): [string, number] => [unit, 1]);
@@ -56,7 +61,7 @@ export class FailedUnits {
       // The columns are unit, load state, active state, substate and description. Old versions print a bullet before them.
       const lines = (await this.#list()).matchAll(/^(?:[●*×] +)?(\S+) +\S+ +failed /gm);
       const failed = new Set([...lines].map(([, unit = '']) => unit));
-      // Those that are named keep their place, since a series that ends counts as resolved.
+      // Units that are already named keep their place, because a series that ends would count as resolved.
       this.#units = [...new Set([...this.#units.filter((unit) => failed.has(unit)), ...failed])];
       [this.#failures, this.#hasAnswered] = [0, true];
     } catch (error) {

@@ -1,4 +1,4 @@
-/** Names the consumer whose growth explains why the memory is running out. The largest consumer often is not that one. */
+/** Names the consumer whose growth explains why memory is running out. This is often not the largest consumer. */
 import { type Consumer, maxConsumers } from './record.js';
 
 interface Snapshot {
@@ -6,15 +6,18 @@ interface Snapshot {
   readonly consumers: readonly Consumer[];
 }
 
-/** A snapshot is kept for each further hundredth of the memory that is used. */
+/** A new snapshot is kept each time memory usage has grown by this share of the total memory. */
 const stepShare = 0.01;
-/** The present is compared with the last time at which this much less of the memory was used. */
+/** Growth is measured from the last snapshot whose usage was lower by at least this share of the total memory. */
 const lookBackShare = 0.08;
 /** The consumer must explain this share of the growth. */
 const minExplained = 0.5;
 
 export class MemoryGrowth {
-  /** In the order of time, and so of rising usage: a snapshot is dropped when the usage falls below it. */
+  /**
+   * Snapshots, oldest first. Usage rises along the list, because a snapshot is dropped when usage falls below its
+   * value.
+   */
   #snapshots: Snapshot[] = [];
   #newest: (Snapshot & { readonly totalBytes: number }) | null = null;
 
@@ -26,7 +29,7 @@ export class MemoryGrowth {
     if (usedBytes - lastBytes >= stepShare * totalBytes) this.#snapshots.push({ consumers, usedBytes });
   }
 
-  /** Such as `growing: shop.service`; undefined if no consumer explains the growth. */
+  /** Returns words such as `growing: shop.service`, or undefined if no consumer explains the growth. */
   describe(): string | undefined {
     const now = this.#newest;
     if (now === null) return undefined;

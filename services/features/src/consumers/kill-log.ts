@@ -1,4 +1,6 @@
-/** Turns kills for lack of memory into readings: those of the machine, and those at the limit of a workload. */
+/**
+ * Turns OOM kills into readings. Kills because the machine ran out are counted apart from kills at a workload's limit.
+ */
 import { formatMetric } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
@@ -10,7 +12,9 @@ interface TimedKill extends Kill<Victim> {
 }
 
 const maxKills = 1_024;
-/** Each becomes a condition, of which a node has few. */
+/**
+ * Maximum number of workloads that are named. Each workload becomes a condition, and a node publishes few conditions.
+ */
 const maxVictims = 4;
 const unknownVictim = 'a container or service';
 const machineKills: MetricDefinition = {
@@ -24,7 +28,7 @@ const machineKills: MetricDefinition = {
 export class KillLog {
   #machineKills = 0;
   #lastOfMachine: Kill<Victim> | null = null;
-  /** Newest last. */
+  /** The kills at a workload's memory limit, oldest first. */
   #atLimit: readonly TimedKill[] = [];
 
   add(kills: readonly Kill<Victim>[], atMs: number): void {
@@ -33,7 +37,7 @@ export class KillLog {
       else if (kill.victim?.isForeign !== true) this.#atLimit = [...this.#atLimit, { ...kill, atMs }].slice(-maxKills);
   }
 
-  /** Such as `killed: shop/postgres-0`, of the last time that the machine ran out. */
+  /** Names the victim of the last machine-wide OOM kill, such as `killed: shop/postgres-0`. */
   describeVictim(): string | undefined {
     const { victim, isCertain } = this.#lastOfMachine ?? {};
     return victim ? `${isCertain ? 'killed' : 'probably killed'}: ${victim.name}` : undefined;

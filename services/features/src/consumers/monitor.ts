@@ -1,4 +1,7 @@
-/** Decides when to scan, and words the result. It has no timer: each measurement of the machine drives it. */
+/**
+ * Decides when to scan the consumers, and describes the result. The machine's measurements drive it, so it has no
+ * timer.
+ */
 import type { Now } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.js';
@@ -10,14 +13,16 @@ import { Scanner } from './scanner.js';
 import { fieldOf, type SystemFiles } from './system-files.js';
 
 const scanIntervalMs = 30_000;
-/** A rate needs some time, and several conditions may begin at once. */
+/** Minimum time between two scans. A rate needs some time to be measured, and several conditions may begin at once. */
 const minIntervalMs = 2_000;
-/** A condition that was not explained for so long has ended. */
+/** A condition counts as ended if `explain` has not been called for its metric for this long. */
 const conditionGapMs = 120_000;
 /** Below this utilization, only a burst makes the machine run out of memory. */
 const plentyOfMemory = 0.8;
 
-/** By the name of a metric, so that the rules of users are explained too. */
+/**
+ * Maps metric names to resources. Matching by metric instead of by rule also explains the conditions of users' rules.
+ */
 const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
   [/^(?:system\.cpu\.(?:utilization|load_average)|starling\.pressure\.cpu)/, 'cpu'],
   [/^(?:system\.(?:memory|paging)|starling\.swap|starling\.pressure\.memory|starling\.memory\.\w*oom_kills)/, 'memory'],
@@ -26,7 +31,7 @@ const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
 
 export class ConsumerMonitor {
   readonly #files: SystemFiles;
-  /** Null if consumers are not measured: every kill then counts as one of the machine. */
+  /** Null if consumers are not measured. Every kill then counts as a machine-wide OOM kill. */
   readonly #scanner: Scanner | null;
   readonly #kills = new KillLog();
   readonly #explainedAtMs = new Map<string, number>();
@@ -40,7 +45,7 @@ export class ConsumerMonitor {
   #totalKills: number | undefined;
   /** The counters of stalled allocations, as text. */
   #stalls: string | undefined;
-  /** The highest since kills were last counted; undefined if it is unknown. */
+  /** The highest memory utilization since kills were last counted; undefined if it is unknown. */
   #peakUtilization: number | undefined;
   #utilization: number | undefined;
 
@@ -50,7 +55,7 @@ export class ConsumerMonitor {
     this.#scanner = isScanning ? new Scanner(files) : null;
   }
 
-  /** The same object until the next scan. */
+  /** The largest consumers. The getter returns the same object until the next scan. */
   get top(): TopConsumers | null {
     return this.#top;
   }
@@ -60,31 +65,34 @@ export class ConsumerMonitor {
     this.#utilization = value;
     this.#meter.onReadings(readings);
     if (value !== undefined) this.#peakUtilization = Math.max(this.#peakUtilization ?? 0, value);
-    // The second scan gives the first rates.
+    // The second scan comes early, because rates need two scans.
     const intervalMs = this.#scans === 1 ? minIntervalMs : scanIntervalMs;
     if (now.monotonicMs - this.#scannedAtMs >= intervalMs) this.#scan(now, this.#countKills());
   }
 
-  /** Kills at a limit are reported for `windowMs`. Empty on a system that does not count kills. */
+  /**
+   * Returns the OOM kill readings, or none if the kernel does not count kills. Kills at a limit are reported for
+   * `windowMs`.
+   */
   readings(now: Now, windowMs: number): Reading[] {
     const kills = this.#countKills();
     if (kills.count > 0) this.#scan(now, kills);
     return this.#totalKills === undefined ? [] : this.#kills.readings(now.monotonicMs - windowMs);
   }
 
-  /** Such as `most: shop/postgres-0, 11.0 GiB`, for a condition of this metric. */
+  /** Returns words for a condition of this metric, such as `most: shop/postgres-0, 11.0 GiB`. */
   explain(metric: string, now: Now): string | undefined {
     const [, resource] = resourcePatterns.find(([pattern]) => pattern.test(metric)) ?? [];
     if (resource === undefined) return undefined;
     const hasBegun = now.monotonicMs - (this.#explainedAtMs.get(metric) ?? -Infinity) > conditionGapMs;
     this.#explainedAtMs.set(metric, now.monotonicMs);
     if (hasBegun && now.monotonicMs - this.#scannedAtMs >= minIntervalMs) this.#scan(now, this.#countKills());
-    // After a kill, the largest of the survivors is no evidence.
+    // After an OOM kill, name the victim: the largest surviving consumer need not be the cause.
     if (metric.endsWith('oom_kills')) return this.#kills.describeVictim();
     return this.#top === null || this.#usage === null ? undefined : describeCulprit(resource, this.#top, this.#usage);
   }
 
-  /** Such as `growing: shop.service`, for the forecast of the memory. */
+  /** Returns words for the memory forecast, such as `growing: shop.service`. */
   explainGrowth(): string | undefined {
     return this.#growth.describe();
   }

@@ -1,4 +1,15 @@
-/** Names what uses this machine: in the texts of its conditions, and in a record while somebody watches it. */
+/**
+ * Names the pod, container, service or process behind a shortage of CPU, memory or disk I/O.
+ *
+ * Every 30 s, and when a condition begins, the node reads the usage of its control groups and of the processes outside
+ * them (scanner.ts). If one consumer explains a substantial part of the machine's usage, its name is appended to the
+ * text of the condition (culprit.ts):
+ *
+ *   db-1: 96 % of the memory is in use; most: shop/postgres-0, 11.0 GiB
+ *
+ * The feature also attributes OOM kills to workloads (oom-kills.ts) and reports failed systemd units (failed-units.ts).
+ * The lists of the largest consumers are published as a record only while the node is watched.
+ */
 import { existsSync } from 'node:fs';
 import type { Feature } from '../feature.js';
 import { FailedUnits, listFailedUnits, unmeasuredReading } from './failed-units.js';
@@ -7,7 +18,7 @@ import { consumersKind, type TopConsumers } from './record.js';
 import { consumerSettings as settings, publishesNames } from './setting.js';
 import { openSystemFiles } from './system-files.js';
 
-/** How long a kill at a limit is reported, unless the rule `out-of-memory` has a time. */
+/** How long a kill at a memory limit is reported if the rule `out-of-memory` is off or has no window. */
 const defaultKillSeconds = 3_600;
 const offReasons = {
   auto: 'the node runs in a container and sees only its own processes; mount /proc and /sys of the machine, and set STARLING_HOST_ROOT',

@@ -1,13 +1,15 @@
-/** Decides whom the kernel killed for lack of memory, and whether the machine or a limit ran out. */
+/**
+ * Decides which workload an OOM kill hit, and whether the machine ran out of memory or the workload reached its limit.
+ */
 import type { GroupUsage, MemoryEvents } from './cgroups.js';
 
-/** A workload between two scans. */
+/** What happened to one workload between two scans. */
 export interface KillEvidence extends MemoryEvents, Pick<GroupUsage, 'memoryBytes' | 'cacheBytes'> {
   readonly name: string;
   readonly limitBytes: number | null;
-  /** Its limit is the sum of those of several containers. */
+  /** True if several containers of the workload have their own memory limits. */
   readonly hasSeveralLimits: boolean;
-  /** Its group is gone, and the values are those of the last scan. */
+  /** True if the workload's control group is gone. The other values then come from the last scan that saw the group. */
   readonly hasEnded: boolean;
 }
 
@@ -19,18 +21,24 @@ export interface Kill<Victim extends KillEvidence = KillEvidence> {
   readonly isCertain: boolean;
 }
 
-/** The machine between two scans. */
+/** What happened to the whole machine between two scans. */
 export interface MachineKills {
   readonly count: number;
-  /** Every measurement showed plenty of memory left. A burst between two of them is not seen. */
+  /** True if every measurement showed plenty of free memory. A burst between two measurements goes unnoticed. */
   readonly hadMemoryLeft: boolean;
-  /** An allocation had to reclaim memory of the machine, as it must before the machine runs out. A limit does not cause that. */
+  /**
+   * True if an allocation had to reclaim memory machine-wide. Such a stall precedes every machine-wide OOM kill, but a
+   * workload's limit does not cause it.
+   */
   readonly hasStalled: boolean;
   /** The memory of the machine, or 0 if it is unknown. */
   readonly totalBytes: number;
 }
 
-/** The kernel drops the page cache of a group before it kills, so a group with more than this share of it had room. */
+/**
+ * The kernel drops a group's page cache before it kills, so a group whose cache exceeds this share of its limit had
+ * room.
+ */
 const maxCacheShare = 0.5;
 /** A group that ended above this share of its limit has probably reached it. */
 const nearLimitShare = 0.5;
@@ -39,7 +47,10 @@ const minVictimShare = 0.02;
 /** A group that ended below this share of its limit is not suspected of having reached the limit. */
 const minLimitShare = 0.1;
 
-/** The counts of `workloads` are the increases between the scans. `isExact` is that of `Cgroups`. */
+/**
+ * Attributes the machine's OOM kills to workloads. The counters in `workloads` are increases between two scans.
+ * `isExact` comes from `Cgroups.isExact`.
+ */
 export function attributeKills<Victim extends KillEvidence>(
   workloads: readonly Victim[],
   { count: total, hadMemoryLeft, hasStalled, totalBytes }: MachineKills,
@@ -55,7 +66,7 @@ export function attributeKills<Victim extends KillEvidence>(
     .map((victim) => ({ victim, count: victim.kills, isAtLimit: wasAtLimit(victim), isCertain: true }));
   const count = total - counted.reduce((sum, kill) => sum + kill.count, 0);
   if (count <= 0) return counted;
-  // The kill has removed the group that counted it, or the victim was in no workload.
+  // No group has counted the remaining kills: either the victim's group is gone, or the victim was in no workload.
   const others = workloads.filter(({ kills }) => kills === 0);
   const suspect = closestToLimit(others);
   const hasEvidence =
@@ -73,7 +84,7 @@ function closestToLimit<Victim extends KillEvidence>(workloads: readonly Victim[
   );
 }
 
-/** Whether it has hit its limit with little page cache to drop. */
+/** Returns true if the workload has hit its limit while it had little page cache to drop. */
 function isSqueezed(one: KillEvidence): boolean {
   return one.limitBytes !== null && one.limitHits > 0 && shareOf(one.cacheBytes, one) < maxCacheShare;
 }

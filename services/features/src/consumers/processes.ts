@@ -4,9 +4,9 @@ import { fieldOf, type SystemFiles } from './system-files.js';
 import { workloadInPath } from './workloads.js';
 
 export interface ProcessUsage extends Usage {
-  /** Differs between all processes since the boot. */
+  /** The process id and start time, which together are unique within one boot. */
   readonly key: string;
-  /** From the name of its program, of which the kernel keeps 15 bytes. */
+  /** `process <program>`. The kernel keeps only 15 bytes of a program's name. */
   readonly name: string;
 }
 
@@ -38,7 +38,7 @@ export function mainProgramOf(files: SystemFiles, groupDirectory: string): strin
 
 export class LooseProcesses {
   readonly #files: SystemFiles;
-  /** By process id, the name of its workload. Processes rarely change their group, so each is classified once. */
+  /** The workload name for each process id. Processes rarely change their group, so each process is classified once. */
   #workloads = new Map<string, string | typeof noWorkload | typeof kernelThread>();
 
   constructor(files: SystemFiles) {
@@ -75,7 +75,7 @@ export class LooseProcesses {
     return workloadInPath(path)?.name ?? noWorkload;
   }
 
-  /** Null for a thread of the kernel, and for a process that has ended. */
+  /** Returns null for a kernel thread, and for a process that has ended. */
   #usageOf(id: string): ProcessUsage | null {
     const [, program, rest = ''] = /^\d+ \((.*)\) (.*)/s.exec(this.#files.read(`/proc/${id}/stat`)) ?? [];
     const values = rest.split(' ');
@@ -86,9 +86,9 @@ export class LooseProcesses {
       key: `${id} ${field('startTicks')}`,
       name: `process ${program}`,
       cpuSeconds: (field('userTicks') + field('systemTicks')) / ticksPerSecond,
-      // Without shared memory, which every process that maps it would count again.
+      // Leave out shared memory, which would be counted again for every process that maps it.
       memoryBytes: fieldOf(status, 'RssAnon') * 1_024,
-      // Only its owner may read the I/O of a process.
+      // Process I/O is not measured, because only the owner of a process may read its counters.
       ioBytes: 0,
     };
   }

@@ -8,7 +8,7 @@ export type Resource = (typeof resources)[number];
 export interface Consumer {
   /** A pod as `namespace/name`, a systemd unit, a container or a process. */
   readonly name: string;
-  /** CPUs, bytes, or bytes per second. */
+  /** The usage: a number of CPUs, bytes of memory, or bytes of I/O per second. */
   readonly value: number;
 }
 
@@ -18,7 +18,7 @@ export type TopConsumers = { readonly measuredMs: number } & Readonly<Record<Res
 export const maxConsumers = 5;
 const maxNameBytes = 64;
 const maxTimeMs = 8.64e15;
-/** Steps on the wire for each unit. */
+/** Each value is multiplied by this factor and rounded to an integer for the wire. */
 const resolution: Readonly<Record<Resource, number>> = { cpu: 1_000, memory: 1, io: 1 };
 
 function encode(top: TopConsumers): Uint8Array {

@@ -12,7 +12,9 @@ export interface Victim extends KillEvidence {
 }
 
 export interface Scan {
-  /** CPU and I/O are the means since the previous scan, and empty in the first one. */
+  /**
+   * The largest consumers. CPU and I/O are means since the previous scan, so their lists are empty in the first scan.
+   */
   readonly top: Readonly<Record<Resource, readonly Consumer[]>>;
   readonly kills: readonly Kill<Victim>[];
 }
@@ -36,9 +38,9 @@ export class Scanner {
   readonly #cgroups: Cgroups;
   readonly #podNames: PodNames;
   readonly #processes: LooseProcesses;
-  /** By path. */
+  /** The groups of the previous scan, by path. */
   #groups: ReadonlyMap<string, Group> = new Map();
-  /** Groups and processes. */
+  /** The usage of groups and processes in the previous scan. */
   #usage: ReadonlyMap<string, NamedUsage> = new Map();
   #scannedAtMs: number | null = null;
 
@@ -92,7 +94,9 @@ export class Scanner {
     );
   }
 
-  /** Nobody recognizes a container by its id, so the name of its program is added. A name that was found stays. */
+  /**
+   * Appends the main program's name to a container id, which users would not recognize. A name that was found is kept.
+   */
   #nameOf({ path, name }: Workload, previous: Group | undefined): string {
     if (previous !== undefined && previous.name !== name) return previous.name;
     const program = name.startsWith('container ') ? mainProgramOf(this.#files, this.#cgroups.hierarchy + path) : null;
@@ -131,7 +135,7 @@ function increase(before: number | undefined, now: number): number {
   return before === undefined || now < before ? now : now - before;
 }
 
-/** Consumers of the same name count as one. */
+/** Returns the largest consumers. The usage of consumers with the same name is added up. */
 function topOf(usage: ReadonlyMap<string, NamedUsage>, measure: (one: NamedUsage, key: string) => number): Consumer[] {
   const byName = new Map<string, number>();
   for (const [key, one] of usage) byName.set(one.name, (byName.get(one.name) ?? 0) + measure(one, key));

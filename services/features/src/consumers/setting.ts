@@ -16,7 +16,7 @@ export function publishesNames(consumers: 'auto' | 'true' | 'false', root: strin
   return consumers === 'auto' ? root !== '' || !isInContainer() : consumers === 'true';
 }
 
-/** There the node sees the memory of the machine but only its own processes, and would blame itself. */
+/** In a container, the node sees the machine's memory but only its own processes, and would blame itself. */
 function isInContainer(): boolean {
   return 'KUBERNETES_SERVICE_HOST' in process.env || existsSync('/.dockerenv') || existsSync('/run/.containerenv');
 }

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
 
 export interface SystemFiles {
-  /** The first 16 KiB. */
+  /** Returns the first 16 KiB of a file. */
   read(path: string): string;
   list(path: string): readonly string[];
   listDirectories(path: string): readonly string[];

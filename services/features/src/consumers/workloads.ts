@@ -2,7 +2,7 @@
 import type { SystemFiles } from './system-files.js';
 
 export interface Workload {
-  /** Below the root of the hierarchy. No workload contains another. */
+  /** The group's path below the root of the hierarchy. Workloads are never nested. */
   readonly path: string;
   readonly name: string;
   readonly podUid?: string;
@@ -11,16 +11,19 @@ export interface Workload {
 const maxDepth = 8;
 const maxDirectories = 4_096;
 const shortIdDigits = 12;
-/** With the cgroup drivers `cgroupfs` and `systemd`. The uid of a static pod is a hash without hyphens. */
+/**
+ * Matches a pod's group under the cgroup drivers `cgroupfs` and `systemd`. A static pod's uid is a hash without
+ * hyphens.
+ */
 const podPattern = /(?:^|-)pod([0-9a-f]{8}(?:[-_]?[0-9a-f]{4}){3}[-_]?[0-9a-f]{12})(?:\.slice)?$/;
 const containerPattern = /^(?:(?:docker|libpod|crio|cri-containerd|nerdctl)-)?([0-9a-f]{64})(?:\.scope)?$/;
 const guestPattern = /^lxc\.payload\.(.+)$|^machine-(.+)\.scope$/;
 /** Proxmox names the groups of its containers and virtual machines by their numbers alone. */
 const proxmoxPattern = /(?:^|\/)(?:lxc\/(\d+)|qemu\.slice\/(\d+)\.scope)$/;
-/** The manager of a user is a service too, but it only contains the units of that user. */
+/** Matches systemd services, except `user@.service`, which only contains the units of one user. */
 const servicePattern = /^(?!user@).+\.service$/;
 
-/** Null for a group that only contains others, such as a slice, or that says nothing about its processes, such as a session. */
+/** Returns null for a group that is not a workload, such as a slice or a login session. */
 export function workloadOf(directory: string, parent = ''): Omit<Workload, 'path'> | null {
   const proxmoxGuest = proxmoxPattern.exec(`${parent}/${directory}`);
   if (proxmoxGuest !== null) return { name: `guest ${proxmoxGuest[1] ?? proxmoxGuest[2] ?? ''}` };
@@ -64,7 +67,7 @@ const containerLogs = '/var/log/containers';
 /** The names of pods by their uids, from the links to their logs, which the kubelet creates. The logs are not read. */
 export class PodNames {
   readonly #files: SystemFiles;
-  /** By the name of the link. */
+  /** Caches the pod of each log link, by link name. */
   #pods = new Map<string, readonly [uid: string, name: string] | null>();
 
   constructor(files: SystemFiles) {

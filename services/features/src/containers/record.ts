@@ -8,14 +8,14 @@ export interface ContainerProblem {
   readonly fault: (typeof containerFaults)[number];
   /** `namespace/pod`, followed by the name of the container in parentheses if that name is known. */
   readonly name: string;
-  /** Unix time. */
+  /** When the problem was first seen, Unix time. */
   readonly sinceMs: number;
 }
 
 export interface ContainersRecord {
   /** Whether the findings about the containers of this machine cause notifications. */
   readonly isNotifying: boolean;
-  /** Of each fault, the oldest problems come first. */
+  /** Within each fault, the oldest problems come first. */
   readonly problems: readonly ContainerProblem[];
 }
 

@@ -19,7 +19,7 @@ const recoveryMs = 7 * 60_000;
 
 export class RestartTracker {
   readonly #files: SystemFiles;
-  /** By pod uid and container. Null before the first scan. */
+  /** The restart history by pod uid and container name; null before the first scan. */
   #histories: ReadonlyMap<string, History> | null = null;
 
   constructor(files: SystemFiles) {
@@ -31,7 +31,7 @@ export class RestartTracker {
     const histories = new Map<string, History>();
     const looping: string[] = [];
     for (const [key, { name, restarts }] of this.#readContainers()) {
-      // The restarts that the first scan finds may be months old.
+      // Ignore the restarts that the first scan finds, because they may be months old.
       const before = this.#histories?.get(key) ?? { restarts: this.#histories ? 0 : restarts, restartedAtMs: [] };
       const added = Math.max(0, Math.min(loopRestarts, restarts - before.restarts));
       const restartedAtMs = [...before.restartedAtMs, ...Array<number>(added).fill(nowMs)].slice(-loopRestarts);
@@ -43,7 +43,9 @@ export class RestartTracker {
     return looping;
   }
 
-  /** The kubelet also keeps a link for the previous run of a container. */
+  /**
+   * Returns each container's highest restart number. The kubelet also keeps a link for the container's previous run.
+   */
   #readContainers(): ReadonlyMap<string, { readonly name: string; readonly restarts: number }> {
     const containers = new Map<string, { readonly name: string; readonly restarts: number }>();
     for (const link of this.#files.list(containerLogs)) {

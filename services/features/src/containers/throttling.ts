@@ -1,4 +1,4 @@
-/** Finds the pods that their CPU limit holds back most of the time. */
+/** Finds the pods that are throttled by their CPU limit most of the time. */
 import { fieldOf, type SystemFiles } from '../consumers/system-files.js';
 import { findWorkloads, PodNames } from '../consumers/workloads.js';
 
@@ -17,7 +17,7 @@ export class ThrottlingTracker {
   readonly #files: SystemFiles;
   readonly #podNames: PodNames;
   readonly #hierarchy: string;
-  /** By pod uid. */
+  /** The throttling state by pod uid. */
   #pods: ReadonlyMap<string, Throttling> = new Map();
   #scannedAtMs = 0;
 
@@ -30,7 +30,7 @@ export class ThrottlingTracker {
   /** Returns the names of the throttled pods. A pod enters and leaves the list after two scans that agree. */
   scan(nowMs: number): string[] {
     const names = this.#podNames.read();
-    // The share refers to all periods. The kernel's own ratio counts only busy periods, and would blame short bursts.
+    // Compare with all elapsed periods. The kernel's own ratio counts only busy periods, and would blame short bursts.
     const halfOfPeriods = (nowMs - this.#scannedAtMs) / periodMs / 2;
     const pods = new Map<string, Throttling>();
     for (const { path, podUid = '' } of findWorkloads(this.#files, this.#hierarchy)) {

@@ -1,29 +1,40 @@
-/** Decides when a node publishes its whole past, and when only the values since then (PROTOCOL 4.11). */
+/**
+ * Decides when a node publishes a recap (its whole history), and when an increment (the values since the last recap).
+ * See PROTOCOL 4.11.
+ */
 import { baseOf, type IncrementBase, incrementKind, makeIncrement, maxIncrementSteps } from './increment.js';
 import { recapDetailKind, recapDetailOf } from './recap-detail.js';
 import { encodeRecap, type Recap, recapKind, recapSteps } from './record.js';
 import type { FeatureContext } from '../feature.js';
 
-/** Bytes per second of one node, and of all together, at rest. */
+/** The history traffic budget in bytes per second: for one node, and for all nodes together. */
 const budget = { node: 14.5, network: 5_600 } as const;
 /** The part of the budget that recaps may use. */
 const recapShare = 0.4;
-/** These count intervals of 30 seconds. */
+/** The shortest and longest time between scheduled recaps, in steps of 30 seconds. */
 const recapPeriod = { min: 60, max: 2_400 } as const;
-/** With the wait for the next sample, the longest period stays within the 15 minutes of samples that readers keep. */
+/**
+ * The time between increments, in steps. The maximum, plus the wait for the next sample, stays within the 15 minutes of
+ * samples that readers keep.
+ */
 const incrementPeriod = { min: 2, max: 20 } as const;
-/** Between recaps that are not on schedule. After the start it is shorter, so that a young node has a past too. */
+/**
+ * Minimum number of steps between two recaps. The gap is shorter after a start, so that a new node soon has a history.
+ */
 const minRecapGap = 20;
-/** Every node stores every recap. In a larger network it has only the essential series, and less of the last hour. */
+/**
+ * Above this many nodes, a recap has only the essential series, because every node stores every recap. Above
+ * `withIncrements`, a scheduled recap also has less of the last hour.
+ */
 export const maxNodesForAllSeries = { withIncrements: 2_000, without: 500 } as const;
-/** The values of 30 seconds that remain then. Those of 5 minutes end up to 9 of them earlier. */
+/** How many 30-second values a shortened recap keeps. The 5-minute values end up to 9 steps before the recap's end. */
 const shortHour = 10;
-/** Of an increment, with its kind and length, and of each series in it beside its values. */
+/** Encoding overhead of an increment, including its kind and length, and of each series in the increment. */
 const overheadBytes = { increment: 21, series: 5 } as const;
 
 export interface PublisherOptions {
   readonly publish: FeatureContext['publish'];
-  /** From 0 to 1. It keeps nodes that start or fail together from publishing together. */
+  /** A per-node offset from 0 to 1, which keeps nodes that start or fail together from publishing together. */
   readonly phase: number;
   /** The room that the other records of this node leave for the detail of a recap; unlimited if absent. */
   readonly roomBytes?: (() => number) | undefined;
@@ -34,7 +45,7 @@ export interface PublisherInput {
   readonly step: number;
   /** The whole past, up to this step. */
   readonly recap: Recap;
-  /** The main metrics and those of conditions. */
+  /** The ids of the main metrics, and of the metrics that have had a condition. */
   readonly essential: ReadonlySet<string>;
   readonly nodeCount: number;
   /** Whether a member cannot read increments. */
@@ -46,7 +57,7 @@ interface LastRecap {
   readonly base: IncrementBase;
   readonly bytes: number;
   readonly incidents: string;
-  /** The part of a period after which the next one is due. */
+  /** The fraction of the period after which the next record is due. */
   readonly share: number;
 }
 
@@ -63,7 +74,7 @@ export class HistoryPublisher {
     this.#options = options;
   }
 
-  /** Call it once in each step. */
+  /** Publishes a recap or an increment if either is due. Call this method once per step. */
   update(input: PublisherInput): void {
     const { step, nodeCount, hasOldNodes } = input;
     const last = this.#last;
@@ -73,7 +84,8 @@ export class HistoryPublisher {
     const hasNewSeries = recap.series.some(({ metric }) => !last.base.metrics.includes(metric));
     const isOutdated = hasOldNodes || hasNewSeries || incidentsOf(recap) !== last.incidents;
     this.#outdatedAtStep = isOutdated ? Math.min(this.#outdatedAtStep, step) : Number.POSITIVE_INFINITY;
-    // When all nodes have the same reason, their recaps arrive within up to 10 minutes: 30 seconds for each 500 nodes.
+    // Stagger the recaps in case all nodes need one at once: over 30 seconds for each 500 nodes, and at most 10
+    // minutes.
     const delay = Math.floor(this.#options.phase * Math.min(nodeCount / 500, minRecapGap));
     const isScheduled = step >= last.step + last.share * periodOfRecap(last.bytes, nodeCount);
     if (step >= this.#earliestRecapStep && step >= this.#outdatedAtStep + delay) this.#publishRecap(step, recap, false);
@@ -128,7 +140,7 @@ function periodOfRecap(bytes: number, nodeCount: number): number {
   return clamp(bytes / (recapShare * budgetPerStep(nodeCount)), recapPeriod.min, recapPeriod.max);
 }
 
-/** How many values of each of its three resolutions a series can have in an increment of this size. */
+/** Returns how many values a series can have in each of `hour`, `day` and `dayMaxima`, in an increment of this size. */
 function valuesWithin(bytes: number, series: number): number {
   const bytesOfValues = (bytes - overheadBytes.increment) / Math.max(1, series) - overheadBytes.series;
   return Math.max(2, Math.floor(bytesOfValues / 3));

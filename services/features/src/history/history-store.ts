@@ -1,6 +1,6 @@
 /**
- * Keeps the past of this machine for the next start. To spare the disk, the whole past is written every 15 minutes, and in
- * between only what is new, into a second file of one block.
+ * Saves the history of this machine for the next start. To spare the disk, the whole history is written only every 15
+ * minutes. In between, the new values go into a second file of one disk block.
  */
 import { createHash } from 'node:crypto';
 import { Reader, Writer } from '@starling/gossip/format';
@@ -16,7 +16,7 @@ import {
 import { recapDetailKind, recapDetailOf, withDetail } from './recap-detail.js';
 import { decodeRecap, encodeRecap, type Incident, type Recap } from './record.js';
 
-/** In intervals of 30 seconds. After a crash, the node knows to the precision of `recent` when it ended. */
+/** How often each file is written, in steps of 30 seconds. After a crash, the last `recent` write dates the crash. */
 const savePeriod = { recent: 2, whole: 30 } as const;
 
 export interface HistoryFiles {
@@ -26,7 +26,7 @@ export interface HistoryFiles {
 
 interface RecentHistory {
   readonly increment: Increment;
-  /** All of them, not only the new ones. */
+  /** All incidents, including incidents that the whole-history file already has. */
   readonly incidents: readonly Incident[];
 }
 
@@ -40,7 +40,7 @@ export class HistoryStore {
     this.#files = files;
   }
 
-  /** Null if there is no past. Never rejects. */
+  /** Resolves to null if no history is saved. Never rejects. */
   async read(): Promise<Recap | null> {
     const [whole, recent] = await Promise.all([
       this.#files.whole.read(parseHistory),
@@ -51,7 +51,10 @@ export class HistoryStore {
     return continued === null ? whole : { ...continued, incidents: recent.incidents };
   }
 
-  /** Call it once in each step. `step` counts from 0 again when the past is replaced. */
+  /**
+   * Saves the history if a save is due. Call this method once per step. `step` restarts at 0 when the history is
+   * replaced.
+   */
   update(recap: Recap, step: number): void {
     const whole = this.#whole;
     if (whole === null || step <= this.#savedStep) return void this.write(recap, step);
@@ -80,7 +83,7 @@ export class HistoryStore {
   }
 }
 
-/** With a checksum, because the node signs again what it reads here. */
+/** Formats a payload with a checksum, so that the node never signs and publishes a damaged history. */
 export function serializeHistory(payload: Uint8Array): string {
   return `${checksumOf(payload)} ${Buffer.from(payload).toString('base64')}\n`;
 }

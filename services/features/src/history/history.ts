@@ -1,4 +1,4 @@
-/** Publishes the past of this machine, and keeps it in a file for the next start. */
+/** Records and publishes the history of this machine, and saves the history for the next start. */
 import { mainMetrics } from '@starling/contract';
 import { limits, type NodeId, type Now } from '@starling/gossip';
 import type { Recap } from './record.js';
@@ -14,9 +14,11 @@ import { chooseSeries, fullestFileSystems } from './series-choice.js';
 export interface HistoryOptions extends Pick<PublisherOptions, 'publish' | 'phase' | 'roomBytes'> {
   readonly files: HistoryFiles;
   readonly clock: { now(): Now };
-  /** The last recap of the node that this one replaces, dated by the clock of this node; null if none is known. */
+  /**
+   * Returns the last recap of the node that this node replaces, with times on this node's clock; null if none is known.
+   */
   readonly predecessor: () => Predecessor | null;
-  /** Of this node. */
+  /** The Starling version of this node. */
   readonly version: string;
   readonly nodeCount: () => number;
   /** The members that have not announced that they read increments. */
@@ -29,18 +31,21 @@ export interface Predecessor {
 }
 
 export interface History {
-  /** Call it with each reading. */
+  /** Records one measurement of this machine. */
   readonly record: (readings: readonly Reading[]) => void;
-  /** Call it whenever the conditions of this node change. */
+  /** Must be called whenever the conditions of this node change. */
   readonly onConditions: (conditions: readonly Condition[]) => void;
-  /** Saves once more. Never rejects. */
+  /** Saves the history a last time. Never rejects. */
   readonly close: () => Promise<void>;
 }
 
-/** After the start, a node learns within this time of the one that it replaces. Later, that one is forgotten. */
+/**
+ * How long after its start a node looks for the node that it replaces. After this time, the network has forgotten that
+ * node.
+ */
 const maxSearchMs = limits.retentionMs;
 
-/** Never rejects: without the file and a predecessor, the past begins now. */
+/** Opens the history. Never rejects: without a file or a predecessor, the history starts empty. */
 export async function openHistory(options: HistoryOptions): Promise<History> {
   const { clock, predecessor, version, publish, phase, roomBytes } = options;
   const store = new HistoryStore(options.files);
@@ -49,14 +54,17 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
   let recorder = new Recorder(mainMetrics, saved, start);
   let log = new IncidentLog(saved, version, start.wallMs);
   let publisher = new HistoryPublisher({ publish, phase, roomBytes });
-  /** The last step that publisher and store have seen. A restart supersedes the last recap, so a past goes out at once. */
+  /**
+   * The last step that the publisher and the store have seen. A restart supersedes the last recap, so -1 makes a saved
+   * history go out at once.
+   */
   let step = saved === null ? 0 : -1;
   let oldNodes = new Set<NodeId>();
   let hasOldNodes = false;
   let conditionIds: readonly string[] = [];
   let searchesUntilMs = saved === null ? start.monotonicMs + maxSearchMs : start.monotonicMs;
   let judged: readonly string[] = [];
-  /** The recorded series that a condition has judged since the start. */
+  /** The recorded series that have had a condition since the start. */
   let everJudged: readonly string[] = [];
   const selectSeries = (fileSystems: readonly string[]): void => {
     const chosen = chooseSeries({ judged, recorded: recorder.recorded, fileSystems });
@@ -71,7 +79,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     hasOldNodes,
   });
   const clockSteps = new ClockSteps(start);
-  /** Returns the time, after the incidents have followed any step of the clock. */
+  /** Returns the present time. If the clock was stepped, the incident times are moved first. */
   const readClock = (): Now => {
     const now = clock.now();
     const stepMs = clockSteps.take(now);
@@ -100,7 +108,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     record: (readings) => {
       const now = readClock();
       continuePredecessor(now);
-      // Only some readings have the file systems.
+      // Only some measurements include the file systems.
       const fileSystems = fullestFileSystems(readings);
       if (fileSystems.length > 0) selectSeries(fileSystems);
       recorder.update(readings, now);

@@ -9,17 +9,17 @@ const pauseMs = 10 * 60_000;
 
 export interface SavedIncidents {
   readonly incidents?: readonly Incident[];
-  /** When they were saved. */
+  /** When the incidents were saved, Unix time. */
   readonly endMs: number;
 }
 
 /** All times are Unix times, by the clock of this node. */
 export class IncidentLog {
   #incidents: readonly Incident[];
-  /** The times that earlier runs have dated. */
+  /** The timestamps that come from earlier runs of the node. A clock step does not move these timestamps. */
   readonly #savedTimesMs: ReadonlySet<number | null | undefined>;
 
-  /** @param saved null at the first start */
+  /** Restores the saved incidents and adds the downtime since they were saved. `saved` is null at the first start. */
   constructor(saved: SavedIncidents | null, version: string, nowMs: number) {
     const incidents = saved?.incidents ?? [];
     const sinceMs = saved?.endMs ?? nowMs;
@@ -33,18 +33,18 @@ export class IncidentLog {
     this.#incidents = [...before, { ...ended(stop, nowMs), text: version }];
   }
 
-  /** Oldest first. */
+  /** The incidents, oldest first. */
   get incidents(): readonly Incident[] {
     return this.#incidents;
   }
 
-  /** Call it whenever the conditions change. */
+  /** Opens and closes incidents. Call this method whenever the conditions change. */
   update(conditions: readonly Condition[], nowMs: number): void {
     const current = new Map(conditions.map((condition) => [condition.id, condition]));
     const updated = this.#incidents.map((incident) => {
       const condition = current.get(incident.id);
       if (condition === undefined) return ended(incident, nowMs);
-      // A condition that outlasted a restart has kept its beginning.
+      // A condition that outlasted a restart still has its original start time, and so continues its incident.
       const isOver = incident.untilMs !== null && incident.untilMs < Math.min(nowMs - pauseMs, condition.sinceMs);
       if (isOver) return incident;
       current.delete(incident.id);
@@ -69,7 +69,7 @@ export class IncidentLog {
     });
   }
 
-  /** The node stops regularly. */
+  /** Records a clean shutdown of the node. */
   stop(nowMs: number): void {
     this.update([], nowMs);
     this.#incidents = [...this.#incidents, { type: 'stopped', sinceMs: nowMs, untilMs: null, id: '', text: '' }];
@@ -77,6 +77,6 @@ export class IncidentLog {
 }
 
 function ended(incident: Incident, atMs: number): Incident {
-  // The clock may have been set back.
+  // The end must not precede the start, even if the clock was set back.
   return incident.untilMs === null ? { ...incident, untilMs: Math.max(incident.sinceMs, atMs) } : incident;
 }

@@ -8,13 +8,13 @@ import { maxOwnSteps, type Recap, type RecapSeries, recapSteps, type RecapValues
 export type IncrementSeries = Omit<RecapSeries, 'metric'>;
 
 export interface Increment {
-  /** The `endMs` of the recap that it continues. */
+  /** The `endMs` of the recap that this increment continues. */
   readonly recapEndMs: number;
-  /** By the wall clock of the node: milliseconds since 1970. */
+  /** The end of the increment, in Unix milliseconds by the node's clock. */
   readonly endMs: number;
   /** Intervals of 30 seconds since the end of the recap. */
   readonly steps: number;
-  /** In the order of the recap. */
+  /** The series, in the same order as in the recap. */
   readonly series: readonly IncrementSeries[];
 }
 
@@ -27,12 +27,15 @@ export interface IncrementBase {
 
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 export const maxIncrementSteps = recapSteps.day.max * ratio;
-/** Of each series. */
+/** Maximum number of values per series at each resolution. */
 const maxValuesOf = { hour: 90, day: 30 } as const;
 const maxTimeMs = 8.64e15;
 const maxByte = 254;
 const missingByte = 255;
-/** A shorter increment has no copies of flattened series: it covers a few minutes, or must be small in a large network. */
+/**
+ * An increment with fewer values carries no detail copies (recap-detail.ts), because it covers only a few minutes or
+ * must stay small in a large network.
+ */
 const minValuesForDetails = 8;
 
 export function baseOf({ endMs, lag, series }: Recap): IncrementBase {
@@ -44,7 +47,10 @@ function intervalsSince(lag: number, steps: number): { readonly hour: number; re
   return { hour: Math.min(steps, recapSteps.hour.max), day: Math.floor((lag + steps) / ratio) };
 }
 
-/** Divides intervals into groups that grow with their age. Returns how many intervals ago each begins, oldest first, then 0. */
+/**
+ * Divides intervals into groups, with older groups being larger. Returns how many intervals ago each group begins,
+ * oldest first, followed by 0.
+ */
 function groupEnds(intervals: number, groups: number): number[] {
   const ends: number[] = [];
   for (let i = groups; i > 0; i--) ends.push(Math.max(i, Math.ceil((intervals * i * i) / (groups * groups))));
@@ -55,7 +61,7 @@ function groupEnds(intervals: number, groups: number): number[] {
 const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 const maximum = (values: readonly number[]): number => Math.max(...values);
 
-/** The newest `intervals` of the values, as at most `maxValues`. */
+/** Reduces the newest `intervals` values to at most `maxValues` values, by combining each group. */
 function downsample(values: RecapValues, intervals: number, maxValues: number, combine: typeof mean): RecapValues {
   const ends = groupEnds(intervals, Math.min(intervals, maxValues)).map((ago) => Math.max(0, values.length - ago));
   return ends.slice(1).map((end, i) => {
@@ -64,7 +70,7 @@ function downsample(values: RecapValues, intervals: number, maxValues: number, c
   });
 }
 
-/** One value for each interval. */
+/** Reverses `downsample`: repeats each group's value, so that there is one value for each interval. */
 function expand(values: RecapValues, intervals: number): RecapValues {
   const ends = groupEnds(intervals, values.length);
   const expanded: (number | undefined)[] = [];
@@ -89,7 +95,7 @@ export function makeIncrement(base: IncrementBase, present: Recap, steps: number
   return { recapEndMs: base.endMs, endMs: present.endMs, steps, series };
 }
 
-/** Joins values when they are first read, like those of a decoded recap. */
+/** A recap series followed by its increment. The values are joined lazily, when they are first read. */
 class ContinuedSeries implements RecapSeries {
   readonly metric: string;
   readonly #older: RecapSeries;
@@ -141,7 +147,10 @@ export function continueRecap(recap: Recap, increment: Increment | null): Recap 
   };
 }
 
-/** Rounds each value to 1/126 of the range of its series, or finer. Copies of the series that this flattens follow. */
+/**
+ * Rounds each value to 1/126 of its series' range, or finer. Appends detail copies of series that this rounding
+ * flattens.
+ */
 function encodeIncrement({ recapEndMs, endMs, steps, series }: Increment): Uint8Array {
   const writer = new Writer().varint(recapEndMs).varint(endMs).varint(steps);
   writer.u8(series[0]?.hour.length ?? 0).u8(series[0]?.day.length ?? 0);
@@ -177,7 +186,8 @@ function decodeIncrement(payload: Uint8Array): Increment | null {
     series.push({ hour: read(hours), day: read(days), dayMaxima: read(days) });
   }
   if (reader.failed) return null;
-  // The copies are optional, so bytes that are no copies are ignored like any unknown field (PROTOCOL 4.13).
+  // The detail copies are optional, so trailing bytes that do not parse are ignored like an unknown field (PROTOCOL
+  // 4.13).
   const details = reader.remaining === 0 ? [] : readDetails(reader);
   for (const { index, ...copy } of reader.failed ? [] : details) {
     const original = series[index];

@@ -1,3 +1,13 @@
+/**
+ * Keeps the last day of a machine's main metrics, so that its charts survive the machine, without a database.
+ *
+ * Each node records an hour at a resolution of 30 seconds and a day at 5 minutes (recorder.ts), and a week of
+ * conditions and downtimes (incident-log.ts). It publishes all this as one signed record, the recap. Between two recaps
+ * it publishes only small increments, within a traffic budget (history-publisher.ts). The history is also saved to disk
+ * (history-store.ts), and a node without a file continues the recap of the node that it replaces.
+ *
+ * For example, if db-1 dies at night, a node that joins in the morning can still draw db-1's last hours.
+ */
 import { conditionsKind } from '../conditions/record.js';
 import type { Feature } from '../feature.js';
 import { roomForYieldingRecords } from '../record-room.js';
@@ -12,7 +22,7 @@ export const historyFeature: Feature = {
     const history = await openHistory({
       files: { whole: storage(historyFile), recent: storage(recentHistoryFile) },
       publish,
-      // The first byte of the id sets the time of republishing (PROTOCOL 8.8).
+      // Skip the first byte of the id, which already sets the time of republishing (PROTOCOL 8.8).
       phase: Number.parseInt(self.id.slice(2, 6), 16) / 0x1_0000,
       roomBytes: () => roomForYieldingRecords({ network, self }),
       clock,

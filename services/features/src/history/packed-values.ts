@@ -16,7 +16,7 @@ const zeroByte = 254;
 const missingByte = 255;
 /** The coarsest logarithmic step is 2^(1/8), which errs by at most 4.5 %. The finest holds a Unix time to the second. */
 const logExponents = { min: -32, max: -3 } as const;
-/** The size of the fields beside the values, at most. */
+/** Maximum size of the fields that precede the values. */
 export const packedOverheadBytes = 14;
 
 export function writeValues(writer: Writer, values: PackedValues): Writer {

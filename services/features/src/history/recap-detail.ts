@@ -28,7 +28,7 @@ const maxRelativeError = 0.05;
 /** An error below this size is invisible in the chart of a share or of seconds, however small the typical value is. */
 const minAbsoluteError = 0.000_5;
 
-/** Returns copies of the flattened series, those with the largest error first. `steps` is the resolution of the linear scale. */
+/** Returns copies of the flattened series, largest error first. `steps` is the number of steps of the linear scale. */
 export function detailsOf(series: readonly SeriesValues[], steps: number): SeriesDetail[] {
   return series
     .flatMap(({ hour, day, dayMaxima }, index) => {

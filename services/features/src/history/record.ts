@@ -12,7 +12,7 @@ import {
 } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
-/** Seconds between two values, and their greatest number: an hour in detail, and a day. */
+/** For each resolution, the seconds between two values and the maximum number of values. */
 export const recapSteps = { hour: { seconds: 30, max: 120 }, day: { seconds: 300, max: 288 } } as const;
 
 /** Oldest first; undefined where nothing was measured. */
@@ -23,7 +23,7 @@ export interface RecapSeries {
   readonly metric: string;
   /** Means of 30 seconds, up to `endMs`. */
   readonly hour: RecapValues;
-  /** Means and maxima of 5 minutes, up to `endMs` less `lag` times 30 seconds. Both have the same length. */
+  /** Means and maxima of 5 minutes, which end `lag` × 30 seconds before `endMs`. Both lists have the same length. */
   readonly day: RecapValues;
   readonly dayMaxima: RecapValues;
 }
@@ -35,25 +35,27 @@ export interface RecapPredecessor {
   readonly ownSteps: number;
 }
 
-/** Conditions by their severity, and times in which the node did not run: after a regular stop, or for another reason. */
+/**
+ * An incident is a condition (`warning`, `critical`), or a downtime after a clean stop (`stopped`) or a crash (`lost`).
+ */
 export const incidentTypes = ['warning', 'critical', 'stopped', 'lost'] as const;
 
 export interface Incident {
   readonly type: (typeof incidentTypes)[number];
   /** By the wall clock of the node: milliseconds since 1970. */
   readonly sinceMs: number;
-  /** Null while it lasts. */
+  /** The end of the incident; null while the incident lasts. */
   readonly untilMs: number | null;
-  /** Of the condition; empty for the other types. */
+  /** The condition's id; empty for a downtime. */
   readonly id: string;
-  /** Of the condition; otherwise the version of the node after its start. */
+  /** The condition's text. For a downtime, the version with which the node started again. */
   readonly text: string;
 }
 
 export interface Recap {
   /** By the wall clock of the node: milliseconds since 1970. */
   readonly endMs: number;
-  /** From 0 to 9. */
+  /** The number of 30-second intervals since the last 5-minute interval ended, from 0 to 9. */
   readonly lag: number;
   /** Absent if the node measured everything itself. */
   readonly predecessor?: RecapPredecessor;
@@ -67,16 +69,16 @@ export const maxMetricBytes = 256;
 const maxTimeMs = 8.64e15;
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 const maxLag = ratio - 1;
-/** Older values are no longer in a recap. */
+/** Maximum of `ownSteps`. After more steps, the recap no longer contains any value of the predecessor. */
 export const maxOwnSteps = recapSteps.day.max * ratio + maxLag;
-/** A value is one byte: from `low`, 0, to `high`, 254. */
+/** Each value is stored as one byte, where 0 stands for the series' `low` and 254 for its `high`. */
 const maxByte = 254;
 const missingByte = 255;
-/** Of an id or text, in UTF-8. */
+/** Maximum size of an incident's id or text, in bytes of UTF-8. */
 const maxTextBytes = 192;
-/** Of all incidents in a new record. */
+/** Maximum total size of the incidents in a record that this node writes. */
 const maxIncidentsBytes = 2_048;
-/** Of all series in a new record, so that it fits in a bundle with its incidents and a sample. */
+/** Maximum total size of the series in a new record, so that the record fits in a bundle together with a sample. */
 export const maxSeriesBytes = 12_400;
 
 /** The size of a series with a whole day. */
@@ -141,7 +143,7 @@ function readIncidents(reader: Reader): Incident[] {
   return incidents;
 }
 
-/** Null for invalid bytes. */
+/** Returns null for an invalid payload. */
 export function decodeRecap(payload: Uint8Array): Recap | null {
   const reader = new Reader(payload);
   const endMs = reader.varintUpTo(maxTimeMs);
@@ -172,8 +174,9 @@ export function decodeRecap(payload: Uint8Array): Recap | null {
 type Resolution = Exclude<keyof RecapSeries, 'metric'>;
 
 /**
- * Decodes values when they are first read: most readers of a recap need one series, or only the incidents. All instances share
- * their getters. V8 would put those of an object literal in the old generation, where they keep the values until a major collection.
+ * Decodes values when they are first read, since most readers of a recap need one series, or only the incidents. All
+ * instances share their getters: V8 would put an object literal's getters in the old generation, where they would keep
+ * the values alive until a major collection.
  */
 class LazySeries implements RecapSeries {
   static readonly #getters: PropertyDescriptorMap = Object.fromEntries(

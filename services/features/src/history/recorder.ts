@@ -10,11 +10,11 @@ import {
 } from './record.js';
 import type { Reading } from '../feature.js';
 
-/** Of one interval. */
+/** Accumulates the values of one interval. */
 interface Interval {
-  /** Of the values, each times its weight. */
+  /** Sum of the values, each multiplied by its weight. */
   sum: number;
-  /** Seconds that the values stand for, since a quiet node measures more rarely. */
+  /** Total seconds that the values cover. Values are weighted because a node in idle mode measures less often. */
   weight: number;
   max: number;
 }
@@ -25,7 +25,7 @@ interface Series {
   hour: Values;
   day: Values;
   dayMaxima: Values;
-  /** The intervals that have not ended yet. */
+  /** The open 30-second interval (`short`) and the open 5-minute interval (`long`). */
   short: Interval;
   long: Interval;
   /** When the newest value was measured. */
@@ -35,26 +35,28 @@ interface Series {
 }
 
 const stepMs = recapSteps.hour.seconds * 1_000;
-/** Short intervals in a long one. */
+/** The number of 30-second intervals in a 5-minute interval. */
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 
 const emptyInterval = (): Interval => ({ sum: 0, weight: 0, max: Number.NEGATIVE_INFINITY });
 
 export class Recorder {
   #metrics: ReadonlySet<string> = new Set();
-  /** Their names without attributes, because building the id of every reading takes longer. */
+  /**
+   * The names of the recorded metrics without attributes. Checking a name is cheaper than building each reading's id.
+   */
   #names: ReadonlySet<string> = new Set();
   readonly #series = new Map<string, Series>();
-  /** Monotonic clock, as is `#endMs`: the end of the newest complete short interval. */
+  /** The end of the newest complete 30-second interval, on the monotonic clock. */
   #endMs: number;
   /** Complete short intervals since the start of this process. */
   #steps = 0;
-  /** Short intervals since the last long one ended. */
+  /** The number of 30-second intervals since the last 5-minute interval ended. */
   #lag: number;
 
   #predecessor: RecapPredecessor | undefined;
 
-  /** @param recap the last one before a restart, or that of the node that this one replaces; null if there is none */
+  /** Continues `recap`, which is this node's recap from before a restart, its predecessor's recap, or null. */
   constructor(metrics: readonly string[], recap: Recap | null, now: Now) {
     this.select(metrics);
     this.#endMs = now.monotonicMs;
@@ -68,10 +70,10 @@ export class Recorder {
       const values = { hour: [...hour], day: [...day], dayMaxima: [...dayMaxima] };
       this.#series.set(metric, { ...values, short: emptyInterval(), long, total: null });
     }
-    // A clock that was set back gives no gap: the past stays in order.
+    // Insert a gap for the downtime. If the clock was set back, insert no gap, so that the values stay in order.
     const missed = Math.max(0, Math.floor((now.wallMs - recap.endMs) / stepMs));
     for (let i = 0; i < Math.min(missed, recapSteps.day.max * ratio); i++) this.#endStep();
-    // The time between the two nodes belongs to neither.
+    // The gap between the predecessor and this node does not count toward `ownSteps`.
     if (recap.predecessor?.ownSteps === 0) this.#predecessor = recap.predecessor;
   }
 
@@ -107,7 +109,7 @@ export class Recorder {
     }
   }
 
-  /** Up to the newest complete interval. */
+  /** Returns the history up to the end of the newest complete interval. */
   recap({ monotonicMs, wallMs }: Now, incidents: readonly Incident[]): Recap {
     const endMs = Math.max(0, Math.round(wallMs - (monotonicMs - this.#endMs)));
     const series: RecapSeries[] = [...this.#series].map(([metric, { hour, day, dayMaxima }]) => ({

@@ -4,25 +4,25 @@ import { limits, metricId } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { maxMetricBytes, maxSeriesBytes, seriesBytes } from './record.js';
 
-/** The other main metrics are about the process of the node. They give way to the series of a condition. */
+/** The main metrics without the metrics of the Starling process, which rank below the series of a condition. */
 const machineMetrics = mainMetrics.filter((id) => !id.startsWith('process.'));
 const contextMetrics = [
   'system.cpu.load_average.1m',
   'system.network.io{network.io.direction="receive"}',
   'system.network.io{network.io.direction="transmit"}',
 ];
-/** File systems, the root included. */
+/** Maximum number of file systems to choose, including the root file system. */
 const maxFileSystems = 5;
 
 export interface SeriesCandidates {
-  /** The metrics that the present conditions have judged. */
+  /** The ids of the series that have a condition at present. */
   readonly judged: readonly string[];
   /** The series that have values. They keep their place, so that the history outlasts a condition. */
   readonly recorded: readonly string[];
   readonly fileSystems: readonly string[];
 }
 
-/** Ids of metrics, the most important first. */
+/** Returns the ids of the series to record, most important first. */
 export function chooseSeries({ judged, recorded, fileSystems }: SeriesCandidates): string[] {
   const chosen: string[] = [];
   let bytes = 0;

@@ -4,7 +4,7 @@ import { causeOf, isAbsence } from '../causes.js';
 import { withText } from '../finder.js';
 import type { LoggedIncident } from './incident.js';
 
-/** The findings whose start has an event type of its own, by finding id. The view reports these to the stream itself. */
+/** Maps finding ids to the event types of their starts. The view sends events of these types to the stream itself. */
 const ownTypes: ReadonlyMap<string, TimelineEvent['type']> = new Map([
   ['missing', 'failed'],
   ['silent', 'suspect'],
@@ -24,7 +24,7 @@ export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
   const { finding, steps, startMs, lastMs, outcome } = incident;
   const { id, name, severity, subject } = finding;
   const type = startTypeOf(incident);
-  // A node is silent before it is missing, which is one problem.
+  // Omit a silent phase that turned into another finding, such as "missing", so that one problem has one start event.
   if (type === 'suspect' && outcome !== 'open' && outcome !== 'resolved') return [];
   // The event `recovered` without `conditions` means that the node is back.
   const isPresence = type === 'cut-off' || (type !== 'condition' && isAbsence(finding));

@@ -8,22 +8,27 @@ import { type IncidentStep, type LoggedIncident, withWorstOf } from './incident.
 import { outcomesIn } from './outcome.js';
 
 export const incidentLimits = {
-  /** Beyond this number, closed incidents are dropped: transient ones first, then those that ended first. */
+  /**
+   * Maximum number of closed incidents. Transient incidents are dropped first, then the incidents that ended earliest.
+   */
   maxClosed: 2_000,
   /** A full log drops a node's incidents beyond this number first, so that one noisy node cannot erase the others' past. */
   closedSharePerNode: 200,
   /** Maximum number of a node's incidents that stay open without a finding. Further incidents end with an unknown outcome. */
   maxHiddenPerNode: 100,
-  /** Further findings get an incident when others have closed. */
+  /** Maximum number of open incidents. Further findings get an incident only after other incidents have closed. */
   maxOpen: 5_000,
   maxSteps: 12,
   /** Minimum time between two steps of one severity. */
   stepIntervalMs: 30_000,
-  /** Open incidents are saved at least this often, so a crashed node saw them at most this much longer. */
+  /**
+   * Open incidents are saved at least this often. After a crash, an incident is assumed to have lasted up to this much
+   * longer.
+   */
   saveIntervalMs: 10 * 60_000,
 } as const;
 
-/** Two dates of one start differ by at most this time, because of rounding and the travel time of records. */
+/** Start times this close together are the same start. They differ through rounding and the travel time of records. */
 const sameStartMs = 5_000;
 /** A finding that starts this long after its incident was last seen is a new occurrence. */
 const newOccurrenceMs = 120_000;
@@ -46,7 +51,10 @@ export class FindingLog {
   /** The id of the newest incident of each finding key. */
   readonly #newestIds = new Map<string, string>();
   readonly #openIds = new Set<string>();
-  /** The incidents with times that this process has dated: both times, or only `lastMs`. */
+  /**
+   * The incidents whose times come from this process's clock: `startMs` and `lastMs` (`both`), or only `lastMs`
+   * (`last`).
+   */
   readonly #datedHere = new Map<string, 'both' | 'last'>();
 
   constructor(start: Now, conditionStartMs: ConditionStart) {
@@ -64,7 +72,10 @@ export class FindingLog {
     return this.#openIds.size;
   }
 
-  /** Adds the incidents of earlier runs. Those that were open end with an unknown outcome, unless their findings return. */
+  /**
+   * Adds the incidents of earlier runs. An incident that was open gets the outcome `unknown`, unless its finding
+   * returns.
+   */
   restore(saved: readonly LoggedIncident[]): void {
     for (const incident of [...saved].sort((a, b) => a.startMs - b.startMs)) {
       const { outcome, lastMs } = incident;
@@ -85,7 +96,7 @@ export class FindingLog {
     });
   }
 
-  /** Call it with each new list of findings, after `withFixedStarts`. */
+  /** Opens, updates and closes incidents. Call this method with each new list of findings, after `withFixedStarts`. */
   update(findings: readonly Finding[], view: Pick<FinderView, 'asOf' | 'nodes'>, { wallMs: nowMs }: Now): void {
     const vanishedIds = new Set(this.#openIds);
     const isStarting = nowMs - this.#runStartMs < startupMs;
@@ -149,7 +160,8 @@ export class FindingLog {
     const newest = this.#byId.get(this.#newestIds.get(finding.key) ?? '');
     if (newest === undefined || startMs <= newest.startMs + sameStartMs) return newest;
     if (newest.outcome === 'open' && finding.since === null) return newest;
-    // Conditions and absences keep their start over a restart of this node. Other findings begin anew then.
+    // Conditions and absences keep their start time when this node restarts. Other findings get a new start time, and
+    // may still belong to the old incident.
     const mayHaveLasted =
       newest.outcome === 'open' || (newest.outcome === 'unknown' && !finding.isCondition && !isAbsence(finding));
     return mayHaveLasted && startMs <= newest.lastMs + newOccurrenceMs ? newest : undefined;
@@ -166,7 +178,8 @@ export class FindingLog {
   }
 
   #continue(known: LoggedIncident, finding: Finding, nowMs: number): void {
-    // Fields that other features add stay when a newer finding lacks them. Silence and policy follow the present.
+    // Keep the fields that other features added, even if the newer finding lacks them. Only `silence` and `isQuiet`
+    // always come from the newer finding.
     const { silence: _silence, isQuiet: _isQuiet, ...kept } = known.finding;
     const incident: LoggedIncident = {
       ...known,

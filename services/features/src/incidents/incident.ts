@@ -22,11 +22,11 @@ export interface LoggedIncident extends Pick<IncidentInfo, 'id' | 'outcome' | 's
   readonly lastMs: number;
   /** The finding at its worst, with the newest values of the fields that other features add. */
   readonly finding: Finding;
-  /** Oldest first. */
+  /** The versions of the finding, oldest first. */
   readonly steps: readonly IncidentStep[];
 }
 
-/** Nodes date the start of one incident up to this far apart. */
+/** Different nodes may date the start of the same incident up to this far apart. */
 const idToleranceMs = 10 * 60_000;
 
 export function endOf({ outcome, lastMs }: LoggedIncident): number {

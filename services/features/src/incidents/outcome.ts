@@ -19,7 +19,8 @@ export function outcomesIn(
   return (vanished) => {
     const others = presentByNode.get(vanished.node) ?? [];
     if (others.some(({ cause }) => causeOf(cause).replaces?.includes(vanished.cause))) return 'replaced';
-    // A check on one node shares its cause with the checks that several nodes decide, but these never replace it.
+    // A finding that merged into a network-wide finding is replaced. Checks are exempt: a per-node check has the same
+    // cause as a shared check, but is never merged into it.
     const canBeMerged = vanished.subject.type !== 'network' && vanished.evidence['check'] === undefined;
     if (canBeMerged && causesOfNetwork.has(vanished.cause)) return 'replaced';
     const subjects = vanished.subject.nodes.map((id) => nodesById.get(id));
@@ -27,7 +28,7 @@ export function outcomesIn(
     if (subjects.length > 0 && (isAboutSingleNodes ? subjects.some(isRemoved) : subjects.every(isRemoved)))
       return 'removed';
     if (isViewIncomplete && vanished.node !== asOf.node) return 'open';
-    // A node that is absent cannot say whether its disk is still full.
+    // Keep the incidents of an absent node open, because that node cannot report whether the problem persists.
     if (isAboutSingleNodes && subjects.some((node) => node?.state !== 'alive')) {
       if (!isAbsence(vanished)) return 'open';
       return others.some(isAbsence) ? 'replaced' : 'removed';

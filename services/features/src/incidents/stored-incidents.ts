@@ -8,7 +8,10 @@ export function formatIncidents(incidents: readonly LoggedIncident[]): string {
   return `${JSON.stringify({ incidents })}\n`;
 }
 
-/** Checks only the fields that this release reads, so that a later release can add others. @throws Error if it is damaged */
+/**
+ * Checks only the fields that this release reads, so that a later release can add more. @throws Error if the file is
+ * damaged
+ */
 export function parseIncidents(text: string): readonly LoggedIncident[] {
   const { incidents } = JSON.parse(text) as { readonly incidents: readonly LoggedIncident[] };
   if (!incidents.every(isValid)) throw new Error('The file has an unknown format.');

@@ -23,9 +23,11 @@ export const longHistoryFile = {
 const hourMs = 3_600_000;
 /** The day in the recap covers the time since the last month record, and the month the time since the last year record. */
 const publishPeriodsMs: Readonly<Record<LongSpan, number>> = { month: 4 * hourMs, year: 7 * 24 * hourMs };
-/** The end of each interval of the month is also a time to save, so a power cut loses only a part of the newest interval. */
+/**
+ * Saves are aligned with the ends of the month's intervals, so a power cut loses only a part of the newest interval.
+ */
 const savePeriodMs = hourMs / 2;
-/** A network that hovers around the limit must not publish and withdraw its records again and again. */
+/** Maximum network size for sharing the long history. The two limits give hysteresis, so that sharing does not flap. */
 const maxNodes = { toBegin: 200, toContinue: 220 } as const;
 /** A node knows the size of the network this long after its start. */
 const settleMs = 60_000;
@@ -64,7 +66,7 @@ export class LongHistory {
     this.hadFile = saved !== null;
   }
 
-  /** Call it with each measurement. `custom` has the names of the custom metrics that the policy lists. */
+  /** Records one measurement. `custom` has the names of the custom metrics that the policy lists. */
   record(readings: readonly Reading[], custom: readonly string[]): void {
     const now = this.#options.clock.now();
     this.#recorder.selectCustom(custom);
@@ -73,10 +75,10 @@ export class LongHistory {
     if (Math.floor(now.wallMs / savePeriodMs) !== this.#savedPeriod) void this.save();
   }
 
-  /** Continues a record of the node that this one replaces. */
+  /** Continues a record of the node that this node replaces. */
   adopt(span: LongSpan, recap: LongRecap): void {
     this.#recorder.adopt(span, recap, this.#options.clock.now().wallMs);
-    // The predecessor's record shows that the network is small, and is forgotten soon.
+    // Share at once: the predecessor's record proves that the network is small, and that record will soon be forgotten.
     this.#isShared ||= recap.series.length > 0;
     this.#publishedPeriods.delete(span);
     void this.save();
@@ -87,7 +89,7 @@ export class LongHistory {
     return this.#recorder.recap(span, this.#options.clock.now().wallMs);
   }
 
-  /** Never rejects. */
+  /** Writes the history to its file. Never rejects. */
   save(): Promise<void> {
     this.#savedPeriod = Math.floor(this.#options.clock.now().wallMs / savePeriodMs);
     const payload = Buffer.concat([Uint8Array.of(Number(this.#isShared)), this.#recorder.encode()]);

@@ -93,7 +93,9 @@ export class LongRecorder {
     return reader.failed ? null : recorder;
   }
 
-  /** A new series gets a free place in its group, or the place of a series that has ended. It never displaces a live one. */
+  /**
+   * Admits a new series if its group has a free place, or a series that has ended. A live series is never displaced.
+   */
   #admit(id: string, nowMs: number): Series | null {
     if (encodeUtf8(id).length > maxMetricBytes) return null;
     const group = groupOf(id);

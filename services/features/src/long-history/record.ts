@@ -31,7 +31,7 @@ export const maxLongSeries = 64;
 export const maxLongRecapBytes = 13_500;
 const headerBytes = 16;
 const maxValues = longSpans.year.count;
-/** To make room for more series, this many neighbouring intervals become one. */
+/** The numbers of neighbouring intervals that may be merged into one, to make room for more series. */
 const mergeFactors = [1, 2, 3, 4, 6];
 const maxTimeMs = 8e15;
 

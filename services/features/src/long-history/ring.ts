@@ -1,6 +1,7 @@
 /**
- * One series at one resolution, as in RRDtool: a ring with a slot for each interval. A slot carries the number of its
- * interval, so a clock that is wrong for a while overwrites only the slots of that while, and never the whole past.
+ * One series at one resolution, as in RRDtool: a ring with a slot for each interval. Each slot stores its interval
+ * number, so a temporarily wrong clock overwrites only the slots that are written meanwhile, and never the whole
+ * history.
  */
 import type { Reader, Writer } from '@starling/gossip/format';
 import { readValues, type PackedValues, writeValues } from '../history/packed-values.js';
@@ -10,7 +11,7 @@ export class Ring {
   readonly #count: number;
   /** For each slot, how often the ring has been filled since 1970: the number of the interval, divided by `#count`. */
   readonly #laps: Uint16Array;
-  /** NaN where nothing was measured. */
+  /** The mean of each slot; NaN where nothing was measured. */
   readonly #means: Float32Array;
   readonly #maxima: Float32Array;
   /** The interval that is being measured. Each value in `sum` is multiplied by its seconds. */

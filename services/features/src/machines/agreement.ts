@@ -27,7 +27,7 @@ const clockToleranceMs = 60_000;
 export function agreeOnReports(members: readonly ScopeMember[], nowMs: number): AgreedReports {
   const elected = lowestIds(members.filter(({ node, record }) => node.state === 'alive' && record.isStarting !== true));
   const lastElected = elected[watcherCount - 1]?.node.id;
-  // The overdue reports of a watcher outlast that watcher until another node has taken over.
+  // A departed watcher's overdue reports keep counting until another node has had time to take over.
   const departed = members.filter(
     ({ node: { id, state, ageSeconds } }) =>
       state !== 'alive' && ageSeconds < handoverSeconds && (lastElected === undefined || id < lastElected),
@@ -60,7 +60,10 @@ function votesOf({ node, record }: ScopeMember, nowMs: number): ReadonlyMap<stri
   return new Map(valid.map((report) => [keyOf(report), report]));
 }
 
-/** The earliest start counts, since a watcher may have begun late. Users see only a reason that the quorum gives. */
+/**
+ * Merges the votes on one report. The earliest start wins, since a watcher may have begun late. A reason is shown only
+ * if a quorum of the votes gives that reason.
+ */
 function mergeVotes(votes: readonly [MachineReport, ...MachineReport[]], quorum: number): MachineReport {
   const plain = ({ reason }: MachineReport): string =>
     reason.endsWith(lastKnownMark) ? reason.slice(0, -lastKnownMark.length) : reason;

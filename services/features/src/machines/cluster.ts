@@ -2,9 +2,9 @@
 
 export interface ClusterMachine {
   readonly name: string;
-  /** An autoscaler or a cloud has announced its removal, or its Node is being deleted. */
+  /** True if an autoscaler or a cloud has announced the machine's removal, or its Node object is being deleted. */
   readonly isBeingRemoved: boolean;
-  /** Null if it is ready; otherwise the message of Kubernetes, which may be empty. */
+  /** Null if the machine is Ready; otherwise the message from Kubernetes, which may be empty. */
   readonly notReady: string | null;
   /** The conditions other than `Ready` whose status is known. */
   readonly conditions?: readonly { readonly type: string; readonly isTrue: boolean }[];
@@ -12,7 +12,7 @@ export interface ClusterMachine {
 
 export interface ClusterPod {
   readonly machine: string;
-  /** Why its node does not run, such as `waits: ImagePullBackOff`; null if the pod is ready. */
+  /** Why the pod's Starling node does not run, such as `waits: ImagePullBackOff`; null if the pod is ready. */
   readonly problem: string | null;
   readonly uid?: string;
   /** The containers have started, whether or not the pod is ready. */
@@ -21,15 +21,15 @@ export interface ClusterPod {
 
 export interface ClusterEviction {
   readonly machine: string;
-  /** `namespace/name`. */
+  /** The evicted pod, as `namespace/name`. */
   readonly pod: string;
-  /** Unix time. */
+  /** The time of the eviction, Unix time. */
   readonly atMs: number;
 }
 
 export interface ClusterSnapshot {
   readonly machines: readonly ClusterMachine[];
-  /** Those of the DaemonSet. */
+  /** The pods of Starling's DaemonSet. */
   readonly pods: readonly ClusterPod[];
   /** The number of machines on which the DaemonSet should have a pod. */
   readonly desiredPods: number;
@@ -44,7 +44,9 @@ export interface ClusterWatch {
 
 /** Methods reject if the API does not answer. */
 export interface Cluster {
-  /** The same for all pods of one DaemonSet, and different in another cluster. */
+  /**
+   * Identifies the DaemonSet. All its pods have the same scope, and pods in another Kubernetes cluster have another.
+   */
   readonly scope: string;
   /** Reads the DaemonSet. */
   open(): Promise<{ readonly desiredPods: number; watch(options?: { readonly evictions: boolean }): ClusterWatch }>;

@@ -1,4 +1,6 @@
-/** What Kubernetes knows about machines, as findings: planned removals are quiet, and faults are named. */
+/**
+ * Turns Kubernetes reports about machines into findings. Planned removals raise no finding, and faults get a reason.
+ */
 import { type Finding, type NodeStatus, printable } from '@starling/contract';
 import { isAbsence } from '../causes.js';
 import { type FinderView, type FindingDraft, withText } from '../finder.js';
@@ -6,12 +8,15 @@ import { nodeConditionFindings } from './condition-findings.js';
 import { unreachablePods } from './report.js';
 import { reportedMachines } from './reported-machines.js';
 
-/** A removal is stuck this long after its announcement while the node runs, and otherwise after its last record. */
+/**
+ * A removal counts as stuck after this time, counted from its announcement while the node runs, and otherwise from the
+ * node's last record.
+ */
 const maxRemovalSeconds = 1_800;
 
 export function machineFindings(view: FinderView): FindingDraft[] {
   const machines = reportedMachines(view);
-  // The absence of a known node has a finding of its own.
+  // Report only machines without any known node. The absence of a known node already has its own finding.
   const unmonitored = machines.filter(
     ({ state, isOverdue, nodes }) => isOverdue && state === 'no-node' && nodes.length === 0,
   );
@@ -29,7 +34,10 @@ export function machineFindings(view: FinderView): FindingDraft[] {
   ];
 }
 
-/** Drops the findings that a planned removal causes, and adds the reason to those about other absent nodes. */
+/**
+ * Drops the findings that a planned removal causes, and adds the reason from Kubernetes to findings about other absent
+ * nodes.
+ */
 export function reviewAbsences(findings: readonly Finding[], view: FinderView): readonly Finding[] {
   const machines = reportedMachines(view).filter(({ state }) => state === 'removed' || state === 'no-node');
   if (machines.length === 0) return findings;
@@ -44,10 +52,10 @@ export function reviewAbsences(findings: readonly Finding[], view: FinderView): 
   const isLast = view.nodes.every(({ id, state }) => id === view.asOf.node || state === 'left' || removed.has(id));
   return findings.flatMap((finding) => {
     const { id, subject, node } = finding;
-    // No removal explains a stolen key.
+    // Keep a shared-key finding, because a planned removal cannot explain a stolen key.
     if (id === 'key-shared') return finding;
     if (id === 'cut-off' && isLast) return [];
-    // Findings about the links of a machine end with it too; its own conditions hold as long as it runs.
+    // Drop the findings about a removed machine and its links. Keep its conditions, which are valid as long as it runs.
     const isOfRemoved = subject.nodes.length > 0 && subject.nodes.every((one) => removed.has(one));
     const isOfLink = subject.type === 'pair' && subject.nodes.some((one) => removed.has(one));
     if (isOfLink || (isOfRemoved && !finding.isCondition)) return [];

@@ -62,7 +62,10 @@ export class Inquiries {
     inquiry.isPending = false;
   }
 
-  /** A dead machine stays Ready for most of a minute. Only a renewal after the node fell silent proves that it runs. */
+  /**
+   * Checks the kubelet's lease. A dead machine stays Ready for most of a minute, so only a lease renewal after the node
+   * fell silent proves that the machine runs.
+   */
   async #askLease({ machine }: ClusterPod, inquiry: Inquiry, nowMs: number): Promise<void> {
     const renewal = await this.#cluster.leaseRenewal(machine);
     const { lease } = inquiry;

@@ -8,7 +8,10 @@ const kubeletDiskMetric = 'starling.kubernetes.disk.utilization';
 const mountpointAttribute = 'system.filesystem.mountpoint';
 /** These folders are on the file system with the longest mount point that contains them. */
 const usualFolders = ['/var/lib/kubelet/', '/var/lib/containerd/'];
-/** These count only as mount points: CRI-O, Docker, K3s and RKE2, Container-Optimized OS, and Bottlerocket. */
+/**
+ * These paths count only if they are mount points. They belong to CRI-O, Docker, K3s and RKE2, Container-Optimized OS,
+ * and Bottlerocket.
+ */
 const otherMountpoints = new Set([
   '/var/lib/containers',
   '/var/lib/docker',

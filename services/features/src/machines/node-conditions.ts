@@ -1,7 +1,7 @@
 /** Which conditions of a Node object are faults. Kubernetes does not say whether `True` is good or bad for a type. */
 import type { ClusterMachine } from './cluster.js';
 
-/** What follows for the pods of the machine, for the types of the kubelet and of network plugins. */
+/** The effect on the machine's pods, for the condition types that the kubelet and network plugins set. */
 export const conditionEffects: ReadonlyMap<string, string> = new Map([
   ['DiskPressure', 'the kubelet evicts pods to free disk space'],
   ['MemoryPressure', 'the kubelet evicts pods to free memory'],

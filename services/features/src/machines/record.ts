@@ -1,33 +1,36 @@
-/** Machines records (kind 30): what Kubernetes says about machines that are not simply well (PROTOCOL 4.17). */
+/**
+ * Machines records (kind 30): what Kubernetes says about machines that are unhealthy or being removed (PROTOCOL 4.17).
+ */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
 /**
- * - `removed`: on purpose, now or soon.
- * - `not-ready`: by Kubernetes, although its node runs.
- * - `no-node`: its node does not run.
- * - `condition`: its Node has a bad condition, whose type is the reason. A machine may have several such reports.
- * - `evicted`: its kubelet has evicted the pods that the reason names.
+ * - `removed`: the machine has been removed on purpose, or soon will be.
+ * - `not-ready`: Kubernetes reports NotReady, although the machine's Starling node runs.
+ * - `no-node`: no Starling node runs on the machine.
+ * - `condition`: the Node object has a bad condition, whose type is the reason. A machine may have several such
+ * reports.
+ * - `evicted`: the machine's kubelet has evicted the pods that the reason names.
  */
 const machineStates = ['removed', 'not-ready', 'no-node', 'condition', 'evicted'] as const;
 
 export interface MachineReport {
-  /** That of its Node object. */
+  /** The name of the machine's Node object. */
   readonly name: string;
   readonly state: (typeof machineStates)[number];
-  /** It has been in this state for longer than the grace time. */
+  /** True if the machine has been in this state for longer than the grace time. */
   readonly isOverdue: boolean;
-  /** Unix time. */
+  /** When the state began, Unix time. */
   readonly sinceMs: number;
   readonly reason: string;
 }
 
 export interface MachinesRecord {
-  /** Stands for one DaemonSet in one cluster. */
+  /** Identifies one DaemonSet in one Kubernetes cluster. */
   readonly scope: string;
   /** Empty unless the node watches the Kubernetes API. */
   readonly machines: readonly MachineReport[];
-  /** The node has just started and has not read the API yet, so its empty list contradicts nobody. */
+  /** True if the node has just started and has not read the API yet, so that its empty list is not a vote. */
   readonly isStarting?: true;
 }
 
@@ -39,7 +42,7 @@ export function keyOf({ name, state, reason }: Pick<MachineReport, 'name' | 'sta
 const max = { scopeBytes: 32, nameBytes: 253, reasonBytes: 120, timeMs: 8.64e15, machines: 255 } as const;
 const maxBytes = 6_000;
 
-/** How many of the first reports fit in a record, with room for a last one that counts the others. */
+/** Returns how many of the first reports fit in a record, leaving room for a final report that counts the rest. */
 export function countFitting(machines: readonly MachineReport[]): number {
   let free = maxBytes - 200;
   const first = machines.slice(0, max.machines - 1);

@@ -13,9 +13,9 @@ export interface ReportInput {
   readonly nodes: readonly LabelledNode[];
   /** Machines whose Node is known to be deleted. */
   readonly deleted: ReadonlySet<string>;
-  /** The earliest report of a problem says since when it has lasted. */
+  /** Earlier reports. The earliest report of a problem gives that problem's start time. */
   readonly previous: readonly MachineReport[];
-  /** By the name of the machine. */
+  /** The diagnoses by machine name. */
   readonly diagnoses: ReadonlyMap<string, Diagnosis>;
   readonly nowMs: number;
   readonly monotonicMs: number;
@@ -24,7 +24,7 @@ export interface ReportInput {
 
 type Problem = Pick<MachineReport, 'name' | 'state' | 'reason'>;
 
-/** A machine that runs needs no time to boot or to pull an image, so it gets this share of the grace time. */
+/** The share of the grace time that applies to a running machine, which needs no time to boot or to pull an image. */
 const runningShare = 0.2;
 /** How long an eviction is shown. Kubernetes keeps events for the same time. */
 const evictionMs = 3_600_000;
@@ -33,7 +33,7 @@ const noCertificate = 'its pod gets no certificate from cert-manager';
 const readyPod = 'Kubernetes reports its pod as ready';
 const noPod = 'the DaemonSet has created no pod; its events say why';
 
-/** The most important reports come first. */
+/** Returns a report for each problem of a machine, most important first. */
 export function reportMachines(input: ReportInput): MachineReport[] {
   const { nodes, deleted, previous, diagnoses, nowMs, monotonicMs, graceMs } = input;
   const running = machinesWithNode(nodes);
@@ -56,7 +56,8 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   const reports = problems.map((problem) => {
     const sinceMs = began.get(keyOf(problem)) ?? Math.round(nowMs);
     const isOverdue = isLate(problem, sinceMs);
-    // Kubernetes needs most of a minute to notice a dead machine.
+    // Do not say that the pod is ready until the report is overdue: Kubernetes needs most of a minute to notice a dead
+    // machine.
     return { ...problem, sinceMs, isOverdue, reason: problem.reason === readyPod && !isOverdue ? '' : problem.reason };
   });
   const rankOf = ({ name, state, isOverdue }: MachineReport): number => {
@@ -68,7 +69,7 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   return reports.sort((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1));
 }
 
-/** Those that fit in a record. A last report counts the overdue ones that do not. */
+/** Returns the reports that fit in a record, plus a final report that counts the omitted overdue reports. */
 export function selectReports(reports: readonly MachineReport[]): MachineReport[] {
   const count = countFitting(reports);
   const omitted = reports.slice(count).filter(({ state, isOverdue }) => isOverdue && state !== 'condition');
@@ -94,7 +95,7 @@ function problemsOf({ cluster, diagnoses }: ReportInput, running: ReadonlySet<st
   const { machines, pods, desiredPods } = cluster;
   const podsByMachine = new Map(pods.map((pod) => [pod.machine, pod]));
   const badConditions = badConditionsOf(machines);
-  // Otherwise only its pods show which machines the selectors and tolerations of the DaemonSet include.
+  // Unless the DaemonSet wants a pod on every machine, only its existing pods show which machines it selects.
   const isEverywhere = desiredPods >= machines.length;
   const problems = machines.flatMap((machine): Problem | Problem[] => {
     const { name, isBeingRemoved, notReady } = machine;

@@ -27,7 +27,8 @@ export function reportedMachines(view: FinderView): readonly ReportedMachine[] {
   const machines = [...membersByScope].flatMap(([scope, members]) => {
     const { reports, isConfirmed } = agreeOnReports(members, Date.parse(view.asOf.time));
     const scopeSize = members.filter(({ node }) => node.state === 'alive').length;
-    // Any member can claim a scope of its own. Outside that scope, a lone watcher speaks only for nodes that name the scope.
+    // Any member can claim a scope of its own. So a node in another scope accepts a lone watcher's reports only for
+    // nodes that publish the watcher's scope.
     const isTrusted = isConfirmed || scopeOf(view.asOf.node) === scope;
     return reports.flatMap((report) => {
       const nodes = ((nodesByMachine ??= groupByMachine(view.nodes)).get(report.name) ?? []).filter(({ id }) =>

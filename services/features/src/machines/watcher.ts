@@ -1,4 +1,7 @@
-/** Lets a few nodes of a DaemonSet watch the Kubernetes API for all, so that its load grows only linearly with the machines. */
+/**
+ * Lets a few nodes of a DaemonSet watch the Kubernetes API for all, so that the API load grows only linearly with the
+ * machines.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { NodeId } from '@starling/gossip';
 import type { FeatureContext } from '../feature.js';
@@ -16,15 +19,18 @@ export type WatcherContext = Pick<FeatureContext, 'publish' | 'retire' | 'clock'
 
 /** An elected node that cannot read the API counts as starting for this long. */
 const maxStartMs = 60_000;
-/** A node that sees less than this share of the DaemonSet does not watch: if gossip fails, every node would. */
+/**
+ * A node that sees less than this share of the DaemonSet does not watch. Otherwise, if gossip failed, every node would
+ * watch.
+ */
 const minVisibleShare = 1 / 8;
 const minIntervalMs = 2_000;
-/** The interval grows with the network, so that the cost of a node does not. */
+/** The interval between rounds grows with the network, so that each node's CPU cost stays constant. */
 const intervalMsPerNode = { watching: 2, idle: 20 } as const;
 const reopenMs = 30_000;
 /** How long reports are kept without the API. It is limited because the outage may affect only this node. */
 const maxOutageMs = 1_800_000;
-/** Requests for single Nodes in one round. */
+/** Maximum number of requests for single Node objects in one round. */
 const maxLookups = 16;
 
 export class MachineWatcher {
@@ -53,11 +59,11 @@ export class MachineWatcher {
     this.#context = context;
     this.#cluster = cluster;
     this.#graceMs = graceMs;
-    // A node that has just started knows no others yet.
+    // Delay the first round, because a node that has just started knows no other nodes yet.
     this.#dueMs = context.clock.now().monotonicMs + 2 * minIntervalMs;
   }
 
-  /** Call it with each measurement. Never rejects. */
+  /** Runs a round if one is due. Call this method with each measurement. Never rejects. */
   async update(): Promise<void> {
     if (this.#published === null) this.#publish([]);
     if (this.#isBusy || this.#context.clock.now().monotonicMs < this.#dueMs) return;
@@ -122,10 +128,10 @@ export class MachineWatcher {
     this.#publish(this.#reports);
   }
 
-  /** The overdue reports, which an outage of the API must not resolve. */
+  /** Returns the overdue reports from before an API outage, so that the outage does not resolve them. */
   #lastKnown(): MachineReport[] {
     if (this.#context.clock.now().monotonicMs - this.#answeredAtMs >= maxOutageMs) return [];
-    // The reason of a condition is its type, which identifies the report.
+    // Do not mark the reason of a condition, because that reason is the condition's type and identifies the report.
     return this.#reports
       .filter(({ isOverdue }) => isOverdue)
       .map((report) => (report.state === 'condition' ? report : { ...report, reason: report.reason + lastKnownMark }));
@@ -146,7 +152,10 @@ export class MachineWatcher {
     [this.#watch, this.#reports] = [null, []];
   }
 
-  /** The copy of the Nodes may be out of date without any error, so the API must confirm that a Node is gone. */
+  /**
+   * Retires the absent nodes of deleted machines. The cached Node list may be silently outdated, so the API must
+   * confirm each deletion.
+   */
   async #retireDeleted({ machines }: ClusterSnapshot, nodes: readonly LabelledNode[]): Promise<void> {
     const existing = new Set(machines.map(({ name }) => name));
     const machineOf = ({ labels }: LabelledNode): string => labels['machine'] ?? '';

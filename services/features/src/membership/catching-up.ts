@@ -17,7 +17,9 @@ export function catchingUpFindings({ asOf, nodes }: FinderView): FindingDraft[] 
   ];
 }
 
-/** A node may look absent only because its newer records have not arrived yet. */
+/**
+ * Drops the findings about absent nodes while catching up, because their newer records may just not have arrived yet.
+ */
 export function withoutAbsencesWhileCatchingUp(
   findings: readonly Finding[],
   { asOf, nodes }: FinderView,

@@ -1,19 +1,18 @@
-/** What one node notices of the others: that they are absent, have a wrong clock, share a key or cannot be read. */
+/** Findings about nodes that are absent, have a wrong clock, share a key, or publish unreadable records. */
 import { formatSpan, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 
 type Details = Pick<FindingDraft, 'severity' | 'text' | 'id' | 'since' | 'evidence' | 'isQuiet'>;
 
 const maxNames = 3;
-/** Between the last records of nodes that one partition may have cut off. */
+/** Nodes whose last records are at most this far apart may have been cut off by the same partition. */
 const lostTogetherMs = 10_000;
 
-/** Longer than a reboot. */
+/** By default, a cleanly stopped node is reported after this time, which is longer than a reboot. */
 export const defaultShutdownGraceMs = 300_000;
 
 export const shutdownText = 'shut down and has not returned';
 
-/** @param refusal why the last connections of this node were rejected; null if they were not */
 export function membershipFindings(
   view: FinderView,
   shutdownGraceMs = defaultShutdownGraceMs,
@@ -59,12 +58,12 @@ function findingsOfNode(node: NodeStatus, missingText: string, { asOf, nameOf }:
   const findings: FindingDraft[] = [];
   const add = (cause: string, details: Details): void => void findings.push(draftOf(id, cause, details));
   const lastRecord = { incarnation: node.incarnation, sequence: node.sequence };
-  // Whatever the reason, the key is the same, so that nodes which know different reasons agree on one message.
+  // Use one id for every reason of an absence, so that nodes which know different reasons still send one notification.
   const missing = { id: 'missing', severity: 'critical', since: missingSince, evidence: lastRecord } as const;
   if (node.stopReason === 'certificate-expired')
     add('certificate-expired', { ...missing, text: 'missing because its certificate expired' });
   else if (state === 'failed') add('missing', { ...missing, text: missingText });
-  // A node that is only late is not worth a message: it is missing soon, or back.
+  // A late node causes no notification: it will soon be either missing or back.
   if (state === 'suspect')
     add('silent', {
       severity: 'warning',
@@ -73,7 +72,7 @@ function findingsOfNode(node: NodeStatus, missingText: string, { asOf, nameOf }:
       isQuiet: true,
     });
   if (isKeyShared) add('key-shared', { severity: 'critical', text: 'two processes use its key: stop one of them' });
-  // What a node published before it failed is no longer true.
+  // The remaining findings rely on the node's records, which may be outdated unless the node is alive.
   if (state !== 'alive') return findings;
   if (clockOffsetSeconds !== 0) {
     const offset = `${Math.abs(clockOffsetSeconds)} s ${clockOffsetSeconds > 0 ? 'ahead of' : 'behind'}`;
@@ -88,7 +87,10 @@ function findingsOfNode(node: NodeStatus, missingText: string, { asOf, nameOf }:
   return findings;
 }
 
-/** The missing nodes whose last records are about as old as those of another one. From one side, a partition looks like that. */
+/**
+ * Returns the missing nodes that fell silent at about the same time as another missing node, which suggests a
+ * partition.
+ */
 function findLostTogether(nodes: readonly NodeStatus[]): ReadonlySet<string> {
   const missing = nodes
     .flatMap(({ id, stopReason, missingSince }) =>
@@ -105,7 +107,7 @@ function findLostTogether(nodes: readonly NodeStatus[]): ReadonlySet<string> {
   );
 }
 
-/** Whom a node without any connection has lost. Other nodes may have been missing before. */
+/** Names the nodes that a cut-off node has lost, leaving out nodes that were already missing. */
 function cutOffText({ asOf, nodes, nameOf }: FinderView): string {
   const others = nodes.filter(({ id, state }) => id !== asOf.node && state !== 'left');
   const lost = others.filter(({ state }) => state !== 'failed');

@@ -67,8 +67,8 @@ export function flappingFindings({ asOf, nodes, record }: FinderView): FindingDr
 }
 
 /**
- * Hides the symptoms of a flapping connection that the table of causes does not replace: the findings about a pair of nodes,
- * and the own `cut-off`, during which the finding about the flapping is non-alerting.
+ * Hides the symptoms of a flapping connection that `replaces` in the table of causes misses: findings about a pair of
+ * nodes, and this node's `cut-off`, during which the flapping finding is non-alerting.
  */
 export function withoutFlappingSymptoms(findings: readonly Finding[]): readonly Finding[] {
   const flapping = new Set(findings.flatMap(({ cause, node }) => (cause === 'connection-flapping' ? node : [])));

@@ -10,7 +10,7 @@ interface Outage {
   endedAtMs: number | null;
 }
 
-/** Connections that a single fault ends time out within this time of each other. */
+/** Connections that are ended by the same fault time out within this time of each other. */
 const lostTogetherMs = 10_000;
 
 export class OutageCounter {
@@ -18,7 +18,7 @@ export class OutageCounter {
   readonly #connections = new Set<number>();
   /** The peers that disconnected last, with the time on the monotonic clock. */
   #lost: readonly { readonly peer: NodeId; readonly atMs: number }[] = [];
-  /** The present outage, or the last one until a record of a former peer confirms it. */
+  /** The present outage, or an ended outage that a record of a former peer has not confirmed yet. */
   #outage: Outage | null = null;
   #outages = noOutages;
   #lastEndMs = 0;
@@ -52,7 +52,9 @@ export class OutageCounter {
     this.#outage = { since: now, incarnations, endedAtMs: null };
   }
 
-  /** The outage counts if a former peer published during or after it without a restart. Otherwise the peers were down. */
+  /**
+   * Counts the outage if a former peer has published since it began, without a restart. Otherwise the peers were down.
+   */
   #confirm({ origin, bundle, ageMs }: Extract<EngineEvent, { type: 'bundle-merged' }>, nowMs: number): Outages | null {
     const outage = this.#outage;
     if (outage === null || outage.endedAtMs === null) return null;

@@ -1,6 +1,9 @@
 /** Says why a node has no peers, from the reasons with which its connections were closed (PROTOCOL 7.3). */
 
-/** The other side chooses the words of a reason, so a reason only selects one of these sentences. */
+/**
+ * The remote side chooses the text of a close reason, so that text is never shown. It only selects one of these
+ * sentences.
+ */
 const refusals: readonly (readonly [RegExp, string])[] = [
   [
     /^closed by the other side: its certificate belongs to another node/,

@@ -1,9 +1,9 @@
-/** What refused records mean and what to do about them: docs/PROTOCOL.md section 5, docs/alerts.md. */
+/** What each reason for rejecting a record means, and what to do: docs/PROTOCOL.md section 5, docs/alerts.md. */
 import type { RejectionReason } from '@starling/gossip/format';
 import type { FindingDraft } from '../finder.js';
 
 export interface RejectionAdvice {
-  /** True when it never happens in a healthy network: then it stays listed however long ago it was. */
+  /** True if this rejection never happens in a healthy network, so that it stays listed however old it is. */
   readonly lasting: boolean;
   /** What is wrong with the records, and the next step. */
   readonly text: string;
@@ -15,7 +15,7 @@ const transient = (text: string): RejectionAdvice => ({ lasting: false, text });
 const stopPeer = 'A peer is faulty or compromised: find it in the log of this node and stop it';
 const seeEvents = 'The timeline names the node';
 
-/** Null for refusals that are a normal part of gossip. */
+/** The advice for each reason; null for rejections that are a normal part of gossip. */
 const adviceByReason: Readonly<Record<RejectionReason, RejectionAdvice | null>> = {
   oversized: lasting(`record too large. ${stopPeer}`),
   malformed: lasting(`malformed record. ${stopPeer}`),
@@ -72,27 +72,30 @@ const adviceByReason: Readonly<Record<RejectionReason, RejectionAdvice | null>> 
 
 const byReason: ReadonlyMap<string, RejectionAdvice | null> = new Map(Object.entries(adviceByReason));
 
-/** Null when no action is needed. A newer node may report reasons that this page does not know. */
+/** Returns null if no action is needed. A newer node may report reasons that this release does not know. */
 export function rejectionAdvice(reason: string): RejectionAdvice | null {
   const advice = byReason.get(reason);
   return advice === undefined ? transient('unknown reason. Reload the page to get its current version') : advice;
 }
 
-/** Rejections for one reason, none of them more than `rejectionMemoryMs` after the one before. */
+/** A series of rejections for one reason, each at most `rejectionMemoryMs` after the previous rejection. */
 export interface RejectionSeries {
   readonly reason: RejectionReason;
   readonly count: number;
-  /** Unix time of the first one. */
+  /** Unix time of the first rejection. */
   readonly sinceMs: number;
 }
 
-/** A finding about rejected records lasts this long after the last one. */
+/** A finding about rejected records lasts this long after the last rejection. */
 export const rejectionMemoryMs = 10 * 60_000;
 
-/** The finding `key-shared` covers these. */
+/** These reasons get no finding of their own, because the finding `key-shared` covers them. */
 const sharedKeyReasons: ReadonlySet<RejectionReason> = new Set<RejectionReason>(['equivocation', 'own-identity']);
 
-/** Only the rejecting node knows of these findings, so they are quiet: every sender would notify people of its own. */
+/**
+ * The findings are non-alerting: only the rejecting node knows them, so senders could not deduplicate their
+ * notifications.
+ */
 export function rejectionFindings(self: string, series: readonly RejectionSeries[]): FindingDraft[] {
   return series.flatMap(({ reason, count, sinceMs }) => {
     const advice = rejectionAdvice(reason);

@@ -1,4 +1,4 @@
-/** Measures whether other nodes that run have the name of this node. The rule `name-shared` reports them. */
+/** Measures whether other running nodes have the same name as this node. The rule `name-shared` reports them. */
 import type { NodeStatus } from '@starling/contract';
 import type { Reading } from '../feature.js';
 

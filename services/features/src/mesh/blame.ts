@@ -1,6 +1,7 @@
 /**
- * From the bad links that nodes report to the fewest places that explain them, by counting. Every node reaches the same
- * verdicts from the same records, and one witness never convicts another node.
+ * Locates network faults: finds the fewest places (nodes, pairs, zones) that explain the bad links that nodes report.
+ * Every node reaches the same verdicts from the same records. A node is blamed only if at least two peers report it, or
+ * if its own reports point to it.
  */
 import type { NodeId } from '@starling/gossip/format';
 import { type Fault, faults, type LinkFault, linkLimits, type LinkReport } from './record.js';
@@ -18,7 +19,7 @@ export type Testimony = LinkFault & { readonly from: Reporter; readonly to: Repo
 
 export type FaultPlace =
   | { readonly type: 'network' }
-  /** One node; two nodes; one zone; two zones. Sorted. */
+  /** `names` has one node id (`node`), two node ids (`pair`), one zone (`zone`) or two zones (`zones`), sorted. */
   | { readonly type: 'node' | 'pair' | 'zone' | 'zones'; readonly names: readonly string[] };
 
 export interface Verdict {
@@ -27,11 +28,16 @@ export interface Verdict {
   readonly evidence: readonly Testimony[];
 }
 
-/** A delay counts only if it is this many times what the slow timers of both ends explain. */
+/** A rise in round trip counts only if it is at least this many times the timer lag of both ends together. */
 const lagFactor = 4;
-/** With more, a probe of size may fail only because its handshake is slow. */
+/**
+ * Ignore MTU reports if the timer lag of both ends exceeds this value, because a slow handshake alone can fail the
+ * probe.
+ */
 const maxProbeLagMs = 250;
-/** Of the nodes on each side that have links to the other zone. */
+/**
+ * To blame a pair of zones, this share of the nodes with links to the other zone must report the fault, on each side.
+ */
 const minZoneShare = 0.25;
 
 export function blame(members: readonly Reporter[]): Verdict[] {
@@ -65,13 +71,13 @@ function isExplainedByLag(testimony: Testimony): boolean {
   return testimony.fault === 'delay' && testimony.roundTripMs - testimony.usualRoundTripMs < lagFactor * lagMs;
 }
 
-/** The links of a member on which it could notice this fault: all of them, or those to one zone. */
+/** Counts the member's links on which it could notice this fault: all such links, or only its links to `zone`. */
 function countLinks({ report }: Reporter, fault: Fault, zone: string | null = null): number {
   const totals = zone === null ? report : report.zones.find((one) => one.zone === zone);
   return (fault === 'loss' ? totals?.lossLinks : totals?.links) ?? 0;
 }
 
-/** For a node without a zone, all links are near. */
+/** Returns true if `other` is in the member's zone. For a member without a zone, every node is near. */
 function isNear(member: Reporter, other: Reporter): boolean {
   return member.zone === null || member.zone === other.zone;
 }
@@ -85,13 +91,19 @@ function witnessesOf(evidence: readonly Testimony[]): Set<Reporter> {
   return new Set(evidence.map(({ from }) => from));
 }
 
-/** Of the witnesses that nobody confirms, one does not count: it may lie. */
+/**
+ * Counts the reporters. If some reporters are not confirmed by the other end, one of them is not counted, since it may
+ * lie.
+ */
 function countWitnesses(evidence: readonly Testimony[]): number {
   const confirmed = witnessesOf(evidence.filter(isMutual)).size;
   return Math.max(confirmed, witnessesOf(evidence).size - 1);
 }
 
-/** The search for the places of one fault. Each verdict takes the testimony that it explains. */
+/**
+ * Searches for the places of one type of fault. Each verdict removes the reports that it explains from the open
+ * reports.
+ */
 class Inquiry {
   readonly #fault: Fault;
   readonly #members: readonly Reporter[];
@@ -107,7 +119,8 @@ class Inquiry {
   decide(): Verdict[] {
     if (this.#open.size === 0) return [];
     this.#blameAreas();
-    // Most links of a node may lead to another zone, so only its near links tell its own fault from that of the path there.
+    // First blame nodes by the links within their zone. Most links of a node may lead to another zone, and would
+    // confuse a bad node with a bad path between zones.
     this.#blameNodes(true);
     this.#blameZonePairs();
     this.#blameNodes(false);
@@ -121,7 +134,10 @@ class Inquiry {
     if (evidence.length > 0) this.#verdicts.push({ fault: this.#fault, place, evidence });
   }
 
-  /** The whole network or a whole zone, if most of its nodes name as many of their near links as a record holds. */
+  /**
+   * Blames the whole network or a whole zone if over two thirds of its nodes are swamped: they report all their near
+   * links as bad, or as many as a record holds.
+   */
   #blameAreas(): void {
     const near = [...this.#open].filter(({ from, to }) => isNear(from, to));
     const swamped = [...groupBy(near, ({ from }) => from)].flatMap(([member, named]) =>
@@ -130,7 +146,7 @@ class Inquiry {
     const zones = groupBy(this.#members, ({ zone }) => zone);
     const swampedZones = groupBy(swamped, ({ zone }) => zone);
     const isEverywhere = swampedZones.size > 1 || zones.size === 1;
-    // Two bad nodes swamp a zone of three.
+    // Require four nodes, because two bad nodes are enough to make every link in a zone of three look bad.
     const minNodes = 4;
     if (isEverywhere && swamped.length >= minNodes && swamped.length > (2 / 3) * this.#members.length)
       return this.#convict({ type: 'network' });
@@ -139,7 +155,7 @@ class Inquiry {
         this.#convict({ type: 'zone', names: [zone] });
   }
 
-  /** The clearest case first: its links then no longer count against its peers. */
+  /** Blames single nodes, clearest case first, so that a bad node's links no longer count against its peers. */
   #blameNodes(needsNearLinks: boolean): void {
     const cases = [...groupBy([...this.#open], ({ to }) => to)]
       .map(([member, against]) => ({ member, against, share: this.#badShare(against, member, null) }))
@@ -172,14 +188,14 @@ class Inquiry {
   }
 
   #blameRest(): void {
-    // Both ends measure loss and delay, so an end with room in its record contradicts by silence.
+    // Both ends measure loss and delay, so discard a report if the other end had room to report this link and did not.
     const isContradicted = (one: Testimony): boolean =>
       (one.fault === 'loss' || one.fault === 'delay') &&
       !isMutual(one) &&
       one.to.report.bad.length < linkLimits.badLinks;
     for (const one of this.#open) if (isContradicted(one)) this.#open.delete(one);
     const unconfirmed = [...this.#open].filter((one) => !isMutual(one));
-    // What only one node finds on several paths is its own problem.
+    // If a node reports several bad links and no peer confirms them, blame the reporting node.
     for (const [witness, named] of groupBy(unconfirmed, ({ from }) => from))
       if (new Set(named.map(({ to }) => to)).size > 1) this.#convict({ type: 'node', names: [witness.id] }, named);
     const namesOf = ({ from, to }: Testimony): string[] => [from.id, to.id].sort();

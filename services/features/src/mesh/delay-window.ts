@@ -1,27 +1,30 @@
 /**
- * The round trip of one link, against its own past. Busy processes only ever add to a round trip, so the shortest one of a
- * window is that of the network.
+ * Compares the round trip of one link with its usual value. Busy processes can only lengthen a round trip, so the
+ * shortest round trip in a window is taken as the network's round trip.
  */
 import type { LinkFault } from './record.js';
 
 const hourMs = 3_600_000;
-/** A round trip that stays long for this time is the usual one. */
+/** A round trip that stays long for this time becomes the new usual round trip. */
 const acceptAfterMs = 24 * hourMs;
-/** Samples from which the usual round trip of a new link is taken at once. */
+/** A new link is sampled quickly until it has this many samples, to learn its usual round trip. */
 const firstSamples = 8;
 const minLongSamples = 5;
-/** On a long path, a rise must also be by this factor. */
+/** A round trip counts as long only above this multiple of the usual round trip, which matters on slow paths. */
 const minFactor = 1.5;
 
 export class DelayWindow {
   readonly #windowMs: number;
-  /** Of the last two windows, oldest first. */
+  /** The samples of the last two windows, oldest first. */
   readonly #samples: { readonly ms: number; readonly atMs: number }[] = [];
   #count = 0;
-  /** The shortest round trips of this hour and of the one before. Time stands still for them while the round trip is long. */
+  /**
+   * The shortest round trips of this hour and of the previous hour. Both values are frozen while the round trip is
+   * long.
+   */
   #shortestMs = { current: Number.POSITIVE_INFINITY, previous: Number.POSITIVE_INFINITY };
   #hourEndsAtMs = Number.NEGATIVE_INFINITY;
-  /** All samples since then were long. */
+  /** The current run of long samples: its start and its length. Null if the last sample was not long. */
   #long: { readonly sinceMs: number; samples: number } | null = null;
   #isBad = false;
 
@@ -29,12 +32,12 @@ export class DelayWindow {
     this.#windowMs = windowMs;
   }
 
-  /** Whether more samples are needed than a link at rest gets. */
+  /** Whether the link needs samples more often than usual, because it is new or its round trip is long. */
   get needsSamples(): boolean {
     return this.#count < firstSamples || this.#long !== null;
   }
 
-  /** The shortest recent one; null if there is none. */
+  /** The shortest recent round trip; null if there is no sample. */
   get roundTripMs(): number | null {
     const sinceMs = this.#isBad ? (this.#long?.sinceMs ?? 0) : Number.NEGATIVE_INFINITY;
     const recent = this.#samples.filter(({ atMs }) => atMs >= sinceMs);
@@ -50,7 +53,7 @@ export class DelayWindow {
     return Math.min(this.#shortestMs.current, this.#shortestMs.previous);
   }
 
-  /** `ms` is null if there is no new sample, and `thresholdMs` while a rise is not judged. */
+  /** `ms` is null if there is no new sample. `thresholdMs` is null while the delay rule is off. */
   update(ms: number | null, thresholdMs: number | null, nowMs: number): void {
     while ((this.#samples[0]?.atMs ?? nowMs) < nowMs - 2 * this.#windowMs) this.#samples.shift();
     if (this.#samples.length === 0) [this.#long, this.#isBad] = [null, false];
@@ -64,7 +67,10 @@ export class DelayWindow {
     this.#isBad = nowMs - this.#long.sinceMs >= this.#windowMs && this.#long.samples >= minLongSamples;
   }
 
-  /** A bad link becomes good only at half of the rise, so that a round trip near the threshold does not flap. */
+  /**
+   * Hysteresis: a bad link recovers only below half of the threshold rise, so that a link near the threshold does not
+   * flap.
+   */
   #isLong(ms: number, thresholdMs: number): boolean {
     const riseMs = Math.max(thresholdMs, (minFactor - 1) * this.#usualMs);
     return ms > this.#usualMs + (this.#isBad ? riseMs / 2 : riseMs);

@@ -1,4 +1,4 @@
-/** The verdicts about the network in words, and the loss of a whole zone as one finding. */
+/** Turns verdicts about the network into findings, and merges the absences of a whole zone into one finding. */
 import { compareNames, type Finding, listOf, type NodeStatus } from '@starling/contract';
 import { completeFinding, type FinderView, type FindingDraft, type Phrases } from '../finder.js';
 import type { Testimony } from './blame.js';
@@ -13,19 +13,19 @@ interface Case {
   readonly verdict: SettledVerdict;
   /** The id of the node, if the verdict is about one. */
   readonly node: string | null;
-  /** Such as `host-4`, or `zone-a and zone-b`. */
+  /** The name of the place, such as `host-4` or `zone-a and zone-b`. */
   readonly name: string;
-  /** Such as `to host-4`, `between zone-a and zone-b` or `in zone-a`. */
+  /** The place with its preposition, such as `to host-4`, `between zone-a and zone-b` or `in zone-a`. */
   readonly where: string;
-  /** Whether the name is that of two. */
+  /** Whether `name` names two nodes or two zones. */
   readonly isPlural: boolean;
   /** For one node: the nodes at the other ends of its bad links. */
   readonly others: readonly string[];
-  /** Such as `, as 4 peers see it`; may be empty. */
+  /** A sentence ending such as `, as 4 peers see it`; may be empty. */
   readonly seenBy: string;
 }
 
-/** A direction that loses less than this share of what the other one loses counts as good. */
+/** Loss is one-way if the better direction loses less than this share of what the worse direction loses. */
 const oneWayShare = 0.25;
 
 const wordings: Readonly<Record<Fault, (one: Case) => Wording>> = {
@@ -93,7 +93,7 @@ function sorted(names: readonly string[]): string[] {
   return [...names].sort((a, b) => compareNames({ name: a }, { name: b }));
 }
 
-/** Whole percents up to 7, then steps of 5: the measurement is not more exact. */
+/** Rounds to the precision of the measurement: tenths below 1 %, whole percents up to 7 %, then steps of 5 %. */
 function aboutPercent(ratio: number): string {
   const percent = 100 * ratio;
   if (percent < 1) return `about ${percent.toFixed(1)} %`;
@@ -150,7 +150,10 @@ function cutWording({ verdict, node, where, isPlural, others }: Case): Wording {
   return { text: `cannot reach each other; ${running}`, phrases: ['cannot reach each other', several] };
 }
 
-/** Replaces the findings that the nodes of a zone are missing or silent by one, if none of them reports. */
+/**
+ * If no node of a zone is alive, replaces the "missing" and "silent" findings of its nodes by one finding about the
+ * zone.
+ */
 export function mergeMissingZones(findings: readonly Finding[], view: FinderView): readonly Finding[] {
   const missing = findings.filter(({ cause, isQuiet }) => cause === 'missing' && isQuiet !== true);
   // A node without any connection knows nothing about zones.

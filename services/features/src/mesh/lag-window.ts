@@ -2,26 +2,32 @@
 import { linkLimits } from './record.js';
 import { quantileOf } from './statistics.js';
 
-/** Beyond this share of the time, packets queue in the socket for longer than any timer shows. */
+/** Above this event loop utilization, packets wait in the socket for longer than the timer lag shows. */
 const maxUtilization = 0.8;
 
 export class LagWindow {
   readonly #spanMs: number;
   #ticks: readonly { readonly lateMs: number; readonly activeMs: number; readonly atMs: number }[] = [];
 
-  /** Only half of the window counts, so that peers learn of a lag before they have judged the round trips that it caused. */
+  /**
+   * The lag covers only half a window, so that peers learn of a lag before they evaluate the round trips that it
+   * caused.
+   */
   constructor(windowMs: number) {
     this.#spanMs = windowMs / 2;
   }
 
   /** `lateMs`: how late a timer was. `activeMs`: the time that the event loop has been busy since the process started. */
   add(lateMs: number, activeMs: number, nowMs: number): void {
-    // The previous tick stays however old it is, since utilization needs two.
+    // Always keep the previous tick, however old, because computing the utilization needs two ticks.
     const recent = this.#ticks.filter(({ atMs }, i, all) => atMs >= nowMs - this.#spanMs || i === all.length - 1);
     this.#ticks = [...recent, { lateMs: Math.max(0, lateMs), activeMs, atMs: nowMs }];
   }
 
-  /** The lower quartile: a process that is only sometimes late does not lengthen the shortest round trip. */
+  /**
+   * The lower quartile of the timer lag. A process that is only sometimes late does not lengthen the shortest round
+   * trip.
+   */
   get lagMs(): number {
     const [first, last] = [this.#ticks[0], this.#ticks.at(-1)];
     if (first === undefined || last === undefined) return 0;

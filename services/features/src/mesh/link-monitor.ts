@@ -8,7 +8,7 @@ import { type FaultyLink, faults, linkLimits, type LinkReport, type LinkTotals }
 import { SizeCheck } from './size-check.js';
 import { medianOf } from './statistics.js';
 
-/** Null or false for a rule that is switched off. */
+/** The thresholds of the network rules. A field is null or false if its rule is switched off. */
 export interface Thresholds {
   readonly lossRatio: number | null;
   readonly delayMs: number | null;
@@ -23,9 +23,9 @@ export const burstsPerWindow = 600;
 export const monitorLimits = {
   /** Links that get an echo in one call of `burst`. */
   burstLinks: 3,
-  /** Probes of each sort that begin in one tick. */
+  /** Maximum number of reachability probes, and of size probes, that begin in one tick. */
   probesPerTick: 2,
-  /** Paths without a connection: to addresses of discovery, and to others. */
+  /** Maximum number of unconnected paths: to addresses from discovery, and to other former peers. */
   discoveredPaths: 32,
   formerPaths: 8,
 } as const;
@@ -48,9 +48,9 @@ interface Path {
   reach: ReachCheck;
 }
 
-/** What the monitor must know of the others. */
+/** What the link monitor needs to know about the rest of the network. */
 export interface Surroundings {
-  /** Links at rest then get one echo in a window instead of three. */
+  /** True in idle mode, in which a healthy link gets one echo per window instead of three. */
   readonly isQuiet?: boolean;
   isAlive(node: NodeId): boolean;
   /** Whether the reports of others suggest that large packets vanish on the way to this peer. */
@@ -60,9 +60,9 @@ export interface Surroundings {
 export class LinkMonitor {
   readonly #links: Links;
   readonly #windowMs: number;
-  /** The one that was connected last is last. */
+  /** The path to each peer, in the order of their last connection. */
   readonly #paths = new Map<NodeId, Path>();
-  /** The peers that connected from another IP address, with the time of the tick before. */
+  /** The peers that connected from a new IP address, with the time of the last tick before that connection. */
   readonly #moved = new Map<NodeId, number>();
   #tickedAtMs = 0;
   #bursting: readonly Path[] = [];
@@ -91,7 +91,8 @@ export class LinkMonitor {
     const known = this.#paths.get(peer);
     const path = known?.address === address ? known : this.#newPath(peer, address);
     if (known !== undefined && hostOf(known.address) !== hostOf(address)) this.#moved.set(peer, this.#tickedAtMs);
-    // An address has one node, unless both are connected from behind one NAT.
+    // Forget the peer's old path, and unconnected paths to the same address. Two nodes share an address only if both
+    // are connected from behind one NAT.
     for (const other of this.#paths.values())
       if (other.peer === peer || (other.address === address && other.connection === null)) this.forget(other.peer);
     path.connection = connection;
@@ -105,7 +106,10 @@ export class LinkMonitor {
     if (path?.connection === connection) path.connection = null;
   }
 
-  /** Its address must answer anew. A cut lasts, as long as discovery gives the address. */
+  /**
+   * After a peer's restart, its address must answer again before it can count as cut. An existing cut is kept as long
+   * as discovery returns the address.
+   */
   onRestarted(peer: NodeId): void {
     const path = this.#paths.get(peer);
     if (path === undefined) return;
@@ -145,7 +149,8 @@ export class LinkMonitor {
     for (const path of paths) {
       const { reach, size } = path;
       path.isAlive = surroundings.isAlive(path.peer);
-      // Probes of an absent node fail anyway, but what was found before is still true when it returns.
+      // Discard the failed probes of an absent node, but keep a fault that was confirmed earlier: it still applies when
+      // the node returns.
       if (!thresholds.findsCuts || (!path.isAlive && !reach.isCut)) reach.forgive();
       if (!thresholds.findsMtu || (!path.isAlive && !size.isBad)) size.forgive();
     }
@@ -164,7 +169,7 @@ export class LinkMonitor {
     }
   }
 
-  /** Changes whenever a link appears, disappears, or gets or loses a fault, and when a peer moves. */
+  /** A fingerprint that changes whenever a link appears, disappears, gets or loses a fault, and when a peer moves. */
   get outline(): string {
     return this.#counted()
       .map((path) => [path.peer, path.isLossMeasured, ...faultsOf(path).map(({ fault }) => fault)].join())
@@ -172,7 +177,10 @@ export class LinkMonitor {
       .join();
   }
 
-  /** The zone of this node and its bad links there come first, since they tell a bad node from a bad path between zones. */
+  /**
+   * Builds the links record. This node's zone and the bad links within that zone come first, since they distinguish a
+   * bad node from a bad path between zones.
+   */
   report(self: NodeId, zoneOf: (node: NodeId) => string | null, lagMs: number): LinkReport {
     const paths = this.#counted();
     const farness = (zone: string | null): number => Number(zone !== zoneOf(self));
@@ -213,7 +221,10 @@ export class LinkMonitor {
     };
   }
 
-  /** A node must not collect the addresses of the network. It keeps the bad paths and the newest ones. */
+  /**
+   * Limits the unconnected paths, so that a node does not collect the network's addresses. Bad and recent paths are
+   * kept.
+   */
   #dropSurplus(): void {
     const idle = [...this.#paths.values()].filter(({ connection }) => connection === null).reverse();
     const room = { discovered: monitorLimits.discoveredPaths as number, former: monitorLimits.formerPaths as number };
@@ -234,7 +245,10 @@ export class LinkMonitor {
     this.#links.requestEcho(path.connection);
   }
 
-  /** Together, the links of a node show a loss sooner than any one of them. */
+  /**
+   * Starts bursts on all good links if their combined loss is suspicious, which shows sooner than the loss of a single
+   * link.
+   */
   #poolLoss(paths: readonly Path[], threshold: number | null, nowMs: number): void {
     const good = paths.filter(({ isLossMeasured, loss }) => isLossMeasured && !loss.isBad);
     if (threshold === null || !isSuspicious(sumOf(good.map(({ loss }) => loss.recent)), threshold, 3)) return;
@@ -249,9 +263,9 @@ export class LinkMonitor {
       reach.probe(this.#links, address, nowMs);
   }
 
-  /** One peer in each window, and all as soon as one is suspect. */
+  /** Probes the packet size on one path per window, and on all paths as soon as one path is suspect. */
   #probeSize(paths: readonly Path[], { isMtuReported }: Surroundings, nowMs: number): void {
-    // Loss and cuts make the probes fail too.
+    // Skip lossy or cut paths, where size probes would fail for another reason.
     const isDisturbed = ({ loss, reach }: Path): boolean => loss.isBursting || loss.isBad || reach.isCut;
     for (const path of paths) if (isDisturbed(path) && !path.size.isBad) path.size.forgive();
     const candidates = paths

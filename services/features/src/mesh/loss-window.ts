@@ -1,13 +1,13 @@
 /**
- * The loss of one link. Ordinary traffic is too sparse for a figure, so it only raises a suspicion. Bursts of echoes then
- * decide: two lossy ones in a row make the link bad, and two clean ones make it good again.
+ * Measures the loss of one link. Ordinary traffic is too sparse for a figure, so it only raises a suspicion. Bursts of
+ * echoes then decide: two lossy bursts in a row make the link bad, and two clean bursts make it good again.
  */
 import type { LossReading, PacketCount } from './links.js';
 import type { LinkFault } from './record.js';
 
-/** Echoes in each direction. Two bursts tell 5 % from 1 % almost always. */
+/** Echoes per burst in each direction. Two bursts almost always distinguish 5 % loss from 1 %. */
 export const burstEchoes = 200;
-/** Lossy bursts that make up the figure. */
+/** The loss ratio is computed from at most this many recent lossy bursts. */
 const maxBursts = 4;
 const noPackets: PacketCount = { packets: 0, lost: 0 };
 const noLoss: LossReading = { traffic: noPackets, sent: noPackets, received: noPackets };
@@ -32,20 +32,22 @@ function addCounts(a: PacketCount, b: PacketCount): PacketCount {
   return b === noPackets ? a : { packets: a.packets + b.packets, lost: a.lost + b.lost };
 }
 
-/** Whether at least `minLost` packets of one direction were lost, and more than half of the threshold. */
+/** Returns true if one direction lost at least `minLost` packets, and its loss ratio is above half of the threshold. */
 export function isSuspicious({ traffic, sent, received }: LossReading, threshold: number, minLost = 2): boolean {
   const isHigh = (count: PacketCount): boolean => count.lost >= minLost && ratioOf(count) > threshold / 2;
   return isHigh(traffic) || isHigh(sent) || isHigh(received);
 }
 
-/** Above the threshold by more than chance: 1.5 standard deviations. */
+/**
+ * Returns true if the loss exceeds the threshold by more than 1.5 standard deviations, which is unlikely to be chance.
+ */
 function isSignificant({ packets, lost }: PacketCount, threshold: number): boolean {
   return lost > packets * threshold + 1.5 * Math.sqrt(packets * threshold);
 }
 
 export class LossWindow {
   readonly #windowMs: number;
-  /** The readings of the present window and of the one before. */
+  /** The summed readings of the present window and of the previous window. */
   #current = noLoss;
   #previous = noLoss;
   #currentUntilMs = Number.NEGATIVE_INFINITY;
@@ -76,7 +78,7 @@ export class LossWindow {
     return { fault: 'loss', sentLossRatio: ratioOf(sent), receivedLossRatio: ratioOf(received) };
   }
 
-  /** `reading` is null while loss cannot be measured, and `threshold` while it is not judged. */
+  /** `reading` is null while loss cannot be measured. `threshold` is null while the loss rule is off. */
   update(reading: LossReading | null, threshold: number | null, nowMs: number): void {
     if (nowMs >= this.#currentUntilMs) {
       [this.#previous, this.#current] = [this.#current, noLoss];
@@ -93,7 +95,7 @@ export class LossWindow {
     if (this.#lossyBursts.length > 0 || isSuspicious(this.recent, threshold)) this.suspect(nowMs);
   }
 
-  /** Begins a burst, unless there was one lately. */
+  /** Starts a burst of echoes, unless a burst ran recently. */
   suspect(nowMs: number): void {
     if (nowMs >= this.#nextBurstAtMs) this.#burst ??= { counts: noLoss, untilMs: nowMs + 2 * this.#windowMs };
   }

@@ -1,4 +1,13 @@
-/** Measures the links of this node, publishes them, and says where the network is at fault (docs/network.md). */
+/**
+ * Finds packet loss, delay, cuts and MTU problems between machines, and says where the fault is (docs/network.md).
+ *
+ * One bad link does not show which end is at fault. So each node measures the links to its own peers with echoes and
+ * probes (link-monitor.ts), and publishes totals and its few bad links in a record. Every node reads all these records
+ * and finds the fewest places that explain them: a node, a pair of nodes, a zone, a pair of zones or the whole network
+ * (blame.ts). A verdict becomes a finding once it has settled (verdicts.ts):
+ *
+ *   host-4: loses about 10 % of its packets, as 4 peers see it
+ */
 import { performance } from 'node:perf_hooks';
 import {
   type Address,
@@ -31,7 +40,7 @@ const settings = {
 
 type Context = FeatureContext<{ readonly networkWindowMs: number }>;
 
-/** A window must have this many ticks while the node is quiet. */
+/** Ticks slow down in idle mode only if a window still has at least this many ticks. */
 const minQuietTicks = 8;
 
 export const meshFeature: Feature<typeof settings> = {
@@ -62,12 +71,14 @@ class Mesh {
   readonly #monitor: LinkMonitor;
   readonly #lag: LagWindow;
   readonly #windowMs: number;
-  /** Peers that have not shown yet that they understand echoes and probes. Those of an older release stay here. */
+  /**
+   * Peers that have not yet shown that they understand echoes and probes. Peers of an older release stay in this map.
+   */
   readonly #waiting = new Map<NodeId, { readonly connection: ConnectionId; readonly address: Address }>();
-  /** Of the nodes that have been peers. */
+  /** The last known incarnation of each node that has been a peer. */
   readonly #incarnations = new Map<NodeId, number | null>();
   readonly #absent = new Set<NodeId>();
-  /** The records that name bad links. Without any, there is nothing to compute. */
+  /** The links records that name bad links. If there are none, `blame` is not run. */
   readonly #complaints = new Map<NodeId, LinkReport>();
   #zones: ReadonlyMap<NodeId, string | null> = new Map();
   readonly #zoneOf = (node: NodeId): string | null => this.#zones.get(node) ?? null;
@@ -159,7 +170,7 @@ class Mesh {
     if (monitor.isBursting) this.#burstTimer ??= setInterval(burst, this.#windowMs / burstsPerWindow);
     else this.#burstTimer = void clearInterval(this.#burstTimer);
     this.#publishIfDue(now.monotonicMs);
-    // Blame visits every node.
+    // Run `blame` at most ten times per window, because it visits every node.
     if (now.monotonicMs < this.#blameAtMs) return;
     this.#blameAtMs = now.monotonicMs + this.#windowMs / 10;
     this.verdicts.update(complaints.length > 0 ? blame(this.#members()) : [], now);
@@ -169,7 +180,7 @@ class Mesh {
     const { network, nodesWithout } = this.#context;
     const ready = [...this.#waiting].filter(([peer]) => network.record(linksKind, peer) !== undefined);
     if (ready.length === 0) return;
-    // The record may be that of an earlier process, before a downgrade.
+    // Check the peer's present capabilities too, because its links record may come from before a downgrade.
     const tooOld = new Set(nodesWithout(linksKind.number));
     for (const [peer, { connection, address }] of ready.filter(([peer]) => !tooOld.has(peer))) {
       this.#waiting.delete(peer);
@@ -179,7 +190,7 @@ class Mesh {
 
   /** A volatile record is not repaired when it is lost, so a change is published twice. */
   #publishIfDue(nowMs: number): void {
-    // A lag of some milliseconds explains no finding; beyond that, each doubling is news.
+    // A lag of a few milliseconds is irrelevant. Beyond that, each doubling of the lag counts as a change.
     const outline = `${this.#monitor.outline} ${Math.floor(Math.log2(1 + this.#lag.lagMs / 8))}`;
     const { atMs, repeats } = this.#published;
     const isChanged = outline !== this.#published.outline;
@@ -188,7 +199,7 @@ class Mesh {
     this.#zones = new Map(this.#context.network.statuses().map(({ id, labels }) => [id, shortZoneOf(labels)]));
     const report = this.report();
     const faults = [...report.bad.map(({ peer, fault }) => `${peer} ${fault}`), ...(report.moved ?? [])].join();
-    // A new or ended fault wakes the network, whose nodes then judge it and notify without delay.
+    // A new or ended fault ends idle mode, so that all nodes evaluate the fault and notify without delay.
     this.#context.publish(linksKind, report, { isUrgent: faults !== this.#faults && this.#context.isQuiet() });
     this.#faults = faults;
   }

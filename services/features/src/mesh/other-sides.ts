@@ -14,7 +14,10 @@ export function runningElsewhere(view: NetworkSnapshot, disagreement: Disagreeme
   return new Set(view.nodes.flatMap(({ id, state }) => (reporting.has(id) && isUnreached(state) ? id : [])));
 }
 
-/** Adds the findings of the other sides to the findings of the view, and rewords the absences of nodes that run. Not sorted. */
+/**
+ * Adds the findings of the other sides, and rewords the absences of nodes that run on another side. The result is
+ * unsorted.
+ */
 export function withOtherSides(
   findings: readonly Finding[],
   view: NetworkSnapshot,
@@ -27,7 +30,7 @@ export function withOtherSides(
   const own = findings.flatMap((finding) => rewordIfRunning(finding, running, nameOf(view.asOf.node), nameOf));
   const byKey = new Map(own.map((finding) => [finding.key, finding]));
   const states = new Map(view.nodes.map(({ id, state }) => [id, state]));
-  // To a node without peers, every other node is silent, which says nothing about those nodes.
+  // Ignore another side's `silent` findings: to a node without peers, every other node is silent.
   const isNews = (finding: Finding): boolean =>
     finding.cause !== 'silent' &&
     finding.subject.nodes.every((id) =>
@@ -42,7 +45,7 @@ export function withOtherSides(
   return [...byKey.values()];
 }
 
-/** The web UI may show the view of a node on any side. */
+/** Returns the sides that do not contain the node whose view this is. The web UI may show a node on any side. */
 function otherSidesOf({ asOf }: NetworkSnapshot, disagreement: Disagreement | null): readonly Side[] {
   return disagreement?.sides?.filter(({ reporting }) => !reporting.includes(asOf.node)) ?? [];
 }

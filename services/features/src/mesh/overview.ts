@@ -12,7 +12,7 @@ export function overviewOf(
   statuses: readonly NodeStatus[],
   reportOf: (node: NodeId) => LinkReport | undefined,
 ): Overview {
-  // What a node published before it failed is no longer true.
+  // Use only the records of live nodes, because the last record of any other node may be outdated.
   const nodes = statuses
     .filter(({ state }) => state !== 'left')
     .map(({ id, name, labels, state }) => ({
@@ -22,7 +22,7 @@ export function overviewOf(
       report: state === 'alive' ? reportOf(id) : undefined,
     }));
   const alive = new Set(nodes.filter(({ report }) => report !== undefined).map(({ id }) => id));
-  // There may be tens of thousands, so the totals are not copied.
+  // Refer to the totals instead of copying them, because there may be tens of thousands.
   const ends = nodes.flatMap(({ zone, report }) =>
     zone === null
       ? []
@@ -47,7 +47,7 @@ export function overviewOf(
       const lost = measured.reduce((sum, { lossLinks, lossRatio }) => sum + lossLinks * (lossRatio ?? 0), 0);
       return {
         zones: endsOfPair[0]?.zones ?? [],
-        // Both ends count a link.
+        // Halve the sum, because both ends count each link.
         links: Math.ceil(group.reduce((sum, { links }) => sum + links, 0) / 2),
         lossRatio: weight === 0 ? null : lost / weight,
         roundTripSeconds: secondsOf(medianOf(group.flatMap(({ roundTripMs }) => roundTripMs ?? []))),

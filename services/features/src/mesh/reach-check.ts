@@ -1,10 +1,13 @@
-/** Whether an address that once answered still does. What never answered, behind a NAT or a firewall, is not cut. */
+/**
+ * Checks whether an address that once answered still answers. An address that never answered, as behind a NAT or a
+ * firewall, does not count as cut.
+ */
 import type { Address } from '@starling/gossip';
 import type { Links, ProbeResult } from './links.js';
 
-/** Probes in a row, of six packets each. */
+/** A path is cut after this many failed probes in a row. Each probe has six packets. */
 const minFailures = 3;
-/** The age of a record lacks the time on the wire. */
+/** A margin for the error in a record's age, which does not include the time on the wire. */
 const ageErrorMs = 2_000;
 
 export class ReachCheck {
@@ -22,7 +25,8 @@ export class ReachCheck {
   }
 
   get isCut(): boolean {
-    // A node that has died may count as alive for a while, so it must have published since.
+    // A dead node may count as alive for a while, so require that the node has published since the probes began to
+    // fail.
     return (
       this.#hasAnswered && this.#failures >= minFailures && this.#publishedAtMs > this.#failingSinceMs + ageErrorMs
     );
@@ -38,7 +42,7 @@ export class ReachCheck {
     this.#publishedAtMs = Math.max(this.#publishedAtMs, atMs);
   }
 
-  /** The failures so far say nothing about the path: the node is connected, or absent. */
+  /** Discards the failures so far, which say nothing about the path if the node is connected or absent. */
   forgive(): void {
     this.#failures = 0;
     this.#pending = null;
@@ -53,14 +57,15 @@ export class ReachCheck {
     return idleMs >= (this.#failures === 0 ? intervalMs : retryMs * (this.isCut ? 3 : 1));
   }
 
-  /** TCP first, because it takes a sixth of the bytes. */
+  /** Probes the address with TCP first, which takes a sixth of the bytes, and with UDP only if TCP fails. */
   probe(links: Links, address: Address, nowMs: number): void {
     const pending = (this.#pending = {});
     const finish = (result: ProbeResult): void => {
       if (this.#pending === pending) this.#onResult(result, nowMs);
     };
     links.probe(address, 'connect', (result) => {
-      // A NAT may pass UDP only while there is a connection, so UDP alone proves only an address that is meant to be dialled.
+      // A NAT may pass UDP only while a connection exists, so try UDP only for an address that has answered or was
+      // discovered.
       const canUseUdp = this.#hasAnswered || links.isDiscovered(address);
       if (result === 'lost' && canUseUdp) links.probe(address, 'packet', finish);
       else finish(result);

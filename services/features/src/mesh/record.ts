@@ -1,26 +1,26 @@
-/** Links records (kind 1,024): totals of the links of a node, and its few bad ones (PROTOCOL 4.18). */
+/** Links records (kind 1,024): totals over the links of a node, and up to four bad links (PROTOCOL 4.18). */
 import { zoneOf } from '@starling/contract';
 import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
-/** The worst first. */
+/** The types of link faults, worst first. */
 export const faults = ['cut', 'mtu', 'loss', 'delay'] as const;
 export type Fault = (typeof faults)[number];
 
 export type LinkFault =
   | { readonly fault: 'cut' | 'mtu' }
-  /** Of the packets that the reporting node sent, and of those that it should have received. */
+  /** The loss ratios of the packets that the reporting node sent, and of the packets that it should have received. */
   | { readonly fault: 'loss'; readonly sentLossRatio: number; readonly receivedLossRatio: number }
   | { readonly fault: 'delay'; readonly roundTripMs: number; readonly usualRoundTripMs: number };
 
 export type FaultyLink = LinkFault & { readonly peer: NodeId };
 
 export interface LinkTotals {
-  /** Connections, and bad links that have none. */
+  /** The number of connections, plus the bad links without a connection. */
   readonly links: number;
-  /** Those of them whose loss is measured. */
+  /** The number of links whose loss is measured. */
   readonly lossLinks: number;
-  /** The mean of the links, in the worse direction; null if not measured. */
+  /** The mean loss ratio of the links, in the worse direction; null if not measured. */
   readonly lossRatio: number | null;
   /** The median of the shortest round trips; null if not measured. */
   readonly roundTripMs: number | null;
@@ -29,7 +29,7 @@ export interface LinkTotals {
 export interface LinkReport extends LinkTotals {
   /** How late the timers of the node usually are. Its round trips are too long by about as much. */
   readonly lagMs: number;
-  /** By the zone of the peers. */
+  /** The totals for each zone in which the node has peers. */
   readonly zones: readonly (LinkTotals & { readonly zone: string })[];
   readonly bad: readonly FaultyLink[];
   /** The peers that have just connected from another IP address; absent if there are none. */
@@ -37,7 +37,7 @@ export interface LinkReport extends LinkTotals {
 }
 
 export const linkLimits = { badLinks: 4, moved: 4, zones: 8, zoneBytes: 63, links: 1_000, durationMs: 60_000 } as const;
-/** Steps of a ratio, and of a millisecond. */
+/** On the wire, ratios and milliseconds are multiplied by these factors and rounded to integers. */
 const perRatio = 10_000;
 const perMs = 100;
 
@@ -72,7 +72,7 @@ function figuresOf(link: LinkFault): readonly [number, number] {
   return link.fault === 'delay' ? [durationSteps(link.roundTripMs), durationSteps(link.usualRoundTripMs)] : [0, 0];
 }
 
-/** Empty for a fault of a later release. */
+/** Returns an empty list if the type of fault comes from a later release. */
 function readBadLink(reader: Reader): FaultyLink[] {
   const peer = toHex(reader.bytes(nodeIdBytes));
   const fault = faults[reader.u8()];
@@ -83,7 +83,7 @@ function readBadLink(reader: Reader): FaultyLink[] {
   return fault === undefined ? [] : [{ peer, fault }];
 }
 
-/** The list is optional. Bytes that are no such list belong to a later release. */
+/** Reads the optional list of moved peers. Trailing bytes that are not such a list belong to a later release. */
 function readMoved(reader: Reader): NodeId[] {
   const count = reader.remaining > 0 ? reader.u8() : 0;
   if (count > linkLimits.moved || reader.remaining < count * nodeIdBytes) return [];

@@ -7,13 +7,15 @@ import type { Links, ProbeResult } from './links.js';
 import type { LinkReport } from './record.js';
 
 const minFailures = 3;
-/** After TCP has passed where UDP did not. */
+/** If large UDP packets fail but TCP passes, further UDP failures are ignored for this many windows. */
 const pauseWindows = 20;
 
 export class SizeCheck {
   readonly #windowMs: number;
   #failures = 0;
-  /** Small UDP packets passed and large ones did not. Then a TLS handshake that stalls has the same cause. */
+  /**
+   * True if small UDP packets passed and large packets did not. A stalled TLS handshake then counts as an MTU failure.
+   */
   #isUdpLimited = false;
   #hasStalled = false;
   #isPending = false;
@@ -36,14 +38,14 @@ export class SizeCheck {
     return this.#probedAtMs;
   }
 
-  /** `isWanted`: it is the turn of this path, or another one is suspect. */
+  /** `isWanted` is true if it is this path's turn, or if another path is suspect. */
   isDue(isWanted: boolean, nowMs: number): boolean {
     if (this.#isPending) return false;
     if (this.isSuspect) return !this.isBad || nowMs - this.#probedAtMs >= this.#windowMs;
     return isWanted && nowMs - this.#probedAtMs >= this.#windowMs / 2;
   }
 
-  /** The failures so far have another cause. */
+  /** Discards the failures so far, because they have another cause. */
   forgive(): void {
     this.#failures = 0;
   }
@@ -53,7 +55,8 @@ export class SizeCheck {
     this.#probedAtMs = nowMs;
     this.#isUdpLimited = false;
     const probeTcp = (): void => links.probe(address, 'large-frame', (result) => this.#onResult(result, nowMs));
-    // A stall may also come from a slow process, so it needs the contrast of UDP each time.
+    // Skip the UDP probes for a suspect path, except after a stall: a slow process also stalls, so UDP must confirm
+    // each stall.
     if (this.isSuspect && !this.#hasStalled) return probeTcp();
     links.probe(address, 'large-packet', (large) => {
       if (large === 'passed' || nowMs < this.#pausedUntilMs) {
@@ -81,8 +84,9 @@ export class SizeCheck {
 }
 
 /**
- * Tells whether a link may share the cause of one on which large packets vanish: it ends at the same node, or joins the same
- * zones. Otherwise each link would wait for its turn, and the first reports would blame pairs.
+ * Returns a test for links that may share a reported MTU fault, because they end at the same node or join the same
+ * zones. Such links are probed at once. Otherwise each link would wait for its turn, and the first reports would blame
+ * pairs.
  */
 export function mtuSuspicion(
   reports: Iterable<readonly [NodeId, LinkReport]>,

@@ -3,7 +3,9 @@ export function quantileOf(values: readonly number[], share: number): number | n
   return [...values].sort((a, b) => a - b)[Math.floor(share * (values.length - 1))] ?? null;
 }
 
-/** Of an even number of values, the lower one: one wrong report must not raise a figure. */
+/**
+ * Returns the median. For an even count it is the lower middle value, so that one wrong report cannot raise the result.
+ */
 export function medianOf(values: readonly number[]): number | null {
   return quantileOf(values, 0.5);
 }

@@ -1,14 +1,15 @@
 /**
- * Makes one lasting verdict of one fault. The reports of its links arrive one by one and end one by one, and the first and the
- * last of them look like a bad pair. So a verdict must settle before it is shown, and outlasts its evidence.
+ * Debounces verdicts, so that one fault gives one finding. The reports of a fault's links arrive and end one by one,
+ * and the first and last reports look like a bad pair. So a verdict must settle before it is shown, and outlasts its
+ * evidence.
  */
 import type { Now } from '@starling/gossip';
 import { isCauseOf, type Verdict } from './blame.js';
 
 export interface SettledVerdict extends Verdict {
-  /** The same on every node. */
+  /** Identifies the verdict. Every node computes the same id. */
   readonly id: string;
-  /** Unix time. */
+  /** When the verdict began, Unix time. */
   readonly sinceMs: number;
 }
 
@@ -23,12 +24,15 @@ function idOf({ fault, place }: Verdict): string {
   return [`network-${fault}`, ...(place.type === 'network' ? [] : [place.type, ...place.names])].join(':');
 }
 
-/** A pair, or a node that is its own only witness: further reports may show a larger cause. */
+/** Returns true for a verdict about a pair, or with a single reporter. Further reports may then show a wider cause. */
 function isNarrow({ place, evidence }: Verdict): boolean {
   return place.type === 'pair' || evidence.every(({ from }) => from === evidence[0]?.from);
 }
 
-/** The other peers of a node need this long for their probes of the MTU, however short the window is. */
+/**
+ * A narrow MTU verdict waits at least this long, however short the window is, so that other peers can finish their
+ * probes.
+ */
 const minNarrowMtuSettleMs = 30_000;
 
 export class Verdicts {
@@ -53,7 +57,8 @@ export class Verdicts {
     for (const [id, entry] of this.#entries) {
       if (present.has(id)) continue;
       const { fault, place } = entry.verdict;
-      // The overlay replaces bad links by ones that are not judged yet, so two that remain are enough to keep a verdict.
+      // The overlay replaces bad links by new links that are not evaluated yet, so two remaining bad links keep a
+      // verdict.
       const remaining = narrow.filter((one) => one.fault === fault && isCauseOf(place, one));
       const links = new Set(remaining.map(({ from, to }) => [from.id, to.id].sort().join()));
       if (links.size > 1) entry.seenAtMs = nowMs;

@@ -1,4 +1,7 @@
-/** What one receiver has yet to get, and when it may be asked. Knows no clock and no network. */
+/**
+ * The queue of notifications for one receiver, with pacing and retries. The caller passes the time and sends the
+ * requests.
+ */
 import { compareFindings } from '@starling/contract';
 import type { Notification, MessageItem } from './message.js';
 import type { Announcement } from './notification-plan.js';
@@ -23,15 +26,15 @@ export class DeliveryError extends Error {
 
 export interface QueuedItem {
   readonly announcement: Announcement;
-  /** Unix time, for people. */
+  /** When the item was queued, as Unix time for display in messages. */
   readonly queuedAtMs: number;
-  /** Whether it ended before this receiver got its beginning. */
+  /** Whether the problem ended before this receiver was notified of its start. */
   readonly isMissed: boolean;
 }
 
 export interface Delivery {
   readonly message: Notification;
-  /** Empty for a reminder. */
+  /** The announcements that the message covers; empty for a reminder. */
   readonly announcements: readonly Announcement[];
 }
 
@@ -51,13 +54,16 @@ export const queueLimits = {
   retryMs: [30_000, 120_000],
   lastingRetryMs: [120_000, 900_000],
   maxRetryAfterMs: 3_600_000,
-  /** A failure that may pass is reported when it has repeated and lasted this long, or asks for a longer pause. */
+  /**
+   * A temporary failure is reported once it has repeated and lasted this long, or if the receiver asks for a longer
+   * pause.
+   */
   reportAfterMs: 60_000,
 } as const;
 
 export class DeliveryQueue {
   readonly #receiver: ReceiverLimits;
-  /** By `problemIdOf`: later news of a problem replaces the earlier. */
+  /** The items by `problemIdOf`, so that a later announcement of a problem replaces an earlier announcement. */
   readonly #items = new Map<string, QueuedItem>();
   #reminder: Notification | null = null;
   #inFlight: Delivery | null = null;
@@ -79,12 +85,15 @@ export class DeliveryQueue {
     return this.#items.size === 0 && this.#reminder === null;
   }
 
-  /** Null if the last request arrived. */
+  /** The error of the last request; null if that request succeeded. */
   get lastError(): string | null {
     return this.#failure?.error.message ?? null;
   }
 
-  /** Whether its items are on their way: being sent, or waiting only because the receiver wants requests to be slower. */
+  /**
+   * Whether deliveries make progress: a request is in flight, the last request succeeded, or the receiver only asked
+   * for a pause.
+   */
   get isProgressing(): boolean {
     return this.#inFlight !== null || this.#failure === null || this.#failure.error.retryAfterMs !== undefined;
   }
@@ -109,17 +118,18 @@ export class DeliveryQueue {
     this.dropped++;
   }
 
-  /** Replaces the reminder that waits. */
+  /** Replaces the pending reminder. */
   remind(reminder: Notification | null): void {
     this.#reminder = reminder;
   }
 
-  /** Removes what another sender has delivered or outdated. */
+  /** Removes the announcements that another sender has delivered or superseded. */
   remove(isOvertaken: (announcement: Announcement) => boolean, wallMs: number): void {
     const overtaken = [...this.#items].filter(([, { announcement }]) => isOvertaken(announcement));
     for (const [id] of overtaken) this.#items.delete(id);
     if (overtaken.length === 0 || this.#items.size > 0 || this.#failure === null) return;
-    // If no sender took over for so long, the receiver failed for all and is back. Otherwise the fault may lie with this node.
+    // If the other sender also needed long, the receiver was down for all senders and has recovered. Otherwise the
+    // fault may be on this node.
     const wasOutage = overtaken.some(([, { queuedAtMs }]) => wallMs - queuedAtMs >= queueLimits.retryMs[0]);
     if (wasOutage) this.#failure = null;
     else if (this.#failure.error.retryAfterMs === undefined) this.#failure = { ...this.#failure, retryAtMs: 0 };
@@ -165,7 +175,7 @@ export class DeliveryQueue {
     this.#finish(nowMs, { error, count: count + 1, sinceMs, retryAtMs: nowMs + delayMs });
   }
 
-  /** A test message has arrived, so what waits can go at once. */
+  /** Clears the failure after a test message has arrived, so that queued items are sent at once. */
   onTested(): void {
     this.#failure = null;
   }
@@ -176,7 +186,10 @@ export class DeliveryQueue {
     this.#failure = failure;
   }
 
-  /** Usually the worst problem with the others of its cause and status; after a failure, everything at once. */
+  /**
+   * Builds the next message: usually the worst problem plus the problems with the same cause and status. After a
+   * failure, the message sums up all ready problems.
+   */
   #deliveryOf(ready: readonly QueuedItem[]): Delivery | null {
     const [first, ...others] = [...ready].sort(compareItems);
     if (first === undefined) return null;

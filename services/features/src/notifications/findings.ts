@@ -2,7 +2,7 @@ import { listOf } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { notificationsKind } from './record.js';
 
-/** A network that has senders, none of which runs. A network that never had one is not reported. */
+/** Reports a network in which no sender is running. A network that never had a sender is not reported. */
 export function senderFindings({ nodes, record, nameOf }: FinderView): FindingDraft[] {
   const senders = nodes.filter(({ id }) => record(notificationsKind, id) !== undefined);
   if (senders.length === 0 || senders.some(({ state }) => state === 'alive' || state === 'suspect')) return [];

@@ -1,8 +1,11 @@
-/** Headers for receivers, one a line: `alerts.example.org Authorization: Bearer ...`. No error repeats a value. */
+/**
+ * Parses the receivers' headers file, with lines such as `alerts.example.org Authorization: Bearer ...`. No error
+ * message repeats a header value.
+ */
 import { readVariable } from '@starling/runtime';
 import type { NamedAddress } from './addresses.js';
 
-/** The HTTP client sets these. */
+/** The HTTP client sets these headers itself, so the file must not set them. */
 const reservedNames = new Set(['host', 'content-length', 'transfer-encoding', 'connection', 'upgrade', 'expect']);
 
 export type HeadersByName = ReadonlyMap<string, Readonly<Record<string, string>>>;

@@ -3,7 +3,7 @@ import type { NodeId } from '@starling/gossip';
 import type { SenderState } from './record.js';
 
 const intervalMs = 60_000;
-/** A node that has just started first learns whether another one calls. */
+/** Delay before the first call, in which a new node learns whether another node already calls. */
 const startMs = 5_000;
 
 export class Heartbeat {
@@ -12,7 +12,7 @@ export class Heartbeat {
   #dueMs: number;
   #failuresInRow = 0;
   #lastError = '';
-  /** Since the start. */
+  /** The number of failed calls since the start. */
   failures = 0;
 
   constructor(self: NodeId, call: () => Promise<void>, nowMs: number) {
@@ -31,7 +31,8 @@ export class Heartbeat {
   }
 
   /**
-   * The node with the lowest id whose calls work is the caller. Up to three before it keep trying, to notice their recovery.
+   * Calls the service if a call is due and no node with a lower id has working calls. At most three failing nodes keep
+   * trying, so that they notice their recovery.
    * @param others the other nodes that are alive
    */
   update(others: ReadonlyMap<NodeId, SenderState>, nowMs: number): void {
@@ -41,7 +42,7 @@ export class Heartbeat {
       this.#failuresInRow = 0;
       return;
     }
-    // From the time at which it was due, since a quiet node checks only every 15 s.
+    // Count the next interval from the due time instead of from now, since a node in idle mode checks only every 15 s.
     this.#dueMs = (nowMs - this.#dueMs < intervalMs / 2 ? this.#dueMs : nowMs) + intervalMs;
     this.#call().then(
       () => (this.#failuresInRow = 0),

@@ -1,4 +1,7 @@
-/** Requests to receivers. Only these obey the proxy variables and trust the authorities of the system. */
+/**
+ * Sends HTTP requests to receivers. These requests obey the proxy variables and trust the system's certificate
+ * authorities.
+ */
 import type { LookupFunction } from 'node:net';
 import { unescape } from 'node:querystring';
 import { readTextFile } from '@starling/runtime';
@@ -20,17 +23,19 @@ export interface HttpClientOptions extends TrustOptions {
 export interface HttpRequest {
   readonly url: URL;
   readonly headers?: Headers;
-  /** They override the others, and never appear in an error. */
+  /** Headers that override `headers` and never appear in an error message. */
   readonly secretHeaders?: Headers | undefined;
   /** Without a body, the method is GET. */
   readonly body?: string;
-  /** Whether a page of HTML may confirm the request. A login page never does. */
+  /** Whether an HTML page may count as a successful response. A login page never counts. */
   readonly mayAnswerWithPage?: boolean | undefined;
 }
 
 const defaultTimeoutMs = 10_000;
 const maxRedirects = 3;
-/** The form of a login page may follow a long head. */
+/**
+ * How much of a response is read. The limit is generous because the form of a login page may follow a long `<head>`.
+ */
 const maxReadBytes = 65_536;
 /** The last path segments that services prescribe. They are no secret, and error texts use them as words. */
 const publicSegments = new Set(['alerts', 'enqueue', 'message', 'messages', 'messages.json', 'sendMessage']);
@@ -38,7 +43,9 @@ const publicSegments = new Set(['alerts', 'enqueue', 'message', 'messages', 'mes
 export class HttpClient {
   readonly #options: HttpClientOptions;
   readonly #proxies: { readonly httpProxy: string; readonly httpsProxy: string; readonly noProxy: string };
-  /** Loaded when the first request is near, so that most nodes never pay for the library and the authorities. */
+  /**
+   * Created shortly before the first request, so that most nodes never load the HTTP library and the CA certificates.
+   */
   #dispatcher: Promise<Dispatcher> | null = null;
 
   /** @throws Error if a proxy variable is invalid */
@@ -73,7 +80,10 @@ export class HttpClient {
     }
   }
 
-  /** Loads the library now, so that this does not use up the turn of a sender. An error shows with the first request. */
+  /**
+   * Loads the library in advance, so that loading does not use up this sender's turn. A load error fails the first
+   * request.
+   */
   prepare(): void {
     (this.#dispatcher ??= this.#createDispatcher()).catch(() => undefined);
   }
@@ -91,7 +101,8 @@ export class HttpClient {
     let path = url.pathname + url.search;
     let isDiverted = false;
     for (let redirects = 0; redirects <= maxRedirects; redirects++) {
-      // Messages are rare, and a server may close an idle connection just when the next one is sent.
+      // Use a new connection for each request: messages are rare, and a server may close an idle connection just as it
+      // is reused.
       const answer = await dispatcher.request({ origin: url.origin, path, method, headers, body, signal, reset: true });
       const { statusCode: status, headers: given } = answer;
       const text = await readStart(answer.body);
@@ -122,7 +133,7 @@ export class HttpClient {
       autoSelectFamily: true,
       autoSelectFamilyAttemptTimeout: addressTimeoutMs,
     };
-    // Most proxies allow tunnels only to port 443.
+    // Do not tunnel plain HTTP, because most proxies allow tunnels only to port 443.
     return new EnvHttpProxyAgent({
       ...this.#proxies,
       connect: tls,
@@ -140,7 +151,7 @@ export function readAuthorities(path: string): string {
   return text;
 }
 
-/** As for curl, the name in lower case comes first, and the scheme is optional. */
+/** Reads a proxy variable as curl does: the lower-case name takes precedence, and the scheme is optional. */
 function proxyOf(environment: Environment, variable: string): string {
   const text = environment[variable.toLowerCase()] || environment[variable] || '';
   const url = text === '' || text.includes('://') ? text : `http://${text}`;
@@ -148,19 +159,23 @@ function proxyOf(environment: Environment, variable: string): string {
   throw new Error(`${variable} is not the address of an HTTP proxy, such as http://proxy.example.org:3128`);
 }
 
-/** The content type does not tell: Slack and many small programs send a plain `ok` as text/html. */
+/**
+ * Detects an HTML page by its body. The content type is unreliable: Slack and others send a plain `ok` as text/html.
+ */
 function isUnexpectedPage(text: string, { mayAnswerWithPage = false }: HttpRequest): boolean {
   if (!/^\s*</.test(text) || !/<(?:!doctype html|html|head|body|form|title)[\s>]/i.test(text)) return false;
   return !mayAnswerWithPage || /password|\b(?:log|sign)[ _-]?(?:in|on)\b|authenticat|\bsso\b|saml/i.test(text);
 }
 
-/** `unescape` keeps a percent sign that begins no escape. */
+/**
+ * Returns the Basic authorization header. `unescape` is used because it tolerates a percent sign that starts no escape.
+ */
 function authorizationOf({ username, password }: URL): Headers {
   if (username === '' && password === '') return {};
   return { authorization: `Basic ${Buffer.from(`${unescape(username)}:${unescape(password)}`).toString('base64')}` };
 }
 
-/** The status counts even if the body breaks off. */
+/** Reads the start of a body. Returns an empty text if the body breaks off, so that the status code still counts. */
 async function readStart(body: AsyncIterable<Buffer>): Promise<string> {
   let start = Buffer.alloc(0);
   try {
@@ -179,7 +194,10 @@ function errorOfAnswer(status: number, retryAfter: string, excerpt: string): Del
   });
 }
 
-/** Servers repeat parts of the request in their errors, and every node will see this text. */
+/**
+ * Returns an excerpt of an error response without secrets. Servers repeat parts of the request, and every node sees the
+ * excerpt.
+ */
 function excerptOf(text: string, { url, secretHeaders }: HttpRequest): string {
   const segments = url.pathname.split('/').filter((segment) => segment !== '');
   const headerWords = Object.values({ ...authorizationOf(url), ...secretHeaders }).flatMap((value) => value.split(' '));
@@ -199,6 +217,6 @@ function reasonOf(error: NodeJS.ErrnoException, request: HttpRequest): string {
   const { code = '' } = error;
   if (error.name === 'TimeoutError' || code === 'UND_ERR_CONNECT_TIMEOUT') return 'no answer in time';
   if (/^UNABLE_TO_|SELF_SIGNED/.test(code)) return `${code}: ${untrustedAdvice}`;
-  // The codes of the library say little; its message has, for example, the answer of a proxy.
+  // Prefer undici's message to its vague error codes. The message contains, for example, the response of a proxy.
   return code === '' || code.startsWith('UND_') ? excerptOf(error.message, request) : code;
 }

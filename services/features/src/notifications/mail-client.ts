@@ -124,7 +124,7 @@ function toDeliveryError(error: SmtpError, address: MailAddress): DeliveryError 
   return new DeliveryError('syscall' in error || message === '' ? code : excerptOf(message, address));
 }
 
-/** Servers repeat mailboxes in their replies, and every node will see the excerpt. */
+/** Returns an excerpt of a server's reply without mailboxes and passwords, because every node will see the excerpt. */
 function excerptOf(text: string, { login, from, to }: MailAddress): string {
   return excerptWithout(text, [from, ...to, login?.user ?? '', login?.password ?? '']);
 }

@@ -1,13 +1,13 @@
-/** What a receiver gets, and its wording. */
+/** The content of a notification, and its wording for all receivers. */
 import { describeGroup, type Finding, formatSpan, incidentIdOf, resolvedText, timeOf } from '@starling/contract';
 import { type WithdrawalReason, withdrawalTexts } from '../conditions/withdrawals.js';
 
 export interface MessageItem {
   readonly finding: Finding;
   readonly status: 'begun' | 'ended';
-  /** The label `zone` of its subject. */
+  /** The `zone` label of the finding's subject. */
   readonly zone?: string | undefined;
-  /** `missed`: it ended before this receiver got its beginning. */
+  /** Qualifies the status. `missed` means that the problem ended before this receiver was notified of its start. */
   readonly note?:
     'flapping' | 'silence-ended' | 'silenced' | 'removed' | 'missed' | 'test' | WithdrawalReason | undefined;
   /** Counts how often the problem has been announced as new. All senders agree on the number. */
@@ -18,12 +18,15 @@ export interface MessageItem {
   readonly durationSeconds?: number | undefined;
   /** Whether the finding of a resolved problem has its worst value instead of its last value. */
   readonly isPeak?: boolean | undefined;
-  /** Only in a reminder: the labels of its alert, which may no longer be those that the finding would get. */
+  /**
+   * Set only in a reminder: the alert's original labels, which may differ from the labels that the finding would get
+   * now.
+   */
   readonly labels?: Readonly<Record<string, string>>;
 }
 
 export interface Notification {
-  /** Those that last come first, and of these the worst. */
+  /** Ongoing problems come first, worst first, followed by ended problems. */
   readonly items: readonly [MessageItem, ...MessageItem[]];
   /** ISO 8601. Set if the message sums up what the receiver missed since then. */
   readonly missedSince?: string;
@@ -40,18 +43,18 @@ export interface MessageContext {
 }
 
 export interface TextFormat {
-  /** Of all lines together, in UTF-8, after escaping. */
+  /** Maximum size of all lines together, in bytes of UTF-8 after escaping. */
   readonly maxBytes: number;
   /** A further limit, for services that count characters. */
   readonly maxCharacters?: number;
-  /** Makes one line plain text for the receiver. */
+  /** Escapes one line, so that the receiver shows it as plain text. */
   readonly escape?: (line: string) => string;
-  /** By default, the line of a problem that lasts begins with its severity. */
+  /** If true, the line of an ongoing problem does not begin with its severity. */
   readonly omitsSeverity?: boolean;
 }
 
 export const maxNamedProblems = 20;
-/** Of a line before escaping, so that the first problem fits in the smallest message. */
+/** Maximum length of a line before escaping, so that the first problem fits in the smallest message. */
 const maxLineLength = 400;
 /** Room for the line that counts the rest. */
 const restBytes = 40;
@@ -67,7 +70,7 @@ const beginnings: Readonly<Record<string, string>> = {
   missed: 'Began and ended',
 };
 
-/** Such as `node-4: /data is 97.1 % full, since 14:20 UTC (zone b)`. */
+/** Returns the sentence for one problem, such as `node-4: /data is 97.1 % full, since 14:20 UTC (zone b)`. */
 export function sentenceOf(item: MessageItem, now: Date): string {
   const { finding, status, zone, note, isPeak, durationSeconds } = item;
   const place =
@@ -124,7 +127,7 @@ export function linkOf({ items }: Pick<Notification, 'items'>, { pageUrl, now }:
   return url.href;
 }
 
-/** The worst severity of the problems that last. */
+/** Returns the worst severity of the ongoing problems, or `resolved` if all problems have ended. */
 export function levelOf({ items: [first] }: Notification): Finding['severity'] | 'resolved' {
   return first.status === 'ended' ? 'resolved' : first.finding.severity;
 }

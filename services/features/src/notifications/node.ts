@@ -1,3 +1,14 @@
+/**
+ * Sends one notification for each problem, although several nodes can send and no central server coordinates them.
+ *
+ * Every node with `STARLING_NOTIFY` is a sender. The senders see the same findings, and take turns in an order that
+ * they derive from the cause (turns.ts). After a delivery, a sender publishes a count for the problem, which tells the
+ * other senders not to repeat the message (told-counts.ts). notification-plan.ts decides when a problem fires or
+ * resolves, and each receiver has its own queue with retries (delivery-queue.ts).
+ *
+ * For example, db-1 goes missing and the first sender is down too. The second sender posts "db-1: missing" one turn (5
+ * s) later. The third sender sees the new count and sends nothing.
+ */
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
 import { type Feature, type FeatureContext, type Reading, type RunningFeature } from '../feature.js';
@@ -94,7 +105,8 @@ async function startSender(context: Context): Promise<RunningFeature> {
     onEvent: (event) => {
       if (event.type === 'bundle-merged' && event.path === 'eager')
         notifier.onPushed(event.origin, event.bundle.timeMs);
-      // All nodes measure at the same moment. What is due waits for the timer, so that two senders do not send at once.
+      // Once a message is due, leave it to the timer. All nodes measure at the same moment, so two senders would
+      // otherwise send at once.
       if (event.type === 'views-compared' && !notifier.isWaiting) notifier.update();
     },
     handlers: {

@@ -1,6 +1,6 @@
 /**
- * Decides when this node tells people of a problem, without a hub (PROTOCOL 8.11). Knows no clock and no network: the caller
- * passes the time, and sends the messages.
+ * Decides when this node sends a notification about a problem, without a central server (PROTOCOL 8.11). The caller
+ * passes the time and sends the messages.
  */
 import { type Finding, printable } from '@starling/contract';
 import type { MemberState, NodeId } from '@starling/gossip';
@@ -27,13 +27,13 @@ export interface NetworkProblems {
   readonly findings: readonly Finding[];
   /** The present Unix time. */
   readonly wallMs: number;
-  /** Undefined for an unknown node. */
+  /** Looks up a node. Returns undefined for an unknown node. */
   readonly nodeOf: (node: NodeId) => SubjectNode | undefined;
   /** Adds the present silences to remembered findings. */
   readonly withSilences: (findings: readonly Finding[]) => readonly Finding[];
-  /** How many senders come before this one. */
+  /** Returns how many senders have their turn before this node. */
   readonly rankOf: (cause: string) => number;
-  /** For how long the rule of this name must measure before it has a result. */
+  /** Returns how long the rule of this name must collect values before it has a result. */
   readonly ruleWindowMs: (rule: string) => number;
 }
 
@@ -45,26 +45,26 @@ export interface Announcement extends MessageItem {
 
 /** What a sender stores of a problem, to announce its end after a restart. */
 export interface KnownProblem {
-  /** The newest one. */
+  /** The newest finding of the problem. */
   readonly finding: Finding;
   /** The finding with its worst value; absent while the newest value is the worst. */
   readonly worst?: Finding | undefined;
   readonly zone?: string | undefined;
   /** The incarnation of its node when the finding was last seen. */
   readonly incarnation?: number | undefined;
-  /** It has had a silence since the finding was last seen. */
+  /** True if the problem has been silenced at some time since its finding was last seen. */
   readonly wasSilenced?: boolean;
 }
 
 interface Problem {
   readonly keys: ProblemKeys;
   known: KnownProblem;
-  /** `unknown`: the finding is gone or quiet, but that does not mean that the problem is over. */
+  /** `unknown`: the finding is hidden or non-alerting, but the problem may still exist. */
   state: 'active' | 'unknown' | 'over';
   changedAtMs: number;
-  /** The keys that people have to be told of, and since when. */
+  /** The keys that need a notification, each with the time since which it has been needed. */
   readonly wanted: Map<string, number>;
-  /** When people were told of its last beginnings. */
+  /** When the problem's recent starts were notified. These times are used to detect flapping. */
   toldAtMs: readonly number[];
   wasTold: boolean;
   /** Whether this process has seen the finding. Otherwise the problem may have ended long ago. */
@@ -73,13 +73,18 @@ interface Problem {
 
 export const notificationTimes = {
   /**
-   * A node that has just started delays messages by this time, to learn which ones others have sent, and what is silenced. It is
-   * 3.5 turns, so that it never sends at the same moment as a node that started earlier.
+   * A node that has just started delays messages by this time, to learn what other senders have sent and what is
+   * silenced. The delay is 3.5 turns, so that the node never sends at the same moment as a node that started earlier.
    */
   startMs: 17_500,
-  /** Problems that begin within this time share one message. Shorter ones cause none. */
+  /**
+   * Problems that begin within this time share one message. A problem that lasts less than this time causes no message.
+   */
   settleMs: 3_000,
-  /** A message about missing nodes waits up to this long for silent ones, so that it names all that failed together. */
+  /**
+   * A message about missing nodes waits up to this long for silent nodes, so that it names all nodes that failed
+   * together.
+   */
   maxSuspectWaitMs: 10_000,
   /** After its node has restarted, a condition has this long, plus the window of its rule, to return. */
   restartMs: 15_000,
@@ -88,7 +93,7 @@ export const notificationTimes = {
   flapWindowMs: 1_800_000,
   /** A problem that flaps ends when it has stayed away for this time. */
   stableMs: 600_000,
-  /** Another sender may have announced a problem at most this long before this one sees it. */
+  /** Another sender may have announced a problem at most this long before this sender sees the problem. */
   maxLagMs: 300_000,
 } as const;
 const flapCount = 3;
@@ -96,9 +101,9 @@ const flapCount = 3;
 export class NotificationPlan {
   readonly #counts: ToldCounts;
   readonly #startedAtMs: number;
-  /** By `problemIdOf`. */
+  /** The problems by `problemIdOf`. */
   readonly #problems = new Map<string, Problem>();
-  /** When a node was last silent. */
+  /** When a `silent` finding about any node was last seen. */
   #lastSuspectAtMs = Number.NEGATIVE_INFINITY;
   /** When the next announcement is due if nothing changes. */
   nextDueMs = Number.POSITIVE_INFINITY;
@@ -110,7 +115,7 @@ export class NotificationPlan {
     for (const known of stored) this.#add(known, nowMs);
   }
 
-  /** The problems whose beginning people were told, and not yet their end. */
+  /** The problems that have been notified as firing, and not yet as resolved. */
   get announced(): KnownProblem[] {
     return [...this.#problems.values()].filter(({ keys }) => this.#counts.isTold(keys.begun)).map(({ known }) => known);
   }
@@ -185,12 +190,15 @@ export class NotificationPlan {
     }
     want(keys.begun);
     if (wasSilenced) want(keys.unsilenced);
-    // Old senders count the second key only for conditions.
+    // Senders of earlier releases count the `critical` key only for conditions.
     const hasWorsened = finding.isCondition || (before?.severity === 'warning' && problem.wasTold);
     if (finding.severity === 'critical' && hasWorsened) want(keys.critical);
   }
 
-  /** A host may be silenced after it has gone, when its findings can no longer show that. */
+  /**
+   * Applies the present silences to problems in the state `unknown`. A host may be silenced after it has gone, when it
+   * has no finding that could show the silence.
+   */
   #updateSilences({ withSilences }: NetworkProblems, nowMs: number): void {
     const hidden = [...this.#problems.values()].filter(({ state }) => state === 'unknown');
     if (hidden.length === 0) return;
@@ -219,11 +227,11 @@ export class NotificationPlan {
     problem.wanted.clear();
   }
 
-  /** Every sender notes the messages of all, so that all agree whether a problem flaps. */
+  /** Records each notified start, whichever sender sent it, so that all senders agree on whether the problem flaps. */
   #noteTold(problem: Problem, nowMs: number): void {
     const isTold = this.#counts.isTold(problem.keys.begun);
     if (isTold && !problem.wasTold) problem.toldAtMs = [...problem.toldAtMs, nowMs];
-    // The third beginning counts until the end has been told, however long that takes.
+    // Expire old starts only after the end has been notified, so that a problem stays flapping however long that takes.
     if (!isTold)
       problem.toldAtMs = isFlapping(problem)
         ? []
@@ -262,7 +270,8 @@ export class NotificationPlan {
 /** Returns the worst value and the duration of a problem that ended at this Unix time. */
 function summaryOf({ known: { finding, worst = finding }, wasSeen }: Problem, endMs: number): Partial<MessageItem> {
   const durationMs = endMs - Date.parse(finding.since ?? '');
-  // Receivers match the end of an alert with its start by the severity, so the severity stays the last one.
+  // Take only the text and evidence from the worst finding. Receivers match an alert's end to its start by the last
+  // severity.
   const { text, sentence, evidence } = worst;
   const isPeak = measuredValueOf(worst) !== measuredValueOf(finding);
   return {
@@ -276,7 +285,10 @@ function nodesOf({ finding: { subject } }: KnownProblem, { nodeOf }: NetworkProb
   return subject.type === 'node' || subject.type === 'pair' ? subject.nodes.map(nodeOf) : [];
 }
 
-/** Whether the disk of an absent machine is still full is unknown. One that has left may be restarting. */
+/**
+ * Returns true if the problem's state is unknown because a node of its subject is absent. A node that left may be
+ * restarting.
+ */
 function isUnknown(known: KnownProblem, network: NetworkProblems): boolean {
   const isAbsent = (node: SubjectNode | undefined): boolean => node !== undefined && node.state !== 'alive';
   return !isRemoved(known, network) && nodesOf(known, network).some(isAbsent);
@@ -317,7 +329,8 @@ function endDelayMs(problem: Problem, network: NetworkProblems): number {
   const { finding, incarnation } = problem.known;
   if (isRemoved(problem.known, network)) return 0;
   const hasRestarted = finding.isCondition && network.nodeOf(finding.node)?.incarnation !== incarnation;
-  // A rule over a longer time looks for a change, which a restart does not bring back.
+  // Do not wait for a rule with a very long window. Such a rule looks for a change, which does not reappear after a
+  // restart.
   const ruleMs = network.ruleWindowMs(finding.cause);
   const windowMs = ruleMs <= notificationTimes.maxRuleWindowMs ? ruleMs : 0;
   return Math.max(
@@ -326,7 +339,10 @@ function endDelayMs(problem: Problem, network: NetworkProblems): number {
   );
 }
 
-/** It is kept for a while, since another sender may yet announce it, and this one may have to end it. */
+/**
+ * Returns true if an inactive problem can be forgotten. It is kept for `maxLagMs` first, since another sender may still
+ * announce it, and this sender may then have to resolve it.
+ */
 function isObsolete({ state, wasTold, toldAtMs, changedAtMs }: Problem, nowMs: number): boolean {
   return state !== 'active' && !wasTold && toldAtMs.length === 0 && nowMs - changedAtMs > notificationTimes.maxLagMs;
 }

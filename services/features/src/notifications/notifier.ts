@@ -1,4 +1,6 @@
-/** Passes the announcements of the plan through a queue for each sink, and publishes what people have been told. */
+/**
+ * Passes the plan's announcements through a queue for each receiver, and publishes which notifications were delivered.
+ */
 import type { Finding } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
 import { isOfRemovedCheck } from '../checks/removed.js';
@@ -40,7 +42,7 @@ export interface NotifierOptions extends Pick<
 
 export interface SinkStatus {
   readonly name: string;
-  /** Null while the sink does not count as failing. */
+  /** Why the receiver counts as failing; null while it does not. */
   readonly failureReason: string | null;
   readonly failures: number;
   readonly dropped: number;
@@ -58,7 +60,7 @@ interface Outlet {
   failures: number;
 }
 
-/** The default rule that reports a sink that fails. */
+/** The default rule that reports a failing receiver. */
 const failureRule = 'notifications-failing';
 const testIntervalMs = 10_000;
 
@@ -69,7 +71,7 @@ export class Notifier {
   readonly #turns: Turns;
   readonly #reminders = new Reminders();
   readonly #outlets: readonly Outlet[];
-  /** The announcements that at least one sink of this node has got. No other sender will send them. */
+  /** The announcements that this node has delivered to at least one receiver. No other sender will send them. */
   readonly #delivered = new WeakSet<Announcement>();
   readonly #wakeUp: WakeUp;
   readonly #senderDelay = new SenderDelay();
@@ -77,7 +79,7 @@ export class Notifier {
   #sendsFromMs: number;
   #hasOldSenders = false;
   #published: SenderState | null = null;
-  /** What was stored last, in short. */
+  /** A summary of the last stored state, used to skip unnecessary writes. */
   #storedSummary = '';
   #lastTest: { readonly atMs: number; readonly results: Promise<TestResult[]> } | null = null;
 
@@ -99,7 +101,10 @@ export class Notifier {
     if (sinks.length > 0) options.publish(notificationsKind, this.#counts.notified);
   }
 
-  /** Whether something waits for its time. Samples can be too rare for the turns of the senders. */
+  /**
+   * Whether a message is due or queued. The caller must then update every second, since samples can be rarer than
+   * turns.
+   */
   get isWaiting(): boolean {
     return this.#plan.nextDueMs <= this.#nowMs || this.#outlets.some(({ queue }) => !queue.isEmpty);
   }
@@ -116,17 +121,17 @@ export class Notifier {
     }));
   }
 
-  /** Call it every second, so that the notifier can tell a suspend from a long interval between samples. */
+  /** Call this method every second, so that the notifier can tell a suspend from a long interval between samples. */
   onTick(): void {
     this.#wakeUp.onRunning(this.#options.clock.now());
   }
 
-  /** Call it for each bundle that a peer has pushed. `createdAtMs` is by the clock of its origin. */
+  /** Call this method for each bundle that a peer has pushed. `createdAtMs` is by the clock of the bundle's origin. */
   onPushed(origin: NodeId, createdAtMs: number): void {
     if (this.#otherSenders.has(origin)) this.#senderDelay.onRecord(origin, createdAtMs, this.#options.clock.now());
   }
 
-  /** Call it with each sample, and every second while `isWaiting`. */
+  /** Call this method with each sample, and every second while `isWaiting` is true. */
   update(): void {
     const { self, network, heartbeat } = this.#options;
     const view = senderViewOf(self.id, network);
@@ -139,7 +144,7 @@ export class Notifier {
     if (isStale) this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
     this.#turns.update(view.otherSenders, view.states, this.#nowMs);
     heartbeat?.update(view.states, this.#nowMs);
-    // An incomplete view lacks problems, and the records of what other nodes have told.
+    // Send nothing while the view is incomplete: it may lack problems, and the records of what other senders have sent.
     if (this.#outlets.length > 0 && !isStale && network.asOf().catchingUpSince === undefined) {
       this.#enqueue(view);
       this.#remind();
@@ -149,7 +154,10 @@ export class Notifier {
     this.#publishState();
   }
 
-  /** Sends a sample message to every sink, past its queue, at most every ten seconds. Returns what became of it. */
+  /**
+   * Sends a test message to every receiver, bypassing the queues. A call within ten seconds returns the previous
+   * results.
+   */
   test(): Promise<TestResult[]> {
     const atMs = this.#nowMs;
     if (this.#lastTest !== null && atMs - this.#lastTest.atMs < testIntervalMs) return this.#lastTest.results;
@@ -175,7 +183,10 @@ export class Notifier {
     return { cluster: self.cluster, sender: self.name, pageUrl, hasOldSenders: this.#hasOldSenders, now };
   }
 
-  /** Queues share their announcements, since the first delivery counts for all. `restored` has them by their JSON text. */
+  /**
+   * Restores a queued item. Equal announcements must be one object in all queues, since the first delivery counts for
+   * all queues. `restored` holds these objects by their JSON text.
+   */
   #restore({ isUndelivered, ...item }: StoredItem, restored: Map<string, Announcement>): QueuedItem {
     const text = JSON.stringify(item.announcement);
     const announcement = restored.get(text) ?? item.announcement;
@@ -200,7 +211,10 @@ export class Notifier {
         if (isFor(sink, announcement.finding)) queue.add(announcement, wallMs);
   }
 
-  /** The end of an absence says whether the machine rebooted, and the end of a condition whether a good value is lacking. */
+  /**
+   * Adds to an end announcement whether the absent machine rebooted, or why a condition or check ended without a good
+   * value.
+   */
   #explain(announcement: Announcement, nodeOf: SenderView['nodeOf']): Announcement {
     const { finding, status, note } = announcement;
     if (status !== 'ended' || note !== undefined) return announcement;
@@ -211,7 +225,10 @@ export class Notifier {
     return { ...announcement, finding: withReasonOfReturn(finding, nodeOf(finding.node), restarts) };
   }
 
-  /** Whether another sender has sent the same, or, if a sink has it from this one, later news. */
+  /**
+   * Returns true if another sender has delivered this announcement or a later one. If this node has already delivered
+   * the announcement to some receiver, only a later announcement counts.
+   */
   #isOvertaken(announcement: Announcement): boolean {
     const leads = Object.entries(announcement.counts).map(([key, count]) => this.#counts.deliveredCount(key) - count);
     return this.#delivered.has(announcement) ? leads.some((lead) => lead > 0) : leads.every((lead) => lead >= 0);
@@ -232,12 +249,17 @@ export class Notifier {
     return this.#isOwn(announcement) || !this.#turns.isWaiting(turnCauseOf(finding), this.#nowMs);
   }
 
-  /** Whether no other sender will send it: a sink has it already, or they wait for this one. */
+  /**
+   * Returns true if no other sender will send the announcement, because this node has delivered it or holds the claim.
+   */
   #isOwn(announcement: Announcement): boolean {
     return this.#delivered.has(announcement) || this.#turns.holdsClaim(turnCauseOf(announcement.finding));
   }
 
-  /** A queue whose receiver fails claims nothing; its retries have their own slots. */
+  /**
+   * Returns true while this node's claim is still spreading. A queue with a failing receiver claims nothing and does
+   * not wait, because its retries have their own time slots.
+   */
   #waitsForClaim({ queue }: Outlet, announcement: Announcement): boolean {
     const needsClaim = queue.isProgressing && !this.#delivered.has(announcement);
     const delayMs = this.#senderDelay.delayMs(this.#nowMs);
@@ -272,7 +294,8 @@ export class Notifier {
         log.warn({ sink: sink.name }, `Notification failed, will retry: ${error.message}`);
       queue.onFailed(error, this.#nowMs);
     }
-    // The first sink that takes a message decides, so that one that hangs does not make the next sender repeat it.
+    // Publish the delivery as soon as one receiver has accepted it, so that a hanging receiver does not make the next
+    // sender repeat it.
     const fresh = error === null ? announcements.filter((announcement) => !this.#delivered.has(announcement)) : [];
     for (const announcement of fresh) {
       this.#delivered.add(announcement);
@@ -294,7 +317,7 @@ export class Notifier {
     }
   }
 
-  /** Tells the other senders which causes this one is busy with, so that they wait for a slow receiver. */
+  /** Publishes which causes this node is sending, so that the other senders keep waiting while a receiver is slow. */
   #publishState(): void {
     const { heartbeat, publish } = this.#options;
     const causes = this.#outlets
@@ -328,7 +351,7 @@ export class Notifier {
   }
 }
 
-/** A sink is not told of its own failure: the news would arrive when it is no longer true. */
+/** A receiver is not notified of its own failure, since that message could only arrive after the failure has ended. */
 function isFor({ name }: Sink, { id }: Finding): boolean {
   return id !== `${failureRule}:${name}`;
 }

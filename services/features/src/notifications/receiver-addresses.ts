@@ -17,7 +17,7 @@ export function openReceiverAddresses({ storage }: Pick<FeatureContext, 'storage
 }
 
 /**
- * Looks the hosts up now and then, because messages are rare and the first message may be the one about DNS. Returns a
+ * Resolves the hosts periodically, because messages are rare and the first message may be about a DNS outage. Returns a
  * function that stops the lookups.
  */
 export function keepAddressesFresh(memory: AddressMemory, hosts: readonly string[]): () => void {

@@ -15,9 +15,9 @@ export interface Receiver {
   readonly recognizes?: (url: URL) => boolean;
   /** The least time between two requests. */
   readonly paceMs: number;
-  /** Whether it ends an alert that is not sent again regularly. */
+  /** Whether the service resolves an alert by itself unless the alert is sent again regularly. */
   readonly needsReminders?: boolean;
-  /** Whether a message cannot hold both beginnings and the ends of problems that were announced. */
+  /** Whether firing and resolved problems must be sent in separate messages. */
   readonly hasOneStatus?: boolean;
   /** Whether a message can hold only one problem. */
   readonly hasOneProblem?: boolean;

@@ -1,17 +1,20 @@
-/** Notification records (kind 8): what people have been told, so that the nodes that notify them do it once (PROTOCOL 4.10). */
+/** Notification records (kind 8): which notifications were sent, so that senders do not repeat them (PROTOCOL 4.10). */
 import { compareBytes, encodeUtf8, kinds, limits, Reader, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
 export interface Notified {
   /** Identifies a node and what was wrong with it: 8 bytes. */
   readonly key: Uint8Array;
-  /** Odd: people were told that it began; even: that it is over. Increases with every message. */
+  /**
+   * Increases with every message. An odd count means that the problem was notified as firing, an even count as
+   * resolved.
+   */
   readonly count: number;
 }
 
 const keyBytes = 8;
 
-/** Keeps the last `maxNotified`. Encodes them in the order of their keys, which must differ. */
+/** Encodes the last `maxNotified` entries in the order of their keys. The keys must be unique. */
 export function encodeNotifications(notified: readonly Notified[]): Uint8Array {
   const kept = notified.slice(-limits.maxNotified).sort((a, b) => compareBytes(a.key, b.key));
   const writer = new Writer().varint(kept.length);
@@ -19,7 +22,7 @@ export function encodeNotifications(notified: readonly Notified[]): Uint8Array {
   return writer.finish();
 }
 
-/** Null for invalid bytes. */
+/** Returns null for an invalid payload. */
 export function decodeNotifications(payload: Uint8Array): readonly Notified[] | null {
   const reader = new Reader(payload);
   const length = reader.varintUpTo(limits.maxNotified);
@@ -55,7 +58,7 @@ export const notificationsKind: RecordKind<readonly Notified[]> = {
 export interface SenderState {
   /** `none`: the node has no heartbeat address. */
   readonly heartbeat: (typeof heartbeatStates)[number];
-  /** The causes about which it is sending a message that no receiver has confirmed yet. */
+  /** The causes for which the sender has a message that no receiver has confirmed yet. */
   readonly sending: readonly string[];
 }
 

@@ -1,4 +1,7 @@
-/** Keeps the alerts in Alertmanager equal to the announced problems: repeats those that last, and ends every other label set. */
+/**
+ * Keeps Alertmanager in sync with the announced problems: repeats firing alerts, and resolves alerts that no longer
+ * apply.
+ */
 import type { Finding } from '@starling/contract';
 import type { Notification, MessageContext, MessageItem } from './message.js';
 import type { KnownProblem } from './notification-plan.js';
@@ -9,7 +12,7 @@ const intervalMs = 60_000;
 const repeatEndMs = 300_000;
 
 export class Reminders {
-  /** By their labels. */
+  /** The firing alerts, keyed by their labels as JSON. */
   #firing: ReadonlyMap<string, MessageItem> = new Map();
   readonly #ended = new Map<string, { readonly item: MessageItem; readonly atMs: number }>();
   #remindedAtMs = Number.NEGATIVE_INFINITY;

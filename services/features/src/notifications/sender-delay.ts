@@ -38,7 +38,10 @@ class RecentMaximum {
 }
 
 export class SenderDelay {
-  /** How far the timestamp of the fastest record of each sender was ahead of its arrival. This includes the clock offset. */
+  /**
+   * For each sender, how far the timestamp of its fastest record was ahead of the arrival time, including the clock
+   * offset.
+   */
   readonly #leads = new Map<NodeId, RecentMaximum>();
   readonly #delays = new RecentMaximum(senderDelayLimits.periodMs);
 

@@ -38,7 +38,7 @@ export function senderViewOf(self: NodeId, network: Pick<KnownNetwork, 'statuses
   };
 }
 
-/** While the conditions of a node cannot be read, they are as unknown as those of a silent node, and must not end. */
+/** Treats a node with unreadable conditions as suspect, so that its conditions count as unknown instead of resolved. */
 function subjectNodeOf({ state, unreadable, incarnation, labels }: NodeStatus): SubjectNode {
   const isUnreadable = state === 'alive' && unreadable?.includes('conditions') === true;
   return { state: isUnreadable ? 'suspect' : state, incarnation, zone: zoneOf(labels) ?? undefined };

@@ -17,10 +17,13 @@ export interface StoredItem extends QueuedItem {
 
 export const stateFile = { name: 'notifications.json', maxBytes: 32 * 2 ** 20, content: 'state of notifications' };
 export const emptyState: StoredState = { counts: {}, announced: [], queues: {} };
-/** Of each list, so that the file stays small. */
+/** Maximum number of problems in each stored list, so that the file stays small. */
 export const maxStoredProblems = 2_000;
 
-/** Checks only the fields that a message needs, so that a later release can add others. @throws Error if it is damaged */
+/**
+ * Checks only the fields that a message needs, so that a later release can add more. @throws Error if the file is
+ * damaged
+ */
 export function parseState(text: string): StoredState {
   const state = JSON.parse(text) as StoredState;
   const announcements = Object.values(state.queues).flatMap((items) => items.map(({ announcement }) => announcement));

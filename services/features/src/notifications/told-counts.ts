@@ -1,13 +1,13 @@
-/** How many messages people got about each problem (PROTOCOL 4.10). An odd count means that it has begun and not ended. */
+/** Counts the notifications about each problem (PROTOCOL 4.10). An odd count means that the problem is firing. */
 import { createHash } from 'node:crypto';
 import type { Finding } from '@starling/contract';
 import { fromHex, limits, toHex } from '@starling/gossip';
 import type { Notified } from './record.js';
 
-/** By key, in hexadecimal. */
+/** Notification counts, by hexadecimal key. */
 export type CountsByKey = Readonly<Record<string, number>>;
 
-/** A problem has three keys, so that people are told again when it becomes critical, and when its silence ends. */
+/** A problem has three keys, so that it is notified again when it becomes critical, and when its silence ends. */
 export interface ProblemKeys {
   readonly begun: string;
   readonly critical: string;
@@ -17,7 +17,7 @@ export interface ProblemKeys {
 /** Above this number, new problems are ignored, and the oldest counts are dropped. */
 export const maxProblems = 2 * limits.maxOrigins;
 
-/** Unique in the network. */
+/** Returns an id for the problem that is unique in the network. */
 export function problemIdOf({ node, id }: Pick<Finding, 'node' | 'id'>): string {
   return `${node}\0${id}`;
 }
@@ -32,19 +32,19 @@ export function keysOf(finding: Finding): ProblemKeys {
 }
 
 export class ToldCounts {
-  /** What has arrived, from any sender. The last ones are those that changed last. */
+  /** The counts of delivered messages, from any sender, in the order of their last change. */
   readonly #delivered = new Map<string, { readonly count: number; readonly atMs: number }>();
   /** What the counts will be when the messages in the queues of this node have arrived. */
   readonly #queued = new Map<string, number>();
-  /** Increases with each change of what has arrived. */
+  /** Increases whenever a delivered count changes. */
   version = 0;
 
-  /** For the record of this node. */
+  /** The delivered counts, in the form of this node's notifications record. */
   get notified(): readonly Notified[] {
     return [...this.#delivered].map(([key, { count }]) => ({ key: fromHex(key) ?? new Uint8Array(8), count }));
   }
 
-  /** Takes over what another node has told, or knows to have been told. */
+  /** Merges the counts from another sender's record. */
   learn(notified: readonly Notified[], nowMs: number): void {
     for (const { key, count } of notified) this.#raise(toHex(key), count, nowMs);
   }
@@ -53,7 +53,7 @@ export class ToldCounts {
     return this.#delivered.get(key)?.count ?? 0;
   }
 
-  /** Includes the messages that are queued. */
+  /** Returns true if the key has been notified as firing, counting queued messages as sent. */
   isTold(key: string): boolean {
     return this.#count(key) % 2 === 1;
   }
@@ -76,7 +76,7 @@ export class ToldCounts {
     for (const [key, count] of Object.entries(counts)) this.#raise(key, count, nowMs);
   }
 
-  /** Makes a key untold without a message, unless it has changed after `beforeMs`. */
+  /** Marks a key as not firing without sending a message, unless its count has changed after `beforeMs`. */
   reset(key: string, nowMs: number, beforeMs = nowMs): void {
     if (this.isTold(key) && (this.#delivered.get(key)?.atMs ?? beforeMs) <= beforeMs)
       this.#raise(key, this.#count(key) + 1, nowMs);

@@ -1,4 +1,4 @@
-/** The order in which senders take the messages of a cause, and how long one waits for another (PROTOCOL 8.11). */
+/** The order in which senders take turns for each cause, and how long a sender waits for another (PROTOCOL 8.11). */
 import { createHash } from 'node:crypto';
 import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
@@ -6,13 +6,13 @@ import type { SenderState } from './record.js';
 
 /** How long the next sender waits for the previous one. */
 export const turnMs = 5_000;
-/** How many senders retry a message and remind receivers of a problem, in case one cannot. */
+/** How many senders retry a message and send reminders for a problem, in case one sender cannot reach the receiver. */
 export const activeSenders = 3;
-/** A sender claims a cause one tick before it sends, so that it sees a claim that crossed its own. */
+/** A sender claims a cause one tick before it sends, so that it notices a simultaneous claim of another sender. */
 const claimAheadMs = 900;
-/** A sender that never finishes must not keep the others from sending. */
+/** A claim expires after this time, so that a sender that never finishes cannot block the other senders. */
 const maxClaimMs = 90_000;
-/** A sender after the first few waits this much longer before a retry for each sender before it. */
+/** A sender ranked after the active senders delays a retry by this time for each sender ahead of it. */
 const retryStepMs = 60_000;
 /** Senders that failed in the same moment retry in different slots of the clock, with a gap for their records to spread. */
 const retrySlots = { count: 4, lengthMs: 3_000, openMs: 2_000 } as const;
@@ -35,7 +35,7 @@ export class Turns {
   readonly #orders = new Map<string, readonly NodeId[]>();
   /** The causes about which other senders are sending, or were a short time ago. */
   readonly #claims = new Map<string, Claim>();
-  /** For each cause that others claim now, the first of them. */
+  /** For each cause that other senders claim now, the claimant whose turn comes first. */
   #claimants: ReadonlyMap<string, NodeId> = new Map();
   /** Since when this node has claimed each cause. */
   #ownClaims: ReadonlyMap<string, number> = new Map();
@@ -79,15 +79,15 @@ export class Turns {
   }
 
   /**
-   * Whether another sender may have claimed the cause at the same time, unknown to this one. An earlier sender may claim the
-   * cause until the own claim arrives there, so a later sender also waits for `recordDelayMs` in both directions.
+   * Returns true while a simultaneous claim of another sender may still be on its way. An earlier sender may claim the
+   * cause until this node's claim reaches it, so a later sender also waits for `recordDelayMs` in both directions.
    */
   isClaimPending(cause: string, nowMs: number, recordDelayMs: number): boolean {
     const waitMs = claimAheadMs + (this.rank(cause) === 0 ? 0 : 2 * recordDelayMs);
     return this.hasOtherSenders && !isLocal(cause) && nowMs < (this.#ownClaims.get(cause) ?? nowMs) + waitMs;
   }
 
-  /** How many nodes send before this one, or before `sender`. */
+  /** Returns how many senders have their turn before `sender`, which defaults to this node. */
   rank(cause: string, sender = this.#self): number {
     if (isLocal(cause)) return 0;
     const order = this.#orders.get(cause) ?? orderOf([this.#self, ...this.#others], cause);
@@ -103,7 +103,10 @@ export class Turns {
     return this.rank(cause) < activeSenders ? 0 : this.rank(cause) * retryStepMs;
   }
 
-  /** Whether another sender is sending. Half a turn after its attempt, the turns continue with the one after it. */
+  /**
+   * Returns true if this node must wait for another sender's claim. Half a turn after that claim ends, the turns
+   * continue with the sender after the claimant.
+   */
   isWaiting(cause: string, nowMs: number): boolean {
     const claim = this.#claims.get(cause);
     if (claim === undefined) return false;

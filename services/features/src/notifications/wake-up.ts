@@ -20,7 +20,10 @@ export class WakeUp {
     this.#lastRun = now;
   }
 
-  /** Call it at least once a second. The wall clock counts too, since the monotonic clock stops in a paused virtual machine. */
+  /**
+   * Detects pauses. Call this method at least once a second. It checks the wall clock too, since the monotonic clock
+   * stops in a paused virtual machine.
+   */
   onRunning(now: Now): void {
     const { monotonicMs, wallMs } = now;
     const pauseMs = Math.max(monotonicMs - this.#lastRun.monotonicMs, wallMs - this.#lastRun.wallMs);

@@ -73,7 +73,7 @@ function withMergedKeys(properties: readonly DocumentNode[]): DocumentNode[] {
   for (const property of properties.filter((candidate) => keyOf(candidate) === '<<')) {
     const value = property.children?.[1];
     for (const source of value?.type === 'array' ? (value.children ?? []) : [value]) {
-      // The reader of the object reports `<<` as an unknown key.
+      // Leave an invalid merge in place, so that the caller reports `<<` as an unknown key.
       if (source?.type !== 'object') return [...properties];
       const known = new Set(result.map(keyOf));
       result.push(...(source.children ?? []).filter((merged) => !known.has(keyOf(merged))));

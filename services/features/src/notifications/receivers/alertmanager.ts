@@ -1,4 +1,4 @@
-/** The API v2 of Alertmanager. The labels identify an alert, so all senders must set the same ones. */
+/** The API v2 of Alertmanager. Labels identify an alert, so all senders must set the same labels. */
 import { alertNameOf } from '../../alert-name.js';
 import { linkOf, type MessageContext, type MessageItem, sentenceOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
@@ -22,7 +22,10 @@ export const alertmanager: Receiver = {
     jsonRequest(items.map((item) => alertOf(item, context, url?.searchParams.get('names') === 'cause'))),
 };
 
-/** Old senders do not set the last three labels: with them, one problem would be two alerts. */
+/**
+ * Returns an alert's labels. While the network has old senders, which do not set `id`, `subject` and `zone`, these
+ * labels are left out. Otherwise one problem would become two alerts.
+ */
 export function labelsOf(
   { finding, zone }: MessageItem,
   { cluster, hasOldSenders }: Pick<MessageContext, 'cluster' | 'hasOldSenders'>,

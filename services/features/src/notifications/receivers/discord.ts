@@ -6,7 +6,7 @@ const suppressEmbeds = 4;
 
 export const discord: Receiver = {
   type: 'discord',
-  // With `/slack` at its end, the address takes the `text` of a plain webhook.
+  // An address that ends with `/slack` is not recognized, because it accepts the `text` field of the plain webhook.
   recognizes: ({ hostname, pathname }) =>
     /(^|\.)discord(app)?\.com$/.test(hostname) && /^\/api\/(v\d+\/)?webhooks\/[^/]+\/[^/]+\/?$/.test(pathname),
   paceMs: 2_000,

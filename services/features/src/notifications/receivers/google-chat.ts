@@ -9,7 +9,7 @@ export const googleChat: Receiver = {
   request: (message, context) => jsonRequest({ text: chatTextOf(message, context, { maxBytes: 4_000, escape }) }),
 };
 
-/** Google Chat has no escapes. Code is not formatted, and without `<` there is no `<users/all>`. */
+/** Google Chat has no escapes, so the line is sent as code. Replacing `<` prevents mentions such as `<users/all>`. */
 function escape(line: string): string {
   return `\`${line.replaceAll('`', "'").replaceAll('<', '‹').replaceAll('>', '›')}\``;
 }

@@ -9,7 +9,10 @@ export const mattermost: Receiver = {
   request: (message, context) => jsonRequest({ text: chatTextOf(message, context, { maxBytes: 4_000, escape }) }),
 };
 
-/** The server replaces `<!channel>` before it reads Markdown, and finds mentions after it: a backslash stops neither. */
+/**
+ * Escapes Markdown and mentions. Mattermost handles `<!channel>` and `@` outside of Markdown, so a backslash does not
+ * stop them.
+ */
 function escape(line: string): string {
   return escapeEntities(line.replaceAll(/[\\`*_~[\]|#$]/g, '\\$&')).replaceAll('@', '@\u200b');
 }

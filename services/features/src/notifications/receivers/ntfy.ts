@@ -2,7 +2,10 @@
 import { levelOf, linesOf, linkOf } from '../message.js';
 import type { Receiver } from '../receiver.js';
 
-/** The query parameters that have the effect of each header. A header would override them. */
+/**
+ * For each header, the query parameters with the same effect. The header is omitted if the address has such a
+ * parameter.
+ */
 const parametersByHeader: Readonly<Record<string, readonly string[]>> = {
   title: ['x-title', 'title', 't'],
   priority: ['x-priority', 'priority', 'prio', 'p'],
@@ -14,7 +17,7 @@ export const ntfy: Receiver = {
   type: 'ntfy',
   recognizes: ({ hostname }) => hostname === 'ntfy.sh',
   paceMs: 5_000,
-  // An access token is a password without a user.
+  // ntfy expects an access token as the password, with an empty user name.
   completeUrl: (url) => {
     if (url.username.startsWith('tk_') && url.password === '') [url.username, url.password] = ['', url.username];
   },

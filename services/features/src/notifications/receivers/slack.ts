@@ -4,7 +4,7 @@ import { jsonRequest, type Receiver } from '../receiver.js';
 
 export const slack: Receiver = {
   type: 'slack',
-  // The triggers of workflows on the same hosts take any JSON.
+  // Workflow triggers on the same hosts are not recognized, because they accept the JSON of the plain webhook.
   recognizes: ({ hostname, pathname }) =>
     /^hooks\.slack(-gov)?\.com$/.test(hostname) && pathname.startsWith('/services/'),
   paceMs: 1_000,

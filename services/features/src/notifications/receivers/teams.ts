@@ -18,7 +18,7 @@ export const teams: Receiver = {
       version: '1.2',
       body: [
         { type: 'TextBlock', text: title, weight: 'bolder', color: colors[levelOf(message)] },
-        // Unlike a TextBlock, a TextRun is no Markdown.
+        // Use TextRun, which unlike TextBlock is not parsed as Markdown.
         ...linesOf(message, context.now, { maxBytes: 8_000, escape }).map((text) => ({
           type: 'RichTextBlock',
           inlines: [{ type: 'TextRun', text }],
@@ -31,7 +31,7 @@ export const teams: Receiver = {
   },
 };
 
-/** A card evaluates `{{DATE(...)}}` in any text. */
+/** Breaks up `{{`, because a card evaluates `{{DATE(...)}}` in any text. */
 function escape(line: string): string {
   return line.replaceAll(/\{(?=\{)/g, '{\u200b');
 }

@@ -1,4 +1,4 @@
-/** JSON for programs. Its `text` is escaped, because many chats take it as Slack does. */
+/** A generic JSON webhook. The field `text` is escaped, because many chat services interpret it as Slack does. */
 import { escapeEntities, linesOf, linkOf, type MessageItem } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
