@@ -12,8 +12,15 @@ const maxRememberedTimes = 8;
 /** A change that happens this often in an hour is routine, even at irregular times. */
 const routineTimesPerHour = 4;
 const hourMs = 3_600_000;
-/** Scans are 30 s apart, and systemd delays daily timers by up to an hour. */
-const periodTolerance = { ms: 45_000, share: 0.05 } as const;
+/** Scans are 30 s apart, so two equal periods can seem to differ by this much. */
+const periodToleranceMs = 60_000;
+/**
+ * systemd delays daily and weekly timers by up to an hour. Other periods do not get this tolerance, because some three
+ * of the remembered times would then match by chance, and most deployments would count as routine.
+ */
+const delayedTimers = { periodsMs: [24 * hourMs, 7 * 24 * hourMs], toleranceMs: 1.2 * hourMs } as const;
+/** The start and the end of one routine run are at most this far from a remembered time. */
+const sameRunMs = 90_000;
 /** Changes that are more than a week apart are not routine, however regular they are. */
 const maxPeriodMs = 7.5 * 24 * hourMs;
 
@@ -57,7 +64,7 @@ export class MachineJournal {
       const isPartOfRoutine = (other: JournalEntry): boolean =>
         group?.includes(other.type) === true &&
         subjectOf(other) === subjectOf(change) &&
-        routineMs.some((atMs) => Math.abs(other.atMs - atMs) <= 2 * periodTolerance.ms);
+        routineMs.some((atMs) => Math.abs(other.atMs - atMs) <= sameRunMs);
       if (this.#changes.some(isPartOfRoutine)) this.#changes = this.#changes.filter((other) => !isPartOfRoutine(other));
       return;
     }
@@ -91,7 +98,7 @@ export class MachineJournal {
     if (inLastHour.length + 1 >= routineTimesPerHour) return [...inLastHour, atMs];
     for (const secondMs of earlierMs) {
       const periodMs = atMs - secondMs;
-      const toleranceMs = periodTolerance.ms + periodTolerance.share * periodMs;
+      const toleranceMs = toleranceOfPeriod(periodMs);
       const firstMs = earlierMs.find(
         (timeMs) => timeMs < secondMs && Math.abs(secondMs - timeMs - periodMs) <= toleranceMs,
       );
@@ -101,7 +108,12 @@ export class MachineJournal {
   }
 }
 
-function isPackageRun({ type }: JournalEntry): boolean {
+function toleranceOfPeriod(periodMs: number): number {
+  const { periodsMs, toleranceMs } = delayedTimers;
+  return periodsMs.some((timerMs) => Math.abs(periodMs - timerMs) <= toleranceMs) ? toleranceMs : periodToleranceMs;
+}
+
+export function isPackageRun({ type }: Pick<JournalEntry, 'type'>): boolean {
   return packageTypes.includes(type);
 }
 

@@ -1,15 +1,24 @@
-import { utimesSync } from 'node:fs';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { openSync, renameSync, utimesSync } from 'node:fs';
+import type { Finding, NodeStatus } from '@starling/contract';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { completeFinding, finderViewOf } from '../finder.js';
 import { addressesOf } from './addresses.js';
 import { typeDefinitions } from './change-types.js';
 import { withoutNames } from './journal.js';
 import type { MachineFacts } from './machine-facts.js';
 import { ChangingMachine, dpkgLines } from './machine.fixture.js';
 import { emptyObserverState, MachineObserver, type ObserverState } from './observer.js';
+import { withPrecedingChanges } from './preceding.js';
 import type { PresentThing } from './presence.js';
-import { type JournalEntry, maxChanges } from './record.js';
+import { type JournalEntry, journalKind, maxChanges } from './record.js';
 import { RunningWorkloads } from './running-workloads.js';
 import { parseJournalFile, serializeState } from './stored-journal.js';
+
+// The tests may run as root, which can open every file, so a denied `openSync` has to be imitated.
+vi.mock('node:fs', async (importOriginal) => {
+  const fs = await importOriginal<{ openSync: typeof openSync }>();
+  return { ...fs, openSync: vi.fn(fs.openSync) };
+});
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -38,6 +47,22 @@ function startNode(state: ObserverState = emptyObserverState): void {
 
 function pass(durationMs: number, stepMs = 30_000): void {
   for (const endMs = elapsedMs + durationMs; elapsedMs < endMs; observe()) elapsedMs += stepMs;
+}
+
+/** Returns a finding of this machine that begins now, with the changes that it names. */
+function findingNow(): Finding | undefined {
+  const time = new Date(wallMs()).toISOString();
+  const journal = journalKind.encode({ isObserving: true, kernel: '', system: '', changes: observer.journal.changes });
+  const view = finderViewOf({
+    asOf: { node: 'a', name: 'a', time },
+    nodes: [{ id: 'a', name: 'a', state: 'alive', labels: {} } as NodeStatus],
+    record: (kind) => kind.decode(journal) ?? undefined,
+  });
+  const finding = completeFinding(
+    { subject: 'a', cause: 'fault', severity: 'critical', phrases: ['fails', 'fail'], text: 'fails', since: time },
+    view,
+  );
+  return withPrecedingChanges([finding], view)[0];
 }
 
 beforeEach(() => {
@@ -80,6 +105,21 @@ describe('packages', () => {
     startNode(observer.state);
     startNode(observer.state);
     expect(texts()).toEqual(['openssl was upgraded', 'htop was installed', 'nano was removed']);
+  });
+
+  it('a log that only administrators can read still shows that packages were changed', () => {
+    machine.upgrade('openssl');
+    vi.mocked(openSync).mockImplementationOnce(() => {
+      throw new Error('EACCES');
+    });
+    observe();
+    expect(texts()).toEqual(['packages were changed']);
+  });
+
+  it('an old run keeps its date in a log that was copied today', () => {
+    machine.log(dpkgLines(startMs - 72 * hourMs, 'upgrade', 'openssl', '1.0-1', '1.1-1'));
+    pass(30_000);
+    expect(observer.journal.changes).toMatchObject([{ subject: 'openssl', atMs: startMs - 72 * hourMs }]);
   });
 
   it('a machine without dpkg reports that its package database has changed', () => {
@@ -126,6 +166,26 @@ describe('units, containers and pods', () => {
     machine.tree.removeGroup(old);
     pass(minuteMs);
     expect(texts()).toEqual(['shop/web was rolled out']);
+  });
+
+  it.each([
+    ['a hash of eight digits', 'web', '7d9c8b6f5d-', '56745894-'],
+    ['a name that Kubernetes cuts', 'monitoring-kube-prometheus-stack-kube-state-metrics', '7d9c8b', '56f4cb'],
+  ])('the rollout of a Deployment with %s is found', (_case, name, oldHash, newHash) => {
+    machine.startPod(`shop/${name}-${oldHash}x2x7k`);
+    startNode();
+    machine.startPod(`shop/${name}-${newHash}mm2lp`);
+    pass(minuteMs);
+    expect(texts()).toEqual([`shop/${name} was rolled out`]);
+  });
+
+  it('control groups that are unreadable for a while are no change', () => {
+    const hierarchy = `${machine.tree.root}/sys/fs/cgroup`;
+    renameSync(hierarchy, `${hierarchy}-hidden`);
+    pass(minuteMs);
+    renameSync(`${hierarchy}-hidden`, hierarchy);
+    pass(minuteMs);
+    expect(texts()).toEqual([]);
   });
 
   it('what starts during a boot is no change', () => {
@@ -191,6 +251,38 @@ describe('routine', () => {
       seen.push(...texts());
     }
     expect(seen).toEqual([]);
+  });
+
+  it.each(Object.entries(jobs))('%s, every minute, is named by none of 20 findings', (_name, run) => {
+    const findings = Array.from({ length: 20 }, (_, minute) => {
+      const end = run(minute);
+      pass(30_000);
+      const finding = findingNow();
+      end();
+      pass(30_000);
+      return finding;
+    });
+    expect(findings.map((finding) => finding?.changes)).toEqual(Array.from({ length: 20 }, () => undefined));
+    machine.startUnit('nginx.service');
+    pass(30_000);
+    expect(findingNow()?.changes).toMatchObject([{ text: 'nginx.service was restarted' }]);
+  });
+
+  it('deployments that restart a unit at irregular times are all listed', () => {
+    const gapsMinutes = [95, 260, 130, 410, 83, 310, 180, 545, 120, 220];
+    for (const gap of gapsMinutes) {
+      machine.startUnit('nginx.service');
+      pass(gap * minuteMs, gap * minuteMs);
+    }
+    expect(texts()).toHaveLength(gapsMinutes.length);
+  });
+
+  it('a daily restart with a random delay is routine', () => {
+    for (const gap of [24 * 60 + 35, 24 * 60 - 20, 1]) {
+      machine.startUnit('nginx.service');
+      pass(gap * minuteMs, gap * minuteMs);
+    }
+    expect(texts()).toEqual([]);
   });
 
   it('a daily restart leaves the journal on its third day, and a restart at another time is listed', () => {

@@ -23,6 +23,7 @@ const databases = [
 const maxReadBytes = 262_144;
 /** Actions that are less than this apart belong to one run. */
 const runGapMs = 120_000;
+const maxZoneMs = 14 * 3_600_000;
 const maxNamedPackages = 2;
 const actionPattern = /^(\S+) (\S+) (upgrade|install|remove) ([^\s:]+)\S* \S+ (\S+)\r?$/gm;
 const typesOfActions = { upgrade: 'upgraded', install: 'installed', remove: 'removed' } as const;
@@ -66,6 +67,7 @@ export class PackageLog {
       // After logrotate has replaced or emptied the log, the whole file is new.
       const offset = isSameFile && before.size <= size ? before.size : 0;
       const text = readRange(this.#root + path, Math.max(offset, size - maxReadBytes), size);
+      if (text === null) return isSameFile && before.size < size ? this.#onDatabaseChanged(modifiedMs) : [];
       return this.#onActions(parseActions(text, modifiedMs), isRunning);
     }
     return [];
@@ -101,7 +103,9 @@ export class PackageLog {
 function parseActions(text: string, modifiedMs: number): PackageAction[] {
   const timeOf = (dateAndTime: string): number => Date.parse(`${dateAndTime.replace(' ', 'T')}Z`);
   const lastMs = timeOf(text.match(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/gm)?.at(-1) ?? '');
-  const zoneMs = 900_000 * Math.round((lastMs - modifiedMs) / 900_000);
+  const offsetMs = 900_000 * Math.round((lastMs - modifiedMs) / 900_000);
+  // A larger offset means that the file was copied or touched later. Old runs must not get the date of the copy.
+  const zoneMs = Math.abs(offsetMs) <= maxZoneMs ? offsetMs : 0;
   return [...text.matchAll(actionPattern)].flatMap(([, date, time, action, name = '', version = '']) => {
     const atMs = timeOf(`${date} ${time}`) - zoneMs;
     const type = typesOfActions[action as keyof typeof typesOfActions];
@@ -140,8 +144,8 @@ function statOrNull(path: string): Stats | null {
   }
 }
 
-/** Returns an empty text if the file cannot be read, as on a system that shows the log only to administrators. */
-function readRange(path: string, start: number, end: number): string {
+/** Returns null if the file cannot be read, as on a system that shows the log only to administrators. */
+function readRange(path: string, start: number, end: number): string | null {
   try {
     const file = openSync(path, 'r');
     try {
@@ -151,6 +155,6 @@ function readRange(path: string, start: number, end: number): string {
       closeSync(file);
     }
   } catch {
-    return '';
+    return null;
   }
 }

@@ -137,6 +137,14 @@ describe('machines with the same fault', () => {
     );
   });
 
+  it.each([{ ...before(30, 'upgraded', 'nginx, curl', '1.2'), others: 5 }, before(30, 'packages')])(
+    'name no package that a healthy machine may have got in a run of the type $type',
+    (run) => {
+      const upgraded = { fault: 'x', changes: [before(30, 'upgraded', 'openssl', '3.1')] };
+      expect(sentencesOf({ ...three(upgraded), d: { changes: [run] } })['a']).toBe('');
+    },
+  );
+
   it('name a trait that only they have', () => {
     expect(sentencesOf({ ...three({ fault: 'x', system: 'Ubuntu 24.04' }), d: {} })['a']).toBe(
       'all 3, and no other machine, run Ubuntu 24.04',

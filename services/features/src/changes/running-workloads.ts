@@ -16,9 +16,11 @@ const passingUnitPattern =
   /^(?:run-[a-z]?[0-9a-f]+[-.]|.*@\d+-\d|user-runtime-dir@|(?:serial-|auto)?getty@|anacron\.|packagekit\.|fwupd\.|systemd-(?:hostnamed|timedated|localed)\.|starling-node\.)/;
 /** Kubernetes writes generated suffixes without vowels. */
 const suffix = '[bcdfghjklmnpqrstvwxz2456789]';
-/** The Job of a CronJob has the minute of its schedule in its name. */
-const cronJobPod = new RegExp(`-\\d{8}(?:-\\d+)?-${suffix}{5}$`);
+/** The Job of a CronJob has the minute of its schedule in its name. A template hash never has the digits 0 to 3. */
+const cronJobPod = new RegExp(`-[23]\\d{7}(?:-\\d+)?-${suffix}{5}$`);
 const deploymentPod = new RegExp(`^(.+)-(${suffix}{6,10})-${suffix}{5}$`);
+/** Kubernetes cuts a generated name to 63 characters, and the cut takes the last hyphen and the end of the template hash. */
+const longDeploymentPod = new RegExp(`^(?=[^/]+/.{63}$)(.+)-([4-9bcdf]{3,10})${suffix}{5}$`);
 const generatedPod = new RegExp(`^(.+)-${suffix}{5}$`);
 const statefulPod = /-\d{1,4}$/;
 
@@ -39,9 +41,11 @@ export class RunningWorkloads {
     this.#podNames = new PodNames(this.#files);
   }
 
-  /** The pods of one Deployment or DaemonSet are one thing. */
-  list(): PresentThing[] {
+  /** The pods of one Deployment or DaemonSet are one thing. Returns null while the control groups are unreadable. */
+  list(): PresentThing[] | null {
     const workloads = findWorkloads(this.#files, this.#hierarchy);
+    // The root of a hierarchy always has files. An empty root is a failed read, and does not mean that all units stopped.
+    if (workloads.length === 0 && this.#files.list(this.#hierarchy).length === 0) return null;
     const podNames = workloads.some(({ podUid }) => podUid) ? this.#podNames.read() : new Map<string, string>();
     const identities = new Map<string, Identity | null>();
     const things = new Map<string, PresentThing>();
@@ -93,7 +97,7 @@ export class RunningWorkloads {
 function identifyPod(name: string | undefined): Identity | null | undefined {
   if (name === undefined) return undefined;
   if (cronJobPod.test(name)) return null;
-  const [, deployment, revision = ''] = deploymentPod.exec(name) ?? [];
+  const [, deployment, revision = ''] = deploymentPod.exec(name) ?? longDeploymentPod.exec(name) ?? [];
   if (deployment !== undefined) return { key: deployment, detail: revision, revisions: [revision], isPermanent: true };
   // The pods of DaemonSets and of Jobs have names of the same form, so only their lifetime tells them apart.
   const [, owner] = generatedPod.exec(name) ?? [];

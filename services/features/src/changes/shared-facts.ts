@@ -3,6 +3,7 @@ import { type Finding, type NodeStatus, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import { type PlacedChange, typeDefinitions } from './change-types.js';
+import { isPackageRun } from './journal.js';
 import { observedJournalOf } from './network-journal.js';
 
 export type SharedFact = NonNullable<Finding['shared']>;
@@ -50,6 +51,7 @@ function findSharedChange(
   const hasHad = ({ id }: NodeStatus, change: PlacedChange): boolean => {
     const journal = observedJournalOf(view, id);
     if (change.type === 'kernel') return journal?.kernel === change.subject;
+    if (isPackageRun(change) && changesByNode.get(id)?.some(hasUnnamedPackages) === true) return true;
     const changes = change.detail === '' || change.type === 'mark' ? changesByNode.get(id) : journal?.changes;
     return changes?.some((other) => overlaps(other, change)) === true;
   };
@@ -68,6 +70,11 @@ function findSharedChange(
   );
   const predicate = describeSharedChange(change, isToday ? 'today' : 'in the 24 h before');
   return sharedFact(change.type, change.subject, affected.length, predicate);
+}
+
+/** A run names at most two packages, so a larger run may have included any package. */
+function hasUnnamedPackages(change: PlacedChange): boolean {
+  return change.type === 'packages' || (isPackageRun(change) && change.others > 0);
 }
 
 type Identity = Pick<PlacedChange, 'type' | 'subject'>;
