@@ -3,6 +3,7 @@ import {
   decodeBundleReferences,
   type EngineEvent,
   type Input,
+  kinds,
   limits,
   type NodeId,
   type StoredBundle,
@@ -176,6 +177,20 @@ it.each([
     }
   }
   expect(written / dailySaveBudget).toBeCloseTo(1, 0.6);
+});
+
+it('remembers 200 machines although their months and years do not all fit in the file', async () => {
+  const longBundles = [kinds.month, kinds.year].map((kind, index) =>
+    bundleOf(failed, { sequence: 2 + index, records: [{ kind, payload: new Uint8Array(13_000) }] }),
+  );
+  learn(0, [sampleOf(failed, 4), ...longBundles, firstBundleOf(failed)]);
+  const bundles = known.get(failed.id) ?? [];
+  known = new Map(Array.from({ length: 200 }, (_, i) => [i.toString(16).padStart(64, '0'), bundles]));
+  await (await start()).stop();
+  const saved = JSON.parse(file ?? '') as { failed: string[]; bundles: { bytes: string }[] };
+  expect(saved.failed).toHaveLength(200);
+  expect(saved.bundles.filter(({ bytes }) => bytes.length > 13_000).length).toBeGreaterThan(200);
+  expect(written).toBeLessThan(dailySaveBudget / 2);
 });
 
 it('saves a failure only after the node has caught up', async () => {

@@ -62,6 +62,8 @@ export const memoryFile = { name: 'nodes.json', maxBytes: 8_000_000, content: 'r
 
 /** Of all bundles in the file, characters. Beyond it, each node saves a random selection, so that together they save all. */
 const maxSavedLength = 4_000_000;
+/** Months and years are saved after all other bundles, up to this total, so that they never displace a machine. */
+const maxLengthWithLongHistory = 5_000_000;
 const saveIntervalMs = 300_000;
 /** The mean rate at which nodes that come and go may cause the file to be written, characters per millisecond. */
 const maxSaveRate = 20;
@@ -259,27 +261,43 @@ export class NetworkMemory {
     readonly id: NodeId;
     readonly hasFailed: boolean;
     readonly bundles: readonly SavedBundle[];
+    readonly longHistory: readonly SavedBundle[];
   }> {
     const { nodes, bundlesOf, clock } = this.#options;
     const { wallMs, monotonicMs } = clock.now();
     for (const { id, state } of nodes()) {
-      const bundles = bundlesOf(id).map(({ bundle, createdAtMs }) => ({
-        createdAtMs: Math.round(wallMs - monotonicMs + createdAtMs),
-        bytes: Buffer.from(bundle.bytes).toString('base64'),
-      }));
-      yield { id, hasFailed: state === 'failed', bundles };
+      const bundles: SavedBundle[] = [];
+      const longHistory: SavedBundle[] = [];
+      for (const [index, { bundle, createdAtMs, currentKinds }] of bundlesOf(id).entries()) {
+        // The newest bundle tells when the node was last heard, so that bundle is always saved.
+        const isLongHistory = index > 0 && currentKinds.every((kind) => kind === kinds.month || kind === kinds.year);
+        (isLongHistory ? longHistory : bundles).push({
+          createdAtMs: Math.round(wallMs - monotonicMs + createdAtMs),
+          bytes: Buffer.from(bundle.bytes).toString('base64'),
+        });
+      }
+      yield { id, hasFailed: state === 'failed', bundles, longHistory };
     }
-    for (const [id, bundles] of this.#unrestored) yield { id, hasFailed: this.#failedBefore.has(id), bundles };
+    for (const [id, bundles] of this.#unrestored)
+      yield { id, hasFailed: this.#failedBefore.has(id), bundles, longHistory: [] };
   }
 
   #nodesToSave(): Pick<Memory, 'bundles' | 'failed'> {
     const saved = { bundles: [] as SavedBundle[], failed: [] as NodeId[] };
     let length = 0;
-    for (const { id, hasFailed, bundles } of this.#candidates()) {
-      length += bundles.reduce((sum, { bytes }) => sum + bytes.length, 0);
-      if (length > maxSavedLength) break;
+    const longHistories: SavedBundle[] = [];
+    for (const { id, hasFailed, bundles, longHistory } of this.#candidates()) {
+      const nodeLength = bundles.reduce((sum, { bytes }) => sum + bytes.length, 0);
+      if (length + nodeLength > maxSavedLength) break;
+      length += nodeLength;
       saved.bundles.push(...bundles);
+      longHistories.push(...longHistory);
       if (hasFailed) saved.failed.push(id);
+    }
+    for (const bundle of longHistories) {
+      length += bundle.bytes.length;
+      if (length > maxLengthWithLongHistory) break;
+      saved.bundles.push(bundle);
     }
     return saved;
   }
