@@ -28,6 +28,7 @@ function rightsPage(): string {
   const defaults = rightsWith();
   const switches = [
     'node.watchMachines=false',
+    'node.probes=false',
     'node.machineLabels=false',
     'node.mountHelper.enabled=false',
     'certificates.mode=files',
