@@ -1,4 +1,7 @@
-/** The room for the records that give way to all others, since the records of one node have a size limit (PROTOCOL 4.2). */
+/**
+ * Computes the room for optional records, which shrink when a node's records near their total size limit (PROTOCOL
+ * 4.2).
+ */
 import { limits } from '@starling/gossip/format';
 import type { FeatureContext } from './feature.js';
 import type { RecordKind } from './record-kind.js';
@@ -9,7 +12,10 @@ const historyKinds: readonly string[] = ['recap-detail', 'month', 'year'];
 /** The list of expectations is shortened too, but it gets its room before the history. */
 export const yieldingKinds: readonly string[] = [...historyKinds, 'expectations'];
 
-/** Returns the bytes that the other records of this node leave. It encodes them all, so call it rarely. */
+/**
+ * Returns the bytes that this node's other records leave free. This function encodes all these records, so call it
+ * rarely.
+ */
 export function roomForYieldingRecords({ network, self }: Pick<FeatureContext, 'network' | 'self'>): number {
   let bytes = limits.maxOriginBytes - 2 * limits.maxBundleBytes;
   for (const kind of Object.values<RecordKind>(listedKinds)) {

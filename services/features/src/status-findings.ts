@@ -7,7 +7,7 @@ import { membershipFindings } from './membership/findings.js';
 
 export const statusFinders: readonly Finder[] = [membershipFindings, conditionFindings];
 
-/** Serves for a past moment, and for the answer of a node that is too old to compute findings. */
+/** Computes findings from node statuses alone: for a past moment, or for a node that is too old to compute findings. */
 export function findingsOf(snapshot: NetworkSnapshot): Finding[] {
   return runFinders(statusFinders, finderViewOf(snapshot));
 }

@@ -24,7 +24,7 @@ const sameRunMs = 90_000;
 /** Changes that are more than a week apart are not routine, however regular they are. */
 const maxPeriodMs = 7.5 * 24 * hourMs;
 
-/** The changes of one group begin and end the same thing, so one routine covers them all. */
+/** The change types of one group start and stop the same thing, so one routine covers the whole group. */
 const workloadTypes: readonly ChangeType[] = ['started', 'restarted', 'stopped'];
 const routineGroups: readonly (readonly ChangeType[])[] = [
   workloadTypes,
@@ -56,7 +56,7 @@ export class MachineJournal {
   /** Adds a change. If the change turns out to be routine, its earlier occurrences are removed instead. */
   add(change: JournalEntry): void {
     const group = routineGroups.find((types) => types.includes(change.type));
-    // Each clock step has another size, and is still the same routine.
+    // Clock steps differ in size, so their subject is ignored when looking for a routine.
     const subjectOf = ({ type, subject }: JournalEntry): string => (type === 'clock-step' ? '' : subject);
     const routineMs =
       group === undefined ? [] : this.#noteOccurrence(`${change.type} ${subjectOf(change)}`, change.atMs);

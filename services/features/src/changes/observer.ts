@@ -74,7 +74,7 @@ export class MachineObserver {
     const facts = this.#sources.facts();
     if (this.#facts !== null) changes.push(...changesOfFacts(this.#facts, facts, bootMs, now.wallMs));
     this.#facts = facts;
-    // Measurements are not exactly periodic, and a list that is read a second early must not wait for the next one.
+    // Allow 2 s of jitter, so that a measurement that comes slightly early still reads the lists.
     if (isUrgent || now.monotonicMs - this.#listedAtMs >= listIntervalMs - 2_000) {
       this.#listedAtMs = now.monotonicMs;
       for (const [name, tracker] of this.#trackers) {
@@ -90,7 +90,10 @@ export class MachineObserver {
     for (const change of changes) this.journal.add(change);
   }
 
-  /** A step moves the wall clock against both other clocks. A suspend moves it only against the monotonic clock. */
+  /**
+   * Detects a clock step, which moves the wall clock against both the uptime and the monotonic clock. A suspend moves
+   * the wall clock only against the monotonic clock.
+   */
   #checkClock(now: Now, bootMs: number): JournalEntry[] {
     const previous = this.#previous;
     this.#previous = { ...now, bootMs };

@@ -8,7 +8,7 @@ import { findSharedFact, type SharedFact, sharedWindowMs } from './shared-facts.
 
 /** A finding names changes from this long before it began. */
 export const precedingWindowMs = 15 * 60_000;
-/** A finding names at most this many facts. A change or trait that several machines share counts as one. */
+/** Maximum number of changes that a finding names. A change or trait that several machines share counts as one. */
 const maxNamed = 2;
 /** Package logs and some findings have times in whole seconds. */
 const toleranceMs = 1_000;
@@ -89,7 +89,7 @@ function isRelated({ type, subject }: PlacedChange, text: string): boolean {
   });
 }
 
-/** "Port 5432 stopped listening" is no news before the finding that port 5432 has stopped listening. */
+/** Returns true if the change only repeats the finding, such as "port 5432 stopped listening" for that closed port. */
 function restatesFinding({ type, subject }: PlacedChange, text: string): boolean {
   if (type === 'port-closed') return text.includes(' stopped listening') && text.split(/[ ,]/).includes(subject);
   return type === 'stopped' && subject !== '' && text.startsWith(`unit-failed:${subject.toLowerCase()}`);

@@ -8,7 +8,7 @@ import { observedJournalOf } from './network-journal.js';
 
 export type SharedFact = NonNullable<Finding['shared']>;
 
-/** A change that only the affected machines had is telling for much longer than a change of one machine. */
+/** How far back to look for a shared change. Such a change stays relevant much longer than a change of one machine. */
 export const sharedWindowMs = 24 * 3_600_000;
 /** Two machines often have a kernel or a label in common by chance, so a trait needs more machines than a change. */
 const minMachines = { change: 2, trait: 3 } as const;
@@ -80,7 +80,7 @@ function hasUnnamedPackages(change: PlacedChange): boolean {
 type Identity = Pick<PlacedChange, 'type' | 'subject'>;
 
 function isSameChange(a: Identity, b: Identity): boolean {
-  // Hidden names say nothing about whether two machines had the same change.
+  // Changes with hidden names never count as the same change.
   const isHidden = a.subject === '' && a.type !== 'boot' && a.type !== 'packages';
   return a.type === b.type && a.subject === b.subject && !isHidden;
 }

@@ -1,4 +1,7 @@
-/** Reads the addresses of the settings. They often contain secrets, so no error repeats one. */
+/**
+ * Parses the receiver addresses in the settings. Addresses often contain secrets, so no error message repeats an
+ * address.
+ */
 import type { Result } from '@starling/gossip';
 import { isMailUrl } from './mail-address.js';
 import type { Receiver } from './receiver.js';
@@ -7,9 +10,9 @@ import * as listedReceivers from './receivers/index.js';
 export const receivers: readonly Receiver[] = Object.values(listedReceivers);
 
 export interface NamedAddress {
-  /** Type and host, without anything that may be secret. It differs from the names of the other addresses. */
+  /** A unique name made of the receiver's type and host, without anything that may be secret. */
   readonly name: string;
-  /** A function, because settings are logged. */
+  /** The URL is behind a function, so that it does not appear when the settings are logged. */
   readonly url: () => URL;
 }
 
@@ -18,10 +21,13 @@ export interface Sink extends NamedAddress {
   readonly receiver: Receiver;
 }
 
-/** Mail needs no prefix, since its scheme tells it from all other receivers. */
+/** The type prefixes of addresses. Mail needs no prefix, since its URL scheme identifies it. */
 const types = receivers.filter((receiver) => receiver !== listedReceivers.mail).map(({ type }) => type);
 const nextAddress = `(?:${types.join('|')}):|(?:[\\w-]+:)+/`;
-/** Any other comma belongs to an address, as in `?tags=a,b`. Without a split at a space or `;`, one server would get the next secret. */
+/**
+ * Matches the separator between two addresses. A comma inside an address, as in `?tags=a,b`, does not match. A space or
+ * `;` before a URL does match, because the first server would otherwise receive the second address with its secret.
+ */
 const separator = new RegExp(`,(?=\\s|,|$|${nextAddress})|\\n|[\\s;](?=(?:[\\w-]+:)?(?:http|smtp)s?://)`);
 
 export function splitAddresses(text: string): string[] {
@@ -41,7 +47,10 @@ export function readSinks(text: string): Result<readonly Sink[]> {
   return { ok: true, value: sinks };
 }
 
-/** The type stands in front, as in `ntfy:https://ntfy.sh/my-topic`. Without one, the host decides, or it is a webhook. */
+/**
+ * Parses an address with an optional type prefix, as in `ntfy:https://ntfy.sh/my-topic`. Without a prefix, the type is
+ * recognized from the URL, and defaults to a webhook.
+ */
 export function readSink(text: string): Result<Sink> {
   const [, type, address = text] = /^([a-z]+):(https?:\/\/.*)$/s.exec(text) ?? [];
   if (hasUnescapedPassword(address)) return { ok: false, reason: unescapedPasswordReason };

@@ -1,4 +1,7 @@
-/** Decides which policy is in force on this node: that of a policy file with content, or else the signed policy. */
+/**
+ * Decides which policy is in force on this node: the policy file if that file has content, and otherwise the signed
+ * policy.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { Result } from '@starling/gossip/format';
 import type { FeatureContext } from '../feature.js';
@@ -76,8 +79,9 @@ export class OwnPolicy {
     const read = content.ok ? await readPolicy(content.value) : content;
     const error = read.ok ? read.value.errors.join('; ') : read.reason;
     const previous = this.#received[source].policy;
-    // Nobody has validated a file, so an error in it changes nothing. An unreadable item of a signed policy comes from a
-    // later release, so the node skips only that item. At startup, the readable items of a file are better than none.
+    // A file has not been validated, so an error in the file keeps the previous policy. An unreadable item of a signed
+    // policy comes from a later release, so the node skips only that item. At startup, a file's readable items are
+    // used, since there is no previous policy.
     const isUsable = read.ok && (error === '' || source === 'signed' || previous === null);
     this.#received[source] = {
       version: policyVersionOf(content.ok ? content.value : content.reason),

@@ -12,7 +12,7 @@ export function isSelected(selector: NodeSelector, { name, labels }: Pick<NodeSt
   return Object.keys(selector).length === 0 || fits(selector, { name, ...labels, ...withPlainZoneLabel(labels) });
 }
 
-/** Such as `role=db, zone=a|b`. */
+/** Returns a selector as text, such as `role=db, zone=a|b`. */
 export function describeSelector(selector: NodeSelector): string {
   return Object.entries(selector)
     .map(([label, patterns]) => `${label}=${patterns.join('|')}`)

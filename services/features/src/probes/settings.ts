@@ -1,6 +1,9 @@
 import { readBoolean, setting } from '@starling/runtime';
 
-/** Every feature that sends requests which nobody configured spreads this table into its own settings, and obeys it. */
+/**
+ * The switch for probes. A feature that sends requests which nobody configured must add this table to its settings and
+ * obey it.
+ */
 export const probeSettings = {
   probes: setting(
     'PROBES',

@@ -6,11 +6,11 @@ import { encodeUtf8, fromHex, nodeIdBytes, Reader, signingInput, toHex, Writer }
 import type { RecordKind } from '../record-kind.js';
 
 export interface ReplicatedEntry {
-  /** Of the entries with one key, only the highest version counts. */
+  /** Among entries with the same key, only the highest version counts. */
   readonly key: string;
-  /** When it was signed, milliseconds since 1970, but higher than the version that it replaces. */
+  /** The time of signing in Unix milliseconds, raised if necessary to exceed the version that this entry replaces. */
   readonly version: number;
-  /** Milliseconds since 1970; null if it never expires. */
+  /** The expiry in Unix milliseconds; null if the entry never expires. */
   readonly expiresAtMs: number | null;
   /** The feature defines the format. To cancel an entry, sign a value that says so. */
   readonly value: Uint8Array;
@@ -27,9 +27,12 @@ export interface EntrySigner {
 }
 
 export interface ReplicatedKind extends RecordKind<readonly ReplicatedEntry[]> {
-  /** From the version of an entry to its expiry; null if entries may last for ever. */
+  /** Maximum time from an entry's version to its expiry; null if entries may last forever. */
   readonly maxLifetimeMs: number | null;
-  /** If the entries do not fit, those of the signer with the most bytes go first. Set it if every member may sign. */
+  /**
+   * If set, the signer with the most bytes loses entries first when the record is full. Set this if every member may
+   * sign.
+   */
   readonly isSharedFairly?: true;
 }
 
@@ -73,8 +76,8 @@ export function signingInputOfEntry(
 }
 
 /**
- * Signs the entry that follows `previous`. It lasts at least as long as that one: otherwise a node that was away could bring the
- * previous one back.
+ * Signs the entry that replaces `previous`. The new entry lasts at least as long as `previous`, because a node that was
+ * away could otherwise bring `previous` back.
  */
 export function signEntry(
   scope: EntryScope,

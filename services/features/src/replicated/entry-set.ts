@@ -14,14 +14,17 @@ export type EntryRejection =
 /** How far the clock of a signer may be ahead. */
 const clockToleranceMs = 300_000;
 
-/** Orders two entries of one key. The signature decides between equal versions, so that all nodes keep the same. */
+/**
+ * Orders two entries with the same key. The signature breaks a tie between versions, so that all nodes keep the same
+ * entry.
+ */
 export function compareEntries(a: ReplicatedEntry, b: ReplicatedEntry): number {
   return a.version - b.version || compareBytes(a.signature, b.signature);
 }
 
 export class EntrySet {
   readonly #rules: EntryRules;
-  /** In the order of their keys. Replaced, never changed. */
+  /** The entries, sorted by key. The array is replaced on each change and never modified. */
   #entries: readonly ReplicatedEntry[] = [];
 
   constructor(rules: EntryRules) {
@@ -36,16 +39,16 @@ export class EntrySet {
   }
 
   /**
-   * Adds a new entry, unless that would displace another. In a kind that is shared fairly, the entry may displace entries of a
-   * signer with a larger share. Returns null if it was added or is stored already.
+   * Adds a new entry, unless that would displace another entry. In a fairly shared kind, the entry may displace entries
+   * of a signer with a larger share. Returns null if the entry was added or is already stored.
    */
   add(entry: ReplicatedEntry, nowMs: number): EntryRejection | null {
     return this.#insert(entry, nowMs, false);
   }
 
   /**
-   * Merges what another node publishes. Two full sets do not fit in one; the lowest keys stay, so that all nodes keep the same.
-   * Returns whether that dropped an entry.
+   * Merges the entries that another node publishes. If they do not all fit, the lowest keys stay, so that all nodes
+   * keep the same entries. `isFull` tells whether an entry was dropped.
    */
   merge(entries: readonly ReplicatedEntry[], nowMs: number): { readonly isFull: boolean } {
     return { isFull: entries.map((entry) => this.#insert(entry, nowMs, true)).includes('full') };

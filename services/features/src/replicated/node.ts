@@ -1,4 +1,13 @@
-/** Stores, merges and repeats the entries of one kind on a node. A feature calls `replicate` in its `start`. */
+/**
+ * Keeps signed entries, such as silences, revocations and the policy, available after their author has gone.
+ *
+ * An ordinary record disappears with its node. An entry has its own signature (entries.ts), so any node can repeat it.
+ * Every node merges the entries that it sees, keeps the highest version of each key (entry-set.ts), and stores the
+ * result on disk. To save traffic, only about three nodes publish the entries, and other nodes step in when these nodes
+ * disappear (repeaters.ts). A feature calls `replicate` in its `start`.
+ *
+ * For example, a silence that web-1 signed still applies after web-1 has been shut down for repair.
+ */
 import { createPublicKey, verify } from 'node:crypto';
 import { fromHex, isSignatureWellFormed, type NodeId, toHex } from '@starling/gossip/format';
 import { type EntryDraft, type EntrySigner, type ReplicatedEntry, type ReplicatedKind, signEntry } from './entries.js';
@@ -6,7 +15,7 @@ import { type EntryRejection, type EntryRules, EntrySet } from './entry-set.js';
 import { repeatRoundMs, roundsBeforeRepeating } from './repeaters.js';
 
 export interface ReplicaOptions extends Pick<EntryRules, 'kind' | 'maySign'> {
-  /** Called when an entry was added, replaced or removed, but not for those that the node loads at its start. */
+  /** Called when an entry was added, replaced or removed, but not for the entries that the node loads at its start. */
   readonly onChange?: (entries: readonly ReplicatedEntry[]) => void;
 }
 
@@ -131,7 +140,7 @@ export class Replica {
     if (entries === this.#saved) return;
     this.#saved = entries;
     const text = `${JSON.stringify({ entries: toHex(this.#options.kind.encode(entries)) })}\n`;
-    // A write that a newer one has overtaken in the queue is left out.
+    // Skip a queued write if newer entries are already waiting to be written.
     this.#writing = this.#writing.then(() => (this.#saved === entries ? this.#file.write(text) : undefined));
     this.#options.onChange?.(entries);
   }
@@ -146,7 +155,7 @@ function parseFile(kind: ReplicatedKind, text: string): readonly ReplicatedEntry
   return decoded;
 }
 
-/** As strict as the verification of bundles (PROTOCOL 4.4). */
+/** Verifies an entry's Ed25519 signature, as strictly as the signatures of bundles are verified (PROTOCOL 4.4). */
 export function isEntrySignature(signer: string, message: Uint8Array, signature: Uint8Array): boolean {
   const publicKey = fromHex(signer);
   if (publicKey === null || !isSignatureWellFormed(publicKey, signature)) return false;

@@ -3,20 +3,23 @@ import type { NodeId } from '@starling/gossip/format';
 import type { ReplicatedEntry } from './entries.js';
 import { compareEntries } from './entry-set.js';
 
-/** Nodes that publish each entry. */
+/** How many nodes should publish each entry. */
 const copies = 3;
-/** How often a node decides. Each round, twice as many nodes step in for an entry that still lacks copies. */
+/**
+ * How often a node decides whether to publish. In each round, twice as many nodes step in for an entry that lacks
+ * copies.
+ */
 export const repeatRoundMs = 5_000;
 
 export interface AliveNode {
   readonly id: NodeId;
-  /** Undefined if it has no record of the kind. */
+  /** The entries that the node publishes; undefined if the node has no record of this kind. */
   readonly published: readonly ReplicatedEntry[] | undefined;
 }
 
 /**
- * For how many rounds this node waits before it publishes its entries; null if enough nodes publish each. Only nodes with lower
- * ids count, so two nodes never both rely on the other.
+ * Returns how many rounds this node waits before it publishes its entries, or null if each entry has enough publishers.
+ * Only nodes with lower ids count, so two nodes never rely on each other.
  */
 export function roundsBeforeRepeating(
   self: NodeId,

@@ -1,4 +1,4 @@
-/** What the restarts of a node tell people: a crash loop, and why a node was absent. */
+/** Derives from a node's restarts whether it is in a crash loop, and why it was absent. */
 import { type Finding, formatSpan, type NodeStatus } from '@starling/contract';
 import { isAbsence } from '../causes.js';
 import { type FinderView, type FindingDraft, withText } from '../finder.js';
@@ -7,9 +7,12 @@ import { type Restart, restartsKind } from './record.js';
 const minuteMs = 60_000;
 /** Three crashes within this time are a loop. */
 const loopWindowMs = 15 * minuteMs;
-/** So are two within this time, if the machine stayed up. */
+/** Two crashes within this time are a loop too, if the machine did not reboot. */
 const quickLoopMs = minuteMs;
-/** A loop lasts for this many of its last periods, since service managers double their delay, but at least `minHoldMs`. */
+/**
+ * A loop stays reported for this many times the last interval between crashes, and at least `minHoldMs`, because
+ * service managers double their restart delay.
+ */
 const holdPeriods = 3;
 const minHoldMs = 2 * minuteMs;
 
@@ -28,7 +31,7 @@ export function crashLoopFindings({ asOf, nodes, record }: FinderView): FindingD
   });
 }
 
-/** Adds to a resolved finding about an absence what had happened, if the node tells it. */
+/** Appends to a resolved absence what had happened, such as a reboot, if the node's records show that. */
 export function withReasonOfReturn(
   finding: Finding,
   node: Pick<NodeStatus, 'incarnation'> | undefined,
@@ -42,7 +45,7 @@ export function withReasonOfReturn(
   return withText(finding, `${finding.text} (${reason})`);
 }
 
-/** The restarts that form a loop which still lasts; null if there is none. `nowMs` is by the clock of their node. */
+/** Returns the crashes of a loop that is still going on, or null. `nowMs` is by the clock of the crashing node. */
 function findLoop(restarts: readonly Restart[], nowMs: number): readonly Restart[] | null {
   if (restarts.length < 2) return null;
   const all = restarts.filter(({ isAfterCrash }) => isAfterCrash);

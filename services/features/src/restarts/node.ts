@@ -1,3 +1,13 @@
+/**
+ * Detects crash loops, and explains why a node was absent.
+ *
+ * Other nodes see only that a node vanished and returned. So each node stores its boot id and whether it stopped
+ * cleanly (run-log.ts). At its next start, the node can tell a crash from a clean stop, and a reboot from a restart of
+ * the process. It publishes its last 16 restarts as a record.
+ *
+ * For example, three crashes within 15 minutes become one `crash-loop` finding, which replaces the findings about each
+ * absence. A resolved absence gets a reason such as "the machine rebooted without a shutdown" (findings.ts).
+ */
 import { readFile } from 'node:fs/promises';
 import { uptime } from 'node:os';
 import type { Feature } from '../feature.js';
@@ -21,11 +31,12 @@ export const restartsFeature: Feature = {
       findings: crashLoopFindings,
       onReadings: (_readings, isComplete) => {
         if (!isComplete || run.hasStopped) return;
-        // A clock that is set moves the time of boot, which the next start would take for a reboot.
+        // Save the boot time again after a clock step. Otherwise the next start would take the moved boot time for a
+        // reboot.
         const boot = readBoot();
         if (Math.abs(boot.atMs - run.boot.atMs) > bootToleranceMs / 2) void save({ boot });
       },
-      // The node also stops in order after a fatal error, but then with an exit code.
+      // A fatal error also leads to this hook, but with a nonzero exit code, and must count as a crash.
       stop: () => save({ hasStopped: !process.exitCode }),
     };
   },

@@ -1,4 +1,4 @@
-/** The last starts of a node, and how the run before each one ended. */
+/** The record of a node's last starts, and of how the run before each start ended. */
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
@@ -16,7 +16,10 @@ const flags = { crash: 1, boot: 2 } as const;
 /** The last time that a `Date` can hold, less a margin for calculations. */
 const maxTimeMs = 8e15;
 
-/** Oldest first; the last one is the start of the present process. Empty in the first run of a node. */
+/**
+ * The restarts are listed oldest first, ending with the start of the present process. The list is empty in a node's
+ * first run.
+ */
 export const restartsKind: RecordKind<readonly Restart[]> = {
   name: 'restarts',
   number: 16,

@@ -2,9 +2,9 @@
 import { maxRestarts, type Restart } from './record.js';
 
 export interface Boot {
-  /** Empty where the system has none. */
+  /** The kernel's boot id; empty if the system has none. */
   readonly id: string;
-  /** Unix time. */
+  /** The time of the boot, Unix time. */
   readonly atMs: number;
 }
 
@@ -15,7 +15,7 @@ export interface RunLog {
   readonly restarts: readonly Restart[];
 }
 
-/** Of a time of boot, which is computed from the clock and the uptime. */
+/** Tolerance for comparing boot times, which are inexact because they are computed from the clock and the uptime. */
 export const bootToleranceMs = 5_000;
 
 /** `previous` is null at the first start. */

@@ -1,4 +1,13 @@
-/** Applies the revocations that an operator key has signed, and tells who else has applied them (PROTOCOL 5.14). */
+/**
+ * Shuts a stolen or discarded node out of the network, without replacing the certificate authority (PROTOCOL 5.14).
+ *
+ * An operator runs `starling revoke`, which signs a list of nodes and certificate keys with the operator key. The list
+ * spreads as a replicated entry, and a node accepts it only if `STARLING_OPERATOR_KEYS` contains the signer. From then
+ * on, the node's engine, transport and API reject the revoked nodes and keys.
+ *
+ * Each node publishes a digest of the revocations that it applies. The API compares these digests, and so can report,
+ * for example, that one node has not applied a revocation because that node is absent or too old.
+ */
 import { createHash } from 'node:crypto';
 import { ProblemError, type RevocationsResponse } from '@starling/contract';
 import { isNodeId, type Result } from '@starling/gossip/format';
@@ -78,7 +87,7 @@ export const revocationsFeature: Feature<typeof settings> = {
 function readOperatorKeys(text: string): Result<readonly string[]> {
   const list = readList(text.toLowerCase());
   const invalid = list.ok ? list.value.findIndex((key) => !isNodeId(key)) : -1;
-  // The value is left out, since it may be the private key.
+  // The error does not repeat the value, which might be the private key.
   return invalid === -1 ? list : { ok: false, reason: `item ${invalid + 1} is not a key of 64 hexadecimal digits` };
 }
 
@@ -113,7 +122,7 @@ function describe({ self, network, nodesWithout }: Context, entries: readonly Re
   };
 }
 
-/** It is quiet, since the operator knows. */
+/** The finding is non-alerting, since the operator who revoked the node already knows. */
 function revokedFinding(self: string): FindingDraft {
   return {
     subject: self,

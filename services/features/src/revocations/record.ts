@@ -3,14 +3,14 @@ import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, Writer } from '@starl
 import type { RecordKind } from '../record-kind.js';
 import { type ReplicatedEntry, replicatedKind } from '../replicated/entries.js';
 
-/** It names a node, a key, or both. */
+/** A revocation names a node, a key, or both. */
 export interface Revocation {
-  /** For people only. */
+  /** The node's name, used only for display. */
   readonly name: string;
   readonly node: NodeId | null;
   /** The id of the public key of a leaf certificate. */
   readonly key: string | null;
-  /** Unix time, whole seconds. */
+  /** When the revocation was made, Unix time rounded down to a whole second. */
   readonly atMs: number;
 }
 
@@ -50,7 +50,7 @@ export function encodeRevocations(revocations: readonly Revocation[]): Uint8Arra
   return list.finish();
 }
 
-/** Null for invalid bytes. */
+/** Returns null for an invalid value. */
 export function decodeRevocations(value: Uint8Array): Revocation[] | null {
   const list = new Reader(value);
   const revocations: Revocation[] = [];
@@ -65,12 +65,12 @@ export function decodeRevocations(value: Uint8Array): Revocation[] | null {
   return revocations;
 }
 
-/** The same text for two revocations that have the same effect. */
+/** Returns a key that is equal for two revocations with the same effect. */
 export function subjectOfRevocation({ node, key }: Pick<Revocation, 'node' | 'key'>): string {
   return `${node ?? ''}/${key ?? ''}`;
 }
 
-/** The union, oldest first. */
+/** Returns the revocations of all lists without duplicates, oldest first. */
 export function mergeRevocations(...lists: readonly (readonly Revocation[])[]): Revocation[] {
   const merged = new Map<string, Revocation>();
   for (const one of lists.flat().sort((a, b) => a.atMs - b.atMs))

@@ -34,7 +34,7 @@ export class SilenceAnnouncements {
   }
 }
 
-/** A member can sign another silence under a known id. */
+/** The key includes the start time, because a member can sign a new silence under a known id. */
 function keyOf({ id, since }: Silence): string {
   return `${id} ${since}`;
 }

@@ -1,4 +1,4 @@
-/** Which findings a silence mutes. They stay findings. */
+/** Decides which findings a silence mutes. A muted finding stays visible, but causes no notification. */
 import { type Finding, type NodeStatus, printable, type Silence } from '@starling/contract';
 import { isAbsence } from '../causes.js';
 import type { ReplicatedEntry } from '../replicated/entries.js';
@@ -53,7 +53,7 @@ export function selectsNode({ node, label }: Selector, { id, name, labels }: Nam
   return hasLabel && (node === null || node === name || node === id);
 }
 
-/** If each node of a zone has a silence of its own: the one that ends first. */
+/** If every node of a zone finding has its own silence, returns the silence that ends first. */
 function jointSilenceOf(
   finding: Finding,
   silences: readonly Silence[],
@@ -72,9 +72,13 @@ function jointSilenceOf(
   return silences[last];
 }
 
-/** One end of a pair is enough, since work on a machine disturbs its links. Of a zone or the network, all nodes must match. */
+/**
+ * Returns true if the silence covers the finding. For a pair, one matching node is enough, since work on a machine
+ * disturbs its links. For a zone or the network, all nodes must match.
+ */
 function mutes(selector: Selector, { cause, id, subject }: Finding, nodes: ReadonlyMap<string, NamedNode>): boolean {
-  // Nobody knows in advance how an absence will be reported, but no planned work includes a crash loop.
+  // A silence of `missing` covers every kind of absence, since the kind is not known in advance. A crash loop is never
+  // planned, so it is not covered.
   const rules = isAbsence({ cause }) && cause !== 'crash-loop' ? [cause, id, 'missing'] : [cause, id];
   if (selector.rule !== null && !rules.includes(selector.rule)) return false;
   if (selector.node === null && selector.label === null) return true;

@@ -57,7 +57,7 @@ async function openReplica(context: FeatureContext): Promise<Replica> {
   let admitted = { signers: new Set<string>() as ReadonlySet<string>, atMs: Number.NEGATIVE_INFINITY };
   const isAdmitted = (signer: string): boolean => {
     const { monotonicMs } = clock.now();
-    // An entry that is rejected now is tried again within seconds.
+    // Cache the admitted signers for a second. An entry that the stale cache rejects is tried again within seconds.
     if (monotonicMs - admitted.atMs >= 1_000) {
       const members = network.statuses().map(({ id }) => ({ id, entries: network.record(silencesKind, id) ?? [] }));
       admitted = { signers: admittedSigners(members), atMs: monotonicMs };

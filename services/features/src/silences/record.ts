@@ -4,7 +4,7 @@ import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/f
 import { replicatedKind } from '../replicated/entries.js';
 
 export const maxSilenceMs = 7 * 86_400_000;
-/** Of each text, in UTF-8. */
+/** Maximum size of each text in a silence, in bytes of UTF-8. */
 export const maxSilenceTextBytes = 256;
 
 export const silencesKind = replicatedKind({
@@ -19,12 +19,12 @@ export const silencesKind = replicatedKind({
 export interface SilenceValue {
   /** A name or an id. A name also matches the node that replaces a machine. */
   readonly node: string;
-  /** `key=value`. */
+  /** A node label, as `key=value`. */
   readonly label: string;
   /** The cause or the id of a finding. */
   readonly rule: string;
   readonly reason: string;
-  /** The name of the node that signed it, which others may have forgotten. */
+  /** The name of the signing node. The name is stored because other nodes may have forgotten that node. */
   readonly by: string;
   /** The client that asked the signer for the silence. The silence ends when the client's key is revoked. */
   readonly client?: ApiClient | undefined;
@@ -52,7 +52,7 @@ export function decodeSilence(bytes: Uint8Array): SilenceValue | null {
   const text = (): string => reader.text(maxSilenceTextBytes);
   const value = { node: text(), label: text(), rule: text(), reason: text(), by: text() };
   if (reader.failed || value.node + value.label + value.rule === '') return null;
-  // The silences of older releases end here.
+  // A silence from an older release has no client fields.
   const client = { name: text(), key: toHex(reader.bytes(keyIdBytes)) };
   return reader.failed ? value : { ...value, client };
 }

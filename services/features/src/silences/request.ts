@@ -10,7 +10,10 @@ export interface SilenceRequest extends Omit<SilenceValue, 'by' | 'client'> {
   readonly durationMs: number;
 }
 
-/** A node or label that matches nothing is rejected, since a typing error would otherwise show only when people are paged. */
+/**
+ * Parses a request. A node or label that matches nothing is rejected, since a typo would otherwise show only when
+ * people are paged.
+ */
 export function readSilenceRequest(query: Query, nodes: readonly NodeStatus[]): SilenceRequest {
   const { node = '', label = '', rule = '', reason = '' } = query;
   const reject = (detail: string): ProblemError => new ProblemError('malformed-request', detail);

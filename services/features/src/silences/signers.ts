@@ -1,14 +1,20 @@
-/** Whose silences count. A silence outlives its author, so a node that joins later may never have seen the signer. */
+/**
+ * Decides whose silences are accepted. A silence outlives its signer, so a node that joins later may never have seen
+ * the signer.
+ */
 import type { NodeId } from '@starling/gossip/format';
 import type { ReplicatedEntry } from '../replicated/entries.js';
 
 export interface Member {
   readonly id: NodeId;
-  /** The silences that it publishes. */
+  /** The silences that the member publishes. */
   readonly entries: readonly ReplicatedEntry[];
 }
 
-/** A member repeats only what it has accepted. So one member alone cannot bring in a key that was never admitted. */
+/**
+ * How many members must repeat an unknown signer's silences, so that one member alone cannot introduce a key that was
+ * never admitted.
+ */
 const witnesses = 2;
 
 /** The members, and the signers whose silences enough members publish. */

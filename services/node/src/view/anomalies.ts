@@ -23,7 +23,7 @@ export class Anomalies {
     return this.#sharedKeys.isShared(id);
   }
 
-  /** Call it with each measurement of this node. */
+  /** Compares the clocks and expires key conflicts. Call this method with each measurement of this node. */
   update(now: Now): void {
     this.#compareClocks(now);
     for (const id of this.#sharedKeys.expire(now.monotonicMs)) this.#reportKeyUse(id, 'single', now);
@@ -37,7 +37,8 @@ export class Anomalies {
   /** `isProof`: one such conflict is enough to show that two processes use the key. */
   onKeyConflict(id: NodeId, now: Now, isProof = false): void {
     const use = this.#sharedKeys.report(id, now.monotonicMs, isProof);
-    // Only the node itself can tell more: a single conflict of another node may be a delayed record.
+    // Report a single conflict only for this node's own key. For another node, a single conflict may be just a delayed
+    // record.
     if (use === 'shared' || (use === 'unclear' && id === this.#table.options.self)) this.#reportKeyUse(id, use, now);
   }
 

@@ -1,11 +1,14 @@
 import type { NodeId } from '@starling/gossip';
 
 export const clockLimits = {
-  /** A clock that differs by this much is reported, and a reported offset again when it changed by this much. */
+  /** A clock offset of at least this size is reported, and is reported again when it has changed by this much. */
   reportedOffsetMs: 5_000,
   /** Below this, a reported clock is correct again. */
   rightOffsetMs: 3_000,
-  /** Comparisons in a row that must agree, each of new records, since a delayed record looks like a clock that is behind. */
+  /**
+   * How many comparisons in a row, each with new records, must agree. A delayed record looks like a clock that is
+   * behind.
+   */
   comparisons: 3,
   /** An overloaded machine can delay records by up to this time, so a smaller change of an offset must last `steadyMs`. */
   maxDelayMs: 60_000,
@@ -13,17 +16,17 @@ export const clockLimits = {
   /** Delays vary and the offset of a clock does not. Comparisons agree if they differ by at most this time plus `driftShare`. */
   jitterMs: 500,
   driftShare: 0.05,
-  /** Between two reports about one node, so that nobody can flood the log by changing timestamps. */
+  /** Minimum time between two reports about one node, so that nobody can flood the log by changing timestamps. */
   reportIntervalMs: 60_000,
-  /** A comparison sorts all clocks, so it waits for one new measurement for each this many of them. */
+  /** A comparison sorts all clocks, so it runs only after one new measurement for every this many clocks. */
   clocksPerMeasurement: 10,
 } as const;
 
 interface Clock {
   readonly id: NodeId;
-  /** How far ahead of the clock of this node. */
+  /** How far this clock is ahead of the local clock. */
   measuredMs: number;
-  /** How far ahead of the median of all others, as reported; 0 for a right clock. */
+  /** How far this clock is ahead of the median of the other clocks, as last reported; 0 for a correct clock. */
   reportedMs: number;
   reportedAtMs: number;
   /** The number of the last measurement of this clock, among the measurements of all clocks. */
@@ -33,7 +36,10 @@ interface Clock {
 
 /** Comparisons in a row that contradict the reported offset and agree with each other. */
 interface Doubt {
-  /** The clock that was the median at the start. The median itself changes too smoothly to show that delays vary. */
+  /**
+   * The clock that was the median when the doubt began. The moving median would smooth out the jitter that reveals
+   * delays.
+   */
   readonly reference: Clock;
   /** How far the clock was ahead of the reference at the start. */
   readonly offsetMs: number;
@@ -49,13 +55,16 @@ export interface ClockChange {
   readonly offsetMs: number;
 }
 
-/** Which wall clocks are wrong, from the timestamps and the measured ages of records. Nothing but display depends on it. */
+/**
+ * Finds wrong wall clocks from the timestamps and measured ages of records. The gossip protocol does not depend on the
+ * result.
+ */
 export class ClockOffsets {
   readonly #clocks = new Map<NodeId, Clock>();
   #measurements = 0;
   #comparedMeasurements = 0;
 
-  /** `offsetMs`: how far the clock of the node is ahead of that of this node. */
+  /** Records a measurement. `offsetMs` is how far the node's clock is ahead of the local clock. */
   measure(id: NodeId, offsetMs: number): void {
     const measurement = ++this.#measurements;
     const clock = this.#clocks.get(id);
@@ -80,7 +89,7 @@ export class ClockOffsets {
     return this.#clocks.get(id)?.reportedMs ?? 0;
   }
 
-  /** Compares the clocks of all nodes alive. Returns those whose offset has to be reported anew. */
+  /** Compares the clocks of all live nodes. Returns the clocks whose reported offset has changed. */
   compare(isAlive: (id: NodeId) => boolean, nowMs: number): ClockChange[] {
     const newMeasurements = this.#measurements - this.#comparedMeasurements;
     if (newMeasurements < Math.floor(this.#clocks.size / clockLimits.clocksPerMeasurement)) return [];
@@ -94,7 +103,10 @@ export class ClockOffsets {
   }
 }
 
-/** If the number of others is even, any value between the two middle ones is a median: takes the one closest to this clock. */
+/**
+ * Returns the median of the other clocks. With an even count, any value between the two middle clocks is a median, and
+ * the value closest to this clock is chosen.
+ */
 function medianOfOthers(sorted: readonly Clock[], self: number): Clock {
   const own = sorted[self] as Clock;
   const other = (i: number): Clock => sorted[i < self ? i : i + 1] ?? own;

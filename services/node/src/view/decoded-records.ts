@@ -1,12 +1,12 @@
-/** The records of features of all nodes, decoded when they are first read. Finders read several kinds of every node each second. */
+/** The feature records of all nodes, decoded on first read and cached, because finders read them every second. */
 import type { RecordKind } from '@starling/features';
 import type { NodeId } from '@starling/gossip';
 
-/** Of each kind, the values of this many different payloads are kept for other nodes that publish the same bytes. */
+/** Maximum number of decoded payloads that are cached per kind, for reuse by nodes that publish identical bytes. */
 const maxSharedValues = 64;
 
 interface RecordsOfKind {
-  /** Null for a record that nobody has read yet, and undefined for an unreadable one. */
+  /** The decoded value by node: null if the record has not been read yet, and undefined if it is unreadable. */
   readonly byNode: Map<NodeId, unknown>;
   readonly byPayload: Map<string, unknown>;
 }
@@ -20,14 +20,14 @@ export class DecodedRecords {
     this.#payloadOf = payloadOf;
   }
 
-  /** Call it for each record that is new, or that the engine has dropped. */
+  /** Invalidates a cached value. Call this method for each record that is new, or that the engine has dropped. */
   onRecord(node: NodeId, kind: number): void {
     const records = this.#kinds.get(kind) ?? { byNode: new Map(), byPayload: new Map() };
     this.#kinds.set(kind, records);
     records.byNode.set(node, null);
   }
 
-  /** Call it when the node restarts or is forgotten. */
+  /** Drops a node's cached values. Call this method when the node restarts or is forgotten. */
   forget(node: NodeId): void {
     for (const { byNode } of this.#kinds.values()) byNode.delete(node);
   }

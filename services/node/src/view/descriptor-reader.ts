@@ -1,4 +1,7 @@
-/** Decodes descriptors. Machines of one kind have the same metrics, and decoding those takes a millisecond, so it is done once. */
+/**
+ * Decodes descriptors. Similar machines have the same metric lists, and decoding a list takes a millisecond, so equal
+ * lists are decoded once and shared.
+ */
 import { createHash } from 'node:crypto';
 import { decodeDescriptor, type Descriptor, limits, Reader } from '@starling/gossip';
 import type { MetricList, MetricRegistry } from './metric-registry.js';
@@ -17,7 +20,7 @@ const noMetrics = Uint8Array.of(0, 0);
 
 export class DescriptorReader {
   readonly #registry: MetricRegistry;
-  /** By the hash of their encoding. */
+  /** The shared metric lists, by the hash of their encoding. */
   readonly #shared = new Map<string, MetricLists>();
   readonly #uses = new Map<MetricLists, { readonly key: string; count: number }>();
 
@@ -25,7 +28,7 @@ export class DescriptorReader {
     this.#registry = registry;
   }
 
-  /** Null for invalid bytes. The metrics stay registered until `release`. */
+  /** Returns null for an invalid payload. The descriptor's metrics stay registered until `release` is called. */
   read(payload: Uint8Array): ReadDescriptor | null {
     if (payload.length > limits.maxDescriptorBytes) return null;
     const offset = offsetOfMetrics(payload);
@@ -42,7 +45,7 @@ export class DescriptorReader {
     return { name: decoded.name, version: decoded.version, labels: decoded.labels, lists };
   }
 
-  /** Call it once for each result of `read`. */
+  /** Releases the metric lists. Call this method once for each result of `read`. */
   release(lists: MetricLists): void {
     const uses = this.#uses.get(lists);
     if (uses === undefined || --uses.count > 0) return;
@@ -55,7 +58,8 @@ export class DescriptorReader {
   #register(key: string, { metrics, slowMetrics }: Descriptor): MetricLists {
     const registry = this.#registry;
     const lists = { metrics: registry.addList(metrics, false), slowMetrics: registry.addList(slowMetrics, true) };
-    // A qualified id lasts only as long as its conflict, so the next descriptor must be registered anew.
+    // Do not share lists with a qualified id. Such an id lasts only as long as its conflict, so each descriptor must be
+    // registered anew.
     if (![...lists.metrics, ...lists.slowMetrics].some(({ id }) => registry.isQualified(id)))
       this.#shared.set(key, lists);
     return lists;

@@ -3,11 +3,11 @@ import { ClockSteps, describeRestart, type Restart } from '@starling/features';
 import type { EngineEvent, MemberState, NodeId, Now, RejectionReason } from '@starling/gossip';
 
 export const timelineLimits = {
-  /** Beyond this number, the oldest events are dropped, those about connections first. */
+  /** Beyond this number, the oldest events are dropped, starting with the events about connections. */
   maxEvents: 500,
   /** Minimum time between two events about rejections of one kind, so that a flood cannot push out all others. */
   rejectionIntervalMs: 10_000,
-  /** Length of a reason chosen by the remote side. */
+  /** Maximum length of a reason whose text the remote side chooses. */
   maxReasonCharacters: 120,
 } as const;
 
@@ -63,7 +63,7 @@ export class EventTimeline {
     this.#onEvent(event);
   }
 
-  /** `restart`: the one with which the node has returned. */
+  /** Adds the event for a node's new state. `restart` is the restart with which the node has returned, if any. */
   addStateChange(
     event: Extract<EngineEvent, { type: 'member-changed' }>,
     { absence, missingSince, stopReason }: Pick<NodeStatus, 'absence' | 'missingSince' | 'stopReason'>,
@@ -83,12 +83,12 @@ export class EventTimeline {
     this.add(type, event.origin, absence === undefined ? text : `${text} ${describeAbsence(absence)}`, now);
   }
 
-  /** For a node that was back before its absence was noticed. */
+  /** Adds the event for a node that restarted before its absence was noticed. */
   addRestart(node: NodeId, restart: Restart, now: Now): void {
     this.add('joined', node, `${this.displayName(node)} started again: ${describeRestart(restart)}.`, now);
   }
 
-  /** For a reason that becomes known, or changes, after the node has become absent. */
+  /** Adds the event for a reason that became known, or changed, after the node had become absent. */
   addAbsence(node: NodeId, absence: Absence, now: Now): void {
     this.add('absence', node, `${this.displayName(node)} is absent. ${describeAbsence(absence)}`, now);
   }

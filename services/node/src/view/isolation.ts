@@ -37,7 +37,8 @@ export class Isolation {
       this.#openedAtMs.delete(event.connection);
       if (now.monotonicMs - openedAtMs >= isolationGraceMs) this.#aloneSince = now;
     }
-    // This end may complete a handshake just before the other end rejects this node.
+    // Count a rejected connection as a failed dial: this end may complete the handshake just before the other end
+    // rejects it.
     if (event.type === 'dial-failed' || describeRefusal(event.reason) !== null) {
       this.#hasDialFailed = true;
       return;

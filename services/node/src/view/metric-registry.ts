@@ -7,9 +7,9 @@ interface RegisteredMetric {
   readonly id: string;
   readonly info: MetricInfo;
   readonly isQualified: boolean;
-  /** Shared by the lists that have the metric with this exponent. */
+  /** The list entry, shared by all lists that have this metric with the same exponent. */
   readonly entry: MetricList[number];
-  /** How many descriptors contain it. */
+  /** How many descriptors contain the metric. */
   uses: number;
 }
 
@@ -19,7 +19,7 @@ export type MetricList = readonly { readonly id: string; readonly exponent: numb
 /** The definitions of all metrics, by id. Each is stored once, however many nodes report the metric. */
 export class MetricRegistry {
   readonly #metrics = new Map<string, RegisteredMetric>();
-  /** By `keyOf`. Machines of one kind report the same metrics, so they share one list. */
+  /** The metric lists by `keyOf`. Similar machines report the same metrics, so they share one list. */
   readonly #lists = new Map<string, { readonly list: MetricList; uses: number }>();
 
   /** Returns the same array for equal lists. */
@@ -32,7 +32,7 @@ export class MetricRegistry {
     return shared.list;
   }
 
-  /** Call it once for each `addList`. */
+  /** Releases a list. Call this method once for each call of `addList`. */
   removeList(list: MetricList): void {
     for (const { id } of list) this.#remove(id);
     const key = keyOf(list);
@@ -73,7 +73,7 @@ export class MetricRegistry {
     return this.#metrics.get(id)?.info;
   }
 
-  /** All definitions, or those with these ids. */
+  /** Returns the definitions with these ids; by default all definitions. */
   definitions(ids: Iterable<string> = this.#metrics.keys()): Record<string, MetricInfo> {
     return Object.fromEntries(
       [...ids].flatMap((id) => {
@@ -84,7 +84,7 @@ export class MetricRegistry {
   }
 }
 
-/** A hash, since the ids of a list may take 32 kB. */
+/** Returns a hash of the list as its key, since the list's ids may take 32 kB. */
 function keyOf(list: MetricList): string {
   return createHash('sha256').update(JSON.stringify(list)).digest('base64');
 }

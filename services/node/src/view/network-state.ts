@@ -41,17 +41,20 @@ export class NetworkState implements NetworkReader {
     this.#updater = new ViewUpdater(this.#table, this.#past.recent);
   }
 
-  /** Call it for every event of the engine, in order. */
+  /** Updates the view. Call this method for every event of the engine, in order. */
   onEvent(event: EngineEvent, now: Now): void {
     this.#updater.onEvent(event, now);
   }
 
-  /** Call it when the result of `absenceOf` changes for this pod. Returns the absent nodes that it explains. */
+  /**
+   * Call this method when the result of `absenceOf` changes for a pod. Returns the pod's absent nodes that have a
+   * reason.
+   */
   onAbsence(podUid: string): { readonly node: NodeId; readonly reason: Absence['reason'] }[] {
     return this.#updater.onAbsence(podUid);
   }
 
-  /** The other nodes that are not retired: those that failed or shut down first, then in random order. */
+  /** Returns the other nodes that are not retired: failed and stopped nodes first, then the rest in random order. */
   remembered(random: Random): Pick<NodeStatus, 'id' | 'state'>[] {
     const others = [...this.#table.nodes.values()].filter(
       ({ id, isRetired }) => id !== this.#table.options.self && !isRetired,
@@ -62,12 +65,15 @@ export class NetworkState implements NetworkReader {
       .map(({ id, state }) => ({ id, state }));
   }
 
-  /** Absent nodes that need not be expected. */
+  /**
+   * Returns the absent nodes that will not return, because this node replaces them or Kubernetes removed them on
+   * purpose.
+   */
   replacedOrRemoved(): NodeId[] {
     return this.#replaced.obsolete((node) => this.#table.absenceOf(node));
   }
 
-  /** The past of the node that this one replaces; null if there is none. */
+  /** Returns the history of the node that this node replaces, or null. */
   predecessor(): ReturnType<ReplacedNodes['past']> {
     return this.#replaced.past();
   }

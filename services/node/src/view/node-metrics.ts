@@ -21,13 +21,16 @@ import type { MetricList } from './metric-registry.js';
 import type { NodeSources } from './node-sources.js';
 
 /**
- * A sample can be read only with the descriptor that it refers to, and may arrive just after a newer descriptor. So the
- * previous one is kept.
+ * How many descriptors are kept. A sample can be read only with the descriptor that it refers to, and may arrive just
+ * after a newer descriptor.
  */
 const maxDescriptors = 2;
 
 interface KnownDescriptor extends ReadDescriptor {
-  /** Of its bundle; 0 for one of an earlier incarnation, to which no sample refers. */
+  /**
+   * The sequence number of the descriptor's bundle; 0 for a descriptor of an earlier incarnation, to which no sample
+   * refers.
+   */
   readonly sequence: number;
 }
 
@@ -36,7 +39,7 @@ type Values = Pick<NodeSummary, 'values' | 'view' | 'sampleTime' | 'slowSampleTi
 export class NodeMetrics {
   readonly #id: NodeId;
   readonly #sources: NodeSources;
-  /** Newest first. */
+  /** The descriptors, newest first. */
   #descriptors: readonly KnownDescriptor[] = [];
 
   constructor(id: NodeId, sources: NodeSources) {
@@ -55,7 +58,10 @@ export class NodeMetrics {
     this.#descriptors = this.#descriptors.map((descriptor) => ({ ...descriptor, sequence: 0 }));
   }
 
-  /** The values in a sample of either kind, with their metrics; null for other records, and without their descriptor. */
+  /**
+   * Returns the values of a sample or slow sample, with their metrics. Returns null for other records, or if the
+   * descriptor is unknown.
+   */
   sampleOf(kind: number, payload: Uint8Array): { readonly metrics: MetricList; readonly values: Uint8Array } | null {
     if (kind !== kinds.sample && kind !== kinds.slowSample) return null;
     const values = kind === kinds.sample ? payload.subarray(viewDigestBytes) : payload;
@@ -75,19 +81,19 @@ export class NodeMetrics {
     const descriptor = { sequence, name, version, labels, lists };
     const previous = this.#descriptors[0];
     const isSame = previous !== undefined && isDeepStrictEqual({ ...previous, sequence }, descriptor);
-    // The texts of the previous one are kept, so that they are in memory once.
+    // If nothing has changed, reuse the previous descriptor's strings, so that they are in memory only once.
     this.#descriptors = [isSame ? { ...previous, sequence, lists } : descriptor, ...this.#descriptors];
     this.#keepDescriptors(maxDescriptors);
     return !isSame;
   }
 
-  /** Keeps the newest ones, and releases the metrics of the others. */
+  /** Keeps the newest `count` descriptors, and releases the metrics of the older descriptors. */
   #keepDescriptors(count: number): void {
     for (const { lists } of this.#descriptors.slice(count)) this.#sources.descriptors.release(lists);
     this.#descriptors = this.#descriptors.slice(0, count);
   }
 
-  /** Call it when the node is forgotten. */
+  /** Releases all descriptors. Call this method when the node is forgotten. */
   release(): void {
     this.#keepDescriptors(0);
   }
@@ -131,7 +137,10 @@ export class NodeMetrics {
     return found;
   }
 
-  /** Of all metrics, or of those in `only`. Decoded for each call: the values of 10,000 nodes would take more memory than their bundles. */
+  /**
+   * Returns the newest values of all metrics, or of the metrics in `only`. Each call decodes them again, because the
+   * decoded values of 10,000 nodes would take more memory than their bundles.
+   */
   values(only?: ReadonlySet<string>): Values {
     const bundle = this.#sources.storedWith(this.#id, kinds.sample)?.bundle;
     const slowBundle = this.#sources.storedWith(this.#id, kinds.slowSample)?.bundle;
@@ -148,7 +157,9 @@ export class NodeMetrics {
     };
   }
 
-  /** Adds none until the descriptor arrives that the sample refers to. Another descriptor would give wrong values. */
+  /**
+   * Adds no values until the sample's own descriptor has arrived, because another descriptor would give wrong values.
+   */
   #addValues(
     values: Record<string, number | null>,
     sample: SlowSample | null,
@@ -164,7 +175,7 @@ export class NodeMetrics {
   }
 }
 
-/** The origin may state any time; null if it is no date. */
+/** Returns the bundle's time as ISO 8601, or null if the origin has stated a time that is not a valid date. */
 function timeOf(bundle: DecodedBundle | undefined): string | null {
   const time = new Date(bundle?.timeMs ?? Number.NaN);
   return Number.isNaN(time.getTime()) ? null : time.toISOString();

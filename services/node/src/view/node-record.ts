@@ -31,12 +31,12 @@ const shortIdDigits = 8;
 export class NodeRecord {
   readonly id: NodeId;
   state: MemberState = 'alive';
-  /** Monotonic clock. */
+  /** When the node entered its present state, on the monotonic clock. */
   stateSinceMs: number;
   facts: CredentialFacts | null = null;
   credential: Uint8Array | null = null;
   equivocation: { readonly first: Uint8Array; readonly second: Uint8Array } | null = null;
-  /** Those of its present incarnation; none while their record is unreadable. */
+  /** The conditions of the node's present incarnation; empty while the conditions record is unreadable. */
   conditions: readonly Condition[] = [];
   /** The result of `status` while nothing but the time has changed; kept by `NetworkState`. */
   cachedStatus: NodeStatus | null = null;
@@ -48,7 +48,10 @@ export class NodeRecord {
   #sequence = 0;
   #via: NodeId | null = null;
   #createdAtMs = 0;
-  /** The same of the last bundle of the previous incarnation; null once `isTakeover` has used it. */
+  /**
+   * When the previous incarnation's last bundle was created, on the monotonic clock; null once `isTakeover` has used
+   * it.
+   */
   #previousCreatedAtMs: number | null = null;
   #hasUntoldRestart = false;
 
@@ -74,7 +77,7 @@ export class NodeRecord {
     return this.#incarnation;
   }
 
-  /** Whether it left with a farewell which says that it will not return. */
+  /** Whether the node left with a farewell which says that it will not return. */
   get isRetired(): boolean {
     const newest = this.state === 'left' ? this.bundles()[0] : undefined;
     return newest !== undefined && isRetirement(newest.bundle);
@@ -96,7 +99,8 @@ export class NodeRecord {
   merge(event: Extract<EngineEvent, { type: 'bundle-merged' }>, nowMs: number): boolean {
     const { bundle, kinds: superseding, via, ageMs, path } = event;
     const { incarnation, sequence } = bundle;
-    // The engine reports a state only later if it has nothing but old records.
+    // Choose the initial state here, because the engine reports a state only later for a node of which it has only old
+    // records.
     const isOld = path !== 'own' && ageMs > aliveForMs(bundle, limits.maxProtocolPeriodMs);
     if (this.#incarnation === 0 && isOld) this.state = 'failed';
     if (this.#incarnation === 0 && path === 'restored') this.state = 'suspect';
@@ -118,8 +122,8 @@ export class NodeRecord {
   }
 
   /**
-   * Whether the newest incarnation belongs to a process that already ran while the previous one still published. So it was
-   * no restart: two processes publish under this key. True at most once for each incarnation.
+   * Returns true if the newest incarnation's process was already running while the previous incarnation still
+   * published. That is no restart, but two processes with one key. Returns true at most once per incarnation.
    */
   isTakeover(): boolean {
     if (this.#previousCreatedAtMs === null) return false;
@@ -165,7 +169,7 @@ export class NodeRecord {
     };
   }
 
-  /** Brings a result of `status` to this time. */
+  /** Updates the ages in a cached result of `status`. */
   updateAges(status: { stateSinceSeconds: number; ageSeconds: number }, now: Now): void {
     status.stateSinceSeconds = seconds(now.monotonicMs - this.stateSinceMs);
     status.ageSeconds = seconds(now.monotonicMs - this.#createdAtMs);

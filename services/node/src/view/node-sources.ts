@@ -1,4 +1,6 @@
-/** What the records of all nodes share. A node holds no functions of its own, since there may be 10,000. */
+/**
+ * The registries and caches that all `NodeRecord` objects share. Sharing saves memory, since there may be 10,000 nodes.
+ */
 import type { NodeId, StoredBundle } from '@starling/gossip';
 import { DecodedRecords } from './decoded-records.js';
 import { DescriptorReader } from './descriptor-reader.js';

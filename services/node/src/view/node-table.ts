@@ -33,7 +33,10 @@ export class NodeTable {
     return new NodeRecord(id, now.monotonicMs, this.sources);
   }
 
-  /** Undefined above the limit. The engine enforces the same limit, so this only protects against errors there. */
+  /**
+   * Returns undefined if the table is full. The engine enforces the same limit, so this check only guards against
+   * engine bugs.
+   */
   getOrCreate(id: NodeId, now: Now): NodeRecord | undefined {
     const known = this.nodes.get(id);
     if (known !== undefined || this.nodes.size >= limits.maxOrigins) return known;

@@ -3,9 +3,9 @@ import type { ConnectionId, EngineEvent, NodeId, Now } from '@starling/gossip';
 
 /** Statistics of a connection from the transport. */
 export interface PeerStatistics {
-  /** Whole milliseconds; null if not measured. */
+  /** The round trip in whole milliseconds; null if not measured. */
   readonly roundTripMs: number | null;
-  /** Of the packets sent in about the last minute; null if not measured. */
+  /** The share of the packets sent in about the last minute that were lost; null if not measured. */
   readonly lossRatio: number | null;
   readonly bytesSent: number;
   readonly bytesReceived: number;

@@ -1,4 +1,4 @@
-/** The nodes that this one replaces: they had its name, and have published nothing since its first start. */
+/** Finds the nodes that this node replaces: they had its name, and have published nothing since its first start. */
 import type { Absence } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { Recap } from '@starling/features';
@@ -9,7 +9,10 @@ import { NodeHistory } from './past/node-history.js';
 /** Reasons for which a pod does not return under its uid. */
 const removalReasons: ReadonlySet<Absence['reason'] | undefined> = new Set(['scaled-down', 'updated', 'deleted']);
 
-/** How long they stay known after they stopped, in sample intervals, so that this node can continue their past. */
+/**
+ * Replaced nodes stay known for this many sample intervals after they stopped, so that this node can continue their
+ * history.
+ */
 const takeoverIntervals = 3;
 
 export class ReplacedNodes {
@@ -23,14 +26,17 @@ export class ReplacedNodes {
     this.#startedAtMs = monotonicMs - Math.max(0, wallMs - (table.options.firstStartedAtMs ?? wallMs));
   }
 
-  /** Absent nodes that need not be expected: this node replaces them, or they were removed from Kubernetes on purpose. */
+  /**
+   * Returns the absent nodes that will not return, because this node replaces them or Kubernetes removed them on
+   * purpose.
+   */
   obsolete(absenceOf: (node: NodeRecord) => Absence | null): NodeId[] {
     const { clock, sampleIntervalMs } = this.#table.options;
     const untilMs = clock.now().monotonicMs - takeoverIntervals * sampleIntervalMs();
     const replaced = new Set(this.#list().filter(({ stateSinceMs }) => stateSinceMs <= untilMs));
     const isObsolete = (node: NodeRecord): boolean => {
       if (node.state === 'failed') return replaced.has(node) || removalReasons.has(absenceOf(node)?.reason);
-      // The successor of a pod that was deleted or updated may never start.
+      // Keep expecting a pod that left because it was deleted or updated, since its successor may never start.
       return (
         node.state === 'left' && !node.isRetired && (replaced.has(node) || absenceOf(node)?.reason === 'scaled-down')
       );
@@ -38,7 +44,7 @@ export class ReplacedNodes {
     return [...this.#table.nodes.values()].filter(isObsolete).map(({ id }) => id);
   }
 
-  /** The past of the one that published last; null if none is known. */
+  /** Returns the history of the replaced node that published last, or null if no history is known. */
   past(): { readonly nodeId: NodeId; readonly recap: Recap } | null {
     const now = this.#table.options.clock.now();
     for (const node of this.#list().sort((a, b) => b.createdAtMs - a.createdAtMs)) {

@@ -7,8 +7,8 @@ export const keyConflictWindowMs = 60_000;
 export type KeyUse = 'single' | 'unclear' | 'shared';
 
 /**
- * Whether two processes use the key of a node. Then each keeps raising its incarnation above that of the other (PROTOCOL 8.5),
- * so there is a conflict every few seconds. After a restore there is only one.
+ * Detects that two processes use the same node key. Each process then keeps raising its incarnation above the other's
+ * (PROTOCOL 8.5), so a conflict occurs every few seconds. A restore from a backup causes only one conflict.
  */
 export class SharedKeys {
   readonly #conflicts = new Map<NodeId, { lastAtMs: number; use: KeyUse }>();

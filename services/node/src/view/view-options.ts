@@ -28,6 +28,6 @@ export interface NetworkStateOptions {
 
 interface KnownAbsence {
   readonly reason: Absence['reason'];
-  /** Unix time. */
+  /** When the pod became absent, Unix time. */
   readonly sinceMs: number;
 }

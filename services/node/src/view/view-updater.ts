@@ -56,7 +56,7 @@ export class ViewUpdater {
     this.isolation = new Isolation(table.options.clock.now());
   }
 
-  /** Call it for every event of the engine, in order. */
+  /** Updates the view. Call this method for every event of the engine, in order. */
   onEvent(event: EngineEvent, now: Now): void {
     const timeline = this.#table.timeline;
     this.isolation.onEvent(event, now);
@@ -107,7 +107,10 @@ export class ViewUpdater {
     }
   }
 
-  /** Call it when the result of `absenceOf` changes for this pod. Returns the absent nodes that it explains. */
+  /**
+   * Call this method when the result of `absenceOf` changes for a pod. Returns the pod's absent nodes that have a
+   * reason.
+   */
   onAbsence(podUid: string): { readonly node: NodeId; readonly reason: Absence['reason'] }[] {
     const now = this.#table.options.clock.now();
     const affected = [...this.#table.nodes.values()].filter(
@@ -145,7 +148,7 @@ export class ViewUpdater {
     if (node.isTakeover() && !isSelf) this.anomalies.onKeyConflict(origin, now);
     // The age of a restored bundle was not measured.
     if (event.path !== 'restored') this.anomalies.measureClock(origin, isSelf ? 0 : bundle.timeMs + ageMs - now.wallMs);
-    // Otherwise the change of its state tells of the restart.
+    // Report the restart here only if the node still counts as alive. Otherwise its state change reports the restart.
     const restart = node.state === 'alive' && !this.anomalies.isKeyShared(origin) ? node.takeRestart() : undefined;
     if (restart !== undefined) this.#table.timeline.addRestart(origin, restart, now);
     const hasNewState = event.kinds.includes(conditionsKind.number) || node.records.unreadable !== unreadableBefore;
@@ -157,7 +160,7 @@ export class ViewUpdater {
     node.records.setReadable(kind.name, value !== null);
     if (value === null) {
       this.unreadable[kind.name] = (this.unreadable[kind.name] ?? 0) + 1;
-      // They are unknown now, which is not the same as resolved.
+      // Clear the conditions without a "resolved" event, because they are now unknown.
       if (kind === conditionsKind) node.conditions = [];
       return;
     }
@@ -268,7 +271,7 @@ export class ViewUpdater {
   #onPeer(event: EventOf<'peer-up' | 'peer-down' | 'peer-push-changed'>, now: Now): void {
     if (!this.peers.onEvent(event, now)) return;
     this.#table.notify((listener) => listener.onPeersChanged());
-    // Two processes with one key keep taking over each other's connections.
+    // Add no events while a key is shared, because the two processes keep taking over each other's connections.
     if (this.anomalies.isKeyShared(event.peer) || this.anomalies.isKeyShared(this.#table.options.self)) return;
     const name = this.#table.timeline.displayName(event.peer);
     if (event.type === 'peer-up') {

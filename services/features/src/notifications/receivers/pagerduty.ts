@@ -30,7 +30,8 @@ export const pagerDuty: Receiver = {
         dedup_key: `starling/${context.cluster}/${keysOf(finding).begun}/${severity}`,
         ...fields,
       });
-    // PagerDuty drops a resolve event for which no alert is open.
+    // Also resolve the alert of the other severity. This is harmless, since PagerDuty drops the event if no such alert
+    // is open.
     const resolveOther = eventOf('resolve', finding.severity === 'critical' ? 'warning' : 'critical');
     if (status === 'ended') return { ...eventOf('resolve', finding.severity), next: resolveOther };
     const key = note === 'test' ? `test-${context.now.getTime()}` : finding.severity;

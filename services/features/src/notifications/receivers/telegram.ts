@@ -24,7 +24,7 @@ export const telegram: Receiver = {
     }),
 };
 
-/** Telegram finds mentions in plain text too. */
+/** Breaks up mentions with a zero-width space, because Telegram finds mentions in plain text too. */
 function escape(line: string): string {
   return line.replaceAll('@', '@\u200b');
 }

@@ -2,9 +2,9 @@
 import { printable, type TimelineEvent } from '@starling/contract';
 import { describeRestart, type Incident, type Restart } from '@starling/features';
 
-/** A node publishes how long it did not run to about a minute, and other nodes notice the outage some time later. */
+/** A node's own outage times are exact to about a minute, and other nodes notice the outage some time later. */
 const toleranceMs = 120_000;
-/** Two records date one start at most this far apart. */
+/** The times that two records give for the same start differ by at most this much. */
 const startToleranceMs = 10_000;
 
 /** @param outages the times in which the node did not run */
@@ -32,7 +32,9 @@ export function lifecycleEvents(
   return events;
 }
 
-/** Returns true if the node did not run at this time, which is the time of its last record before an absence. */
+/**
+ * Returns true if `atMs` lies in one of the outages. `atMs` is the time of the node's last record before an absence.
+ */
 export function isDuringOutage(outages: readonly Incident[], atMs: number): boolean {
   return outages.some(
     ({ sinceMs, untilMs }) =>

@@ -16,7 +16,7 @@ export function isLongRange({ fromMs, stepMs }: TimeRange, nowMs: number): boole
 /** Returns the values of these metrics by metric, finest first. */
 export function longValuesOf(read: LongRecapReader, metrics: ReadonlySet<string>): Map<string, PastValues[]> {
   const values = new Map<string, PastValues[]>();
-  // The mean of a day also covers an outage of some hours, which the month shows as a gap.
+  // Use the year only before the month begins, because a daily mean would hide an outage that the month shows as a gap.
   const monthStartsMs = new Map<string, number>();
   for (const span of ['month', 'year'] as const) {
     const { endMs = 0, stepMs = 0, series = [] } = read(span) ?? {};

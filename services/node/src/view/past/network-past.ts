@@ -18,10 +18,10 @@ import { NodeHistory } from './node-history.js';
 import { RecentSamples } from './recent-samples.js';
 import { maxQuietGapMs } from './resample.js';
 
-/** Sample intervals within which a node publishes each metric. */
+/** A node publishes each metric at least once within this many sample intervals. */
 const sampleMargin = 12;
 
-/** In one answer; the newest are kept. */
+/** Maximum number of events in one response. The newest events are kept. */
 const maxEvents = 5_000;
 
 const outageTypes: ReadonlySet<TimelineEvent['type']> = new Set(['suspect', 'failed', 'left']);
@@ -36,12 +36,15 @@ export class NetworkPast {
     this.#table = table;
   }
 
-  /** The main metrics, or those that `metric` selects. */
+  /** Returns the history of the main metrics, or of the metrics that `selection` names. */
   async history(range: TimeRange, selection: HistorySelection = {}): Promise<HistorySeries[]> {
     return flatMapInSlices(await this.historyByNode(range, selection), (series) => series);
   }
 
-  /** The same, but each node is read when its turn comes. */
+  /**
+   * Returns the same series as `history`, grouped by node. Each node's history is read only when the iterator reaches
+   * it.
+   */
   async historyByNode(range: TimeRange, { node, metric }: HistorySelection = {}): Promise<Iterable<HistorySeries[]>> {
     const now = this.#table.options.clock.now();
     const longIds = (): string[] => (isLongRange(range, now.wallMs) ? this.#longIdsOf(node, now) : []);
@@ -51,7 +54,7 @@ export class NetworkPast {
         ? [...mainMetrics, ...(node === undefined ? [] : longIds())]
         : selectMetrics(metric, [...new Set([...this.#idsOf(node, now), ...longIds()])]),
     );
-    // Some samples of each step are enough to compare all nodes.
+    // When all nodes are read, about four samples per step are enough to compare them.
     const intervalMs = node === undefined ? range.stepMs / 4 : 0;
     const recent = await this.recent.read(range.fromMs - now.wallMs + now.monotonicMs, metrics, { node, intervalMs });
     const nodes = node === undefined ? [...this.#table.nodes.values()] : [this.#table.nodes.get(node)];
@@ -63,7 +66,7 @@ export class NetworkPast {
     return eachNode();
   }
 
-  /** `atMs`: Unix time. */
+  /** Returns the nodes as they were at a past Unix time. */
   async nodesAt(atMs: number): Promise<NodeSummary[]> {
     const { clock, sampleIntervalMs } = this.#table.options;
     const now = clock.now();
@@ -90,7 +93,10 @@ export class NetworkPast {
     );
   }
 
-  /** What happened to the nodes, or to one, since then (Unix time): the incidents, and the stops and starts of nodes. */
+  /**
+   * Returns the incidents, stops and starts since the Unix time `fromMs` as events, for all nodes or for the node
+   * `only`.
+   */
   async events(fromMs: number, logged: readonly LoggedIncident[], only?: NodeId): Promise<TimelineEvent[]> {
     const now = this.#table.options.clock.now();
     const loggedByNode = groupByNode(logged);

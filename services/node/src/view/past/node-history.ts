@@ -21,7 +21,7 @@ import { measuredPeriods, sampledValues, valuesOf } from './node-past.js';
 import type { SampledValues } from './recent-samples.js';
 import { type PastValues, resample, valueAt } from './resample.js';
 
-/** By metric. */
+/** The recent samples of one node, by metric id. */
 type Samples = ReadonlyMap<string, SampledValues>;
 
 /** A time in which a node did not run; `untilMs` is null while it lasts. */
@@ -36,7 +36,7 @@ export class NodeHistory {
   readonly #node: NodeRecord;
   readonly #registry: MetricRegistry;
   readonly #ownLongRecap: LongRecapReader | undefined;
-  /** An instance serves one question, so it decodes the recap once. */
+  /** Caches the decoded recap. An instance serves a single request, so the cache cannot become stale. */
   #recap: Recap | null | undefined;
 
   /** `ownLongRecap` is given for this node itself, which has its long history even if it does not publish it. */
@@ -46,7 +46,7 @@ export class NodeHistory {
     this.#registry = registry;
   }
 
-  /** The past of these metrics. `recent`: its samples. */
+  /** Returns the history of these metrics. `recent` has the node's recent samples. */
   history(range: TimeRange, now: Now, metrics: ReadonlySet<string>, recent: Samples | undefined): HistorySeries[] {
     const past = this.#past(now, metrics, recent);
     if (isLongRange(range, now.wallMs))
@@ -58,7 +58,7 @@ export class NodeHistory {
     }));
   }
 
-  /** By metric, finest first. */
+  /** Returns the sources of past values for each metric, finest resolution first. */
   #past(now: Now, metrics: ReadonlySet<string>, recent: Samples = new Map()): Map<string, PastValues[]> {
     const recap = this.recap(now);
     const published = recap === null ? new Map<string, PastValues[]>() : valuesOf(recap, metrics);
@@ -88,14 +88,14 @@ export class NodeHistory {
     const newestMs = now.wallMs - now.monotonicMs + this.#node.createdAtMs;
     const periods = recap === null ? [] : measuredPeriods(recap);
     const { fromMs = newestMs } = periods.pop() ?? {};
-    // It has been alive since the last recap.
+    // The last period extends to the node's newest record, because the node has been alive since its last recap.
     const period = [...periods, { fromMs, toMs: newestMs }].filter((one) => one.fromMs <= atMs).at(-1);
     if (period === undefined) return null;
     const values = [...this.#past(now, metrics, recent)].map(
       ([id, past]) => [id, valueAt(past, atMs) ?? null] as const,
     );
     const isInGap = atMs > period.toMs && period.toMs < newestMs && values.every(([, value]) => value === null);
-    // A recap has only the newest incidents.
+    // Treat a gap in the values as an outage even without an incident, because a recap keeps only the newest incidents.
     if (isInGap && !outages.some((one) => covers(one, atMs, gapToleranceMs)))
       return this.#absentAt(atMs, { type: 'lost', sinceMs: period.toMs, untilMs: atMs }, now);
     const conditions = incidents.flatMap((incident) => conditionAt(incident, atMs) ?? []);
@@ -106,7 +106,7 @@ export class NodeHistory {
     };
   }
 
-  /** Without values. */
+  /** Returns the node as alive at a past time, without metric values. */
   #aliveAt(atMs: number, sinceMs: number): NodeSummary {
     const { id, name, version, labels, incarnation } = this.#node;
     const time = new Date(atMs).toISOString();
@@ -119,7 +119,7 @@ export class NodeHistory {
 
   #absentAt(atMs: number, { type, sinceMs, untilMs }: Outage, now: Now): NodeSummary {
     const since = new Date(sinceMs).toISOString();
-    // A retirement or an expired certificate is known only of the outage that still lasts.
+    // A retirement or an expired certificate is known as the reason only for an outage that still lasts.
     const reason = untilMs === null ? this.#node.status(now, null).stopReason : undefined;
     return {
       ...this.#aliveAt(atMs, sinceMs),
@@ -130,14 +130,14 @@ export class NodeHistory {
     };
   }
 
-  /** What happened to it in the last week. Times are by the clock of this node. */
+  /** Returns the node's incidents of the last week, with times on the local clock. */
   incidents(now: Now): Incident[] {
     const stored = this.#node.storedWith(conditionsKind.number);
     const differenceMs = stored === undefined ? 0 : clockDifference(stored, now);
     const changedMs = (stored?.bundle.timeMs ?? 0) + differenceMs;
     const open = new Map(this.#node.conditions.map((condition) => [condition.id, condition]));
     const incidents = (this.recap(now)?.incidents ?? []).map((incident) => {
-      // The conditions are newer than the recap.
+      // Close an incident that is open in the recap if the newer conditions record no longer has its condition.
       if (incident.untilMs !== null || stored === undefined || open.delete(incident.id)) return incident;
       return { ...incident, untilMs: Math.max(incident.sinceMs, changedMs) };
     });
@@ -165,7 +165,7 @@ export class NodeHistory {
     return stored && condition && condition.sinceMs + clockDifference(stored, now);
   }
 
-  /** Times are by the clock of this node. */
+  /** Returns the node's restarts, with times on the local clock. */
   restarts(now: Now): Restart[] {
     const stored = this.#node.storedWith(restartsKind.number);
     const differenceMs = stored === undefined ? 0 : clockDifference(stored, now);
@@ -173,7 +173,7 @@ export class NodeHistory {
     return restarts.map((restart) => ({ ...restart, atMs: restart.atMs + differenceMs }));
   }
 
-  /** Its published past, dated by the clock of this node from the age of the record. */
+  /** Returns the node's published history, with times converted to the local clock by the age of the record. */
   recap(now: Now): Recap | null {
     return (this.#recap ??= this.#decodeRecap(now));
   }
@@ -207,12 +207,12 @@ export class NodeHistory {
   }
 }
 
-/** How far the clock of this node is ahead of that of the origin, from the age of the record. */
+/** Returns how far the local clock is ahead of the origin's clock, from the age of the record. */
 function clockDifference({ bundle, createdAtMs }: StoredBundle, { wallMs, monotonicMs }: Now): number {
   return Math.round(wallMs - monotonicMs + createdAtMs - bundle.timeMs);
 }
 
-/** A node can send any time. Those that `Date` cannot hold are ignored, with a day of margin for calculations. */
+/** A node can send any time. Times that `Date` cannot hold are ignored, with a day of margin for calculations. */
 const maxTimeMs = 8.64e15 - 8.64e7;
 
 function isTime(milliseconds: number): boolean {
@@ -223,7 +223,10 @@ function covers({ sinceMs, untilMs }: Outage, atMs: number, marginMs = 0): boole
   return sinceMs - marginMs <= atMs && (untilMs === null || atMs < untilMs + marginMs);
 }
 
-/** A node that was killed dates that by the last time it saved its history. Others have its later samples. */
+/**
+ * Moves the start of an outage to the node's last sample. A killed node dates its outage by its last save, but other
+ * nodes have later samples.
+ */
 function afterLastSample(outage: Outage, now: Now, recent: Samples = new Map()): Outage {
   if (outage.type !== 'lost' || outage.untilMs === null) return outage;
   const offsetMs = now.wallMs - now.monotonicMs;

@@ -4,13 +4,13 @@ import { type Recap, recapSteps } from '@starling/features';
 import type { SampledValues } from './recent-samples.js';
 import type { PastValues } from './resample.js';
 
-/** Unix time. */
+/** A period between two Unix times. */
 interface Period {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** Of each metric in the recap, or of those in `metrics`; finest first. */
+/** Returns the hour and day values of each metric in the recap, or only of the metrics in `metrics`. */
 export function valuesOf(
   { endMs, lag, series }: Recap,
   metrics?: ReadonlySet<string>,
@@ -40,7 +40,9 @@ export function valuesOf(
   );
 }
 
-/** Samples at `offsetMs` from the Unix time. The values of a counter become rates. */
+/**
+ * Converts samples to past values. `offsetMs` turns their monotonic times into Unix times. Counter values become rates.
+ */
 export function sampledValues(
   { timesMs, values }: SampledValues,
   type: MetricInfo['type'] | undefined,
@@ -53,14 +55,16 @@ export function sampledValues(
   });
   return {
     endMs: (timesMs.at(-1) ?? 0) + offsetMs,
-    // The intervals vary a little.
+    // Let each sample cover a quarter more than the usual interval, because the intervals vary a little.
     stepMs: 1.25 * usualInterval(timesMs),
     timesMs: timesMs.map((atMs) => atMs + offsetMs),
     means,
   };
 }
 
-/** The median of some intervals. Others are longer, since the node may have been away. */
+/**
+ * Returns the median of up to 30 intervals between samples. The median ignores long gaps in which the node was away.
+ */
 function usualInterval(timesMs: readonly number[]): number {
   const skipped = Math.ceil(timesMs.length / 30);
   const intervals: number[] = [];
@@ -68,7 +72,7 @@ function usualInterval(timesMs: readonly number[]): number {
   return intervals.sort((a, b) => a - b)[intervals.length >> 1] ?? 1_000;
 }
 
-/** When the node measured, oldest first. */
+/** Returns the periods in which the node has values, oldest first. */
 export function measuredPeriods(recap: Recap): Period[] {
   const periods: { fromMs: number; toMs: number }[] = [];
   const add = (fromMs: number, toMs: number) => {
@@ -85,7 +89,7 @@ export function measuredPeriods(recap: Recap): Period[] {
     const steps = Math.max(0, ...series.map(({ length }) => length));
     for (let ago = steps; ago > 0; ago--) {
       const fromMs = endMs - ago * stepMs;
-      // The last hour is known in detail.
+      // Use the 5-minute values only before the last hour, for which finer values exist.
       const toMs = resolution === 'day' ? Math.min(fromMs + stepMs, hourStartMs) : fromMs + stepMs;
       if (toMs > fromMs && series.some((means) => means[means.length - ago] !== undefined)) add(fromMs, toMs);
     }

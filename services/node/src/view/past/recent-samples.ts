@@ -1,28 +1,31 @@
-/** The samples of the last minutes of all nodes, as they were published: together they take bounded memory. */
+/** Keeps the last 15 minutes of samples of all nodes in their encoded form, within a fixed memory limit. */
 import { fromMultiple, type NodeId, pickMultiples } from '@starling/gossip';
 import { forEachInSlices } from '@starling/runtime';
 
 export type SampledMetrics = readonly { readonly id: string; readonly exponent: number }[];
 
-/** Oldest first. */
+/** The samples of one metric, oldest first. */
 export interface SampledValues {
-  /** Monotonic clock. */
+  /** The times of the samples, on the monotonic clock. */
   readonly timesMs: number[];
   readonly values: number[];
 }
 
-/** The oldest samples are dropped by the chunk. */
+/** A block of encoded samples. Old samples are dropped one whole chunk at a time. */
 interface Chunk {
   readonly bytes: DataView;
   length: number;
   readonly startMs: number;
   newestMs: number;
-  /** For each sample: whose it is, and what its values stand for. */
+  /** For each sample in the chunk: its node, and the metrics of its values. */
   readonly nodes: NodeId[];
   readonly metrics: SampledMetrics[];
 }
 
-/** By metric. A node is decoded when it is asked for, since the values of all nodes together take five times their bytes. */
+/**
+ * Returns a node's samples by metric id. Samples are decoded on demand, since decoded values take five times the
+ * memory.
+ */
 export interface SamplesByNode {
   get(node: NodeId): ReadonlyMap<string, SampledValues> | undefined;
 }
@@ -30,9 +33,9 @@ export interface SamplesByNode {
 /** The wanted metrics of a list, by increasing index, and where their values go. */
 interface Selection {
   readonly metrics: readonly (SampledValues & { readonly exponent: number })[];
-  /** Of these metrics. */
+  /** The positions of the wanted metrics in the list. */
   readonly indexes: readonly number[];
-  /** Earlier samples are skipped. */
+  /** Samples before this time are skipped. */
   nextMs: number;
 }
 
@@ -45,7 +48,9 @@ interface Query {
 }
 
 export const recentSampleLimits = { ageMs: 15 * 60_000, chunkBytes: 65_536, chunks: 256 } as const;
-/** Index of the sample, time since the start of the chunk, and length of the values. */
+/**
+ * Each sample's header holds its index in the chunk, its time since the chunk's start, and the length of its values.
+ */
 const headerBytes = 8;
 
 export class RecentSamples {
@@ -72,7 +77,7 @@ export class RecentSamples {
     chunk.bytes.setUint16(chunk.length, chunk.nodes.length);
     chunk.nodes.push(node);
     chunk.metrics.push(metrics);
-    // Negative for a sample that took longer than others to arrive.
+    // The time is signed, because a sample that arrived late can be older than the chunk's start.
     chunk.bytes.setInt32(chunk.length + 2, Math.round(atMs - chunk.startMs));
     chunk.bytes.setUint16(chunk.length + 6, values.length);
     new Uint8Array(chunk.bytes.buffer).set(values, chunk.length + headerBytes);
@@ -80,14 +85,17 @@ export class RecentSamples {
     chunk.newestMs = Math.max(chunk.newestMs, atMs);
   }
 
-  /** The values of these metrics since then, of all nodes or of one. `intervalMs`: skips samples that are closer together. */
+  /**
+   * Reads these metrics since `fromMs`, for all nodes or for `node`. Samples closer together than `intervalMs` are
+   * skipped.
+   */
   async read(
     fromMs: number,
     metrics: ReadonlySet<string>,
     { node, intervalMs = 0 }: { readonly node?: NodeId | undefined; readonly intervalMs?: number } = {},
   ): Promise<SamplesByNode> {
     const chunks = this.#chunks.filter(({ newestMs }) => newestMs >= fromMs);
-    /** The index of the chunk times its size, plus the offset in it. */
+    /** A sample's position is its chunk's index times the chunk size, plus its offset in the chunk. */
     const positions = new Map<NodeId, number[]>();
     await forEachInSlices(chunks.entries(), ([index, { bytes, length, nodes }]) => {
       for (let at = 0; at < length; at += headerBytes + bytes.getUint16(at + 6)) {

@@ -2,18 +2,18 @@
 import { limits } from '@starling/gossip';
 import type { TimeRange } from '../../network-reader.js';
 
-/** Oldest first. */
+/** The past values of one metric at one resolution, oldest first. */
 export interface PastValues {
-  /** Of the last value; Unix time. */
+  /** The Unix time at which the last value ends. */
   readonly endMs: number;
   /** The interval that each value covers. */
   readonly stepMs: number;
   /** When each value was measured, if not at regular intervals. */
   readonly timesMs?: readonly number[];
   readonly means: readonly (number | undefined)[];
-  /** The same as `means` if absent. */
+  /** The maximum of each interval. If absent, the means serve as maxima. */
   readonly maxima?: readonly (number | undefined)[];
-  /** False where finer values show a gap; Unix time. */
+  /** Returns false for a Unix time at which values of a finer resolution show a gap. */
   readonly isKnownAt?: (atMs: number) => boolean;
 }
 
@@ -22,12 +22,13 @@ export interface Resampled {
   readonly maxima: (number | null)[];
 }
 
-/** The longest time between two samples of a node that nobody looks at. */
+/** The longest time between two samples of a node in idle mode. */
 export const maxQuietGapMs = 1.2 * limits.quietIntervalMs;
 
 /**
- * Each step has the mean of one source: of those that are not coarser than the step, the coarsest that has any, and otherwise
- * the finest. The maximum is that of all sources that are not coarser.
+ * Resamples the sources to the steps of the range. A step's mean comes from one source: the coarsest source with values
+ * that is not coarser than the step, or else the finest coarser source. A step's maximum also includes all other
+ * sources that are not coarser than the step.
  */
 export function resample(range: TimeRange, sources: readonly PastValues[]): Resampled {
   const isCoarse = ({ stepMs }: PastValues) => stepMs > range.stepMs;
@@ -71,7 +72,7 @@ function endOf({ endMs, stepMs, timesMs, means }: PastValues, index: number): nu
   return timesMs?.[index] ?? endMs - (means.length - 1 - index) * stepMs;
 }
 
-/** The time that a value covers. The samples of one series may be a second apart, and 15 s while nobody looks. */
+/** Returns the time that a value covers. Samples of one series may be a second apart, or 15 s in idle mode. */
 function lengthOf({ stepMs, timesMs }: PastValues, index: number): number {
   if (timesMs === undefined || index === 0) return stepMs;
   const gapMs = (timesMs[index] as number) - (timesMs[index - 1] as number);
@@ -79,7 +80,9 @@ function lengthOf({ stepMs, timesMs }: PastValues, index: number): number {
   return Math.max(gapMs, Math.min(stepMs, 1.25 * Math.max(gapMs, 1_000)));
 }
 
-/** The value at this time; undefined if none is known. The finest source comes first. */
+/**
+ * Returns the value at this time from the first source that has a value, or undefined. `sources` must be finest first.
+ */
 export function valueAt(sources: readonly PastValues[], atMs: number): number | undefined {
   for (const source of sources) {
     if (!isKnown(source, atMs)) continue;
@@ -101,7 +104,10 @@ function stepsOf({ fromMs, stepMs }: TimeRange, atMs: number, lengthMs: number):
   return { first: first <= last ? first : own, last: first <= last ? last : own };
 }
 
-/** Published values are exact to about 1/250 of their range. A Unix time needs all its digits. */
+/**
+ * Rounds to four digits, since published values are exact to only about 1/250 of their range. A Unix time keeps all its
+ * digits.
+ */
 function rounded(value: number): number {
   return value >= 1e9 ? Math.round(value) : Number(value.toPrecision(4));
 }
