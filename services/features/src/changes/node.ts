@@ -70,7 +70,7 @@ export const changesFeature: Feature<typeof settings> = {
             latestMachineScan(self)?.ports.map(({ name, owner }) => ({ key: name, subject: name, detail: owner })) ??
             null,
           mounts: () => latestMachineScan(self)?.mounts.map((path) => ({ key: path, subject: path })) ?? null,
-          // A container has addresses of its own, which are not those of the machine.
+          // In a container, the node sees the container's addresses instead of the machine's, so it lists no addresses.
           addresses: () => (root === '' ? readAddresses() : null),
         },
       },

@@ -163,7 +163,8 @@ class Probe {
     const failure = socket.authorized
       ? null
       : (outcomesByCertificateError.get(String(socket.authorizationError)) ?? 'certificate-untrusted');
-    // After a redirect, the dates remain those of the check's own host, unless a later certificate is the failure.
+    // After a redirect, keep the certificate dates of the check's own host, unless a later certificate fails
+    // verification.
     if (this.#certificate === null || failure !== null)
       this.#certificate = decisiveDates(socket.getPeerCertificate(true), failure, Date.now());
     if (failure !== null) throw new ProbeFailure(failure);

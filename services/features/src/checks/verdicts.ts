@@ -29,7 +29,9 @@ export interface CheckVerdict {
   readonly failing: readonly CheckPlace[];
   /** When the deciding vote began; null if the state is unknown. */
   readonly sinceMs: number | null;
-  /** The certificate that ends first among those that a majority has seen. */
+  /**
+   * The earliest-expiring certificate, counting only expiry dates that enough probers have seen to decide the check.
+   */
   readonly certificate: CertificateDates | null;
   /** True if all failing places are probers that fail most of their checks. */
   readonly isFaultOfProbers: boolean;

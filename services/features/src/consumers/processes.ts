@@ -1,4 +1,4 @@
-/** The processes that belong to no pod, container or service, such as those of a login session. */
+/** Measures the processes that belong to no pod, container or service, such as the processes of a login session. */
 import type { Usage } from './cgroups.js';
 import { fieldOf, type SystemFiles } from './system-files.js';
 import { workloadInPath } from './workloads.js';

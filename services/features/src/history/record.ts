@@ -42,7 +42,7 @@ export const incidentTypes = ['warning', 'critical', 'stopped', 'lost'] as const
 
 export interface Incident {
   readonly type: (typeof incidentTypes)[number];
-  /** By the wall clock of the node: milliseconds since 1970. */
+  /** The start of the incident, in Unix milliseconds by the node's clock. */
   readonly sinceMs: number;
   /** The end of the incident; null while the incident lasts. */
   readonly untilMs: number | null;
@@ -53,7 +53,7 @@ export interface Incident {
 }
 
 export interface Recap {
-  /** By the wall clock of the node: milliseconds since 1970. */
+  /** The end of the recap, in Unix milliseconds by the node's clock. */
   readonly endMs: number;
   /** The number of 30-second intervals since the last 5-minute interval ended, from 0 to 9. */
   readonly lag: number;

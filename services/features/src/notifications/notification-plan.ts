@@ -173,7 +173,8 @@ export class NotificationPlan {
     const known = { finding, zone: zoneOf(finding, network), incarnation: network.nodeOf(finding.node)?.incarnation };
     const problem = existing ?? this.#add(known, nowMs);
     const { keys, wanted } = problem;
-    // Reset stale counts: if all senders left before the last occurrence ended, they would suppress this one.
+    // Reset stale counts. If all senders left before the last occurrence ended, the counts would suppress the new
+    // occurrence.
     if (existing === undefined)
       for (const key of [keys.begun, keys.critical]) this.#counts.reset(key, nowMs, nowMs - notificationTimes.maxLagMs);
     const before = existing?.known.finding;

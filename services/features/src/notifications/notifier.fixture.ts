@@ -14,7 +14,7 @@ export class FakeReceiver {
   /** Such as `begun a missing, b missing`. */
   readonly told: string[] = [];
   readonly messages: Notification[] = [];
-  /** Also those that failed. */
+  /** All requests, including failed requests. */
   readonly requests: { readonly sender: string; readonly second: number }[] = [];
   /** The error that a sender gets; null if its message arrives. */
   errorFor: (sender: string) => DeliveryError | null = () => null;

@@ -306,7 +306,7 @@ export class Notifier {
     this.#publishState();
   }
 
-  /** Null if the message arrived. */
+  /** Sends one message. Resolves to the error, or to null if the message arrived. */
   async #attempt(outlet: Outlet, message: Notification): Promise<DeliveryError | null> {
     try {
       await this.#options.send(outlet.sink, message, this.#context);

@@ -1,4 +1,4 @@
-/** Reads the text of a policy. `starling apply` and the nodes use this one reader. */
+/** Reads the text of a policy. `starling apply` and the nodes share this reader. */
 import type { NodeStatus } from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
 import { formatSize, suggestName } from '@starling/runtime';

@@ -1,11 +1,12 @@
 /**
  * Silences mute the notifications about some findings for a time, for example during planned work:
  *
- *     starling silence web-1 --for 2h --reason "new disk"
+ *   starling silence web-1 --for 2h --reason "new disk"
  *
- * The node that is asked signs the silence as a replicated entry, so the silence outlasts that node. Every node attaches
- * the silences to its findings, and senders skip those findings. Any member can add a silence. Therefore a silence records
- * the certificate that asked for it and ends when that certificate is revoked, and each signer keeps a share of the list.
+ * The node that is asked signs the silence as a replicated entry, so the silence outlasts that node. Every node
+ * attaches the silences to its findings, and senders skip the silenced findings. Any member can add a silence.
+ * Therefore a silence records the certificate that asked for it and ends when that certificate is revoked, and each
+ * signer keeps a share of the list.
  */
 import { randomBytes } from 'node:crypto';
 import { ProblemError, type RouteHandlers, type Silence, type SilencesResponse } from '@starling/contract';
