@@ -135,6 +135,7 @@ class GossipEngine implements Engine {
       onDuplicate: (via, { path, hops }, origin) => path === 'eager' && this.#tree.onDuplicate(via, origin, hops),
       onCredentialMissing: (via, prefix) => this.#tree.requestCredential(via, prefix),
       onViolation: (via, reason) => this.#connections.refuse(via, `rejected record: ${reason}`),
+      onOwnRecordsDropped: (droppedKinds) => this.#publisher.onRecordsDropped(droppedKinds),
       onOwnConflict: (incarnation, sequence) => this.#publisher.onIdentityConflict(incarnation, sequence),
     });
     this.#connections = new ConnectionManager(this.#context, this.#outbox, {

@@ -68,6 +68,8 @@ export interface AdmissionListener {
     previousState: MemberState | null,
     isHistorical: boolean,
   ): void;
+  /** A limit of the origin has displaced records of this node (PROTOCOL 4.2). */
+  onOwnRecordsDropped(droppedKinds: readonly number[]): void;
   onDuplicate(via: PeerConnection, arrival: BundleArrival, origin: Origin): void;
   /** The sender must have the credential of this origin, which this node lacks (PROTOCOL 5.5). */
   onCredentialMissing(via: PeerConnection, prefix: Uint8Array): void;
@@ -311,6 +313,7 @@ export class Admission {
     };
     const dropped = mergeBundle(origin, stored);
     if (dropped !== null) this.#context.reportLimitReached(dropped.limit);
+    if (dropped !== null && origin.isSelf) this.#listener.onOwnRecordsDropped(dropped.kinds);
     this.#context.emit({
       type: 'bundle-merged',
       origin: origin.id,

@@ -35,6 +35,8 @@ const submittedKinds: ReadonlySet<number> = new Set([
 ]);
 /** Reports about the past. They are large and change rarely, so only a fragmented origin repeats them (PROTOCOL 8.8). */
 const archiveKinds: ReadonlySet<number> = new Set([kinds.recapDetail, kinds.journal, kinds.month, kinds.year]);
+/** The budget for all reports of one origin (PROTOCOL 8.8). */
+const maxReportBytes = limits.maxOriginBytes - 2 * limits.maxBundleBytes;
 /** Kinds of an origin that applications cannot use. */
 const reservedKinds = 11;
 /** The driver samples up to a tenth later than the interval says, and measuring takes a moment. */
@@ -61,6 +63,8 @@ export class Publisher {
   readonly #pending = new Map<number, Uint8Array>();
   /** The newest submitted records by kind, for republishing. */
   readonly #latestRecords = new Map<number, Uint8Array>();
+  /** Reports that a fragmented origin has yet to repeat. Starting again before the set is empty might never finish. */
+  readonly #uncompactedKinds = new Set<number>();
   readonly #awaitingSignature = new Set<Uint8Array>();
   #descriptorSequence = 0;
   #lastConflictAtMs = Number.NEGATIVE_INFINITY;
@@ -157,10 +161,13 @@ export class Publisher {
     const slowValues = this.#takeSlowValues();
     // The current slow sample must name the current descriptor, or nodes that join later cannot read it.
     const canRepublish = slowValues !== undefined || slowMetrics.length === 0;
-    const isFragmented = canRepublish && this.#isFragmented;
+    const isFragmented = canRepublish && this.#uncompactedKinds.size === 0 && this.#isFragmented;
     if (isFragmented || (canRepublish && this.#isRepublishDue)) this.#republishAll();
-    if (isFragmented)
-      for (const [kind, payload] of this.#latestRecords) if (archiveKinds.has(kind)) this.#pending.set(kind, payload);
+    // The history is included, since any record that stays behind keeps its whole old bundle current.
+    for (const [kind, payload] of isFragmented ? this.#latestRecords : []) {
+      this.#pending.set(kind, payload);
+      this.#uncompactedKinds.add(kind);
+    }
     const descriptorSequence = this.#pending.has(kinds.descriptor)
       ? this.#context.sequence + 1
       : this.#descriptorSequence;
@@ -197,10 +204,24 @@ export class Publisher {
     const { origins, config } = this.#context;
     const storedBytes = totalBytes(origins.get(config.self)?.bundles ?? []);
     if (storedBytes <= limits.maxOriginBytes - 2 * limits.maxBundleBytes) return false;
-    const neededBytes = [...this.#latestRecords.values()].reduce((sum, payload) => sum + payload.length, 0);
     // An origin with very large reports reaches the limit before two bundles are wasted, so it republishes earlier.
     const isNearLimit = storedBytes > limits.maxOriginBytes - limits.maxBundleBytes;
-    return storedBytes - neededBytes > (isNearLimit ? 1 : 2) * limits.maxBundleBytes;
+    return storedBytes - this.#reportBytes > (isNearLimit ? 1 : 2) * limits.maxBundleBytes;
+  }
+
+  get #reportBytes(): number {
+    return [...this.#latestRecords.values()].reduce((sum, payload) => sum + payload.length, 0);
+  }
+
+  /**
+   * Publishes dropped records again. A republication stores new bundles before it has superseded the old bundles, so a
+   * large origin can exceed `maxOriginBytes` for a moment, and every node then drops the oldest bundles (PROTOCOL 8.8).
+   */
+  onRecordsDropped(droppedKinds: readonly number[]): void {
+    // Reports beyond their budget may never fit together, and would be published without end.
+    if (this.#phase !== 'running' || this.#reportBytes > maxReportBytes) return;
+    for (const [kind, payload] of this.#latestRecords)
+      if (droppedKinds.includes(kind)) this.#pending.set(kind, payload);
   }
 
   /** Publishes a record that cannot wait for the next sample. It is not published again. */
@@ -297,6 +318,7 @@ export class Publisher {
       this.#context.reportLimitReached('maxUnsigned');
       return false;
     }
+    this.#uncompactedKinds.delete(kind);
     this.#context.sequence += 1;
     const unsigned = encodeBundle({
       clusterTag: config.clusterTag,
@@ -338,6 +360,7 @@ export class Publisher {
       if (archiveKinds.has(kind) && records.some((record) => record.kind === kinds.credential)) continue;
       bytes += payload.length;
       records.push({ kind, payload });
+      this.#uncompactedKinds.delete(kind);
       this.#pending.delete(kind);
       if (kind === kinds.descriptor) this.#descriptorSequence = this.#context.sequence;
     }
