@@ -1,4 +1,6 @@
-/** The table of causes, which joins the declarations of all features. Default rules and reference pages derive from it. */
+/**
+ * The table of causes, which joins the declarations of all features. Default rules and reference pages derive from it.
+ */
 import type { Finding } from '@starling/contract';
 import * as causeLists from './cause-lists.js';
 import type { Cause, Causes } from './cause.js';

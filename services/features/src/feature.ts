@@ -30,7 +30,9 @@ export interface FeatureContext<Settings = unknown> {
   readonly self: OwnNode;
   readonly machine: OwnMachine;
   readonly network: KnownNetwork;
-  /** Whether somebody looks at this node, or the network is so small that every node publishes in full (PROTOCOL 8.1). */
+  /**
+   * Whether somebody looks at this node, or the network is so small that every node publishes in full (PROTOCOL 8.1).
+   */
   readonly isWatched: () => boolean;
   /**
    * Whether the node is in idle mode, in which periodic work should be rare. An urgent record ends idle mode (PROTOCOL
@@ -62,7 +64,9 @@ export interface FeatureContext<Settings = unknown> {
    * this node is cut off.
    */
   readonly retire: (nodes: readonly NodeId[]) => void;
-  /** Marks the farewell of this process as final, so that other nodes do not expect it back. It does not stop the node. */
+  /**
+   * Marks the farewell of this process as final, so that other nodes do not expect it back. It does not stop the node.
+   */
   readonly retireSelf: () => void;
   /**
    * Whether a node or key is revoked, so that its signatures and requests must be ignored. The answer can change at any
@@ -146,7 +150,7 @@ export interface StoredFile {
 /** One value of this machine. */
 export interface Reading {
   readonly metric: MetricDefinition;
-  /** Undefined while it cannot be measured. */
+  /** The measured value; undefined while the metric cannot be measured. */
   readonly value: number | undefined;
   /** Why the source of this series has failed, which the rule `source-failed` reports. */
   readonly reason?: string | undefined;
@@ -201,7 +205,9 @@ export interface RunningFeature {
   readonly policy?: FeatureContext['policy'];
   /** Implements `context.withSilences` for all features. */
   readonly withSilences?: FeatureContext['withSilences'];
-  /** Called for every event of the engine, after the view has applied it. `views-compared` comes with each measurement. */
+  /**
+   * Called for every event of the engine, after the view has applied it. `views-compared` comes with each measurement.
+   */
   readonly onEvent?: (event: EngineEvent, now: Now) => void;
   /** Called after the node has left the network. */
   readonly stop?: () => void | Promise<void>;

@@ -23,7 +23,7 @@ export type { Phrases };
 export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text'> {
   /** The id of one node, or a subject with its name for people. */
   readonly subject: NodeId | (Finding['subject'] & { readonly name: string });
-  /** By default the phrases in the table of causes. */
+  /** The wording in headlines. Defaults to the phrases in the table of causes. */
   readonly phrases?: Phrases;
   /**
    * Defaults to the cause. The id must be unique among the findings of one node, or among all findings without a node.

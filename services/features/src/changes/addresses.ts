@@ -1,4 +1,7 @@
-/** Lists the addresses of this machine. A change names only the interface, because addresses must not spread in the network. */
+/**
+ * Lists the addresses of this machine. A change names only the interface, because addresses must not spread in the
+ * network.
+ */
 import type { NetworkInterfaceInfo } from 'node:os';
 import type { PresentThing } from './presence.js';
 

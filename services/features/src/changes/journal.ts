@@ -1,4 +1,6 @@
-/** The changes that a machine keeps: routine changes are left out, and a flood of one kind cannot displace the others. */
+/**
+ * The changes that a machine keeps: routine changes are left out, and a flood of one kind cannot displace the others.
+ */
 import { typeDefinitions } from './change-types.js';
 import { type JournalEntry, type ChangeType, journalKind, maxChanges, maxJournalBytes } from './record.js';
 

@@ -1,4 +1,6 @@
-/** Reads the journals of all nodes as one: times are corrected for wrong clocks, and marks go to the machines they name. */
+/**
+ * Reads the journals of all nodes as one: times are corrected for wrong clocks, and marks go to the machines they name.
+ */
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
@@ -47,7 +49,9 @@ function machinesOfMark(target: string, nodes: readonly NodeStatus[]): (NodeId |
   return target === '' ? [null] : nodes.filter(({ id, name }) => name === target || id === target).map(({ id }) => id);
 }
 
-/** Returns the journal of a node that observes its machine. Without such a journal, the machine's changes are unknown. */
+/**
+ * Returns the journal of a node that observes its machine. Without such a journal, the machine's changes are unknown.
+ */
 export function observedJournalOf({ record }: JournalView, node: NodeId): JournalRecord | undefined {
   const journal = record(journalKind, node);
   return journal?.isObserving === true ? journal : undefined;

@@ -1,4 +1,6 @@
-/** Reads the sources of changes on this machine, and writes what they show into the journal. The caller passes the time. */
+/**
+ * Reads the sources of changes on this machine, and writes what they show into the journal. The caller passes the time.
+ */
 import { formatSpan } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { MachineJournal, type Occurrences } from './journal.js';
@@ -66,7 +68,10 @@ export class MachineObserver {
     return { changes, occurrences, facts: this.#facts, packages: this.#packages.position };
   }
 
-  /** Checks clock, facts and packages, which costs two system calls. The lists are read every 30 s, or now if `isUrgent`. */
+  /**
+   * Checks clock, facts and packages, which costs two system calls. The lists are read every 30 s, or now if
+   * `isUrgent`.
+   */
   observe(now: Now, isUrgent = false): void {
     const uptimeMs = this.#sources.uptimeMs();
     const bootMs = now.wallMs - uptimeMs;

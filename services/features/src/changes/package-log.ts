@@ -1,4 +1,7 @@
-/** Notices runs of the package manager: by name from the log of dpkg, and otherwise from the date of the package database. */
+/**
+ * Notices runs of the package manager: by name from the log of dpkg, and otherwise from the date of the package
+ * database.
+ */
 import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
 import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
 
@@ -53,7 +56,10 @@ export class PackageLog {
     return this.#position;
   }
 
-  /** Returns a change for each run that began or went on since the last call. `isRunning` tells which packages to name first. */
+  /**
+   * Returns a change for each run that began or went on since the last call. `isRunning` tells which packages to name
+   * first.
+   */
   read(isRunning: (packageName: string) => boolean): JournalEntry[] {
     const before = this.#position;
     for (const path of new Set([before?.path ?? dpkgLog, dpkgLog, ...databases])) {

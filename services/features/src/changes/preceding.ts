@@ -79,7 +79,10 @@ function chooseChanges(finding: Finding, candidates: readonly PlacedChange[]): P
   return [...bySubject.values()].map(([best]) => best);
 }
 
-/** Whether the finding mentions the subject: `nginx.service` is related to "most: nginx.service", and `postgresql-16` to "(postgres)". */
+/**
+ * Whether the finding mentions the subject: `nginx.service` is related to "most: nginx.service", and `postgresql-16` to
+ * "(postgres)".
+ */
 function isRelated({ type, subject }: PlacedChange, text: string): boolean {
   if (type === 'mark') return false;
   return subject.split(', ').some((name) => {
@@ -95,7 +98,10 @@ function restatesFinding({ type, subject }: PlacedChange, text: string): boolean
   return type === 'stopped' && subject !== '' && text.startsWith(`unit-failed:${subject.toLowerCase()}`);
 }
 
-/** Returns the names in a text, both with and without their path: `tcp://db-1:5432` has `db-1`, and `shop/web` has itself. */
+/**
+ * Returns the names in a text, both with and without their path: `tcp://db-1:5432` has `db-1`, and `shop/web` has
+ * itself.
+ */
 function wordsOf(text: string): ReadonlySet<string> {
   const lowerCase = text.toLowerCase();
   const withPaths = lowerCase.match(/[a-z0-9][\w.-]*\/[\w.-]*[a-z0-9]/g) ?? [];

@@ -1,4 +1,7 @@
-/** Lists the units, containers and pods that run on a machine, from the directories of its control groups. Jobs are left out. */
+/**
+ * Lists the units, containers and pods that run on a machine, from the directories of its control groups. Jobs are left
+ * out.
+ */
 import { lstatSync, type Stats } from 'node:fs';
 import { openCgroups } from '../consumers/cgroups.js';
 import { openSystemFiles, type SystemFiles } from '../consumers/system-files.js';
@@ -11,7 +14,9 @@ const unitDirectories = [
   '/usr/lib/systemd/system',
   '/lib/systemd/system',
 ];
-/** Units that serve one command, connection or login, and the helpers of systemd that start on demand and end when idle. */
+/**
+ * Units that serve one command, connection or login, and the helpers of systemd that start on demand and end when idle.
+ */
 const passingUnitPattern =
   /^(?:run-[a-z]?[0-9a-f]+[-.]|.*@\d+-\d|user-runtime-dir@|(?:serial-|auto)?getty@|anacron\.|packagekit\.|fwupd\.|systemd-(?:hostnamed|timedated|localed)\.|starling-node\.)/;
 /** Kubernetes writes generated suffixes without vowels. */
@@ -19,7 +24,10 @@ const suffix = '[bcdfghjklmnpqrstvwxz2456789]';
 /** The Job of a CronJob has the minute of its schedule in its name. A template hash never has the digits 0 to 3. */
 const cronJobPod = new RegExp(`-[23]\\d{7}(?:-\\d+)?-${suffix}{5}$`);
 const deploymentPod = new RegExp(`^(.+)-(${suffix}{6,10})-${suffix}{5}$`);
-/** Kubernetes cuts a generated name to 63 characters, and the cut takes the last hyphen and the end of the template hash. */
+/**
+ * Kubernetes cuts a generated name to 63 characters, and the cut takes the last hyphen and the end of the template
+ * hash.
+ */
 const longDeploymentPod = new RegExp(`^(?=[^/]+/.{63}$)(.+)-([4-9bcdf]{3,10})${suffix}{5}$`);
 const generatedPod = new RegExp(`^(.+)-${suffix}{5}$`);
 const statefulPod = /-\d{1,4}$/;
@@ -31,7 +39,9 @@ export class RunningWorkloads {
   readonly #files: SystemFiles;
   readonly #hierarchy: string;
   readonly #podNames: PodNames;
-  /** What each group is, by path and instance, so that the files of a unit are looked up once for each of its starts. */
+  /**
+   * What each group is, by path and instance, so that the files of a unit are looked up once for each of its starts.
+   */
   #identities = new Map<string, Identity | null>();
 
   constructor(root: string) {
@@ -44,7 +54,8 @@ export class RunningWorkloads {
   /** The pods of one Deployment or DaemonSet are one thing. Returns null while the control groups are unreadable. */
   list(): PresentThing[] | null {
     const workloads = findWorkloads(this.#files, this.#hierarchy);
-    // The root of a hierarchy always has files. An empty root is a failed read, and does not mean that all units stopped.
+    // The root of a hierarchy always has files. An empty root is a failed read, and does not mean that all units
+    // stopped.
     if (workloads.length === 0 && this.#files.list(this.#hierarchy).length === 0) return null;
     const podNames = workloads.some(({ podUid }) => podUid) ? this.#podNames.read() : new Map<string, string>();
     const identities = new Map<string, Identity | null>();
@@ -93,7 +104,9 @@ export class RunningWorkloads {
   }
 }
 
-/** Returns null for the pod of a CronJob, and undefined for a pod that has no name yet or belongs to another kubelet. */
+/**
+ * Returns null for the pod of a CronJob, and undefined for a pod that has no name yet or belongs to another kubelet.
+ */
 function identifyPod(name: string | undefined): Identity | null | undefined {
   if (name === undefined) return undefined;
   if (cronJobPod.test(name)) return null;

@@ -1,4 +1,6 @@
-/** The file `changes.json`: the journal, and what a node must know at its next start to notice what changed meanwhile. */
+/**
+ * The file `changes.json`: the journal, and what a node must know at its next start to notice what changed meanwhile.
+ */
 import { fromHex, toHex } from '@starling/gossip/format';
 import type { ObserverState } from './observer.js';
 import { journalKind } from './record.js';

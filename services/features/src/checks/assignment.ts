@@ -26,8 +26,8 @@ export class Assigner {
       // A suspect node stays a prober. Otherwise a node that is cut off would soon decide every check alone.
       if (state !== 'alive' && state !== 'suspect') return false;
       const status = record(policyStatusKind, id);
-      // The version is not compared: Kubernetes updates the file at a different time in each pod, and the first pod with
-      // the new version must not decide alone.
+      // The version is not compared: Kubernetes updates the file at a different time in each pod, and the first pod
+      // with the new version must not decide alone.
       return status?.runsChecks === true && (source === 'file' ? status.watchesFile : status.source === 'signed');
     });
     const last = this.#last;
@@ -50,8 +50,8 @@ export class Assigner {
 }
 
 /**
- * Rendezvous hashing: the nodes with the highest scores for the name of the check probe it, and a node that joins or leaves
- * moves only its own share. The best node of each zone comes before the second node of any zone.
+ * Rendezvous hashing: the nodes with the highest scores for the name of the check probe it, and a node that joins or
+ * leaves moves only its own share. The best node of each zone comes before the second node of any zone.
  */
 function probersOf(check: ServiceCheck, selected: readonly Candidate[]): NodeId[] {
   if (check.isOnEachNode) return selected.map(({ id }) => id);

@@ -106,13 +106,17 @@ export function doubtsAboutCheck({ target, isOnEachNode }: ServiceCheck): string
     : [];
 }
 
-/** Returns the target of a URL, or what is wrong with the URL. The result never repeats a URL, which may contain a secret. */
+/**
+ * Returns the target of a URL, or what is wrong with the URL. The result never repeats a URL, which may contain a
+ * secret.
+ */
 export function parseTarget(text: string): CheckTarget | string {
   const url = URL.canParse(text) ? new URL(text) : null;
   const protocol = url?.protocol.slice(0, -1) ?? '';
   if (url === null || !isProtocol(protocol) || /\s/.test(text)) return `must be a URL, such as ${urlExamples}`;
   if (url.username + url.password !== '') return 'must not contain a password, because every node can read the policy';
-  // The parser of URLs normalizes only the hosts of HTTP: their case, their Unicode letters, and addresses such as 0x7f.1.
+  // The parser of URLs normalizes only the hosts of HTTP: their case, their Unicode letters, and addresses such as
+  // 0x7f.1.
   const httpUrl = `http://${url.hostname}`;
   const host = URL.canParse(httpUrl) ? new URL(httpUrl).hostname.replace(/^\[|\]$/g, '') : '';
   if (isIP(host) !== 0 && !isAllowedAddress(host))

@@ -1,6 +1,6 @@
 /**
- * Turns verdicts into findings. A check that is down and a check that is unknown share the id `check:<name>`. The unknown state
- * is non-alerting, so a sender does not announce "resolved" just because votes are missing.
+ * Turns verdicts into findings. A check that is down and a check that is unknown share the id `check:<name>`. The
+ * unknown state is non-alerting, so a sender does not announce "resolved" just because votes are missing.
  */
 import { isIP } from 'node:net';
 import { formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
@@ -11,7 +11,10 @@ import { type CertificateDates, hostedChecksKind, type Vote } from './record.js'
 import { majorityOf, type CheckPlace, type CheckVerdict } from './verdicts.js';
 import { describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 
-/** ACME clients renew when a third of the lifetime is left. A fixed number of days would always fire for short lifetimes. */
+/**
+ * ACME clients renew when a third of the lifetime is left. A fixed number of days would always fire for short
+ * lifetimes.
+ */
 const expiringShare = 0.15;
 const maxExpiringMs = 30 * 86_400_000;
 /** Added to the interval of a check: the time in which the probers notice that a machine has gone or returned. */
@@ -128,7 +131,8 @@ function certificateFindings(
       severity: 'warning',
       text: `${owner} ${hasExpired ? 'expired' : 'expires'} on ${formatTimestamp(certificate.notAfterMs / 1_000)}`,
       evidence: { ...evidenceOf(check, undefined), notAfter: new Date(certificate.notAfterMs).toISOString() },
-      // An expired certificate fails the check, which sends the message. This finding stays, so that it is not "resolved".
+      // An expired certificate fails the check, which sends the message. This finding stays, so that it is not
+      // "resolved".
       isQuiet: hasExpired,
     },
   ];
@@ -192,7 +196,8 @@ function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: Find
   if (machine.state === 'suspect' || machine.state === 'failed')
     return hasFailedWithMachine ? `its machine ${name} does not report` : null;
   if (machine.stopReason === 'shut-down') {
-    // A short shutdown sends no message, so it must not explain an older outage: a loop of reboots would hide the outage.
+    // A short shutdown sends no message, so it must not explain an older outage: a loop of reboots would hide the
+    // outage.
     const isOlderOutage = sinceMs !== null && sinceMs < lastSeenMs - toleranceMs;
     return hasFailedWithMachine && !isOlderOutage ? `its machine ${name} was shut down` : null;
   }

@@ -1,9 +1,10 @@
 /**
- * Checks of services, decided by several nodes. A monitor that probes from one place cannot tell "the site is down" from
- * "I cannot reach the site".
+ * Checks of services, decided by several nodes. A monitor that probes from one place cannot tell "the site is down"
+ * from "I cannot reach the site".
  *
- * The policy defines the checks. For each check, three nodes in different zones choose themselves by a hash (assignment.ts),
- * probe the target (probe.ts), and publish their votes in one record. Every node counts the fresh votes (verdicts.ts):
+ * The policy defines the checks. For each check, three nodes in different zones choose themselves by a hash
+ * (assignment.ts), probe the target (probe.ts), and publish their votes in one record. Every node counts the fresh
+ * votes (verdicts.ts):
  *
  *     shop: down from 3 of 3 places: connection refused     a majority fails, so a notification is sent
  *     shop: fails only from zone-b: no connection within 5s  the web UI shows it, and nobody is paged

@@ -1,4 +1,7 @@
-/** The results that a probe can have. A vote carries only a code, so no text of a server and no address enters the gossip. */
+/**
+ * The results that a probe can have. A vote carries only a code, so no text of a server and no address enters the
+ * gossip.
+ */
 
 export type Phase = 'dns' | 'connect' | 'tls' | 'status' | 'content';
 
@@ -37,7 +40,10 @@ export function isFailure(outcome: ProbeOutcome): boolean {
   return outcomes[outcome].phase !== null;
 }
 
-/** Returns true if the prober did not reach the target at all, which a fault of the prober or of the machine can explain. */
+/**
+ * Returns true if the prober did not reach the target at all, which a fault of the prober or of the machine can
+ * explain.
+ */
 export function isUnreached(outcome: ProbeOutcome): boolean {
   return outcomes[outcome].phase === 'dns' || outcomes[outcome].phase === 'connect';
 }

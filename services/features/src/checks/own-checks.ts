@@ -1,4 +1,6 @@
-/** Follows the policy and the membership, tells the prober which checks are its own, and publishes and saves the votes. */
+/**
+ * Follows the policy and the membership, tells the prober which checks are its own, and publishes and saves the votes.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import { canonicalIp } from '@starling/runtime';
@@ -23,7 +25,10 @@ export interface OwnChecksOptions extends Pick<FeatureContext, 'policy' | 'publi
   readonly saved: SavedVotes | null;
 }
 
-/** After a start or a new policy, the node waits for the records of the other nodes. It would otherwise probe every check. */
+/**
+ * After a start or a new policy, the node waits for the records of the other nodes. It would otherwise probe every
+ * check.
+ */
 const settleMs = 2_000;
 /**
  * Unchanged votes are published again after this time to stay fresh. They travel with a sample, which preserves idle
@@ -59,9 +64,11 @@ export class OwnChecks {
       earlierVoteOf: (check) => this.#earlierVoteOf(check),
       onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
     });
-    // The record must be in the first bundle: a machine that has just returned still explains the failure of its checks.
+    // The record must be in the first bundle: a machine that has just returned still explains the failure of its
+    // checks.
     this.#publishHostedChecks();
-    // The saved results do not count as votes. Their certificate dates keep a warning from resolving during the restart.
+    // The saved results do not count as votes. Their certificate dates keep a warning from resolving during the
+    // restart.
     if (saved !== null && saved.votes.length > 0 && policy() !== null)
       publish(votesKind, { ...saved, votes: saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const })) });
   }

@@ -180,7 +180,9 @@ describe('TLS', () => {
 });
 
 describe('DNS', () => {
-  /** Answers `shop.test` with 10.0.0.17, `broken.test` with SERVFAIL, `mute.test` not at all, and others with NXDOMAIN. */
+  /**
+   * Answers `shop.test` with 10.0.0.17, `broken.test` with SERVFAIL, `mute.test` not at all, and others with NXDOMAIN.
+   */
   async function serveDns(): Promise<string> {
     const socket = createSocket('udp4').on('message', (query, { port, address }) => {
       if (query.includes('mute')) return;

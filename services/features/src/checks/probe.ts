@@ -1,4 +1,6 @@
-/** Carries out one probe. Each probe opens a new connection, so that it sees a renewed certificate and a dead listener. */
+/**
+ * Carries out one probe. Each probe opens a new connection, so that it sees a renewed certificate and a dead listener.
+ */
 import { type IncomingMessage, request } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate, type SecureContext, type TLSSocket } from 'node:tls';
@@ -252,8 +254,9 @@ function redirectTargetOf(from: CheckTarget, location: string | undefined): Chec
 }
 
 /**
- * Returns the dates of the certificate that ends first. Servers often send a cross-signed root that the verification does
- * not use, so only the server's certificate and its issuer count, unless an expired certificate has failed the verification.
+ * Returns the dates of the certificate that ends first. Servers often send a cross-signed root that the verification
+ * does not use, so only the server's certificate and its issuer count, unless an expired certificate has failed the
+ * verification.
  */
 function decisiveDates(
   leaf: DetailedPeerCertificate,

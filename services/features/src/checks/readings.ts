@@ -3,7 +3,9 @@ import type { FeatureContext, Reading } from '../feature.js';
 import { votesKind } from './record.js';
 import { findVote } from './verdicts.js';
 
-/** Returns `starling.check.up` and `starling.check.duration` of each check that this node probes, in the policy's order. */
+/**
+ * Returns `starling.check.up` and `starling.check.duration` of each check that this node probes, in the policy's order.
+ */
 export function checkReadings({
   policy,
   network,

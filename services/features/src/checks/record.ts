@@ -99,7 +99,10 @@ export const votesKind: RecordKind<Votes> = {
   },
 };
 
-/** Nodes do not know each other's addresses, so only the machine itself can tell that an IP address in a check is its own. */
+/**
+ * Nodes do not know each other's addresses, so only the machine itself can tell that an IP address in a check is its
+ * own.
+ */
 export const hostedChecksKind: RecordKind<readonly number[]> = {
   name: 'hosted-checks',
   number: 50,

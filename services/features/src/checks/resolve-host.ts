@@ -20,9 +20,9 @@ const machineSources: NameSources = {
 };
 
 /**
- * The system's `getaddrinfo` has only two threads, so two names with dead servers would fail every other check. This function
- * therefore reads the hosts file and asks DNS itself. Only short names and names that DNS does not know or rejects go to
- * the system, which applies its search domains.
+ * The system's `getaddrinfo` has only two threads, so two names with dead servers would fail every other check. This
+ * function therefore reads the hosts file and asks DNS itself. Only short names and names that DNS does not know or
+ * rejects go to the system, which applies its search domains.
  */
 export async function resolveHost(host: string, signal: AbortSignal, sources = machineSources): Promise<string[]> {
   if (isIP(host) !== 0) return [host];

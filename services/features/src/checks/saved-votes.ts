@@ -1,4 +1,6 @@
-/** The file that keeps the votes of this node across a restart: their last day, their start and their certificate dates. */
+/**
+ * The file that keeps the votes of this node across a restart: their last day, their start and their certificate dates.
+ */
 import { fromHex, toHex } from '@starling/gossip/format';
 import type { StoredFileOptions } from '../feature.js';
 import { type Votes, votesKind } from './record.js';

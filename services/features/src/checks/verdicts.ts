@@ -138,7 +138,9 @@ function isReachedElsewhere({ check, places, failing }: CheckVerdict): boolean {
   return !check.isOnEachNode && failing.length > 0 && places.some(({ state }) => state === 'up');
 }
 
-/** Returns the probers that cannot reach most of their targets, although another prober reaches each of these targets. */
+/**
+ * Returns the probers that cannot reach most of their targets, although another prober reaches each of these targets.
+ */
 function blindProbersOf(verdicts: readonly CheckVerdict[]): ReadonlySet<NodeId> {
   const probers = new Map<NodeId, { checks: number; readonly unreachedHosts: string[] }>();
   for (const verdict of verdicts.filter(({ check }) => !check.isOnEachNode))

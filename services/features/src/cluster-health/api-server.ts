@@ -9,7 +9,10 @@ export type ApiServerAnswer =
 
 /** Neither method rejects. */
 export interface ApiServerProbe {
-  /** False if pods get a host name for the API server instead of the address of its Service, as on some managed clusters. */
+  /**
+   * False if pods get a host name for the API server instead of the address of its Service, as on some managed
+   * clusters.
+   */
   readonly usesServiceAddress: boolean;
   /** Reads one small object over a new connection. An old connection would survive the loss of kube-proxy's rules. */
   request(): Promise<ApiServerAnswer>;

@@ -1,4 +1,6 @@
-/** The last day of one part, in the form of a check's strip. A node publishes only changes, so readers extend the strip. */
+/**
+ * The last day of one part, in the form of a check's strip. A node publishes only changes, so readers extend the strip.
+ */
 import { stripSlots } from '../checks/record.js';
 import { markStrip, shiftStrip, slotMs } from '../checks/strip.js';
 import type { PartHealth } from './record.js';

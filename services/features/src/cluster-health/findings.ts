@@ -58,8 +58,8 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
 }
 
 /**
- * The machines probe at different moments, so they notice the start and the end of a common fault one after the other. The
- * states `failing` and `recovered` bridge that time: no machine gets a notification of its own for a common fault.
+ * The machines probe at different moments, so they notice the start and the end of a common fault one after the other.
+ * The states `failing` and `recovered` bridge that time: no machine gets a notification of its own for a common fault.
  */
 function findingsOfPart(wording: Wording, all: readonly Observation[], scope: string, nowMs: number): FindingDraft[] {
   const failed = all.filter(({ state }) => state === 'failed');
@@ -102,7 +102,9 @@ function isoTime(timeMs: number, nowMs: number): string {
   return new Date(Math.min(timeMs, nowMs)).toISOString();
 }
 
-/** Joins the findings "NotReady" and "cannot reach the API server" of one machine, since the second causes the first. */
+/**
+ * Joins the findings "NotReady" and "cannot reach the API server" of one machine, since the second causes the first.
+ */
 export function explainNotReady(findings: readonly Finding[], view: FinderView): readonly Finding[] {
   const { cause: apiCause } = wordings['api-server'];
   const nodesWith = (cause: string): ReadonlySet<string> =>

@@ -1,10 +1,10 @@
 /**
  * Finds faults of cluster DNS, of Service addresses and of the API server in Kubernetes (docs/kubernetes-health.md).
  *
- * Such a fault looks the same to a pod whether it affects one machine or all, but the remedy differs. Every node therefore
- * probes from its own pod: one DNS query, and one request to the API server through its Service. If the request cannot
- * connect, the node tries the API server's own address, which tells a broken Service path from a dead API server.
- * Each node publishes the state of the three parts, and every node compares these records:
+ * Such a fault looks the same to a pod whether it affects one machine or all, but the remedy differs. Every node
+ * therefore probes from its own pod: one DNS query, and one request to the API server through its Service. If the
+ * request cannot connect, the node tries the API server's own address, which tells a broken Service path from a dead
+ * API server. Each node publishes the state of the three parts, and every node compares these records:
  *
  *     node-2: pods cannot resolve names; the other machines can
  *     cluster DNS fails on all machines

@@ -39,7 +39,8 @@ export async function runProbeRound(
   if (!apiServer.usesServiceAddress) return { result, known: learned };
   if (apiAnswer.ok || apiAnswer.stage === 'answer') return { result: { ...result, services: null }, known: learned };
   const connections = await Promise.all(known.endpoints.map((endpoint) => apiServer.connectsTo(endpoint)));
-  // The API server accepts connections at its own address, so the Service path is broken. That also explains a DNS failure.
+  // The API server accepts connections at its own address, so the Service path is broken. That also explains a DNS
+  // failure.
   if (connections.includes(true)) return { result: { services: apiAnswer.reason }, known: learned };
   return { result, known: learned };
 }

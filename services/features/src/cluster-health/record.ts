@@ -1,4 +1,6 @@
-/** Cluster health records (kind 32): whether the pod of a node can use DNS, Services and the API server (PROTOCOL 4.17). */
+/**
+ * Cluster health records (kind 32): whether the pod of a node can use DNS, Services and the API server (PROTOCOL 4.17).
+ */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import { stripSlots } from '../checks/record.js';
 import type { RecordKind } from '../record-kind.js';

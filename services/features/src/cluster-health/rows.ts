@@ -1,4 +1,6 @@
-/** DNS, Services and the API server as built-in checks, so that the overview shows them with the checks of the policy. */
+/**
+ * DNS, Services and the API server as built-in checks, so that the overview shows them with the checks of the policy.
+ */
 import { type CheckInfo, printable, zoneOf } from '@starling/contract';
 import type { FinderView } from '../finder.js';
 import { extendStrip } from './day-strip.js';

@@ -207,7 +207,7 @@ it('finds nothing wrong in 1,000 hours of machines with bursts of load, pauses a
     const rig = new Rig();
     const totals = [0, 0];
     let load = 0.3;
-    // One reading in 30 seconds is enough for rules that judge minutes.
+    // One reading in 30 seconds is enough for rules with windows of minutes.
     for (let i = 0; i < 100 * 120; i++) {
       if (i % 14 === 0) load = i % 28 === 0 ? random() : 0.3;
       if (random() < 0.001) rig.nowMs += 3_600_000 * random();

@@ -34,10 +34,13 @@ export class Judgement {
   #window: TimeWindow | null = null;
   #warning: Latch;
   #critical: Latch;
-  /** Null unless the condition began in this process. */
+  /** Detects clock steps since the condition began; null unless the condition began in this process. */
   #clockSteps: ClockSteps | null = null;
   #newest = 0;
-  /** Whether the rule was changed after the last bad value. Then a good evaluation does not show that the value improved. */
+  /**
+   * Whether the rule was changed after the last bad value. Then a good evaluation does not show that the value
+   * improved.
+   */
   isRuleChanged = false;
   #measured: number | null = null;
 

@@ -62,8 +62,8 @@ export function parseJsonTree(text: string): Result<JsonNode | undefined> {
 }
 
 /**
- * Changes the rules of `base` as a JSON object says: by the name of a rule, `false` to switch it off, or an object with the
- * fields to change. A new name adds a rule. Comments and trailing commas are allowed. Reports all errors at once.
+ * Changes the rules of `base` as a JSON object says: by the name of a rule, `false` to switch it off, or an object with
+ * the fields to change. A new name adds a rule. Comments and trailing commas are allowed. Reports all errors at once.
  */
 export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<RuleSet> {
   const lineAt = lineFinderOf(text);
@@ -81,7 +81,10 @@ export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<
   return errors.length > 0 ? { ok: false, reason: errors.join('; ') } : { ok: true, value: ruleSet };
 }
 
-/** Returns `base` with one rule changed, added or switched off. The entries of rules files and of the policy pass through here. */
+/**
+ * Returns `base` with one rule changed, added or switched off. The entries of rules files and of the policy pass
+ * through here.
+ */
 export function changeRule(
   base: RuleSet,
   name: string,
@@ -203,7 +206,9 @@ function describeSyntaxError({ error, offset, length }: ParseError, text: string
   return `invalid JSON: ${words.toLowerCase()} at ${found || 'the end'}${advice}`;
 }
 
-/** Text that was copied from a web page has no-break spaces between its tokens. Strings and offsets stay as they are. */
+/**
+ * Text that was copied from a web page has no-break spaces between its tokens. Strings and offsets stay as they are.
+ */
 function withPlainSpaces(text: string): string {
   return text.replaceAll(/"(?:[^"\\\n]|\\.)*"|[\u00a0\u200b\u202f]/g, (token) => (token.length === 1 ? ' ' : token));
 }

@@ -59,7 +59,10 @@ export function readThreshold(
   return { value };
 }
 
-/** Undefined unless the name ends with a unit of time other than seconds. */
+/**
+ * Returns how many of the metric's units make a second; undefined unless its name ends with a time unit other than
+ * seconds.
+ */
 function unitsPerSecondOf(metric: string): number | undefined {
   const lastWord = /[._]([a-z]+)(?:_total|_sum)?$/.exec(metric)?.[1] ?? '';
   return Object.hasOwn(unitsPerSecond, lastWord) ? unitsPerSecond[lastWord] : undefined;

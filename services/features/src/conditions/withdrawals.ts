@@ -24,7 +24,9 @@ const maxWithdrawals = 64;
 /** A sender may wait ten minutes before it announces the end of a problem. */
 const keepMs = 20 * 60_000;
 
-/** A withdrawal in a record. A hash stands for the id, since the records of one node share a limited number of bytes. */
+/**
+ * A withdrawal in a record. A hash stands for the id, since the records of one node share a limited number of bytes.
+ */
 export interface PublishedWithdrawal {
   readonly idHash: number;
   readonly reason: WithdrawalReason;

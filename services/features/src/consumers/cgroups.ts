@@ -1,4 +1,7 @@
-/** The files of one control group, in version 1 and version 2 of the kernel's interface. All values include the children. */
+/**
+ * The files of one control group, in version 1 and version 2 of the kernel's interface. All values include the
+ * children.
+ */
 import { fieldOf, type SystemFiles } from './system-files.js';
 
 export interface Usage {

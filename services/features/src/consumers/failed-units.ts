@@ -1,4 +1,7 @@
-/** The systemd units that have failed. A failed unit has no control group, so `systemctl` is asked, which needs no privileges. */
+/**
+ * The systemd units that have failed. A failed unit has no control group, so `systemctl` is asked, which needs no
+ * privileges.
+ */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { MetricDefinition } from '@starling/gossip';
@@ -58,7 +61,8 @@ export class FailedUnits {
   async #ask(nowMs: number): Promise<void> {
     this.#askedAtMs = nowMs;
     try {
-      // The columns are unit, load state, active state, substate and description. Old versions print a bullet before them.
+      // The columns are unit, load state, active state, substate and description. Old versions print a bullet before
+      // them.
       const lines = (await this.#list()).matchAll(/^(?:[●*×] +)?(\S+) +\S+ +failed /gm);
       const failed = new Set([...lines].map(([, unit = '']) => unit));
       // Units that are already named keep their place, because a series that ends would count as resolved.

@@ -14,7 +14,7 @@ export interface KillEvidence extends MemoryEvents, Pick<GroupUsage, 'memoryByte
 }
 
 export interface Kill<Victim extends KillEvidence = KillEvidence> {
-  /** Null if nothing points to a workload. */
+  /** The workload that was killed; null if no evidence points to a workload. */
   readonly victim: Victim | null;
   readonly count: number;
   readonly isAtLimit: boolean;
@@ -42,7 +42,10 @@ export interface MachineKills {
 const maxCacheShare = 0.5;
 /** A group that ended above this share of its limit has probably reached it. */
 const nearLimitShare = 0.5;
-/** The kernel kills the largest process, so a group below this share of the machine's memory has ended for another reason. */
+/**
+ * The kernel kills the largest process, so a group below this share of the machine's memory has ended for another
+ * reason.
+ */
 const minVictimShare = 0.02;
 /** A group that ended below this share of its limit is not suspected of having reached the limit. */
 const minLimitShare = 0.1;

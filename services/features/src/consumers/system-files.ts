@@ -1,4 +1,6 @@
-/** Reads /proc and /sys of the machine. Groups and processes vanish at any moment, so every error gives an empty result. */
+/**
+ * Reads /proc and /sys of the machine. Groups and processes vanish at any moment, so every error gives an empty result.
+ */
 import { closeSync, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
 
 export interface SystemFiles {

@@ -1,4 +1,6 @@
-/** Troubles of the workloads on a Kubernetes machine. They cause notifications only with `STARLING_CONTAINERS=notify`. */
+/**
+ * Troubles of the workloads on a Kubernetes machine. They cause notifications only with `STARLING_CONTAINERS=notify`.
+ */
 import type { Causes } from '../cause.js';
 
 export const containerCauses: Causes = {

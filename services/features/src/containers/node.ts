@@ -2,8 +2,8 @@
  * Shows the workloads that are in trouble on a Kubernetes machine (docs/kubernetes-health.md).
  *
  * Starling may not read the pods of other namespaces, because their specifications can hold secrets. The node therefore
- * looks at its own machine twice a minute: the kubelet's log links count the restarts of each container, and the control
- * groups count the throttled periods. Evictions come from the events that the feature `machines` watches.
+ * looks at its own machine twice a minute: the kubelet's log links count the restarts of each container, and the
+ * control groups count the throttled periods. Evictions come from the events that the feature `machines` watches.
  *
  *     node-2: shop/web-1 (main) crashes in a loop
  *

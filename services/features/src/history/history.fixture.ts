@@ -13,7 +13,7 @@ export function gaugeNamed(name: string, attributes: Record<string, string> = {}
 
 export class MemoryFile implements StoredFile {
   text: string | null = null;
-  /** In whole blocks of 4 KiB. */
+  /** The bytes written, counted in whole blocks of 4 KiB. */
   writtenBytes = 0;
 
   read<T>(parse: (text: string) => T): Promise<T | null> {

@@ -59,7 +59,10 @@ export class IncidentLog {
       .slice(-limits.maxIncidents);
   }
 
-  /** Moves the times of this run after the clock was set. Times of earlier runs stay: the usual step corrects a wrong boot. */
+  /**
+   * Moves the times of this run after the clock was set. Times of earlier runs stay: the usual step corrects a wrong
+   * boot.
+   */
   onClockStep(stepMs: number): void {
     const moved = (atMs: number): number => (this.#savedTimesMs.has(atMs) ? atMs : Math.max(0, atMs + stepMs));
     this.#incidents = this.#incidents.map((incident) => {

@@ -1,9 +1,10 @@
 /**
  * Writes a series with one byte for each value, so that a peak does not flatten the other values (PROTOCOL 4.20).
  *
- * The byte counts steps on a logarithmic scale, and the steps are as fine as the range of the series allows: a disk that
- * fills from 50 to 90 % is exact to 0.2 %, and a rate beside a peak of 1,000 times its size to 2.2 %. Every step is a power
- * of two, so a value that is read and written again stays the same. A series with negative values has a linear scale.
+ * The byte counts steps on a logarithmic scale, and the steps are as fine as the range of the series allows: a disk
+ * that fills from 50 to 90 % is exact to 0.2 %, and a rate beside a peak of 1,000 times its size to 2.2 %. Every step
+ * is a power of two, so a value that is read and written again stays the same. A series with negative values has a
+ * linear scale.
  */
 import type { Reader, Writer } from '@starling/gossip/format';
 
@@ -14,7 +15,9 @@ const scales = { linear: 0, logarithmic: 1 } as const;
 const maxStepByte = 253;
 const zeroByte = 254;
 const missingByte = 255;
-/** The coarsest logarithmic step is 2^(1/8), which errs by at most 4.5 %. The finest holds a Unix time to the second. */
+/**
+ * The coarsest logarithmic step is 2^(1/8), which errs by at most 4.5 %. The finest holds a Unix time to the second.
+ */
 const logExponents = { min: -32, max: -3 } as const;
 /** Maximum size of the fields that precede the values. */
 export const packedOverheadBytes = 14;
@@ -43,7 +46,9 @@ export function writeValues(writer: Writer, values: PackedValues): Writer {
   return writer.blob(new Uint8Array(values.map(byteOf)));
 }
 
-/** Checks and skips a series. Returns a function that decodes it, since most readers of a record need only one series. */
+/**
+ * Checks and skips a series. Returns a function that decodes it, since most readers of a record need only one series.
+ */
 export function readValues(
   reader: Reader,
   maxCount: number,

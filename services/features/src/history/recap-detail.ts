@@ -1,8 +1,9 @@
 /**
  * Detail records (kind 64): exact copies of the series that a peak has flattened in a recap (PROTOCOL 4.20).
  *
- * A recap scales each series linearly, so one maximum of 125 MB/s rounds all values below 250 kB/s to one number. Released
- * nodes read that format, so the recap stays as it is, and newer nodes replace its flattened series by these copies.
+ * A recap scales each series linearly, so one maximum of 125 MB/s rounds all values below 250 kB/s to one number.
+ * Released nodes read that format, so the recap stays as it is, and newer nodes replace its flattened series by these
+ * copies.
  */
 import { kinds, limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';

@@ -1,4 +1,7 @@
-/** Recap records (kind 9): the last day of the main metrics of a node, and its incidents of the last week (PROTOCOL 4.11). */
+/**
+ * Recap records (kind 9): the last day of the main metrics of a node, and its incidents of the last week (PROTOCOL
+ * 4.11).
+ */
 import {
   fromHex,
   kinds,
@@ -86,7 +89,9 @@ export function seriesBytes(metricBytes: number): number {
   return metricBytes + 23 + recapSteps.hour.max + 2 * recapSteps.day.max;
 }
 
-/** Keeps the first `maxRecapSeries` and the newest incidents, and rounds each value to 1/254 of the range of its series. */
+/**
+ * Keeps the first `maxRecapSeries` and the newest incidents, and rounds each value to 1/254 of the range of its series.
+ */
 export function encodeRecap({ endMs, lag, predecessor, series, incidents = [] }: Recap): Uint8Array {
   const kept = series.slice(0, limits.maxRecapSeries);
   const writer = new Writer().varint(endMs).u8(lag);

@@ -1,4 +1,6 @@
-/** Chooses the series of a machine that have a history. A recap has room for few, and a post-mortem needs these most. */
+/**
+ * Chooses the series of a machine that have a history. A recap has room for few, and a post-mortem needs these most.
+ */
 import { mainMetrics } from '@starling/contract';
 import { limits, metricId } from '@starling/gossip';
 import type { Reading } from '../feature.js';

@@ -19,7 +19,9 @@ export function startTypeOf({ finding }: LoggedIncident): TimelineEvent['type'] 
   return (finding.isCondition ? undefined : ownTypes.get(finding.id)) ?? 'condition';
 }
 
-/** Returns the event for the start of an incident, and the event for its end if its problem was resolved or withdrawn. */
+/**
+ * Returns the event for the start of an incident, and the event for its end if its problem was resolved or withdrawn.
+ */
 export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
   const { finding, steps, startMs, lastMs, outcome } = incident;
   const { id, name, severity, subject } = finding;

@@ -1,4 +1,7 @@
-/** The incident log: it opens and closes incidents by comparing successive lists of findings. The caller passes the time. */
+/**
+ * The incident log: it opens and closes incidents by comparing successive lists of findings. The caller passes the
+ * time.
+ */
 import { type Finding, incidentIdOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { causeOf, isAbsence } from '../causes.js';
@@ -12,9 +15,14 @@ export const incidentLimits = {
    * Maximum number of closed incidents. Transient incidents are dropped first, then the incidents that ended earliest.
    */
   maxClosed: 2_000,
-  /** A full log drops a node's incidents beyond this number first, so that one noisy node cannot erase the others' past. */
+  /**
+   * A full log drops a node's incidents beyond this number first, so that one noisy node cannot erase the others' past.
+   */
   closedSharePerNode: 200,
-  /** Maximum number of a node's incidents that stay open without a finding. Further incidents end with an unknown outcome. */
+  /**
+   * Maximum number of a node's incidents that stay open without a finding. Further incidents end with an unknown
+   * outcome.
+   */
   maxHiddenPerNode: 100,
   /** Maximum number of open incidents. Further findings get an incident only after other incidents have closed. */
   maxOpen: 5_000,
@@ -35,7 +43,9 @@ const newOccurrenceMs = 120_000;
 /** After its start, a node considers all remembered nodes silent until it has connected. */
 const startupMs = 30_000;
 
-/** Returns the start of a node's condition by the clock of this node, from the age of the record; undefined if unknown. */
+/**
+ * Returns the start of a node's condition by the clock of this node, from the age of the record; undefined if unknown.
+ */
 export type ConditionStart = (node: string, id: string) => number | undefined;
 
 export class FindingLog {
@@ -121,7 +131,8 @@ export class FindingLog {
       else {
         const outcome = this.isWithdrawn(incident.finding) ? 'withdrawn' : outcomeOf(incident.finding);
         if (outcome !== 'open') this.#change({ ...incident, outcome, lastMs: Math.max(incident.startMs, nowMs) });
-        // Ever new conditions behind `more-conditions` would otherwise fill `maxOpen`, and keep all nodes out of the log.
+        // Ever new conditions behind `more-conditions` would otherwise fill `maxOpen`, and keep all nodes out of the
+        // log.
         else if (incident.finding.isCondition) {
           const hidden = countUp(hiddenByNode, incident.finding.node);
           if (hidden > incidentLimits.maxHiddenPerNode) this.#change({ ...incident, outcome: 'unknown' });
@@ -132,8 +143,8 @@ export class FindingLog {
   }
 
   /**
-   * Moves the times that this process has dated, after the clock of this machine was set. Times of earlier runs stay, since
-   * the usual step corrects a clock that was wrong since the boot.
+   * Moves the times that this process has dated, after the clock of this machine was set. Times of earlier runs stay,
+   * since the usual step corrects a clock that was wrong since the boot.
    */
   #followClock(now: Now): void {
     const stepMs = this.#clockSteps.take(now);

@@ -1,10 +1,11 @@
 /**
- * Incidents give findings a past. A finder only knows the present, so the node compares successive lists of findings: a new
- * key opens an incident, and a key that vanishes closes the incident (finding-log.ts). No feature needs code for that.
+ * Incidents give findings a past. A finder only knows the present, so the node compares successive lists of findings: a
+ * new key opens an incident, and a key that vanishes closes the incident (finding-log.ts). No feature needs code for
+ * that.
  *
  * For example, `host-2: /srv is 91 % full` appears at 14:20, rises to 98 %, and vanishes at 14:50. The log then has one
- * incident from 14:20 to 14:50 with the worst value 0.98. `/v1/incidents`, `/v1/events` and `/v1/nodes?at=` all read the log.
- * For the time that a node did not see, recorded.ts converts the signed histories of the other nodes.
+ * incident from 14:20 to 14:50 with the worst value 0.98. `/v1/incidents`, `/v1/events` and `/v1/nodes?at=` all read
+ * the log. For the time that a node did not see, recorded.ts converts the signed histories of the other nodes.
  */
 import { type Finding, type IncidentInfo, parseIncidentId } from '@starling/contract';
 import { causeOf } from '../causes.js';
@@ -73,7 +74,9 @@ export function describeIncident(incident: LoggedIncident, nowMs: number): Incid
   };
 }
 
-/** Returns the incident with this id, or else the incident of the same finding that is closest to the time in the id. */
+/**
+ * Returns the incident with this id, or else the incident of the same finding that is closest to the time in the id.
+ */
 export function findIncident(incidents: readonly LoggedIncident[], id: string): LoggedIncident | undefined {
   const wanted = parseIncidentId(id);
   if (wanted === null) return undefined;

@@ -7,8 +7,8 @@ import { endOf, type LoggedIncident } from './incident.js';
 import { isSameProblem } from './recorded.js';
 
 /**
- * Returns the findings of the incidents that were open at that moment. The past state of the nodes, which comes from their
- * signed histories, adds the findings that the answering node did not see.
+ * Returns the findings of the incidents that were open at that moment. The past state of the nodes, which comes from
+ * their signed histories, adds the findings that the answering node did not see.
  */
 export function pastFindings(past: NetworkSnapshot, incidents: readonly LoggedIncident[]): Finding[] {
   const atMs = Date.parse(past.asOf.time);

@@ -7,12 +7,15 @@ import type { Incident } from '../history/record.js';
 import { defaultShutdownGraceMs, shutdownText } from '../membership/findings.js';
 import { endOf, type LoggedIncident } from './incident.js';
 
-/** A crashed node dates its outage by its last save, which is up to a minute early. Shorter outages are only restarts. */
+/**
+ * A crashed node dates its outage by its last save, which is up to a minute early. Shorter outages are only restarts.
+ */
 const minOutageMs = 75_000;
 
 /**
  * @param records the incidents in the node's history, dated by the clock of the answering node
- * @param observed the logged incidents that involve the node. They are more exact, so they replace the records that they overlap.
+ * @param observed the logged incidents that involve the node. They are more exact, so they replace the records that
+ * they overlap.
  */
 export function recordedIncidents(
   node: Pick<NodeStatus, 'id' | 'name'>,
@@ -44,7 +47,9 @@ export function isSameProblem(a: Finding, b: Finding): boolean {
   return a.key === b.key || (isAbsence(a) && isAbsence(b) && a.cause !== 'silent');
 }
 
-/** Returns null for an absence that still lasts, since the present findings decide whether that absence is a problem. */
+/**
+ * Returns null for an absence that still lasts, since the present findings decide whether that absence is a problem.
+ */
 function draftOf({ id: subject }: Pick<NodeStatus, 'id'>, record: Incident): FindingDraft | null {
   const { type, sinceMs, untilMs, id, text } = record;
   if (type === 'warning' || type === 'critical')

@@ -1,4 +1,7 @@
-/** The default rules about jobs. `starling job` writes their metrics into a text file, so a job needs no code in the node. */
+/**
+ * The default rules about jobs. `starling job` writes their metrics into a text file, so a job needs no code in the
+ * node.
+ */
 import type { Causes } from '../cause.js';
 
 export const jobCauses: Causes = {

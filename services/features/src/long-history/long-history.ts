@@ -21,7 +21,9 @@ export const longHistoryFile = {
 } as const;
 
 const hourMs = 3_600_000;
-/** The day in the recap covers the time since the last month record, and the month the time since the last year record. */
+/**
+ * The day in the recap covers the time since the last month record, and the month the time since the last year record.
+ */
 const publishPeriodsMs: Readonly<Record<LongSpan, number>> = { month: 4 * hourMs, year: 7 * 24 * hourMs };
 /**
  * Saves are aligned with the ends of the month's intervals, so a power cut loses only a part of the newest interval.

@@ -26,7 +26,9 @@ export class LongRecorder {
   #custom: readonly string[] = [];
   #names = recordedNames([]);
 
-  /** Records the custom metrics with these names or ids from now on. A metric that is no longer listed keeps its past. */
+  /**
+   * Records the custom metrics with these names or ids from now on. A metric that is no longer listed keeps its past.
+   */
   selectCustom(custom: readonly string[]): void {
     if (custom === this.#custom) return;
     this.#custom = custom;

@@ -1,8 +1,8 @@
 /**
  * Answers "is this normal?" with a month and a year of history, without a server.
  *
- * Each node keeps means and maxima of its main series in two rings, as RRDtool does: 30 days by 2 hours, and 366 days by
- * 1 day. It saves the rings in a file, and publishes each as one signed record. Anti-entropy brings these records to
+ * Each node keeps means and maxima of its main series in two rings, as RRDtool does: 30 days by 2 hours, and 366 days
+ * by 1 day. It saves the rings in a file, and publishes each as one signed record. Anti-entropy brings these records to
  * every node, so a node that joins today can draw the year of a machine that died yesterday. Above 200 members the
  * records would take too much memory on every node, so each node then answers only for its own machine.
  *

@@ -1,10 +1,14 @@
-/** Month and year records (kinds 66 and 67): means and maxima of the last 30 and 366 days of a machine (PROTOCOL 4.20). */
+/**
+ * Month and year records (kinds 66 and 67): means and maxima of the last 30 and 366 days of a machine (PROTOCOL 4.20).
+ */
 import { encodeUtf8, kinds, Reader, Writer } from '@starling/gossip/format';
 import { packedOverheadBytes, readValues, type PackedValues, writeValues } from '../history/packed-values.js';
 import { maxMetricBytes } from '../history/record.js';
 import type { RecordKind } from '../record-kind.js';
 
-/** The length of an interval, and the number of intervals. Intervals begin at multiples of their length in Unix time. */
+/**
+ * The length of an interval, and the number of intervals. Intervals begin at multiples of their length in Unix time.
+ */
 export const longSpans = {
   month: { stepMs: 2 * 3_600_000, count: 360 },
   year: { stepMs: 24 * 3_600_000, count: 366 },
@@ -35,7 +39,9 @@ const maxValues = longSpans.year.count;
 const mergeFactors = [1, 2, 3, 4, 6];
 const maxTimeMs = 8e15;
 
-/** Returns the finest version of the recap that fits in `maxBytes`. If no version fits, the last series are left out. */
+/**
+ * Returns the finest version of the recap that fits in `maxBytes`. If no version fits, the last series are left out.
+ */
 export function fitLongRecap(recap: LongRecap, maxBytes = maxLongRecapBytes): LongRecap {
   const fittingSeries = (factor: number): LongSeries[] => {
     let bytes = headerBytes;

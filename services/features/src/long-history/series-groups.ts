@@ -24,7 +24,9 @@ export function nameOfMetric(id: string): string {
   return id.replace(/\{.*/s, '');
 }
 
-/** Returns the names of the metrics that may have a long history. `custom` has the names or ids that the policy lists. */
+/**
+ * Returns the names of the metrics that may have a long history. `custom` has the names or ids that the policy lists.
+ */
 export function recordedNames(custom: readonly string[]): ReadonlySet<string> {
   return new Set([...fixedMetrics, ...groupsOfNames.keys(), ...custom].map(nameOfMetric));
 }
@@ -36,6 +38,7 @@ export function groupOf(id: string): SeriesGroup {
 
 export function isWanted(id: string, custom: readonly string[]): boolean {
   if (groupOf(id) === 'custom') return custom.includes(id) || custom.includes(nameOfMetric(id));
-  // These file systems are in memory and nearly always empty. A series of each would halve the resolution of the others.
+  // These file systems are in memory and nearly always empty. A series of each would halve the resolution of the
+  // others.
   return !/mountpoint="\/(?:dev\/shm|run)"/.test(id) || custom.includes(id);
 }

@@ -1,6 +1,6 @@
 /**
- * Decides which reports about machines count (PROTOCOL 4.17). Only the elected watchers of a DaemonSet vote, and two of them
- * must agree, so that one member can neither invent nor hide a finding about another machine.
+ * Decides which reports about machines count (PROTOCOL 4.17). Only the elected watchers of a DaemonSet vote, and two of
+ * them must agree, so that one member can neither invent nor hide a finding about another machine.
  */
 import type { NodeStatus } from '@starling/contract';
 import { keyOf, type MachineReport, type MachinesRecord } from './record.js';
@@ -51,7 +51,9 @@ function lowestIds(members: readonly ScopeMember[]): ScopeMember[] {
   return lowest;
 }
 
-/** A report that a record repeats counts once. A report from the future does not count, because it would never expire. */
+/**
+ * A report that a record repeats counts once. A report from the future does not count, because it would never expire.
+ */
 function votesOf({ node, record }: ScopeMember, nowMs: number): ReadonlyMap<string, MachineReport> {
   const latestMs = nowMs + 1_000 * (node.clockOffsetSeconds ?? 0) + clockToleranceMs;
   const valid = record.machines.filter(

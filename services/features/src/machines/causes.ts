@@ -39,7 +39,8 @@ export const kubernetesMachineCauses: Causes = {
     replaces: ['kubelet-disk'],
     rule: {
       metric: 'starling.kubernetes.disk.utilization',
-      // The kubelet deletes images every 5 minutes. A large pull just before that does not lift this mean to the threshold.
+      // The kubelet deletes images every 5 minutes. A large pull just before that does not lift this mean to the
+      // threshold.
       above: 0.87,
       overSeconds: 15 * 60,
       text: '{system.filesystem.mountpoint} stays {value} full; the kubelet frees too little space and may evict pods',

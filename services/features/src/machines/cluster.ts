@@ -37,7 +37,7 @@ export interface ClusterSnapshot {
 }
 
 export interface ClusterWatch {
-  /** Null until everything was listed, and while the API does not answer. */
+  /** Returns the cluster's state; null until all objects have been listed, and while the API does not answer. */
   snapshot(): ClusterSnapshot | null;
   stop(): void;
 }
@@ -53,6 +53,8 @@ export interface Cluster {
   hasMachine(name: string): Promise<boolean>;
   /** Returns a text that changes whenever the kubelet of the machine renews its lease. */
   leaseRenewal(machine: string): Promise<string>;
-  /** Returns true if cert-manager has not issued the certificate that this pod requested, or cannot accept a request. */
+  /**
+   * Returns true if cert-manager has not issued the certificate that this pod requested, or cannot accept a request.
+   */
   awaitsCertManager(podUid: string): Promise<boolean>;
 }

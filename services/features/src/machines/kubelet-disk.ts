@@ -1,4 +1,6 @@
-/** The usage of the file systems on which the kubelet keeps pods and images, whose rule warns before evictions begin. */
+/**
+ * The usage of the file systems on which the kubelet keeps pods and images, whose rule warns before evictions begin.
+ */
 import type { Finding } from '@starling/contract';
 import type { Reading } from '../feature.js';
 import { imageCacheShare } from './causes.js';
@@ -34,8 +36,8 @@ export function kubeletDiskReadings(readings: readonly Reading[]): Reading[] {
 }
 
 /**
- * Makes `kubelet-disk` non-alerting unless the user has set another threshold. The kubelet lets unused images fill a disk
- * to 85 % and then deletes them down to 80 %, so a healthy machine can stay above the default threshold for weeks.
+ * Makes `kubelet-disk` non-alerting unless the user has set another threshold. The kubelet lets unused images fill a
+ * disk to 85 % and then deletes them down to 80 %, so a healthy machine can stay above the default threshold for weeks.
  */
 export function quietImageCache(findings: readonly Finding[]): Finding[] {
   return findings.map((finding) =>

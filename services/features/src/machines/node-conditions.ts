@@ -36,7 +36,8 @@ export function badConditionsOf(machines: readonly ClusterMachine[]): ReadonlyMa
   const isBad = (type: string, isTrue: boolean): boolean => {
     if (informational.test(type)) return false;
     if (goodWhenTrue.test(type)) return !isTrue;
-    // An unknown type that several machines have, and that is true on all of them, describes a property and not a fault.
+    // An unknown type that several machines have, and that is true on all of them, describes a property and not a
+    // fault.
     const { isTrue: trueCount = 0, isFalse: falseCount = 0 } = counts.get(type) ?? {};
     return isTrue && (namesFault.test(type) || trueCount === 1 || falseCount > 0);
   };

@@ -1,4 +1,6 @@
-/** Compares what Kubernetes expects with what gossip shows. Runs only on the few nodes that watch the Kubernetes API. */
+/**
+ * Compares what Kubernetes expects with what gossip shows. Runs only on the few nodes that watch the Kubernetes API.
+ */
 import type { NodeStatus } from '@starling/contract';
 import type { ClusterMachine, ClusterPod, ClusterSnapshot } from './cluster.js';
 import type { Diagnosis } from './inquiries.js';

@@ -1,6 +1,7 @@
 /**
- * A connection that comes and goes, as when another device takes the IP address of a host, is one problem. The node counts
- * how often it lost all peers and publishes the count. From the second outage on, one finding replaces the absences.
+ * A connection that comes and goes, as when another device takes the IP address of a host, is one problem. The node
+ * counts how often it lost all peers and publishes the count. From the second outage on, one finding replaces the
+ * absences.
  */
 import type { Finding, NodeStatus } from '@starling/contract';
 import { Reader, Writer } from '@starling/gossip/format';

@@ -1,10 +1,10 @@
 /**
  * Reports what a node notices about the presence of nodes, including its own.
  *
- * The failure detector of the gossip core marks each node as alive, suspect, failed or left. This feature turns these states
- * into findings, such as "web-1: missing because it stopped answering". For the node itself, the feature also follows the
- * connections: it says why the peers reject the node, counts how often the node loses all its peers, and measures whether
- * another node has the same name.
+ * The failure detector of the gossip core marks each node as alive, suspect, failed or left. This feature turns these
+ * states into findings, such as "web-1: missing because it stopped answering". For the node itself, the feature also
+ * follows the connections: it says why the peers reject the node, counts how often the node loses all its peers, and
+ * measures whether another node has the same name.
  */
 import type { RejectionReason } from '@starling/gossip';
 import { readBoolean, readDuration, setting } from '@starling/runtime';

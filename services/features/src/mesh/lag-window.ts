@@ -17,7 +17,9 @@ export class LagWindow {
     this.#spanMs = windowMs / 2;
   }
 
-  /** `lateMs`: how late a timer was. `activeMs`: the time that the event loop has been busy since the process started. */
+  /**
+   * `lateMs`: how late a timer was. `activeMs`: the time that the event loop has been busy since the process started.
+   */
   add(lateMs: number, activeMs: number, nowMs: number): void {
     // Always keep the previous tick, however old, because computing the utilization needs two ticks.
     const recent = this.#ticks.filter(({ atMs }, i, all) => atMs >= nowMs - this.#spanMs || i === all.length - 1);

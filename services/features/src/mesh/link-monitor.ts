@@ -37,7 +37,9 @@ interface Path {
   readonly peer: NodeId;
   readonly address: Address;
   connection: ConnectionId | null;
-  /** Whether the present process of the node was connected from this address. After a restart it may have another one. */
+  /**
+   * Whether the present process of the node was connected from this address. After a restart it may have another one.
+   */
   isAddressCurrent: boolean;
   isAlive: boolean;
   isLossMeasured: boolean;
@@ -118,8 +120,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Another node reports that the peer has a new IP address, so silence at the known address is no cut unless that address
-   * answers again first. A cut that is older than any report of the move stays.
+   * Another node reports that the peer has a new IP address, so silence at the known address is no cut unless that
+   * address answers again first. A cut that is older than any report of the move stays.
    */
   onMoved(peer: NodeId): void {
     const path = this.#paths.get(peer);

@@ -27,7 +27,7 @@ export type ProbeType = 'connect' | 'packet' | 'large-packet' | 'large-frame';
 export type ProbeResult = 'passed' | 'lost' | 'stalled' | 'unknown';
 
 export interface Links {
-  /** Null when the connection is not open. */
+  /** Returns the measurements since the previous call, or null if the connection is not open. */
   read(connection: ConnectionId): LinkReading | null;
   /** The peer must have announced the kind `links`: older nodes ban the sender. */
   requestEcho(connection: ConnectionId): void;

@@ -1,6 +1,7 @@
 /**
- * In a partition, a node sees the nodes of the other side as missing and knows nothing of their problems. A gateway that
- * reaches both sides passes on what each side reports, and the web UI and `starling status` join the findings here.
+ * In a partition, a node sees the nodes of the other side as missing and knows nothing of their problems. A gateway
+ * that reaches both sides passes on what each side reports, and the web UI and `starling status` join the findings
+ * here.
  */
 import { type Disagreement, type Finding, listOf, type NodeStatus } from '@starling/contract';
 import { causeOf, isAbsence } from '../causes.js';

@@ -1,6 +1,6 @@
 /**
- * Whether large packets reach an address. One large UDP packet is cheap, and raises the suspicion. TCP decides, because a
- * router may clamp its segments to the path, and then nothing is wrong for most programs.
+ * Whether large packets reach an address. One large UDP packet is cheap, and raises the suspicion. TCP decides, because
+ * a router may clamp its segments to the path, and then nothing is wrong for most programs.
  */
 import type { Address, NodeId } from '@starling/gossip';
 import type { Links, ProbeResult } from './links.js';

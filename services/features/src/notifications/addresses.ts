@@ -72,7 +72,8 @@ function recognizeReceiver(url: URL): Receiver {
   const receiver = receivers.find(({ recognizes }) => recognizes?.(url)) ?? listedReceivers.webhook;
   const completed = new URL(url);
   receiver.completeUrl?.(completed);
-  // Release 0.1.0 took any such address for a webhook, and an upgrade must not stop the node. The service's refusal is a finding.
+  // Release 0.1.0 took any such address for a webhook, and an upgrade must not stop the node. The service's refusal is
+  // a finding.
   return (receiver.addressError?.(completed) ?? null) === null ? receiver : listedReceivers.webhook;
 }
 

@@ -25,7 +25,7 @@ export class Heartbeat {
     return this.#failuresInRow === 0 ? 'working' : 'failing';
   }
 
-  /** Null unless two calls in a row have failed. */
+  /** The last error if at least two calls in a row have failed; otherwise null. */
   get failureReason(): string | null {
     return this.#failuresInRow < 2 ? null : this.#lastError;
   }

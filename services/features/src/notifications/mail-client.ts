@@ -100,7 +100,9 @@ export class MailClient {
   }
 }
 
-/** Reply codes from 500 on are permanent, and codes from 400 on are temporary, as with greylisting (RFC 5321, 4.2.1). */
+/**
+ * Reply codes from 500 on are permanent, and codes from 400 on are temporary, as with greylisting (RFC 5321, 4.2.1).
+ */
 function toDeliveryError(error: SmtpError, address: MailAddress): DeliveryError {
   const { code = '', command, response, responseCode, message } = error;
   if (command === 'STARTTLS' && responseCode !== undefined)

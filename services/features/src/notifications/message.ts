@@ -113,8 +113,9 @@ export function chatTextOf(message: Notification, context: MessageContext, forma
 }
 
 /**
- * Returns the address of the incident if the message is about one problem, and otherwise of its node or of the overview. The
- * web UI of an earlier release ignores the incident and shows the node. Null if the address of the web UI is not set.
+ * Returns the address of the incident if the message is about one problem, and otherwise of its node or of the
+ * overview. The web UI of an earlier release ignores the incident and shows the node. Null if the address of the web UI
+ * is not set.
  */
 export function linkOf({ items }: Pick<Notification, 'items'>, { pageUrl, now }: MessageContext): string | null {
   if (pageUrl === null) return null;

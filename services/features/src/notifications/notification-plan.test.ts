@@ -1,4 +1,4 @@
-/** When people are told, by senders whose receivers work. */
+/** Tests when notifications are sent by senders whose receivers work. */
 import type { Finding, NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';

@@ -11,7 +11,7 @@ import { emptyState, parseState } from './stored-state.js';
 const stepMs = 500;
 
 export class FakeReceiver {
-  /** Such as `begun a missing, b missing`. */
+  /** A summary of each message, such as `begun a missing, b missing`. */
   readonly told: string[] = [];
   readonly messages: Notification[] = [];
   /** All requests, including failed requests. */
@@ -41,7 +41,7 @@ export class SenderNetwork {
   readonly lagging = new Set<string>();
   readonly nodes = new Map<string, Partial<NodeStatus>>();
   readonly senders = new Map<string, Notifier>();
-  /** By host name. */
+  /** The fake receivers, by host name. */
   readonly receivers = { chat: new FakeReceiver(), other: new FakeReceiver(), heartbeat: new FakeReceiver() };
   readonly #addresses: string;
   readonly #records = new Map<string, unknown>();

@@ -21,7 +21,9 @@ export interface Receiver {
   readonly hasOneStatus?: boolean;
   /** Whether a message can hold only one problem. */
   readonly hasOneProblem?: boolean;
-  /** Whether the service may confirm a message with a page of HTML. Otherwise such a page comes from a proxy's login. */
+  /**
+   * Whether the service may confirm a message with a page of HTML. Otherwise such a page comes from a proxy's login.
+   */
   readonly mayAnswerWithPage?: boolean;
   /** Completes the address that the user gave. */
   readonly completeUrl?: (url: URL) => void;

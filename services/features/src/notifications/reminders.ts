@@ -17,7 +17,9 @@ export class Reminders {
   readonly #ended = new Map<string, { readonly item: MessageItem; readonly atMs: number }>();
   #remindedAtMs = Number.NEGATIVE_INFINITY;
 
-  /** Returns whether a reminder is due. A silenced alert ends, since Alertmanager would otherwise repeat its messages. */
+  /**
+   * Returns whether a reminder is due. A silenced alert ends, since Alertmanager would otherwise repeat its messages.
+   */
   update(
     announced: readonly KnownProblem[],
     context: Pick<MessageContext, 'cluster' | 'hasOldSenders'>,
@@ -43,7 +45,7 @@ export class Reminders {
     return true;
   }
 
-  /** Null if there is nothing to repeat about the selected findings. */
+  /** Returns the reminder for the selected findings, or null if there is nothing to repeat. */
   message(isSelected: (finding: Finding) => boolean): Notification | null {
     const items = [...this.#firing.values(), ...[...this.#ended.values()].map(({ item }) => item)];
     const [first, ...others] = items.filter(({ finding }) => isSelected(finding));

@@ -1,6 +1,6 @@
 /**
- * Measures how late the records of other senders arrive. On overloaded machines a claim can take seconds to spread, and a
- * sender that waited the usual second would repeat the message of another sender (PROTOCOL 8.11).
+ * Measures how late the records of other senders arrive. On overloaded machines a claim can take seconds to spread, and
+ * a sender that waited the usual second would repeat the message of another sender (PROTOCOL 8.11).
  */
 import type { NodeId, Now } from '@starling/gossip';
 

@@ -6,12 +6,12 @@ import type { CountsByKey } from './told-counts.js';
 export interface StoredState {
   readonly counts: CountsByKey;
   readonly announced: readonly KnownProblem[];
-  /** The pending notifications, keyed by sink name. */
+  /** The pending notifications, keyed by receiver name. */
   readonly queues: Readonly<Record<string, readonly StoredItem[]>>;
 }
 
 export interface StoredItem extends QueuedItem {
-  /** Not yet delivered to any sink, so another sender may still send it. */
+  /** True if no receiver has the notification yet, so that another sender may still send it. */
   readonly isUndelivered?: boolean;
 }
 

@@ -14,7 +14,9 @@ const claimAheadMs = 900;
 const maxClaimMs = 90_000;
 /** A sender ranked after the active senders delays a retry by this time for each sender ahead of it. */
 const retryStepMs = 60_000;
-/** Senders that failed in the same moment retry in different slots of the clock, with a gap for their records to spread. */
+/**
+ * Senders that failed in the same moment retry in different slots of the clock, with a gap for their records to spread.
+ */
 const retrySlots = { count: 4, lengthMs: 3_000, openMs: 2_000 } as const;
 
 /** The cause that decides whose turn it is. Old senders call every absence `missing`, even if its cause is known. */

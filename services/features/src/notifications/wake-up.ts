@@ -1,4 +1,6 @@
-/** After a suspend, the view of a sender shows the network as it was. This file decides when the view is current again. */
+/**
+ * After a suspend, the view of a sender shows the network as it was. This file decides when the view is current again.
+ */
 import type { AsOf, NodeStatus } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 

@@ -1,4 +1,7 @@
-/** Parses JSON with comments, or YAML, into one kind of tree. Each value keeps its offset, so that errors can name a line. */
+/**
+ * Parses JSON with comments, or YAML, into one kind of tree. Each value keeps its offset, so that errors can name a
+ * line.
+ */
 import type { Result } from '@starling/gossip/format';
 import type { Node as JsonNode } from 'jsonc-parser';
 import { lineFinderOf, parseJsonTree } from '../conditions/rules-file.js';
@@ -104,7 +107,10 @@ export class InvalidValue extends Error {
   }
 }
 
-/** Returns the fields of an object. Helm reads the YAML key `on` as `true`, so `true` counts as `on`. @throws InvalidValue */
+/**
+ * Returns the fields of an object. Helm reads the YAML key `on` as `true`, so `true` counts as `on`.
+ * @throws InvalidValue
+ */
 export function fieldsOf(object: DocumentNode): Map<string, DocumentNode> {
   const fields = new Map<string, DocumentNode>();
   for (const { children: [key, value] = [] } of object.children ?? []) {

@@ -1,13 +1,13 @@
 /**
  * One policy gives all nodes their rules and checks, so that a threshold is changed once instead of on every host.
  *
- * On hosts, `starling apply` signs the text with the operator key. The signed text is a replicated entry: gossip spreads it,
- * every node stores it, and a node that joins later receives it. On Kubernetes, the same text arrives as a file.
- * Each node publishes the version that it received, the version that it applied, and any error. From these records,
- * `starling apply` reports "applied by 48 of 50; too old: a, b".
+ * On hosts, `starling apply` signs the text with the operator key. The signed text is a replicated entry: gossip
+ * spreads it, every node stores it, and a node that joins later receives it. On Kubernetes, the same text arrives as a
+ * file. Each node publishes the version that it received, the version that it applied, and any error. From these
+ * records, `starling apply` reports "applied by 48 of 50; too old: a, b".
  *
- * Other features read the result through `context.policy()`. This feature starts first, so the stored policy is in force
- * before the rules restore their conditions.
+ * Other features read the result through `context.policy()`. This feature starts first, so the stored policy is in
+ * force before the rules restore their conditions.
  */
 import { type PolicyResponse, ProblemError } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';

@@ -20,7 +20,9 @@ export function unpackPolicy(value: Uint8Array): string | null {
   }
 }
 
-/** The version of a policy is a digest of its text, so a signed policy and a file with the same text have one version. */
+/**
+ * The version of a policy is a digest of its text, so a signed policy and a file with the same text have one version.
+ */
 export function policyVersionOf(text: string | Uint8Array): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 8);
 }

@@ -23,8 +23,9 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Asks the servers for the IPv4 address of a name, and for its IPv6 address if the name has no IPv4 address. Each server
- * gets two tries. The query does not use the thread pool, which a dead resolver would block. The promise never rejects.
+ * Asks the servers for the IPv4 address of a name, and for its IPv6 address if the name has no IPv4 address. Each
+ * server gets two tries. The query does not use the thread pool, which a dead resolver would block. The promise never
+ * rejects.
  */
 export async function queryDns({ name, servers }: DnsQuery): Promise<DnsResult> {
   try {

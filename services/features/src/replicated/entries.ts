@@ -1,6 +1,6 @@
 /**
- * Entries that outlive their author, and the records that carry them (PROTOCOL 4.15). Each entry has its own signature, so any
- * node can repeat it.
+ * Entries that outlive their author, and the records that carry them (PROTOCOL 4.15). Each entry has its own signature,
+ * so any node can repeat it.
  */
 import { encodeUtf8, fromHex, nodeIdBytes, Reader, signingInput, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
@@ -42,7 +42,9 @@ const maxRecordBytes = 14_000;
 const maxEntries = 255;
 const signatureBytes = 64;
 
-/** Defines a kind for the list in record-kinds.ts. All its entries together have at most `maxBytes`, by default 14,000. */
+/**
+ * Defines a kind for the list in record-kinds.ts. All its entries together have at most `maxBytes`, by default 14,000.
+ */
 export function replicatedKind(
   definition: Pick<ReplicatedKind, 'name' | 'number' | 'summary' | 'maxLifetimeMs' | 'isSharedFairly'> & {
     readonly maxBytes?: number;

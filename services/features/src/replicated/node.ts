@@ -91,7 +91,9 @@ export class Replica {
     return this.add(signEntry(scope, draft, signer, { previous, nowMs: this.#nowMs }));
   }
 
-  /** Stores and publishes an entry that was signed elsewhere. Resolves to null, or to the reason why nothing changed. */
+  /**
+   * Stores and publishes an entry that was signed elsewhere. Resolves to null, or to the reason why nothing changed.
+   */
   async add(entry: ReplicatedEntry): Promise<EntryRejection | null> {
     const rejection = this.#set.add(entry, this.#nowMs);
     if (rejection !== null) return rejection;

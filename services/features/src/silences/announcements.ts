@@ -8,7 +8,9 @@ export const announcementCause = 'silenced-everywhere';
 const alertingMs = 120_000;
 
 export class SilenceAnnouncements {
-  /** When this node first saw each silence, on the monotonic clock. The signer could backdate the silence's own time. */
+  /**
+   * When this node first saw each silence, on the monotonic clock. The signer could backdate the silence's own time.
+   */
   #seenAtMs: ReadonlyMap<string, number>;
 
   /** The `stored` silences were announced before this process started. */

@@ -8,7 +8,10 @@ import { decodeSilence } from './record.js';
 type Selector = Pick<Silence, 'node' | 'label' | 'rule'>;
 type NamedNode = Pick<NodeStatus, 'id' | 'name' | 'labels'>;
 
-/** Returns the silences that are neither cancelled nor requested with a revoked key. The silence that ends last comes first. */
+/**
+ * Returns the silences that are neither cancelled nor requested with a revoked key. The silence that ends last comes
+ * first.
+ */
 export function silencesOf(entries: readonly ReplicatedEntry[], isRevoked: (keyId: string) => boolean): Silence[] {
   return entries
     .flatMap(({ key, version, expiresAtMs, value, signer }) => {

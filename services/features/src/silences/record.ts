@@ -33,7 +33,7 @@ export interface SilenceValue {
 const keyIdBytes = 16;
 const states = { cancelled: 0, active: 1 } as const;
 
-/** Null stands for a cancellation. */
+/** Encodes a silence, or a cancellation if `value` is null. */
 export function encodeSilence(value: SilenceValue | null): Uint8Array {
   if (value === null) return Uint8Array.of(states.cancelled);
   const writer = new Writer().u8(states.active);

@@ -3,8 +3,8 @@ import { ProblemError } from '@starling/contract';
 import { suggestName } from '@starling/runtime';
 
 /**
- * Rejects a likely typing error, which would otherwise show only when people are paged. Any other unknown name may belong to
- * a rule that is about to be added, so the result is a doubt for the user. Returns null for a known name.
+ * Rejects a likely typing error, which would otherwise show only when people are paged. Any other unknown name may
+ * belong to a rule that is about to be added, so the result is a doubt for the user. Returns null for a known name.
  * @throws ProblemError
  */
 export function checkRuleName(rule: string, knownNames: ReadonlySet<string>): string | null {

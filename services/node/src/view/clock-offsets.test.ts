@@ -33,7 +33,10 @@ describe('ClockOffsets', () => {
     expect([0, 10, 4, 4, 2].map(compareAfter)).toEqual([1, 2, 2, 2, 3]);
   });
 
-  /** Compares once a second. `offsetOf` returns null if no record of the clock arrives. Returns the reports with their second. */
+  /**
+   * Compares once a second. `offsetOf` returns null if no record of the clock arrives. Returns the reports with their
+   * second.
+   */
   function simulate(count: number, seconds: number, offsetOf: (clock: number, second: number) => number | null) {
     const clocks = new ClockOffsets();
     return Array.from({ length: seconds }, (_, second) => {

@@ -10,10 +10,15 @@ export const clockLimits = {
    * behind.
    */
   comparisons: 3,
-  /** An overloaded machine can delay records by up to this time, so a smaller change of an offset must last `steadyMs`. */
+  /**
+   * An overloaded machine can delay records by up to this time, so a smaller change of an offset must last `steadyMs`.
+   */
   maxDelayMs: 60_000,
   steadyMs: 60_000,
-  /** Delays vary and the offset of a clock does not. Comparisons agree if they differ by at most this time plus `driftShare`. */
+  /**
+   * Delays vary and the offset of a clock does not. Comparisons agree if they differ by at most this time plus
+   * `driftShare`.
+   */
   jitterMs: 500,
   driftShare: 0.05,
   /** Minimum time between two reports about one node, so that nobody can flood the log by changing timestamps. */

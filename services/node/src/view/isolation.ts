@@ -7,8 +7,8 @@ export const isolationGraceMs = 10_000;
 const resolutionGraceMs = 90_000;
 
 /**
- * Whether this node is cut off: it has no peers, although it knows of nodes that should be there. A network of one node is
- * not cut off, nor is a node that all others have left gracefully.
+ * Whether this node is cut off: it has no peers, although it knows of nodes that should be there. A network of one node
+ * is not cut off, nor is a node that all others have left gracefully.
  */
 export class Isolation {
   /** Since when this node has had no peers. */
@@ -23,7 +23,7 @@ export class Isolation {
     this.#aloneSince = startedAt;
   }
 
-  /** Null while this node is not cut off. */
+  /** When this node was cut off; null while it is not cut off. */
   get cutOffSince(): Now | null {
     return this.#cutOffSince;
   }

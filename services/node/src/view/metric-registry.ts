@@ -41,8 +41,8 @@ export class MetricRegistry {
   }
 
   /**
-   * The entry has the id under which to report the values: `metricId`, or `qualifiedMetricId` while other nodes define the metric
-   * with another unit or type. Otherwise one node could change how the values of all others are read.
+   * The entry has the id under which to report the values: `metricId`, or `qualifiedMetricId` while other nodes define
+   * the metric with another unit or type. Otherwise one node could change how the values of all others are read.
    */
   #add(metric: MetricDefinition, isSlow: boolean): MetricList[number] {
     const { name, attributes, unit, type, exponent } = metric;

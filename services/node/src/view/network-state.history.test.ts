@@ -138,7 +138,10 @@ describe('the network at a past moment', () => {
     });
   });
 
-  /** Publishes a recap with an absence between these numbers of seconds ago. Returns the node at a number of seconds ago. */
+  /**
+   * Publishes a recap with an absence between these numbers of seconds ago. Returns the node at a number of seconds
+   * ago.
+   */
   function withAbsence(type: Incident['type'], [since, until]: [number, number], values: Partial<RecapSeries>) {
     const endMs = now.wallMs - behindMs;
     const incidents = [{ type, sinceMs: endMs - 1_000 * since, untilMs: endMs - 1_000 * until, id: '', text: '1' }];

@@ -36,7 +36,7 @@ const merged = (records: Omit<MergedRecords, 'origin' | 'via'> & { readonly orig
 };
 
 let { now, core, view, apply }: ViewFixture = createView();
-/** By the uid of a pod. */
+/** The reasons for absences, by pod uid. */
 let absences: Record<string, { reason: 'evicted' | 'scaled-down'; sinceMs: number }> = {};
 
 beforeEach(() => {

@@ -47,7 +47,7 @@ export class NodeMetrics {
     this.#sources = sources;
   }
 
-  /** Undefined until the first descriptor arrives. */
+  /** The name, version and labels from the newest descriptor; undefined until the first descriptor arrives. */
   get description(): Pick<Descriptor, 'name' | 'version' | 'labels'> | undefined {
     return this.#descriptors[0];
   }
@@ -71,7 +71,10 @@ export class NodeMetrics {
     return metrics === undefined ? null : { metrics, values };
   }
 
-  /** Returns whether the new descriptor differs from the previous one, apart from its sequence; null if it is unreadable. */
+  /**
+   * Returns whether the new descriptor differs from the previous one, apart from its sequence; null if it is
+   * unreadable.
+   */
   describe(bundle: Bundle): boolean | null {
     const record = bundle.records.find(({ kind }) => kind === kinds.descriptor);
     const read = record === undefined ? null : this.#sources.descriptors.read(record.payload);

@@ -135,7 +135,9 @@ export class NodeRecord {
     return isTakeover;
   }
 
-  /** The restart that began the present incarnation. Returns it once, and only if this node knew an earlier incarnation. */
+  /**
+   * The restart that began the present incarnation. Returns it once, and only if this node knew an earlier incarnation.
+   */
   takeRestart(): Restart | undefined {
     const restart = this.#hasUntoldRestart ? this.records.read(restartsKind)?.at(-1) : undefined;
     if (restart !== undefined) this.#hasUntoldRestart = false;

@@ -51,7 +51,10 @@ export class NodeTable {
     this.nodes.delete(node.id);
   }
 
-  /** Null for an alive node, even if Kubernetes reports a reason. */
+  /**
+   * Returns the reason from Kubernetes for a node's absence. Returns null for a live node, even if Kubernetes has a
+   * reason.
+   */
   absenceOf(node: NodeRecord): Absence | null {
     const podUid = node.state === 'alive' ? undefined : node.labels[podUidLabel];
     const known = podUid === undefined ? null : (this.options.absenceOf?.(podUid) ?? null);

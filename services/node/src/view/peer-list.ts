@@ -9,7 +9,7 @@ export interface PeerStatistics {
   readonly lossRatio: number | null;
   readonly bytesSent: number;
   readonly bytesReceived: number;
-  /** Null for a connection over QUIC. */
+  /** Why the connection uses TCP; null for a connection over QUIC. */
   readonly tcpReason: TcpReason | null;
 }
 

@@ -1,6 +1,9 @@
 import type { NodeId } from '@starling/gossip';
 
-/** Two conflicts within this time show that two processes use a key. A key without a conflict for this long is not shared. */
+/**
+ * Two conflicts within this time show that two processes use a key. A key without a conflict for this long is not
+ * shared.
+ */
 export const keyConflictWindowMs = 60_000;
 
 /** `unclear`: another process uses the key, or the data directory of the node was restored from a backup. */
@@ -13,7 +16,10 @@ export type KeyUse = 'single' | 'unclear' | 'shared';
 export class SharedKeys {
   readonly #conflicts = new Map<NodeId, { lastAtMs: number; use: KeyUse }>();
 
-  /** Returns the new state of the key, or null if it is unchanged. `isProof`: this conflict alone shows that the key is shared. */
+  /**
+   * Returns the new state of the key, or null if it is unchanged. `isProof`: this conflict alone shows that the key is
+   * shared.
+   */
   report(id: NodeId, nowMs: number, isProof: boolean): KeyUse | null {
     const before = this.#conflicts.get(id);
     const use = isProof || before !== undefined ? 'shared' : 'unclear';

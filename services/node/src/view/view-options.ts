@@ -14,7 +14,7 @@ export interface NetworkStateOptions {
   readonly sampleIntervalMs: () => number;
   /** The current bundles of a node in the engine, newest first. */
   readonly bundlesOf: (id: NodeId) => readonly StoredBundle[];
-  /** Null for a connection that the transport has closed. */
+  /** Returns a connection's statistics, or null if the transport has closed the connection. */
   readonly peerStatistics: (connection: ConnectionId) => PeerStatistics | null;
   /** Whether this node has seeds, but discovery has found no address. */
   readonly areSeedsUnresolved?: () => boolean;

@@ -19,7 +19,10 @@ import { type NodeTable, podUidLabel } from './node-table.js';
 import type { RecentSamples } from './past/recent-samples.js';
 import { PeerList } from './peer-list.js';
 
-/** Rejections that are normal in a gossip network (PROTOCOL 5), or reported as a shared key. All others appear in the timeline. */
+/**
+ * Rejections that are normal in a gossip network (PROTOCOL 5), or reported as a shared key. All others appear in the
+ * timeline.
+ */
 const routineRejections: ReadonlySet<RejectionReason> = new Set<RejectionReason>([
   'superseded',
   'departed',
@@ -42,7 +45,7 @@ export class ViewUpdater {
   /** Records that could not be decoded since the start, by kind. */
   readonly unreadable: Record<string, number> = Object.fromEntries(recordKinds.map(({ name }) => [name, 0]));
   agreement: Agreement = { agreeing: 0, total: 0, views: 0 };
-  /** Null unless this node is fetching a large network. */
+  /** When this node began to fetch a large network; null unless it is still fetching. */
   catchingUpSince: Now | null = null;
   readonly #table: NodeTable;
   readonly #recent: RecentSamples;

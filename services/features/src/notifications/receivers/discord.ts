@@ -13,7 +13,7 @@ export const discord: Receiver = {
   completeUrl: (url) => {
     // Without a version in the path, Discord gives `Retry-After` in milliseconds instead of seconds.
     url.pathname = url.pathname.replace(/^\/api\/(v[1-7]\/)?webhooks\//, '/api/v10/webhooks/');
-    // Otherwise Discord reports success before it has saved the message.
+    // Without `wait`, Discord reports success before it has saved the message.
     url.searchParams.set('wait', 'true');
   },
   request: (message, context) =>

@@ -1,4 +1,6 @@
-/** When a node stopped and started, as events. They come from the signed history of the node, so every node has them. */
+/**
+ * When a node stopped and started, as events. They come from the signed history of the node, so every node has them.
+ */
 import { printable, type TimelineEvent } from '@starling/contract';
 import { describeRestart, type Incident, type Restart } from '@starling/features';
 

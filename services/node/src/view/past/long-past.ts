@@ -8,7 +8,9 @@ export type LongRecapReader = (span: LongSpan) => LongRecap | null;
 
 const dayMs = 86_400_000;
 
-/** Whether a range begins before the last day. A range begins up to one step early, and the client's clock may be ahead. */
+/**
+ * Whether a range begins before the last day. A range begins up to one step early, and the client's clock may be ahead.
+ */
 export function isLongRange({ fromMs, stepMs }: TimeRange, nowMs: number): boolean {
   return nowMs - fromMs > dayMs + stepMs + 60_000;
 }
