@@ -26,6 +26,7 @@ import { packPolicy, unpackPolicy } from '../../services/features/src/policy/pac
 import { policyEntryKey, policyKind } from '../../services/features/src/policy/record.js';
 import type { EntryDraft, ReplicatedEntry, ReplicatedKind } from '../../services/features/src/replicated/entries.js';
 import { type Replica, replicate } from '../../services/features/src/replicated/node.js';
+import { parseStoredPeaks } from '../../services/features/src/resources/stored-peaks.js';
 
 export interface Sample {
   readonly write: (file: StoredFile) => Promise<unknown>;
@@ -237,6 +238,7 @@ export const samples: Readonly<Record<string, Sample>> = {
   'history-long': longHistory,
   'incidents-recent.json': incidents,
   'incidents.json': incidents,
+  'peaks.json': textSample(JSON.stringify, parseStoredPeaks, [{ resource: 'memory', share: 0.85, atMs: timeMs }]),
   'policy.json': replicaSample(
     policyKind,
     { key: policyEntryKey, expiresAtMs: null, value: packPolicy('rules: {}\n') },

@@ -28,6 +28,8 @@ export interface Cause {
   readonly valueName?: string;
   /** True for a passing state that is no incident to people. Lists of incidents omit the cause unless it is asked for. */
   readonly isTransient?: true;
+  /** True if a healthy machine can meet the rule too. The conditions of the rule are then non-alerting findings. */
+  readonly isQuiet?: true;
   /** The default rule that reports this cause. The rule has the name of the cause. */
   readonly rule?: Rule;
 }

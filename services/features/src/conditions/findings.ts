@@ -1,5 +1,6 @@
 /** The conditions that nodes report of their machines, as findings. */
 import type { ConditionInfo, NodeStatus } from '@starling/contract';
+import { causeOf } from '../causes.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { ruleOf } from './overflow.js';
 
@@ -19,6 +20,7 @@ export function conditionFindings({ asOf, nodes }: FinderView): FindingDraft[] {
         since: node.id === asOf.node ? since : correctedTime({ since }, node),
         evidence,
         isCondition: true,
+        isQuiet: causeOf(cause).isQuiet === true,
       };
     }),
   );

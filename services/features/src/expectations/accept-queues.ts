@@ -1,7 +1,7 @@
 /**
  * Finds services that listen but no longer accept connections, such as a frozen process or a process without free file
  * descriptors. The queue of a busy service is often not empty either, so its length alone proves little. The proof is that
- * the same connection is still waiting half a minute later.
+ * the same connection is still waiting half a minute later, and that the service has accepted no other connection.
  */
 import type { Listener } from './sockets.js';
 
@@ -11,11 +11,19 @@ const stalledMs = 60_000;
 const minBetweenLooksMs = 30_000;
 /** A connection that its client has reset stays in the queue but leaves the table. A queue this long needs no proof. */
 const longQueue = 16;
+/** So many connections may arrive between the reading of the queue length and the reading of the table. */
+const lateArrivals = 2;
+
+interface FirstLook {
+  readonly atMs: number;
+  readonly waiting: number;
+  readonly peers: ReadonlySet<string>;
+}
 
 interface Suspicion {
   readonly sinceMs: number;
   waiting: number;
-  firstLook?: { readonly atMs: number; readonly peers: ReadonlySet<string> };
+  firstLook?: FirstLook;
   isConfirmed: boolean;
 }
 
@@ -54,11 +62,18 @@ export class AcceptQueues {
       if (isLookDue && !isConfirmed) {
         peersByPort ??= await this.#readWaitingPeers();
         const peers = peersByPort.get(port) ?? [];
-        if (firstLook === undefined) suspicion.firstLook = { atMs: nowMs, peers: new Set(peers) };
-        else if (waiting >= longQueue || peers.some((peer) => firstLook.peers.has(peer))) suspicion.isConfirmed = true;
+        if (firstLook === undefined) suspicion.firstLook = { atMs: nowMs, waiting, peers: new Set(peers) };
+        else if (isStalled(firstLook, waiting, peers)) suspicion.isConfirmed = true;
         else continue;
       }
       this.#suspicions.set(name, suspicion);
     }
   }
+}
+
+function isStalled(firstLook: FirstLook, waiting: number, peers: readonly string[]): boolean {
+  const arrivals = peers.filter((peer) => !firstLook.peers.has(peer)).length;
+  // If more connections have arrived than the queue has grown, the service is saturated but still accepts connections.
+  if (arrivals > waiting - firstLook.waiting + lateArrivals) return false;
+  return waiting >= longQueue || arrivals < peers.length;
 }

@@ -10,6 +10,14 @@ export const expectationCauses: Causes = {
     advice: 'Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.',
     rule: { metric: 'starling.port.closed', above: 0, critical: 0, text: 'port {port} {reason}' },
   },
+  'port-gone': {
+    class: 'service',
+    phrases: ['has a port that may be closed on purpose', 'have ports that may be closed on purpose'],
+    meaning: 'A port of a container or of a login session has closed. The node cannot tell a stop from a crash.',
+    advice: 'Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.',
+    isQuiet: true,
+    rule: { metric: 'starling.port.gone', above: 0, text: 'port {port} {reason}, perhaps on purpose' },
+  },
   'port-stalled': {
     class: 'service',
     phrases: ['has a service that accepts no connections', 'have services that accept no connections'],
@@ -24,6 +32,14 @@ export const expectationCauses: Causes = {
     advice: 'Read `journalctl -u <unit>` to find out why the service ends.',
     rule: { metric: 'starling.systemd.unit_restarting', above: 0, text: '{unit} keeps restarting ({reason})' },
   },
+  'unit-cycling': {
+    class: 'service',
+    phrases: ['has a systemd unit that restarts often', 'have systemd units that restart often'],
+    meaning: 'A service is restarted again and again. The node has seen no failure, so the restarts may be by design.',
+    advice: 'Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.',
+    isQuiet: true,
+    rule: { metric: 'starling.systemd.unit_cycling', above: 0, text: '{unit} restarts often, perhaps by design' },
+  },
   'mount-missing': {
     class: 'machine',
     phrases: ['has lost a mount', 'have lost mounts'],
@@ -31,6 +47,14 @@ export const expectationCauses: Causes = {
       'A file system that used to be mounted is not mounted, so programs write to the disk below its mount point.',
     advice: 'Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.',
     rule: { metric: 'starling.mount.missing', above: 0, critical: 0, text: '{mountpoint} is no longer mounted' },
+  },
+  'mount-gone': {
+    class: 'machine',
+    phrases: ['has an unmounted ZFS dataset', 'have unmounted ZFS datasets'],
+    meaning: 'A ZFS dataset was unmounted while the machine ran, as happens with `zfs destroy` and `zpool export`.',
+    advice: 'Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.',
+    isQuiet: true,
+    rule: { metric: 'starling.mount.gone', above: 0, text: '{mountpoint} is no longer mounted, perhaps on purpose' },
   },
   'mount-failing': {
     class: 'machine',

@@ -20,6 +20,8 @@ const bootGraceMs = 120_000;
 const maxStartMs = 10 * minuteMs;
 /** Something that was stopped on purpose is forgotten after this time. */
 const stoppedMs = 60 * minuteMs;
+/** An absence that may be deliberate is shown for this time, and then forgotten. */
+const ambiguousMs = 24 * 60 * minuteMs;
 /** A new port that a service opened at most this long before it closed an old port takes the place of the old port. */
 const handoverMs = 15 * minuteMs;
 /** A newcomer is listed and stored after this time, so that short-lived servers cause neither traffic nor writes. */
@@ -33,7 +35,7 @@ export interface Traits {
   readonly unit?: string;
   /** Subjects of the same service can take each other's place. */
   readonly service?: string;
-  /** True for a mount that /etc/fstab lists. */
+  /** True for a mount that /etc/fstab lists. False for other mounts, and for a port of a login session. */
   readonly isConfigured?: boolean;
 }
 
@@ -52,10 +54,11 @@ export interface Sighting {
  * - `unexplained`: a fault, once the grace period has passed.
  * - `starting`: the subject is probably about to return.
  * - `stopped`: somebody stopped the subject on purpose.
+ * - `ambiguous`: a stop on purpose and a fault look alike, so the absence is a non-alerting finding.
  * - `removed`: somebody removed the subject for good.
  * - `covered`: another finding reports the cause.
  */
-export type AbsenceVerdict = 'unexplained' | 'starting' | 'stopped' | 'removed' | 'covered';
+export type AbsenceVerdict = 'unexplained' | 'starting' | 'stopped' | 'ambiguous' | 'removed' | 'covered';
 
 /** This is also the form in the stored file. */
 export interface Entry {
@@ -63,10 +66,10 @@ export interface Entry {
   readonly name: string;
   traits: Traits;
   state: ExpectationState;
-  /** Whether a rule should report the state `missing` or `failing`. */
+  /** Whether a rule should report the state `missing` or `failing`, or the state `stopped` of an ambiguous absence. */
   isReported: boolean;
   fault: string;
-  /** For a newcomer, how long it has been present. */
+  /** How long the subject has been present. The count ends at the time that a newcomer needs. */
   presentMs: number;
   /** The boot in which the subject was last seen. */
   bootId: string;
@@ -189,8 +192,8 @@ export class Ledger {
     entry.bootId = this.#bootId;
     entry.bestLevel = Math.max(entry.bestLevel, sighting.level ?? 0);
     if (entry.state === 'retired') return;
+    if (entry.presentMs < sighting.earnMs) entry.presentMs += Math.round(elapsedMs);
     if (entry.state === 'new') {
-      entry.presentMs += Math.round(elapsedMs);
       // A file system that answers with I/O errors is broken, however new its mount is.
       const isBrokenMount = entry.kind === 'mount' && typeof sighting.fault === 'string';
       if (entry.presentMs < sighting.earnMs && !isBrokenMount) return;
@@ -204,13 +207,17 @@ export class Ledger {
   #noteAbsence(entry: Entry, verdict: AbsenceVerdict, nowMs: number): void {
     const absentMs = nowMs - (this.#absentSinceMs.get(entry) ?? nowMs);
     const isOverdue = absentMs >= (entry.bootId === this.#bootId ? graceMs[entry.kind] : bootGraceMs);
-    const isGone = isExpected(entry)
-      ? (verdict === 'removed' && isOverdue) || (verdict === 'stopped' && absentMs >= stoppedMs)
-      : isOverdue;
+    // An ambiguous absence that has been reported stays ambiguous, so that a later reboot does not turn it into an alert.
+    const wasAmbiguous = entry.state === 'stopped' && entry.isReported;
+    const isAmbiguous = verdict === 'ambiguous' || wasAmbiguous;
+    const keptMs = isAmbiguous ? ambiguousMs : verdict === 'stopped' ? stoppedMs : Number.POSITIVE_INFINITY;
+    const isGone = isExpected(entry) ? (verdict === 'removed' && isOverdue) || absentMs >= keptMs : isOverdue;
     if (isGone || (isOverdue && this.#handOver(entry, absentMs))) {
       this.#entries.delete(expectationId(entry));
     } else if (!isExpected(entry)) {
       return;
+    } else if (isAmbiguous) {
+      Object.assign(entry, { state: 'stopped', isReported: wasAmbiguous || isOverdue });
     } else if (verdict === 'stopped' || verdict === 'removed') {
       Object.assign(entry, { state: 'stopped', isReported: false });
     } else if (entry.state === 'stopped') {

@@ -1,5 +1,7 @@
 /** A made-up machine with systemd, and a monitor with the default rules that runs on it in virtual time. */
+import { causeOf } from '../causes.js';
 import { ConditionMonitor } from '../conditions/condition-monitor.js';
+import { ruleOf } from '../conditions/overflow.js';
 import { defaultRules } from '../conditions/rules.js';
 import type { Reading } from '../feature.js';
 import type { DnsResult } from '../probes/dns.js';
@@ -36,7 +38,7 @@ export class MadeUpMachine {
   readonly brokenMounts = new Set<string>();
   readonly units = new Map<string, UnitProperties>();
   readonly ports = new Map<number, Socket & { readonly inode: number }>();
-  /** The text of each condition that fired, and `Resolved: <id>` for each condition that ended. */
+  /** The text of each condition that fired, and `Resolved: <id>` for each condition that ended. A non-alerting condition begins with `Shown: `. */
   readonly messages: string[] = [];
   systemState = 'running';
   showsOwners = true;
@@ -120,7 +122,7 @@ export class MadeUpMachine {
         wallMs: 1.8e12 + this.nowMs,
       });
       this.messages.push(
-        ...(changes?.begun.map(({ text }) => text) ?? []),
+        ...(changes?.begun.map(({ id, text }) => (causeOf(ruleOf({ id })).isQuiet ? `Shown: ${text}` : text)) ?? []),
         ...(changes?.ended.map(({ id }) => `Resolved: ${id}`) ?? []),
       );
       this.monitor.noteFailedUnits(readings);

@@ -24,6 +24,26 @@ describe('a mount', () => {
     expect(await machine.run(150)).toEqual(['/my data is no longer mounted']);
   });
 
+  it('is awaited for 10 minutes while the machine boots', async () => {
+    const machine = await start((first) => first.mount('/data'));
+    machine.mounts.delete('/data');
+    machine.systemState = 'starting';
+    machine.reboot();
+    expect(await machine.run(540)).toEqual([]);
+    expect(await machine.run(120)).toEqual(['/data is no longer mounted']);
+  });
+
+  it('of ZFS is only shown after `zfs destroy`, and alerts if it does not return after a reboot', async () => {
+    const machine = await start((first) => {
+      for (const path of ['/tank/a', '/tank/b']) first.mount(path, { type: 'zfs' });
+    });
+    machine.mounts.delete('/tank/a');
+    expect(await machine.run(180)).toEqual(['Shown: /tank/a is no longer mounted, perhaps on purpose']);
+    machine.mounts.delete('/tank/b');
+    machine.reboot();
+    expect(await machine.run(600)).toEqual(['/tank/b is no longer mounted']);
+  });
+
   it('is reported when it answers with I/O errors, even if it is new', async () => {
     const machine = await start();
     machine.mount('/data');

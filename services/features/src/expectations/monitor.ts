@@ -13,7 +13,7 @@ import { PortObserver } from './ports.js';
 import type { Expectation, ExpectationKind } from './record.js';
 import type { StoredExpectations } from './stored.js';
 import { Systemd } from './systemd.js';
-import { type RestartLoop, UnitWatcher } from './unit-watcher.js';
+import { ambiguousResult, type RestartLoop, UnitWatcher } from './unit-watcher.js';
 
 export interface ExpectationOptions {
   readonly machine: MachineAccess;
@@ -45,6 +45,12 @@ const seriesByKind: Readonly<Record<ExpectationKind, { attribute: string; missin
   link: { attribute: 'interface', missing: 'starling.interface.slowed', failing: 'starling.interface.slowed' },
 };
 
+/** The metrics for an absence that may be deliberate. */
+const goneMetrics: Readonly<Partial<Record<ExpectationKind, string>>> = {
+  port: 'starling.port.gone',
+  mount: 'starling.mount.gone',
+};
+
 export class ExpectationMonitor {
   readonly #options: ExpectationOptions;
   readonly #ledger: Ledger;
@@ -73,7 +79,7 @@ export class ExpectationMonitor {
     this.#units = units;
     this.#observers = [
       new PortObserver({ ...options, systemd, units, bootId, isUnitReported: (unit) => this.#isUnitReported(unit) }),
-      new MountObserver(machine),
+      new MountObserver(machine, systemd),
       routeObserver(machine),
       linkObserver(machine),
       new ResolverObserver(machine, queryDns, () => ledger.hasAbsence('route') && options.isRuleOn('route-missing')),
@@ -169,12 +175,14 @@ export class ExpectationMonitor {
   #isUnitReported(unit: string): boolean {
     const { isRuleOn, showsOwners } = this.#options;
     if (this.#failedUnits.has(unit)) return isRuleOn('unit-failed');
-    return showsOwners && isRuleOn('unit-restarting') && this.#units.loops.some((loop) => loop.unit === unit);
+    const isLooping = this.#units.loops.some((loop) => loop.unit === unit && loop.result !== ambiguousResult);
+    return showsOwners && isRuleOn('unit-restarting') && isLooping;
   }
 
   #readingOf({ kind, name, state, fault, traits }: Entry): Reading {
     const { attribute, missing, failing } = seriesByKind[kind];
-    const metric = gauge(state === 'failing' ? failing : missing, attribute === '' ? {} : { [attribute]: name });
+    const absent = state === 'stopped' ? (goneMetrics[kind] ?? missing) : missing;
+    const metric = gauge(state === 'failing' ? failing : absent, attribute === '' ? {} : { [attribute]: name });
     const observer = this.#observers.find((each) => each.kind === kind);
     const problem = state === 'failing' ? fault : (observer?.describeAbsence?.() ?? '');
     const owner = this.#shown(traits.owner);
@@ -183,6 +191,7 @@ export class ExpectationMonitor {
 }
 
 function readingOfLoop({ unit, count, result }: RestartLoop): Reading {
+  if (result === ambiguousResult) return { metric: gauge('starling.systemd.unit_cycling', { unit }), value: 1 };
   const reason = `${count} restarts${result === '' ? '' : `, last result: ${result}`}`;
   return { metric: gauge('starling.systemd.unit_restarting', { unit }), value: 1, reason };
 }

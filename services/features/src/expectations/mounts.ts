@@ -4,6 +4,7 @@ import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger
 import type { MachineAccess } from './machine-access.js';
 import type { Observer } from './observer.js';
 import { maxNameBytes } from './record.js';
+import type { Systemd } from './systemd.js';
 
 interface Mount {
   /** `major:minor` of the file system. */
@@ -30,20 +31,28 @@ const statDeadlineMs = 5_000;
 export class MountObserver implements Observer {
   readonly kind = 'mount';
   readonly #machine: MachineAccess;
+  readonly #systemd: Systemd;
+  /** The names of the mounts that this process has seen as ZFS datasets. A dataset lost in a reboot is not among them. */
+  #datasets: ReadonlySet<string> = new Set();
   /** The mount options by mount point. Null if /etc/fstab cannot be read. */
   #fstab: ReadonlyMap<string, string> | null = null;
   #automounts: readonly string[] = [];
   #isStatPending = false;
 
-  constructor(machine: MachineAccess) {
+  constructor(machine: MachineAccess, systemd: Systemd) {
     this.#machine = machine;
+    this.#systemd = systemd;
   }
 
-  async observe(): Promise<Sighting[] | null> {
+  async observe(known: readonly Readonly<Entry>[]): Promise<Sighting[] | null> {
     const all = parseMounts(this.#machine.read('/proc/self/mountinfo') ?? '');
     if (all.length === 0) return null;
     this.#fstab = parseFstab(this.#machine.read('/etc/fstab'));
     this.#automounts = all.filter(({ type }) => type === 'autofs').map(({ path }) => path);
+    this.#datasets = new Set([
+      ...known.map(({ name }) => name).filter((name) => this.#datasets.has(name)),
+      ...all.filter(({ type }) => type === 'zfs').map(({ path }) => nameOf(path)),
+    ]);
     const sightings = new Map<string, Sighting>();
     for (const mount of all) {
       if (!diskType.test(mount.type) && !otherDataType.test(mount.type)) continue;
@@ -62,7 +71,16 @@ export class MountObserver implements Observer {
     const configured = [...(this.#fstab ?? [])].flatMap(([path, options]) => (isOnDemand(options) ? [] : nameOf(path)));
     const isRemoved = ({ name, traits }: Entry): boolean =>
       this.#isAutomount(name) || (traits.isConfigured === true && this.#fstab !== null && !configured.includes(name));
-    return new Map(absent.filter(isRemoved).map(({ name }) => [name, 'removed']));
+    const isInTransition = await this.#systemd.isInTransition();
+    const verdictOf = (entry: Entry): AbsenceVerdict => {
+      if (isRemoved(entry)) return 'removed';
+      // ZFS mounts its datasets without /etc/fstab, so `zfs destroy` leaves no trace that the node can read.
+      const isUnmountedDataset = entry.state === 'stopped' || (!isInTransition && this.#datasets.has(entry.name));
+      if (isUnmountedDataset && entry.traits.isConfigured !== true) return 'ambiguous';
+      // A boot may wait minutes for a file system check or for a file server.
+      return isInTransition ? 'starting' : 'unexplained';
+    };
+    return new Map(absent.map((entry) => [entry.name, verdictOf(entry)]));
   }
 
   #earnMsOf({ device, root, path, type, source, options }: Mount): number {

@@ -19,6 +19,7 @@ import { probeSettings } from '../probes/settings.js';
 import { roomForYieldingRecords } from '../record-room.js';
 import { expectationHandlers } from './handlers.js';
 import { noteMachineScan } from './latest-scan.js';
+import { earnMs, type Entry } from './ledger.js';
 import { openMachineAccess } from './machine-access.js';
 import { ExpectationMonitor } from './monitor.js';
 import {
@@ -141,10 +142,12 @@ class OwnExpectations {
     }
   }
 
-  /** Saves how long the newcomers have been present. */
+  /** Saves how long the newcomers and the ports of login sessions have been present. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    if (this.monitor.list().some(({ state }) => state === 'new')) this.#savedKey = '';
+    const isEarning = ({ state, traits, presentMs }: Entry): boolean =>
+      state === 'new' || (traits.isConfigured === false && presentMs < earnMs.casual);
+    if (this.monitor.save().entries.some(isEarning)) this.#savedKey = '';
     this.#save();
     await this.#saving;
   }

@@ -15,6 +15,8 @@ export interface PortOwner {
    * - `account`: the program runs as a user who can log in, and the kernel does not tell who started the program.
    */
   readonly origin: 'system' | 'session' | 'container' | 'account';
+  /** True for a port of a container that has no unit of its own, so that systemd cannot tell a stop from a crash. */
+  readonly isUnmanagedContainer: boolean;
 }
 
 /** These programs hold the ports of unrelated services. */
@@ -22,8 +24,14 @@ const genericProgram = /^(?:systemd$|node$|python|java|ruby|perl|php|dotnet|beam
 /** These units hold the ports of all containers. */
 const containerRuntime = /^(?:docker|snap\.docker\.dockerd|podman|containerd)\.service$/;
 
+const containerGroup = /docker|libpod|machine\.slice/;
+
 /** The default range of the ids of people in login.defs(5). */
 const loginUids = { first: 1_000, last: 60_000 } as const;
+
+export function isContainerRuntime(unit: string | undefined): boolean {
+  return containerRuntime.test(unit ?? '');
+}
 
 /** Returns the owners by inode. */
 export async function findOwners(
@@ -37,6 +45,7 @@ export async function findOwners(
   const users = new Map(
     (machine.read('/etc/passwd') ?? '').split('\n').map((line) => [line.split(':')[2], line.split(':')[0]]),
   );
+  const ownGroup = /^0::(.+)$/m.exec(machine.read('/proc/self/cgroup') ?? '')?.[1];
   return new Map(
     listeners.map(({ name, inode, uid }) => {
       const line = lines.get(inode) ?? '';
@@ -47,16 +56,27 @@ export async function findOwners(
       const tellingProgram = genericProgram.test(program ?? '') ? undefined : program;
       const owner =
         tellingProgram ?? unit?.replace(/\.(?:service|socket)$/, '') ?? program ?? `user ${users.get(uid) ?? uid}`;
-      const service = unit ?? tellingProgram;
-      const traits = { owner, ...(unit !== undefined && { unit }), ...(service !== undefined && { service }) };
-      return [inode, { traits, origin: originOf(group, unit ?? '', program ?? '', Number(uid)) }];
+      // The ports of a container runtime belong to unrelated containers, so no port may take the place of another port.
+      const isOfRuntime = isContainerRuntime(unit) || program === 'docker-proxy';
+      const service = isOfRuntime ? undefined : (unit ?? tellingProgram);
+      const origin = originOf(group, unit ?? '', program ?? '', Number(uid));
+      // The session or container in which the node itself runs cannot end while the node watches.
+      const isOfOtherGroup = group !== ownGroup;
+      const traits = {
+        owner,
+        ...(unit !== undefined && { unit }),
+        ...(service !== undefined && { service }),
+        ...(origin === 'session' && isOfOtherGroup && { isConfigured: false }),
+      };
+      const isUnmanagedContainer = isOfRuntime || (isOfOtherGroup && unit === undefined && containerGroup.test(group));
+      return [inode, { traits, origin, isUnmanagedContainer }];
     }),
   );
 }
 
 function originOf(group: string, unit: string, program: string, uid: number): PortOwner['origin'] {
   if (group.startsWith('/user.slice/')) return 'session';
-  const isContainer = /docker|libpod|machine\.slice/.test(group) || containerRuntime.test(unit);
+  const isContainer = containerGroup.test(group) || containerRuntime.test(unit);
   if (isContainer || program === 'docker-proxy') return 'container';
   const isUnattributed = unit === '' && ['', '/'].includes(group);
   return isUnattributed && uid >= loginUids.first && uid <= loginUids.last ? 'account' : 'system';

@@ -240,6 +240,18 @@ describe('the accept queue', () => {
     expect(await machine.run(90)).toEqual(['Resolved: port-stalled:443']);
   });
 
+  it('of a saturated service is always full, and causes no message', async () => {
+    const machine = await startServer();
+    const peersAt = (step: number): number[] => Array.from({ length: 128 }, (_, place) => 20_000 + 20 * step + place);
+    expect(await machine.run(600, (step) => queue(machine, peersAt(step)))).toEqual([]);
+  });
+
+  it('shows a frozen service whose queue is still growing', async () => {
+    const machine = await startServer();
+    const peersAt = (step: number): number[] => Array.from({ length: 1 + 10 * step }, (_, place) => 20_000 + place);
+    expect(await machine.run(120, (step) => queue(machine, peersAt(step)))).toHaveLength(1);
+  });
+
   it('of a busy service is never empty, and causes no message', async () => {
     const machine = await startServer();
     expect(await machine.run(hour, (step) => queue(machine, [40_000 + 2 * step, 40_001 + 2 * step]))).toEqual([]);
@@ -271,6 +283,29 @@ describe('a unit that systemd restarts', () => {
     expect(await machine.run(180, restart)).toEqual([expect.stringMatching(/^nginx.service keeps restarting/)]);
   });
 
+  it.each([
+    ['always', 6, /^Shown: worker.service restarts often, perhaps by design$/],
+    ['always', 1, /^worker.service keeps restarting/],
+    ['on-failure', 6, /^worker.service keeps restarting/],
+  ])('with Restart=%s after every %i steps of 10 s gives %s', async (Restart, steps, text) => {
+    const machine = await startServer();
+    const restart = (step: number): void => {
+      if (step % steps === 0) machine.startUnit('worker.service', [], { Restart, NRestarts: String(1 + step / steps) });
+    };
+    expect(await machine.run(900, restart)).toEqual([expect.stringMatching(text)]);
+  });
+
+  it('does not alert after a scan has seen a clean exit, until a scan sees a failure', async () => {
+    const machine = await startServer();
+    machine.endUnit('nginx.service', { ActiveState: 'activating', SubState: 'auto-restart', Result: 'success' });
+    await machine.run(30);
+    const restart = (step: number): void => machine.startUnit('nginx.service', [443], { NRestarts: String(step + 1) });
+    expect(await machine.run(300, restart)).toEqual([expect.stringMatching(/^Shown: /)]);
+    expect(await machine.run(60, (step) => crash(machine, 40 + step))).toContainEqual(
+      expect.stringMatching(/^nginx.service keeps restarting/),
+    );
+  });
+
   it('causes no message for a few retries, for restarts by a person, or for a worker that ends without an error', async () => {
     const machine = await startServer();
     await machine.run(40, (step) => crash(machine, 2 * step));
@@ -281,4 +316,59 @@ describe('a unit that systemd restarts', () => {
     await machine.run(600, (step) => machine.endUnit('worker.service', { ...properties, NRestarts: String(step) }));
     expect(machine.messages).toEqual([]);
   });
+});
+
+describe('a port of a container', () => {
+  const docker = '/system.slice/docker.service';
+  const gone8080 = 'Shown: port 8080 (docker) has stopped listening, perhaps on purpose';
+  const startDocker = (): Promise<MadeUpMachine> => startServer((first) => first.startUnit('docker.service', [8080]));
+  const rebootWithoutContainer = (machine: MadeUpMachine): void => {
+    machine.reboot();
+    machine.startUnit('nginx.service', [443]);
+    machine.startUnit('docker.service', []);
+    machine.listen(5432);
+  };
+
+  it.each([40, 600])('is shown for a day without an alert, also with a reboot %i s after its stop', async (seconds) => {
+    const machine = await startDocker();
+    machine.ports.delete(8080);
+    await machine.run(seconds);
+    rebootWithoutContainer(machine);
+    await machine.run(23 * hour);
+    expect(machine.messages).toEqual([gone8080]);
+    expect(await machine.run(2 * hour)).toEqual(['Resolved: port-gone:8080']);
+  });
+
+  it('alerts if the container does not return after a reboot', async () => {
+    const machine = await startDocker();
+    rebootWithoutContainer(machine);
+    expect(await machine.run(600)).toEqual(['port 8080 (docker) has stopped listening']);
+  });
+
+  it('is not replaced by the port of another container', async () => {
+    const machine = await startDocker();
+    machine.listen(9090, { cgroup: docker });
+    await machine.run(120);
+    machine.ports.delete(8080);
+    expect(await machine.run(600)).toEqual([gone8080]);
+  });
+});
+
+it.each([
+  [1, 'Shown: port 3000 (node) has stopped listening, perhaps on purpose'],
+  [25, 'port 3000 (node) has stopped listening'],
+])('a port of a login session that closes %i h after the first start gives "%s"', async (hours, text) => {
+  const machine = await startServer((first) => first.listen(3000, { program: 'node', cgroup: session }));
+  await machine.run(hours * hour);
+  machine.ports.delete(3000);
+  expect(await machine.run(180)).toEqual([text]);
+});
+
+it.each([session, '/docker/abc'])('a killed server alerts if the node runs in its control group %s', async (cgroup) => {
+  const machine = await startServer((first) => {
+    first.files.set('/proc/self/cgroup', `0::${cgroup}\n`);
+    first.listen(80, { program: 'nginx', cgroup });
+  });
+  machine.ports.delete(80);
+  expect(await machine.run(150)).toEqual(['port 80 (nginx) has stopped listening']);
 });

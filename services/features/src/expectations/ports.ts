@@ -3,7 +3,7 @@ import { AcceptQueues } from './accept-queues.js';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
 import type { Observer } from './observer.js';
-import { findOwners, type PortOwner } from './port-owners.js';
+import { findOwners, isContainerRuntime, type PortOwner } from './port-owners.js';
 import { type Listener, readListeners, readWaitingPeers } from './sockets.js';
 import type { Systemd, UnitProperties } from './systemd.js';
 import type { UnitWatcher } from './unit-watcher.js';
@@ -37,6 +37,8 @@ export class PortObserver implements Observer {
   #owners: ReadonlyMap<string, PortOwner | null> = new Map();
   /** By the name of an absent port whose unit is unknown: the only service that ended together with the port. */
   #guessedUnits: ReadonlyMap<string, string | undefined> = new Map();
+  /** The names of the ports that this process has last seen in a container without a unit of its own. */
+  #containerPorts: ReadonlySet<string> = new Set();
 
   constructor(options: PortOptions) {
     this.#options = options;
@@ -51,7 +53,7 @@ export class PortObserver implements Observer {
     return 'has stopped listening';
   }
 
-  async observe(_known: readonly Readonly<Entry>[], nowMs: number): Promise<Sighting[] | null> {
+  async observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<Sighting[] | null> {
     const range = this.#options.machine.read('/proc/sys/net/ipv4/ip_local_port_range')?.match(/\d+/g)?.map(Number);
     const [firstRandom = randomPorts.first, lastRandom = randomPorts.last] = range ?? [];
     const listeners = this.#readListenersOutside(Math.max(randomPorts.first, firstRandom), lastRandom);
@@ -60,6 +62,12 @@ export class PortObserver implements Observer {
     await this.#queues.update(listeners, nowMs);
     const names = new Set(listeners.map(({ name }) => name));
     this.#guessedUnits = new Map([...this.#guessedUnits].filter(([name]) => !names.has(name)));
+    this.#containerPorts = new Set([
+      ...known.map(({ name }) => name).filter((name) => !names.has(name) && this.#containerPorts.has(name)),
+      ...listeners
+        .filter(({ inode }) => this.#owners.get(inode)?.isUnmanagedContainer === true)
+        .map(({ name }) => name),
+    ]);
     return listeners.map((listener): Sighting => {
       const { name, inode } = listener;
       const owner = this.#owners.get(inode) ?? null;
@@ -82,18 +90,31 @@ export class PortObserver implements Observer {
     this.#guessedUnits = new Map(absent.map(({ name }) => [name, guesses.has(name) ? guesses.get(name) : onlyEnded]));
     const unitOf = ({ name, traits }: Entry): string | undefined => traits.unit ?? this.#guessedUnits.get(name);
     // During a shutdown every unit looks as if it had been stopped on purpose.
-    const isInTransition = ['initializing', 'starting', 'stopping'].includes(await systemd.systemState());
+    const isInTransition = await systemd.isInTransition();
     const answers = isInTransition ? null : await systemd.show(absent.flatMap((entry) => unitOf(entry) ?? []));
     return new Map(
       absent.map((entry): [string, AbsenceVerdict] => {
         const unit = unitOf(entry);
         const properties = answers?.get(unit ?? '');
+        if (this.#isAmbiguous(entry, properties, isInTransition)) return [entry.name, 'ambiguous'];
         if (unit !== undefined && properties !== undefined)
           return [entry.name, this.#verdictOf(entry, unit, properties)];
         if (entry.state === 'stopped') return [entry.name, 'stopped'];
         return [entry.name, isInTransition ? 'starting' : 'unexplained'];
       }),
     );
+  }
+
+  /** Whether a logout or `docker stop` explains the absence as well as a crash does. */
+  #isAmbiguous(entry: Entry, properties: UnitProperties | undefined, isInTransition: boolean): boolean {
+    const { name, traits, state, presentMs, bootId } = entry;
+    // The first scan expects a port of a login session at once, but the port needs a day before its absence alerts.
+    if (traits.isConfigured === false && presentMs < earnMs.casual) return true;
+    // systemd explains the ports of a container runtime that is not running.
+    if (properties !== undefined && properties.ActiveState !== 'active') return false;
+    const isContainer = this.#containerPorts.has(name) || isContainerRuntime(traits.unit);
+    // A container that ran until a reboot and has not started since was not stopped by anybody.
+    return isContainer && (state === 'stopped' || (bootId === this.#options.bootId && !isInTransition));
   }
 
   #verdictOf(entry: Entry, unit: string, properties: UnitProperties): AbsenceVerdict {

@@ -9,6 +9,7 @@ const properties = [
   'Result',
   'Job',
   'NRestarts',
+  'Restart',
   'TriggeredBy',
   'ActiveEnterTimestampMonotonic',
 ] as const;
@@ -41,9 +42,10 @@ export class Systemd {
     return new Map(blocks.map((block) => [block.Id ?? '', block]));
   }
 
-  /** Such as `starting`, `running` or `stopping`; empty without an answer. */
-  async systemState(): Promise<string> {
-    return (await this.#run('show', '--property=SystemState'))?.trim().split('=')[1] ?? '';
+  /** Whether the machine is booting or shutting down. */
+  async isInTransition(): Promise<boolean> {
+    const state = (await this.#run('show', '--property=SystemState'))?.trim().split('=')[1] ?? '';
+    return ['initializing', 'starting', 'stopping'].includes(state);
   }
 
   /** The services that have ended and wait for their automatic restart. */

@@ -15,6 +15,12 @@ const minCalmMs = 120_000;
 const longRunningMs = 60_000;
 /** A getty restarts after every login. */
 const restartsByDesign = /getty@|^console-getty\./;
+/** A service whose runs are shorter on average counts as crashing, unless an update has seen the service end cleanly. */
+const minWorkerRunMs = 20_000;
+const maxCleanUnits = 1_024;
+
+/** The result of a loop that may be a worker that ends by design. systemd forgets the result when the next run starts. */
+export const ambiguousResult = 'unknown';
 
 interface Restarts {
   /** `NRestarts` in the last answer. systemd does not count the restarts that a person asks for. */
@@ -25,6 +31,8 @@ interface Restarts {
   isLooping: boolean;
   /** `Result` after the last run, such as `exit-code`; empty if no update fell between two runs. */
   result: string;
+  /** Whether the last restarts fit a worker that ends without an error. */
+  mayBeWorker: boolean;
 }
 
 export interface RestartLoop {
@@ -36,6 +44,8 @@ export interface RestartLoop {
 export class UnitWatcher {
   readonly #systemd: Systemd;
   readonly #restarts = new Map<string, Restarts>();
+  /** The services whose last known run ended without an error. */
+  readonly #cleanUnits = new Set<string>();
   #runs: ReadonlyMap<string, { readonly invocation: string; readonly sinceMs: number }> | null = null;
   #changedAtMs: number | null = null;
   #endedServices: readonly string[] = [];
@@ -43,8 +53,10 @@ export class UnitWatcher {
   /** `looping`: the loops that this node reported before its own restart. */
   constructor(systemd: Systemd, looping: readonly RestartLoop[], nowMs: number) {
     this.#systemd = systemd;
-    for (const { unit, count, result } of looping)
-      this.#restarts.set(unit, { count, result, timesMs: [nowMs], changedAtMs: nowMs, isLooping: true });
+    for (const { unit, count, result } of looping) {
+      const mayBeWorker = result === ambiguousResult;
+      this.#restarts.set(unit, { count, result, timesMs: [nowMs], changedAtMs: nowMs, isLooping: true, mayBeWorker });
+    }
   }
 
   get loops(): RestartLoop[] {
@@ -74,7 +86,10 @@ export class UnitWatcher {
       const calmMs = Math.max(minCalmMs, (3 * spanMs) / Math.max(1, timesMs.length - 1));
       if (nowMs - restarts.changedAtMs >= (isLooping ? Math.min(calmMs, windowMs) : windowMs))
         this.#restarts.delete(unit);
-      else restarts.isLooping ||= timesMs.length >= loopUpdates && spanMs >= minLoopMs;
+      else if (!isLooping && timesMs.length >= loopUpdates && spanMs >= minLoopMs) {
+        restarts.isLooping = true;
+        if (restarts.result === '' && restarts.mayBeWorker) restarts.result = ambiguousResult;
+      }
     }
   }
 
@@ -95,11 +110,14 @@ export class UnitWatcher {
     return [...runs].flatMap(([unit, { sinceMs }]) => (sinceMs === nowMs ? unit : []));
   }
 
-  #count(unit: string, { NRestarts = '0', ActiveState, SubState, Result = '' }: UnitProperties, nowMs: number): void {
+  #count(unit: string, properties: UnitProperties, nowMs: number): void {
+    const { NRestarts = '0', ActiveState, SubState, Result = '', Restart = '' } = properties;
     const count = Number(NRestarts);
     const isWaiting = SubState?.startsWith('auto-restart') === true;
     // A worker that ends without an error is meant to be restarted.
     const isByDesign = isWaiting && Result === 'success';
+    if (isByDesign && this.#cleanUnits.size < maxCleanUnits) this.#cleanUnits.add(unit);
+    else if (isWaiting && !isByDesign) this.#cleanUnits.delete(unit);
     if (ActiveState === 'inactive' || ActiveState === 'failed' || isByDesign || !(count > 0 || isWaiting)) {
       this.#restarts.delete(unit);
       return;
@@ -110,8 +128,12 @@ export class UnitWatcher {
       changedAtMs: nowMs,
       isLooping: false,
       result: '',
+      mayBeWorker: false,
     };
     if (count > restarts.count) {
+      const meanRunMs = (nowMs - restarts.changedAtMs) / (count - restarts.count);
+      const restartsAfterSuccess = Restart === 'always' || Restart === 'on-success';
+      restarts.mayBeWorker = this.#cleanUnits.has(unit) || (restartsAfterSuccess && meanRunMs >= minWorkerRunMs);
       restarts.timesMs = [...restarts.timesMs.filter((atMs) => nowMs - atMs <= windowMs), nowMs];
       restarts.changedAtMs = nowMs;
     }

@@ -69,11 +69,24 @@ export const resourceCauses: Causes = {
     meaning: 'The virtual machine was ready to run, but its hypervisor gave the CPUs to other machines.',
     advice:
       'Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.',
-    replaces: ['cpu-busy'],
+    replaces: ['cpu-busy', 'cpu-throttled'],
+    rule: {
+      metric: 'starling.cpu.steal_ratio',
+      above: 0.5,
+      overSeconds: 2 * minute,
+      text: 'The hypervisor withheld {value} of the CPU time in the last {over} (CPU steal)',
+    },
+  },
+  'cpu-throttled': {
+    class: 'machine',
+    phrases: ['is throttled by its hypervisor', 'are throttled by their hypervisors'],
+    meaning: 'The hypervisor withholds a part of the CPU time, which is normal for a busy burstable instance.',
+    advice: 'If services are slow, check the CPU credits of the instance or the load of the physical host.',
+    isQuiet: true,
     rule: {
       metric: 'starling.cpu.steal_ratio',
       above: 0.3,
-      overSeconds: 2 * minute,
+      overSeconds: 5 * minute,
       text: 'The hypervisor withheld {value} of the CPU time in the last {over} (CPU steal)',
     },
   },

@@ -7,7 +7,7 @@
  * - The share must exceed the peaks from which it has fallen by itself, so a sawtooth predicts nothing.
  */
 
-interface Point {
+export interface Point {
   readonly atMs: number;
   readonly share: number;
 }
@@ -25,9 +25,9 @@ const maxHorizonMs = 12 * hourMs;
 const minSteadiness = 0.5;
 /** The slope at the end of the window must be this share of the slope at its beginning. */
 const minMomentum = 0.8;
-/** A fall by this much marks a peak. A peak is remembered a little longer than a day, for daily log rotation. */
+/** A fall by this much marks a peak. A peak is remembered a little longer than a week, for weekly backups. */
 const peakDrop = 0.05;
-const peakMemoryMs = 26 * hourMs;
+const peakMemoryMs = 8 * 24 * hourMs;
 const peakMargin = 0.02;
 /** A fall from above this share was a crash or an emergency, and says nothing about the next rise. */
 const exhaustedShare = 0.95;
@@ -61,7 +61,18 @@ export class Forecast {
   #newest: Point | null = null;
   /** The highest share since the last fall. */
   #rise = 0;
-  #peak: Point | null = null;
+  #peak: Point | null;
+
+  /** `peak` is the peak that the node remembered before its restart. */
+  constructor(peak: Point | null = null) {
+    this.#peak = peak;
+  }
+
+  /** Returns the remembered peak. With `isRiseOver`, the present rise counts as a peak too. */
+  peak(isRiseOver: boolean): Point | null {
+    const isNewPeak = isRiseOver && this.#rise < exhaustedShare && this.#rise > (this.#peak?.share ?? 0);
+    return isNewPeak && this.#newest !== null ? { atMs: this.#newest.atMs, share: this.#rise } : this.#peak;
+  }
 
   add(share: number, atMs: number): void {
     if (this.#newest === null || atMs - this.#newest.atMs > maxPauseMs)

@@ -12,16 +12,18 @@
 import { consumerSettings } from '../consumers/setting.js';
 import { openSystemFiles } from '../consumers/system-files.js';
 import { openMachineAccess } from '../expectations/machine-access.js';
-import type { Feature } from '../feature.js';
+import type { Feature, RunningFeature } from '../feature.js';
 import { InterfaceErrors } from './interface-errors.js';
 import { openFileCounter, ProcessLimits } from './process-limits.js';
+import { peaksFile, PeakStore } from './stored-peaks.js';
 import { TimeLeft } from './time-left.js';
 
 export const resourcesFeature: Feature<typeof consumerSettings> = {
   settings: consumerSettings,
-  start: ({ settings: { consumers }, machine: { root }, clock }) => {
+  start: async ({ settings: { consumers }, machine: { root }, clock, storage }): Promise<RunningFeature> => {
     const machine = openMachineAccess(root);
-    const timeLeft = new TimeLeft();
+    const peakStore = new PeakStore(storage(peaksFile));
+    const timeLeft = new TimeLeft(await peakStore.read(clock.now()));
     const processLimits = new ProcessLimits(openSystemFiles(root), openFileCounter(root), consumers !== 'false');
     const interfaceErrors = new InterfaceErrors(() => machine.read('/proc/net/dev') ?? '');
     return {
@@ -29,7 +31,9 @@ export const resourcesFeature: Feature<typeof consumerSettings> = {
         if (!isComplete) return;
         timeLeft.update(readings, clock.now().monotonicMs);
         interfaceErrors.update(readings);
+        if (peakStore.isWriteDue(clock.now())) void peakStore.write(timeLeft.peaks(false), clock.now());
       },
+      stop: () => peakStore.write(timeLeft.peaks(true), clock.now()),
       readings: () => [...processLimits.readings(clock.now().monotonicMs), ...timeLeft.readings()],
       explainCondition: (_rule, { name, attributes }) =>
         name === 'system.network.errors'

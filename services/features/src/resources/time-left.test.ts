@@ -4,6 +4,7 @@ import { defaultRules } from '../conditions/rules.js';
 import { MemoryGrowth } from '../consumers/growth.js';
 import type { Reading } from '../feature.js';
 import { InterfaceErrors } from './interface-errors.js';
+import { PeakStore } from './stored-peaks.js';
 import { TimeLeft } from './time-left.js';
 
 const gauge = (name: string, attributes = {}): Reading['metric'] => ({
@@ -26,8 +27,8 @@ function messagesOf(
   shareAt: (minute: number) => number,
   stepSeconds: number,
   uptimeAtStartSeconds = 86_400,
+  timeLeft = new TimeLeft(),
 ) {
-  const timeLeft = new TimeLeft();
   const conditions = new ConditionMonitor({ 'running-out': defaultRules['running-out']! });
   const messages: { minute: number; text: string }[] = [];
   for (let second = 0; second <= minutes * 60; second += stepSeconds) {
@@ -133,4 +134,28 @@ it('network errors name the interface that has them now', () => {
     errors.update([{ metric, value: 9_000 + count }]);
   }
   expect([errors.describe('receive'), errors.describe('transmit')]).toEqual(['on eth1', undefined]);
+});
+
+it('a weekly backup is reported only in its first week', () => {
+  const week = 7 * 1_440;
+  const backup = (minute: number) => (minute % week < 120 ? 0.5 + (0.38 * (minute % week)) / 120 : 0.5);
+  const messages = messagesOf(disk, week + 200, backup, 60);
+  expect(messages.map(({ minute }) => minute < week)).toEqual([true, true]);
+});
+
+it.each([
+  [1, 0],
+  [9, 2],
+])('a warm-up to a level that the node stored %i days ago gives %i messages', async (days, count) => {
+  const before = new TimeLeft();
+  messagesOf(memory, 10, () => 0.85, 15, 86_400, before);
+  let text = '';
+  const file = {
+    read: async <T>(parse: (stored: string) => T) => parse(text),
+    write: async (written: string) => void (text = written),
+  };
+  await new PeakStore(file).write(before.peaks(true), { monotonicMs: 600_000, wallMs: 1.8e12 });
+  const peaks = await new PeakStore(file).read({ monotonicMs: 0, wallMs: 1.8e12 + days * 86_400_000 });
+  const warmUp = (minute: number) => Math.min(0.85, 0.1 + 0.02 * minute);
+  expect(messagesOf(memory, 60, warmUp, 15, 30, new TimeLeft(peaks))).toHaveLength(count);
 });

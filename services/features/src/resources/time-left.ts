@@ -2,6 +2,7 @@
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { Forecast } from './forecast.js';
+import type { Peak } from './stored-peaks.js';
 
 interface ShareKind {
   /** The subject of "will run out". */
@@ -44,6 +45,8 @@ const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
 /** A share below this value has no history, so that a machine with many empty file systems needs no memory for them. */
 const minTrackedShare = 0.05;
 const maxShares = 128;
+/** No forecast begins near a lower peak, so a lower peak is not worth a write to the disk. */
+const minStoredPeak = 0.55;
 /** A forecast ends when the growth has not been steady for this long, or for a tenth of the time left if that is longer. */
 const minHoldMs = 120_000;
 /** A forecast that has been reported also ends when its share falls this far below its value at the last estimate. */
@@ -59,6 +62,21 @@ interface Tracked {
 export class TimeLeft {
   /** By resource. */
   #tracked: ReadonlyMap<string, Tracked> = new Map();
+  /** By resource: the peaks from before the restart of the node that no forecast has taken over yet. */
+  readonly #restoredPeaks: Map<string, Peak>;
+
+  constructor(peaks: readonly Peak[] = []) {
+    this.#restoredPeaks = new Map(peaks.map((peak) => [peak.resource, peak]));
+  }
+
+  /** When the node stops, a level without a forecast counts as a peak, because services return to it after a reboot. */
+  peaks(isStopping: boolean): Peak[] {
+    const current = [...this.#tracked].flatMap(([resource, { forecast, estimate: last }]): Peak[] => {
+      const peak = forecast.peak(isStopping && last === null);
+      return peak === null || peak.share < minStoredPeak ? [] : [{ resource, share: peak.share, atMs: peak.atMs }];
+    });
+    return [...current, ...this.#restoredPeaks.values()].slice(0, maxShares);
+  }
 
   /** `readings` are all that the machine has. */
   update(readings: readonly Reading[], nowMs: number): void {
@@ -71,7 +89,8 @@ export class TimeLeft {
       const resource = kind.resource(metric.attributes);
       const known = this.#tracked.get(resource);
       if (known === undefined && ((share ?? 0) < minTrackedShare || tracked.size >= maxShares)) continue;
-      const entry = known ?? { forecast: new Forecast(), estimate: null };
+      const entry = known ?? { forecast: new Forecast(this.#restoredPeaks.get(resource)), estimate: null };
+      this.#restoredPeaks.delete(resource);
       tracked.set(resource, entry);
       const from = isWarmingUp ? (kind.fromAfterBoot ?? kind.from) : kind.from;
       if (share !== undefined) estimate(entry, { ...kind, from }, share, nowMs);

@@ -6,23 +6,29 @@ import type { Space } from './mount-prober.js';
 import type { Mount } from './proc.js';
 import { gauge, type Measurement, rounding } from './reading.js';
 
-/** Returns one share for each pool with several mounted datasets. Snapshots and volumes are not counted as used. */
+/** The datasets are measured one after another, so their figures for the free space of one pool differ a little. */
+const tolerance = { share: 0.01, bytes: 64 * 1_024 * 1_024 } as const;
+
+/**
+ * Returns one share for each pool in which several datasets report the largest free space. A figure that only one dataset
+ * reports may be the rest of its quota. Snapshots and volumes are not counted as used.
+ */
 export function measureZfsPools(datasets: readonly { readonly mount: Mount; readonly space: Space }[]): Measurement[] {
-  const pools = new Map<string, { usedBytes: number; freeBytes: number; datasets: number }>();
+  const pools = new Map<string, { usedBytes: number; freeBytes: number[] }>();
   for (const { mount, space } of datasets) {
     if (mount.type !== 'zfs') continue;
     const [name = ''] = mount.source.split('/');
-    const pool = pools.get(name) ?? { usedBytes: 0, freeBytes: 0, datasets: 0 };
+    const pool = pools.get(name) ?? { usedBytes: 0, freeBytes: [] };
     pool.usedBytes += (space.blocks - space.free) * space.blockBytes;
     // A dataset with a quota sees less than the free space of its pool.
-    pool.freeBytes = Math.max(pool.freeBytes, space.available * space.blockBytes);
-    pool.datasets += 1;
+    pool.freeBytes.push(space.available * space.blockBytes);
     pools.set(name, pool);
   }
-  return [...pools]
-    .filter(([, { datasets: count, usedBytes }]) => count > 1 && usedBytes > 0)
-    .map(([pool, { usedBytes, freeBytes }]) => ({
-      metric: gauge('starling.zfs.pool.utilization', '1', rounding.thousandth, { pool }),
-      value: usedBytes / (usedBytes + freeBytes),
-    }));
+  return [...pools].flatMap(([pool, { usedBytes, freeBytes }]): Measurement[] => {
+    const [largest = 0, second] = freeBytes.sort((a, b) => b - a);
+    if (second === undefined || usedBytes <= 0) return [];
+    if (largest - second > Math.max(tolerance.bytes, tolerance.share * largest)) return [];
+    const metric = gauge('starling.zfs.pool.utilization', '1', rounding.thousandth, { pool });
+    return [{ metric, value: usedBytes / (usedBytes + largest) }];
+  });
 }

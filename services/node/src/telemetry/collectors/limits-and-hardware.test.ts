@@ -108,6 +108,10 @@ it.each<[string, (second: number) => Files]>([
     (second) => ({ ...swapping(900 * second, 900 * second), 'proc/pressure/memory': 'some total=1\n' }),
   ],
   ['a little steal', (second) => ({ 'proc/stat': `cpu  ${90 * second} 0 0 0 0 0 0 ${900_000 + 10 * second} 0 0\n` })],
+  [
+    'a burstable machine that is throttled by 40 %',
+    (second) => ({ 'proc/stat': `cpu  ${60 * second} 0 0 0 0 0 0 ${40 * second} 0 0\n` }),
+  ],
   ['corrected memory errors', () => ({ 'sys/devices/system/edac/mc/mc0/ce_count': '5\n' })],
   ['a link of a bond that renegotiates', (second) => bond(second === 90 || second === 105 ? 'down' : 'up')],
   ['a bond that is switched off', () => bond('down', '0x1402')],
