@@ -26,7 +26,9 @@ export interface Cause {
   readonly replaces?: readonly string[];
   /** The entry of `evidence` whose worst value an incident keeps; by default `value`. */
   readonly valueName?: string;
-  /** True for a passing state that is no incident to people. Lists of incidents omit the cause unless it is asked for. */
+  /**
+   * True for a passing state that is no incident to people. Lists of incidents omit the cause unless it is asked for.
+   */
   readonly isTransient?: true;
   /** True if a healthy machine can meet the rule too. The conditions of the rule are then non-alerting findings. */
   readonly isQuiet?: true;

@@ -22,7 +22,7 @@ export interface Rule {
   /** The rule evaluates only the series that match `where` and do not match `except`. */
   readonly where?: AttributeFilter;
   readonly except?: AttributeFilter;
-  /** By default the mean of a gauge, and the rate of a counter. */
+  /** What is compared with the threshold. The default is the mean for a gauge, and the rate for a counter. */
   readonly measure?: Measure;
   /** The threshold. Exactly one of `above` and `below` is set. */
   readonly above?: number;
@@ -35,7 +35,10 @@ export interface Rule {
    * How long values must be good before the condition resolves, in seconds. The default grows if the condition flaps.
    */
   readonly keepSeconds?: number;
-  /** If true, a series without a value is reported and keeps its condition. Otherwise the condition ends with its series. */
+  /**
+   * If true, a series without a value is reported and keeps its condition. Otherwise the condition ends with its
+   * series.
+   */
   readonly expectsValues?: boolean;
   /** The default rule of the same name, which applies while this rule matches nothing. */
   readonly fallback?: Rule;

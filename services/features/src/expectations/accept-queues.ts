@@ -39,7 +39,9 @@ export class AcceptQueues {
     return [...this.#suspicions.values()].some(({ isConfirmed }) => !isConfirmed);
   }
 
-  /** Returns the number of waiting connections for a stalled port, null for a port that works, and otherwise undefined. */
+  /**
+   * Returns the number of waiting connections for a stalled port, null for a port that works, and otherwise undefined.
+   */
   waitingAt(name: string): number | null | undefined {
     const suspicion = this.#suspicions.get(name);
     if (suspicion === undefined) return null;

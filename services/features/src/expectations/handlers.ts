@@ -52,7 +52,10 @@ export function expectationHandlers(context: FeatureContext, requests: RetireReq
   };
 }
 
-/** `what` is an id, a name, the owner of ports, or a kind of which the machine has one expectation. @throws ProblemError */
+/**
+ * `what` is an id, a name, the owner of ports, or a kind of which the machine has one expectation.
+ * @throws ProblemError
+ */
 export function choose(nodeName: string, all: readonly Expectation[], what: string): Expectation[] {
   const text = what
     .trim()

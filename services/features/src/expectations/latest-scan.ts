@@ -1,4 +1,6 @@
-/** Lets other features read the ports and mounts that the scan of expectations has found, so that /proc is read once. */
+/**
+ * Lets other features read the ports and mounts that the scan of expectations has found, so that /proc is read once.
+ */
 
 /** Without random ports, the ports of this node, automounts, USB disks and the mounts of containers. */
 export interface MachineScan {

@@ -1,13 +1,17 @@
 /**
- * Decides what a machine is expected to have, and when an absence is a fault. The same rules apply to ports, mounts,
- * routes, resolvers and links. The ledger has no clock and reads nothing: observers bring it their sightings.
+ * Decides what a machine is expected to have, and when an absence is a fault. The same rules apply to all subjects:
+ * ports, mounts, routes, resolvers and links. The ledger has no clock and reads nothing; observers pass in what they
+ * see.
  */
 import { type Expectation, expectationId, type ExpectationKind, type ExpectationState } from './record.js';
 
 const minuteMs = 60_000;
-/** How long a newcomer must be present before it is expected: if the system manages it, and if a person started it. */
+/**
+ * How long a new subject must be present to become expected: `managed` by the system, or `casual` if a person started
+ * it.
+ */
 export const earnMs = { managed: 60 * minuteMs, casual: 24 * 60 * minuteMs, never: Number.POSITIVE_INFINITY } as const;
-/** A shorter absence is a restart or a deployment. */
+/** The grace period for each kind. A shorter absence is taken for a restart or a deployment. */
 const graceMs: Readonly<Record<ExpectationKind, number>> = {
   port: 90_000,
   mount: 90_000,
@@ -24,7 +28,10 @@ const stoppedMs = 60 * minuteMs;
 const ambiguousMs = 24 * 60 * minuteMs;
 /** A new port that a service opened at most this long before it closed an old port takes the place of the old port. */
 const handoverMs = 15 * minuteMs;
-/** A newcomer is listed and stored after this time, so that short-lived servers cause neither traffic nor writes. */
+/**
+ * A new subject is listed and stored only after this time, so that short-lived servers cause neither traffic nor
+ * writes.
+ */
 const listedAfterMs = 5 * minuteMs;
 const maxEntriesOfKind = 1_024;
 
@@ -60,7 +67,7 @@ export interface Sighting {
  */
 export type AbsenceVerdict = 'unexplained' | 'starting' | 'stopped' | 'ambiguous' | 'removed' | 'covered';
 
-/** This is also the form in the stored file. */
+/** One subject in the ledger. The stored file has entries of the same form. */
 export interface Entry {
   readonly kind: ExpectationKind;
   readonly name: string;
@@ -85,9 +92,9 @@ export interface SavedLedger {
 export interface KindScan {
   readonly kind: ExpectationKind;
   readonly sightings: readonly Sighting[];
-  /** By name, for the entries that `absentFrom` returned. */
+  /** The verdicts for the entries that `absentFrom` returned, by entry name. */
   readonly verdicts: ReadonlyMap<string, AbsenceVerdict>;
-  /** Monotonic. */
+  /** The time of the scan, on the monotonic clock. */
   readonly nowMs: number;
 }
 
@@ -148,8 +155,8 @@ export class Ledger {
   }
 
   /**
-   * Stops expecting a subject. A subject that is still present stays retired until it has gone; if it then returns, it is
-   * a newcomer. A link is expected at its present speed from now on.
+   * Stops expecting a subject. A subject that is still present stays retired until it has gone; if it then returns, it
+   * is a newcomer. A link is expected at its present speed from now on.
    */
   retire(id: string): void {
     const entry = this.#entries.get(id);
@@ -158,7 +165,7 @@ export class Ledger {
     else Object.assign(entry, { state: 'retired', isReported: false });
   }
 
-  /** Faults come first, so that they fit in the record. */
+  /** Lists the expectations. Faults come first, so that they are kept if the record is too small for the whole list. */
   list(): Expectation[] {
     return this.entries()
       .filter(isListed)

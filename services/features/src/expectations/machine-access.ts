@@ -24,7 +24,8 @@ const programTimeoutMs = 5_000;
 
 /** `root` is prepended to every path of the machine. */
 export function openMachineAccess(root: string): MachineAccess {
-  // In a container, /proc/self has the network and the mounts of the container, and process 1 has those of the machine.
+  // In a container, /proc/self shows the container's network and mounts, so try /proc/1 first, which shows the
+  // machine's.
   const pathsOf = (path: string): string[] => {
     const ofFirstProcess = root === '' ? path : path.replace(/^\/proc\/(?:self\/(?=mountinfo)|(?=net\/))/, '/proc/1/');
     return [...new Set([root + ofFirstProcess, root + path])];

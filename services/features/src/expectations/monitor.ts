@@ -33,7 +33,7 @@ const scanIntervalMs = 30_000;
 const hurriedIntervalMs = 10_000;
 /** The series of a fault stays this long with the value 0, so that its rule notices a fault that keeps returning. */
 const afterFaultMs = 30 * 60_000;
-/** The most series of one metric. A node publishes 16 conditions, and counts the others. */
+/** Maximum number of series per metric. A node publishes only 16 conditions, and counts the rest. */
 const maxSeries = 32;
 
 /** By kind: the attribute that holds the name, and the metrics for the states `missing` and `failing`. */
@@ -56,7 +56,7 @@ export class ExpectationMonitor {
   readonly #ledger: Ledger;
   readonly #units: UnitWatcher;
   readonly #observers: readonly Observer[];
-  /** By the id of a metric: the series that have had a fault, and when they last had it. */
+  /** The series that have had a fault, with the time of their last fault, by metric id. */
   readonly #recentFaults = new Map<string, { readonly metric: MetricDefinition; readonly atMs: number }>();
   #failedUnits: ReadonlySet<string> = new Set();
   #nextScanMs = Number.NEGATIVE_INFINITY;
@@ -124,7 +124,7 @@ export class ExpectationMonitor {
     this.#failedUnits = new Set(failed.map(({ metric }) => metric.attributes['unit'] ?? ''));
   }
 
-  /** A healthy machine has no series. */
+  /** Returns a series for each present or recent fault. A healthy machine has no series. */
   readings(nowMs: number): Reading[] {
     const faults = [
       ...this.#ledger.entries().flatMap((entry) => (entry.isReported ? this.#readingOf(entry) : [])),
@@ -156,7 +156,7 @@ export class ExpectationMonitor {
 
   retire(id: string): void {
     this.#ledger.retire(id);
-    // Without its series, a condition ends at once, even if the fault has returned often.
+    // Drop the recovered series, so that their conditions end at once instead of waiting for the hysteresis.
     this.#recentFaults.clear();
   }
 

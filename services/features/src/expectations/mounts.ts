@@ -103,7 +103,7 @@ export class MountObserver implements Observer {
       )
         return earnMs.never;
     }
-    // A machine that cannot boot without its USB disk, as many single-board computers, does expect the disk.
+    // USB disks are not expected, unless the machine needs the disk to boot, as many single-board computers do.
     const isRequired = path === '/' || (configured !== undefined && !/\bnofail\b/.test(configured));
     if (!isRequired && this.#isOnUsb(device, source)) return earnMs.never;
     return configured === undefined && type !== 'zfs' ? earnMs.casual : earnMs.managed;
@@ -113,7 +113,10 @@ export class MountObserver implements Observer {
     return this.#automounts.some((parent) => path === parent || path.startsWith(`${parent}/`));
   }
 
-  /** Also follows an encrypted or logical volume to its disks. Btrfs and FUSE tell their disk only as the source. */
+  /**
+   * Returns true if the file system is on a USB disk, also through an encrypted or logical volume. Btrfs and FUSE name
+   * their disk only in the mount source.
+   */
   #isOnUsb(device: string, source: string): boolean {
     const machine = this.#machine;
     const folders = [`/sys/dev/block/${device}`];
@@ -126,7 +129,10 @@ export class MountObserver implements Observer {
     return disks.some((disk) => /\/usb\d*\//.test(machine.readLink(disk)));
   }
 
-  /** XFS that has shut down still tells its free space, but fails `stat`. At most one call ever waits for a disk. */
+  /**
+   * Checks a mount with `stat`, which fails on an XFS that has shut down although its free space can still be read.
+   * Only one call is pending at a time.
+   */
   async #faultOf({ path }: Mount): Promise<Sighting['fault']> {
     if (this.#isStatPending) return undefined;
     this.#isStatPending = true;

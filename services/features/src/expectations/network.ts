@@ -4,7 +4,7 @@ import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger
 import type { MachineAccess } from './machine-access.js';
 import type { Observer } from './observer.js';
 
-/** The groups are the interface and the flags of a route. */
+/** Matches a default route. The capture groups are the route's interface and flags. */
 const ipv4Default = /^(\S+)\s+0{8}\s+\w{8}\s+(\w{4})(?:\s+-?\d+){3}\s+0{8}\s/gm;
 const ipv6Default = /^0{32} 00 0{32} 00 (?:\w+ ){4}(\w{8}) +(\S+)$/gm;
 const routeFlags = { up: 0x1, reject: 0x200 } as const;
@@ -20,7 +20,8 @@ export function routeObserver(machine: MachineAccess): Observer {
       // A router may have a million routes. Routes to 0.0.0.0 come first, so the first chunk of the table is enough.
       const ipv4 = machine.read('/proc/net/route', () => true);
       if (ipv4 === null) return null;
-      // Beside an IPv4 route, an IPv6 route comes and goes with router advertisements, and programs fall back to IPv4.
+      // With an IPv4 route, the IPv6 route is not expected: it comes and goes with router advertisements, and programs
+      // fall back to IPv4.
       if ([...ipv4.matchAll(ipv4Default)].some(([, device = '', flags = '']) => isUsable(device, flags)))
         return [
           { name: 'IPv4', earnMs: earnMs.managed, fault: null },
@@ -94,7 +95,7 @@ export class ResolverObserver implements Observer {
  * the speed on Hyper-V and Azure follows the present host, and USB adapters move between networks.
  */
 const variableLink = /\/(?:virtual|usb\d*|virtio\d+|(?:VMBUS|MSFT1000):\d+)\//;
-/** A link must be slower in scans this far apart, because it renegotiates while its peer boots. */
+/** A link must stay slower for this long to count, because a link renegotiates its speed while its peer boots. */
 const slowLinkMs = 60_000;
 
 export function linkObserver(machine: MachineAccess): Observer {

@@ -2,9 +2,9 @@
  * What has worked on a machine is expected to keep working, without configuration and without root.
  *
  * Every 30 s, observers list the listening ports, the mounts, the default route, the resolvers and the link speeds. The
- * ledger expects what the first scan found, and newcomers that have stayed long enough; it is stored, so a service that does
- * not return after a reboot is noticed. An absence that outlasts a grace period, and that systemd does not explain, becomes
- * a series such as `starling.port.closed{port="443"}`. A default rule turns the series into a finding:
+ * ledger expects what the first scan found, and newcomers that have stayed long enough; it is stored, so a service that
+ * does not return after a reboot is noticed. An absence that outlasts a grace period, and that systemd does not
+ * explain, becomes a series such as `starling.port.closed{port="443"}`. A default rule turns the series into a finding:
  *
  *     web-1: port 443 (nginx) has stopped listening
  *
@@ -78,8 +78,8 @@ export const expectationsFeature: Feature<typeof settings> = {
 };
 
 /**
- * The ports of a Kubernetes machine come and go with its pods, and a pod has its own route and resolver. So a pod observes
- * only the hardware of its machine, and only if the pod can see that machine.
+ * The ports of a Kubernetes machine come and go with its pods, and a pod has its own route and resolver. So a pod
+ * observes only the hardware of its machine, and only if the pod can see that machine.
  */
 function observedKinds({ settings: { expectations, probes }, machine: { root } }: Context): ExpectationKind[] {
   if (!expectations || process.platform !== 'linux') return [];
@@ -87,7 +87,7 @@ function observedKinds({ settings: { expectations, probes }, machine: { root } }
   return expectationKinds.filter((kind) => kind !== 'dns' || probes);
 }
 
-/** So many requests are remembered as carried out, which is more than the record of one node can hold. */
+/** How many completed retire requests are remembered. This is more than the record of one node can hold. */
 const maxRememberedRetirements = 128;
 
 class OwnExpectations {

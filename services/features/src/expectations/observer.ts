@@ -5,12 +5,12 @@ import type { ExpectationKind } from './record.js';
 export interface Observer {
   readonly kind: ExpectationKind;
   /**
-   * Returns null if the machine does not tell at this moment; the ledger then stays as it is.
-   * @param known the entries of this kind
-   * @param nowMs monotonic
+   * Returns the present subjects, or null if they are unknown at the moment, which leaves the ledger unchanged.
+   * @param known the ledger's entries of this kind
+   * @param nowMs the time on the monotonic clock
    */
   observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<readonly Sighting[] | null>;
-  /** Returns a verdict by name. An absence without a verdict is unexplained. */
+  /** Returns a verdict for each absent entry, by name. An absence without a verdict is unexplained. */
   explain?(absent: readonly Readonly<Entry>[]): Promise<ReadonlyMap<string, AbsenceVerdict>>;
   /** Returns words for the finding about an absent subject. */
   describeAbsence?(): string;

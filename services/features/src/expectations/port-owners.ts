@@ -1,6 +1,6 @@
 /**
- * Finds out to whom a port belongs. On recent kernels, `ss` tells every user the control group of a socket. It tells the
- * program only to root and to the owner of the socket. The user of a socket is always known.
+ * Finds out to whom a port belongs. On recent kernels, `ss` tells every user the control group of a socket. It tells
+ * the program only to root and to the owner of the socket. The user of a socket is always known.
  */
 import type { Traits } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
@@ -26,7 +26,7 @@ const containerRuntime = /^(?:docker|snap\.docker\.dockerd|podman|containerd)\.s
 
 const containerGroup = /docker|libpod|machine\.slice/;
 
-/** The default range of the ids of people in login.defs(5). */
+/** The default range of user ids for login accounts, from login.defs(5). */
 const loginUids = { first: 1_000, last: 60_000 } as const;
 
 export function isContainerRuntime(unit: string | undefined): boolean {

@@ -19,7 +19,9 @@ export interface PortOptions {
   readonly systemMonotonicMs: () => number;
 }
 
-/** The default range of ports that the kernel assigns at random. Some servers widen the range over their fixed ports. */
+/**
+ * The default range of ports that the kernel assigns at random. Some servers widen the range over their fixed ports.
+ */
 const randomPorts = { first: 32_768, last: 60_999 } as const;
 /** These services let the kernel choose their ports, so the ports differ after every start. */
 const randomPortOwner = /^(?:rpc[.-]|nfs-mountd$|containerd$|tailscaled$)/;
@@ -33,9 +35,9 @@ export class PortObserver implements Observer {
   readonly kind = 'port';
   readonly #options: PortOptions;
   readonly #queues: AcceptQueues;
-  /** By inode. Null for a socket of this node. */
+  /** The owner of each socket, by inode; null for a socket of this node. */
   #owners: ReadonlyMap<string, PortOwner | null> = new Map();
-  /** By the name of an absent port whose unit is unknown: the only service that ended together with the port. */
+  /** For each absent port, a guess at its unit: the only service that ended at the same time as the port closed. */
   #guessedUnits: ReadonlyMap<string, string | undefined> = new Map();
   /** The names of the ports that this process has last seen in a container without a unit of its own. */
   #containerPorts: ReadonlySet<string> = new Set();
@@ -128,19 +130,19 @@ export class PortObserver implements Observer {
         : 'unexplained';
     if (ActiveState !== 'inactive' || !['', '0'].includes(Job)) return 'starting';
     if (LoadState === 'not-found' || LoadState === 'masked') return 'removed';
-    // A unit that a socket, path or timer starts on demand, such as CUPS, need not run after a boot. Docker has a socket
-    // too, but its containers stay down until the daemon starts.
+    // A unit that a socket, path or timer starts on demand, such as CUPS, need not run after a boot. Docker has a
+    // socket too, but its containers stay down until the daemon starts.
     if (TriggeredBy !== '' && unit !== 'docker.service') return 'stopped';
     // A unit that ran before the reboot and has not started since was not stopped by anybody: it did not come back.
     return entry.bootId === bootId || entry.state === 'stopped' ? 'stopped' : 'unexplained';
   }
 
-  /** A port that the kernel has assigned at random is another port after the next start of its service. */
+  /** Returns the listeners outside the range of random ports. A random port changes with each start of its service. */
   #readListenersOutside(first: number, last: number): Listener[] | null {
     return readListeners(this.#options.machine)?.filter(({ port }) => port < first || port > last) ?? null;
   }
 
-  /** Programs are started only when a new socket has appeared. */
+  /** Looks up the owners of new sockets. `ss` and `systemctl` run only when a new socket has appeared. */
   async #updateOwners(listeners: readonly Listener[]): Promise<void> {
     const { machine, systemd } = this.#options;
     const owners = new Map(this.#owners);

@@ -14,7 +14,7 @@ export type ExpectationState = (typeof expectationStates)[number];
 
 export interface Expectation {
   readonly kind: ExpectationKind;
-  /** Such as `443`, `53/udp`, `/data`, `IPv4`, `resolvers` or `eth0`. */
+  /** The subject's name, such as `443`, `53/udp`, `/data`, `IPv4`, `resolvers` or `eth0`. */
   readonly name: string;
   /** The unit, program or user of a port; empty if the owner is unknown or hidden. */
   readonly owner: string;
@@ -102,7 +102,7 @@ export const expectationsKind: RecordKind<ExpectationList> = {
 export interface RetireRequest {
   /** A hash of the id of the node and the id of the expectation. */
   readonly subject: string;
-  /** Random, so that the node can carry out each request once. */
+  /** A random value that identifies the request, so that the target node carries out each request only once. */
   readonly nonce: string;
 }
 

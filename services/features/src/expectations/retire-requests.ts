@@ -2,7 +2,7 @@
 import { createHash, randomBytes } from 'node:crypto';
 import { type RetireRequest, retireRequestLimits } from './record.js';
 
-/** A node that reports gets a request within seconds. An absent node gets the request when it returns. */
+/** How long a request stays published. A live node gets it within seconds; an absent node gets it when it returns. */
 const lifetimesMs = { alive: 5 * 60_000, absent: 7 * 86_400_000 } as const;
 
 export function retireSubject(node: string, expectationId: string): string {

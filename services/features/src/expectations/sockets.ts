@@ -20,7 +20,7 @@ export interface Listener {
 const udpServicePorts: ReadonlySet<number> = new Set([
   53, 67, 69, 123, 161, 443, 500, 514, 547, 1194, 1812, 4500, 5060,
 ]);
-/** The groups are the local address and port, the receive queue, the user and the inode of a socket without a peer. */
+/** Matches a socket without a peer, and captures its local address, port, receive queue, user and inode. */
 const tcpListener = /: (\w+):(\w{4}) \w+:0000 0A \w+:(\w+) \S+ \w+ +(\d+) +\d+ (\d+)/g;
 const udpListener = /: (\w+):(\w{4}) \w+:0000 07 \w+:(\w+) \S+ \w+ +(\d+) +\d+ (\d+)/g;
 const tcpConnection = /:\w{4} (?!0A)0\w \w{8}:/;
@@ -29,11 +29,11 @@ const loopbackAddress = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 
 /** Returns null if the machine has no table of sockets. */
 export function readListeners(machine: MachineAccess): Listener[] | null {
-  // The kernel lists the listeners first. Reading on through 20,000 connections would take 100 ms.
+  // Stop at the first connection: the kernel lists listeners first, and reading 20,000 connections would take 100 ms.
   const readTcp = (path: string): string | null => machine.read(path, (chunk) => tcpConnection.test(chunk));
   const tcp = readTcp('/proc/net/tcp');
   if (tcp === null) return null;
-  // To find that there is no IPv6 socket, the kernel would visit every IPv4 connection.
+  // Skip /proc/net/tcp6 if no IPv6 socket exists, because the kernel would visit every IPv4 connection to produce it.
   const hasTcp6 = machine.read('/proc/net/sockstat6')?.includes('TCP6: inuse 0\n') !== true;
   const tcp6 = hasTcp6 ? readTcp('/proc/net/tcp6') : '';
   const udp = `${machine.read('/proc/net/udp') ?? ''}${machine.read('/proc/net/udp6') ?? ''}`;

@@ -61,7 +61,7 @@ export class Systemd {
     return new Map(lines.map(([, port = '', type, unit = '']) => [type === 'Stream' ? port : `${port}/udp`, unit]));
   }
 
-  /** Changes whenever a unit starts or stops. Null on a machine without systemd. */
+  /** Returns when a unit last started or stopped, or null on a machine without systemd. */
   changedAtMs(): number | null {
     return this.#machine.modifiedMs(invocationFolder);
   }

@@ -1,6 +1,6 @@
 /**
- * Notices the services that systemd restarts again and again. Such a unit never reaches the state `failed` if its restarts
- * are a few seconds apart. While no unit starts or stops, an update costs one `stat`.
+ * Notices the services that systemd restarts again and again. Such a unit never reaches the state `failed` if its
+ * restarts are a few seconds apart. While no unit starts or stops, an update costs one `stat`.
  */
 import type { Systemd, UnitProperties } from './systemd.js';
 

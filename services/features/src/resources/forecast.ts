@@ -1,6 +1,6 @@
 /**
- * Estimates when a share will reach 100 %. The same test runs over windows from three minutes to half a day:
- *
+ * Estimates when a share (a utilization from 0 to 1) will reach 100 %. The same test runs over windows from three
+ * minutes to half a day:
  * - The share must have grown in every part of the window, so one large file predicts nothing.
  * - The growth must not slow down, so a cache that levels off predicts nothing.
  * - The forecast reaches only twice as far ahead as the window reaches back, so a short burst predicts nothing.
@@ -21,9 +21,9 @@ const partSizes = [8, 6, 4, 3, 2];
 const maxPoints = parts * 8;
 const minWindowMs = 140_000;
 const maxHorizonMs = 12 * hourMs;
-/** Each slope between two parts must be this share of the mean slope. */
+/** Each slope between two neighbouring parts must be at least this fraction of the mean slope. */
 const minSteadiness = 0.5;
-/** The slope at the end of the window must be this share of the slope at its beginning. */
+/** The slope at the end of the window must be at least this fraction of the slope at the window's start. */
 const minMomentum = 0.8;
 /** A fall by this much marks a peak. A peak is remembered a little longer than a week, for weekly backups. */
 const peakDrop = 0.05;
@@ -107,7 +107,8 @@ export class Forecast {
     this.#rise = Math.max(this.#rise, share);
     if (this.#rise - share < peakDrop) return;
     if (this.#rise >= exhaustedShare) {
-      // The rest of this fall marks no peak either.
+      // Keep the high value in `#rise` until the share has fallen far, so that the rest of this fall is not taken for a
+      // peak.
       if (share < exhaustedShare - 4 * peakDrop) this.#rise = share;
       return;
     }

@@ -35,7 +35,10 @@ export class InterfaceErrors {
     }
   }
 
-  /** Such as `on eth1`. A bond repeats the errors of its links, so every interface near the highest count is named. */
+  /**
+   * Returns words such as `on eth1`. A bond repeats its links' errors, so up to three interfaces near the highest count
+   * are named.
+   */
   describe(direction: string): string | undefined {
     const interfaces = [...(this.#seen.get(direction)?.interfaces ?? [])];
     const highest = Math.max(0, ...interfaces.map(([, { recent }]) => recent));

@@ -2,8 +2,8 @@
  * Says how long the resources of a machine will last, and which process is at a limit of its own.
  *
  * The collectors measure shares: of memory, disks, swap and the limits of the kernel. This feature adds the shares of
- * single processes, and keeps one forecast for every share (forecast.ts). While a share grows steadily towards 100 %, the
- * series `starling.time_left` exists, and the default rule `running-out` turns the series into a finding:
+ * single processes, and keeps one forecast for every share (forecast.ts). While a share grows steadily towards 100 %,
+ * the series `starling.time_left` exists, and the default rule `running-out` turns the series into a finding:
  *
  *     shop-1: memory will run out in about 12 minutes; growing: shop.service
  *

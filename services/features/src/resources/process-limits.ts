@@ -1,4 +1,6 @@
-/** Finds the processes that are near their limit of open files, and the workloads that are near their limit of tasks. */
+/**
+ * Finds the processes that are near their limit of open files, and the workloads that are near their limit of tasks.
+ */
 import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { formatCount } from '@starling/contract';
 import type { SystemFiles } from '../consumers/system-files.js';
@@ -18,7 +20,10 @@ type Gauge = () => Usage | null;
 /** All processes are examined this often. In between, only the processes above `notableShare` are measured. */
 const scanIntervalMs = 60_000;
 const notableShare = 0.5;
-/** A lower limit is a sandbox, which is meant to be full: sshd allows its unprivileged child no further file. */
+/**
+ * Limits below this value are ignored, because they are deliberate sandboxes: sshd allows its unprivileged child no new
+ * file.
+ */
 const minLimit = 32;
 /** PostgreSQL keeps a cache of open files that ends ten files below its limit, for example during a `pg_dump`. */
 const fillsLimitByDesign = /^(?:postgres|postmaster)$/;
@@ -46,7 +51,10 @@ export class ProcessLimits {
   readonly #files: SystemFiles;
   readonly #countOpenFiles: (pid: string) => number;
   readonly #showsNames: boolean;
-  /** The processes without open files, which are kernel threads or closed to this user. They are examined once. */
+  /**
+   * The processes that show no open files, because they are kernel threads or hidden from this user. Later scans skip
+   * them.
+   */
   #skipped: ReadonlySet<string> = new Set();
   /** By process id: the count at the last scan, for the processes that were far from their limit. */
   #harmlessCounts: ReadonlyMap<string, number> = new Map();

@@ -7,7 +7,10 @@ import type { Peak } from './stored-peaks.js';
 interface ShareKind {
   /** The subject of "will run out". */
   readonly resource: (attributes: MetricDefinition['attributes']) => string;
-  /** A forecast begins between these shares. Below, growth is ordinary; above, the rule about the share itself reports. */
+  /**
+   * A forecast can begin only between `from` and `until`. Below, growth is normal; above, the utilization rule itself
+   * fires.
+   */
   readonly from: number;
   readonly until: number;
   /** Replaces `from` shortly after a boot. */
@@ -17,7 +20,7 @@ interface ShareKind {
 export const timeLeftMetric = 'starling.time_left';
 const mountpoint = 'system.filesystem.mountpoint';
 
-/** By the name of the metric. */
+/** The utilization metrics that get a forecast, by metric name. */
 const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
   Object.entries<ShareKind>({
     'system.memory.utilization': { resource: () => 'memory', from: 0.6, fromAfterBoot: 0.85, until: 0.95 },
@@ -47,7 +50,9 @@ const minTrackedShare = 0.05;
 const maxShares = 128;
 /** No forecast begins near a lower peak, so a lower peak is not worth a write to the disk. */
 const minStoredPeak = 0.55;
-/** A forecast ends when the growth has not been steady for this long, or for a tenth of the time left if that is longer. */
+/**
+ * A forecast ends when the growth has not been steady for this long, or for a tenth of the time left if that is longer.
+ */
 const minHoldMs = 120_000;
 /** A forecast that has been reported also ends when its share falls this far below its value at the last estimate. */
 const reliefShare = 0.05;
@@ -60,7 +65,7 @@ interface Tracked {
 }
 
 export class TimeLeft {
-  /** By resource. */
+  /** The forecasts by resource name. */
   #tracked: ReadonlyMap<string, Tracked> = new Map();
   /** By resource: the peaks from before the restart of the node that no forecast has taken over yet. */
   readonly #restoredPeaks: Map<string, Peak>;
@@ -78,7 +83,7 @@ export class TimeLeft {
     return [...current, ...this.#restoredPeaks.values()].slice(0, maxShares);
   }
 
-  /** `readings` are all that the machine has. */
+  /** Updates the forecasts. `readings` must be the complete readings of the machine. */
   update(readings: readonly Reading[], nowMs: number): void {
     const tracked = new Map<string, Tracked>();
     const uptimeSeconds = readings.find(({ metric }) => metric.name === 'system.uptime')?.value;
