@@ -1,7 +1,7 @@
 /**
  * Finds services that listen but no longer accept connections, such as a frozen process or a process without free file
- * descriptors. The queue of a busy service is often not empty either, so its length alone proves little. The proof is that
- * the same connection is still waiting half a minute later, and that the service has accepted no other connection.
+ * descriptors. The queue of a busy service is often not empty either, so its length alone proves little. The proof is
+ * that the same connection is still waiting half a minute later, and that the service has accepted no other connection.
  */
 import type { Listener } from './sockets.js';
 

@@ -214,7 +214,8 @@ export class Ledger {
   #noteAbsence(entry: Entry, verdict: AbsenceVerdict, nowMs: number): void {
     const absentMs = nowMs - (this.#absentSinceMs.get(entry) ?? nowMs);
     const isOverdue = absentMs >= (entry.bootId === this.#bootId ? graceMs[entry.kind] : bootGraceMs);
-    // An ambiguous absence that has been reported stays ambiguous, so that a later reboot does not turn it into an alert.
+    // An ambiguous absence that has been reported stays ambiguous, so that a later reboot does not turn it into an
+    // alert.
     const wasAmbiguous = entry.state === 'stopped' && entry.isReported;
     const isAmbiguous = verdict === 'ambiguous' || wasAmbiguous;
     const keptMs = isAmbiguous ? ambiguousMs : verdict === 'stopped' ? stoppedMs : Number.POSITIVE_INFINITY;

@@ -38,7 +38,10 @@ export class MadeUpMachine {
   readonly brokenMounts = new Set<string>();
   readonly units = new Map<string, UnitProperties>();
   readonly ports = new Map<number, Socket & { readonly inode: number }>();
-  /** The text of each condition that fired, and `Resolved: <id>` for each condition that ended. A non-alerting condition begins with `Shown: `. */
+  /**
+   * The text of each condition that fired, and `Resolved: <id>` for each condition that ended. A non-alerting condition
+   * begins with `Shown: `.
+   */
   readonly messages: string[] = [];
   systemState = 'running';
   showsOwners = true;

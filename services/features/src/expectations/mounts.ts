@@ -32,7 +32,9 @@ export class MountObserver implements Observer {
   readonly kind = 'mount';
   readonly #machine: MachineAccess;
   readonly #systemd: Systemd;
-  /** The names of the mounts that this process has seen as ZFS datasets. A dataset lost in a reboot is not among them. */
+  /**
+   * The names of the mounts that this process has seen as ZFS datasets. A dataset lost in a reboot is not among them.
+   */
   #datasets: ReadonlySet<string> = new Set();
   /** The mount options by mount point. Null if /etc/fstab cannot be read. */
   #fstab: ReadonlyMap<string, string> | null = null;

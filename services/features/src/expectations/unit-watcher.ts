@@ -15,11 +15,15 @@ const minCalmMs = 120_000;
 const longRunningMs = 60_000;
 /** A getty restarts after every login. */
 const restartsByDesign = /getty@|^console-getty\./;
-/** A service whose runs are shorter on average counts as crashing, unless an update has seen the service end cleanly. */
+/**
+ * A service whose runs are shorter on average counts as crashing, unless an update has seen the service end cleanly.
+ */
 const minWorkerRunMs = 20_000;
 const maxCleanUnits = 1_024;
 
-/** The result of a loop that may be a worker that ends by design. systemd forgets the result when the next run starts. */
+/**
+ * The result of a loop that may be a worker that ends by design. systemd forgets the result when the next run starts.
+ */
 export const ambiguousResult = 'unknown';
 
 interface Restarts {
