@@ -48,7 +48,8 @@ deliver() { # image
 
 build_failed() {
   fail "The image $1 could not be built for $platforms, so nothing was installed. For a CPU other than that of this computer,
-$builder needs QEMU; for several CPUs, Docker needs buildx: https://docs.docker.com/build/building/multi-platform/"
+$builder needs QEMU; for several CPUs, Docker needs a builder from \"docker buildx create --use\":
+https://docs.docker.com/build/building/multi-platform/"
 }
 build_and_deliver() { # target image
   local options=(--platform "$platforms" --target "$1")
