@@ -1,5 +1,5 @@
 /**
- * `npm test`: installs what is missing, then checks everything that needs no cluster. The last line sums up.
+ * `npm test`: installs what is missing, then runs the type checks and the default projects. The last line sums up.
  * `npm test -- --only unit,property` runs some of the checks and of the projects of vitest.config.ts.
  * `npm test -- --thorough` lets the random tests try four times as many cases.
  */

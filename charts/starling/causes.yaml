@@ -86,15 +86,24 @@ pod-evicted:
 port-closed:
   alert: StarlingPortClosed
   advice: Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.
+port-gone:
+  alert: StarlingPortGone
+  advice: Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.
 port-stalled:
   alert: StarlingPortStalled
   advice: Check whether the service is frozen, overloaded or out of file descriptors. `ss -ltnp` shows the queue.
 unit-restarting:
   alert: StarlingUnitRestarting
   advice: Read `journalctl -u <unit>` to find out why the service ends.
+unit-cycling:
+  alert: StarlingUnitCycling
+  advice: Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.
 mount-missing:
   alert: StarlingMountMissing
   advice: Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.
+mount-gone:
+  alert: StarlingMountGone
+  advice: Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.
 mount-failing:
   alert: StarlingMountFailing
   advice: Read `dmesg`, and check the disk. Then unmount the file system, repair it and mount it again.
@@ -115,7 +124,10 @@ machine-condition:
   advice: "`kubectl describe node <machine>` shows the message of the condition."
 kubelet-disk:
   alert: StarlingKubeletDisk
-  advice: Free space or enlarge the disk. If unused images fill the disk, lower `imageGCHighThresholdPercent` of the kubelet. If your kubelet has other thresholds, change the rule.
+  advice: If unused images fill the disk, nothing needs to be done. Otherwise free space or enlarge the disk.
+kubelet-disk-full:
+  alert: StarlingKubeletDiskFull
+  advice: Free space or enlarge the disk. If your kubelet has other thresholds, change the rule.
 machine-without-node:
   alert: StarlingMachineWithoutNode
   advice: The finding gives the reason. `kubectl describe pod` shows why the Starling pod of the machine does not start.
@@ -197,6 +209,9 @@ swap-thrashing:
 cpu-steal:
   alert: StarlingCpuSteal
   advice: Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.
+cpu-throttled:
+  alert: StarlingCpuThrottled
+  advice: If services are slow, check the CPU credits of the instance or the load of the physical host.
 memory-errors:
   alert: StarlingMemoryErrors
   advice: Find the module with `edac-util` or `ras-mc-ctl --error-count`, and replace the module.

@@ -12,7 +12,7 @@ groups:
       - alert: StarlingFinding
         expr: |-
           max by (node, cause, problem, severity, summary) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|container-crash-loop|container-throttled|pod-evicted|port-closed|port-stalled|unit-restarting|mount-missing|mount-failing|route-missing|dns-failing|link-slowed|machine-not-ready|machine-condition|kubelet-disk|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|policy-invalid|silenced-everywhere"}
+            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|link-slowed|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|policy-invalid|silenced-everywhere"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
               starling:target_node:timestamp{job=~"starling|starling-network"}
@@ -69,7 +69,7 @@ groups:
               label_replace(starling_finding{job=~"starling|starling-network",cause="zone-unreachable"},
                 "zone", "$1", "problem", "zone-unreachable:(.*)")
             or starling:target_node:timestamp{job=~"starling|starling-network"} and on (id) starling_node_state{job=~"starling|starling-network",state="left"} == 1)
-          unless on (job, kubernetes_node)
+          unless on (kubernetes_node)
             label_replace(max by (node) (starling_node_up{job=~"starling|starling-network"}) == 0, "kubernetes_node", "$1", "node", "(.*)")
         for: 2m
         labels:
@@ -546,6 +546,20 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.
+      - alert: StarlingPortGone
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="port-gone"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.
       - alert: StarlingPortStalled
         expr: |-
           max by (node, cause, problem, severity, summary) (
@@ -574,6 +588,20 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Read `journalctl -u <unit>` to find out why the service ends.
+      - alert: StarlingUnitCycling
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-cycling"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.
       - alert: StarlingMountMissing
         expr: |-
           max by (node, cause, problem, severity, summary) (
@@ -588,6 +616,20 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.
+      - alert: StarlingMountGone
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-gone"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.
       - alert: StarlingMountFailing
         expr: |-
           max by (node, cause, problem, severity, summary) (
@@ -685,7 +727,21 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Free space or enlarge the disk. If unused images fill the disk, lower `imageGCHighThresholdPercent` of the kubelet. If your kubelet has other thresholds, change the rule.
+          description: If unused images fill the disk, nothing needs to be done. Otherwise free space or enlarge the disk.
+      - alert: StarlingKubeletDiskFull
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="kubelet-disk-full"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Free space or enlarge the disk. If your kubelet has other thresholds, change the rule.
       - alert: StarlingMachineWithoutNode
         expr: |-
           max by (node, cause, problem, severity, summary) (
@@ -1036,6 +1092,20 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.
+      - alert: StarlingCpuThrottled
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cpu-throttled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If services are slow, check the CPU credits of the instance or the load of the physical host.
       - alert: StarlingMemoryErrors
         expr: |-
           max by (node, cause, problem, severity, summary) (

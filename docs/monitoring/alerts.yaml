@@ -69,7 +69,7 @@ groups:
               label_replace(starling_finding{job=~"starling|starling-network",cause="zone-unreachable"},
                 "zone", "$1", "problem", "zone-unreachable:(.*)")
             or starling:target_node:timestamp{job=~"starling|starling-network"} and on (id) starling_node_state{job=~"starling|starling-network",state="left"} == 1)
-          unless on (job, kubernetes_node)
+          unless on (kubernetes_node)
             label_replace(max by (node) (starling_node_up{job=~"starling|starling-network"}) == 0, "kubernetes_node", "$1", "node", "(.*)")
         for: 2m
         labels:

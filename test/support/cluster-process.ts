@@ -54,7 +54,12 @@ export async function startCluster(options: {
   const given = { nodes, ratio, port, rules, notify, 'sample-interval': sampleInterval };
   const child = spawn(
     process.execPath,
-    [program, 'cluster', ...(options.isDemo === true ? ['--demo'] : []), ...Object.entries(given).map(([name, value]) => `--${name}=${value}`)],
+    [
+      program,
+      'cluster',
+      ...(options.isDemo === true ? ['--demo'] : []),
+      ...Object.entries(given).map(([name, value]) => `--${name}=${value}`),
+    ],
     { env: environment, stdio: ['ignore', 'pipe', 'pipe'] },
   );
   const cancelCleanup = runOnExit(() => child.kill('SIGTERM'));

@@ -27,10 +27,16 @@ it.each([
   '',
 ])('the guard forbids "%s"', (address) => expect(isAllowedAddress(address)).toBe(false));
 
-it.each(['127.0.0.1', '::1', '10.0.0.5', '169.253.255.255', '169.255.0.0', '100.100.100.201', 'fd12::1', '64:ff9b::c000:201'])(
-  'the guard allows %s',
-  (address) => expect(isAllowedAddress(address)).toBe(true),
-);
+it.each([
+  '127.0.0.1',
+  '::1',
+  '10.0.0.5',
+  '169.253.255.255',
+  '169.255.0.0',
+  '100.100.100.201',
+  'fd12::1',
+  '64:ff9b::c000:201',
+])('the guard allows %s', (address) => expect(isAllowedAddress(address)).toBe(true));
 
 it('the hosts file gives every address of a name, and ignores comments and longer names', () => {
   const text = '# 10.0.0.9 db\n10.0.0.1\tDB db.example # web\n  fd12::1 db\n10.0.0.2 db-2\nbroken db\n';

@@ -2,7 +2,6 @@
  * Turns verdicts into findings. A check that is down and a check that is unknown share the id `check:<name>`. The
  * unknown state is non-alerting, so a sender does not announce "resolved" just because votes are missing.
  */
-import { isIP } from 'node:net';
 import { formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { ServiceCheck } from './definition.js';
@@ -170,7 +169,7 @@ function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): Node
     return name !== '' && (name === host || host.startsWith(`${name}.`) || name.startsWith(`${host}.`));
   };
   // Any member can claim a check in its record, so a claim counts only where no name identifies the machine.
-  const takesClaims = check.machine === null && isIP(host) !== 0;
+  const takesClaims = check.machine === null && isIpAddress(host);
   const isHost = ({ id, name, labels }: NodeStatus): boolean =>
     isNamed(name) ||
     isNamed(labels['machine']) ||
@@ -205,4 +204,9 @@ function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: Find
   const hasJustReturned = machine.state === 'alive' && nowMs - stateSinceMs < toleranceMs;
   // Votes state their start in whole seconds.
   return hasJustReturned && firstFailureMs + 1_000 < stateSinceMs ? `its machine ${name} has just returned` : null;
+}
+
+/** The host comes from a parsed URL, so it is an IPv6 address if it has a colon. */
+function isIpAddress(host: string): boolean {
+  return host.includes(':') || /^\d+\.\d+\.\d+\.\d+$/.test(host);
 }

@@ -1,4 +1,4 @@
-/** The record of what a machine is expected to have, and the record of requests to retire an expectation. */
+/** The record of what a machine is expected to have, and the record of retire requests (PROTOCOL 4.23). */
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 

@@ -88,7 +88,7 @@ it.each([
 it('two heartbeat addresses are never joined into one address', () => {
   const table = { heartbeat: setting('HEARTBEAT', null, readHeartbeatAddress, '') };
   const args = ['--heartbeat', 'https://a.example/1', '--heartbeat', 'https://b.example/2'];
-  expect(readTable(table, {}, args).values.heartbeat?.url().href).toBe('https://b.example/2');
+  expect(readTable(table, {}, args, /^$/).values.heartbeat?.url().href).toBe('https://b.example/2');
   expect(describeIgnoredSettings(table, {}, args)).toEqual([expect.stringContaining('The last one counts')]);
   expect(readHeartbeatAddress('https://a.example/1,https://b.example/2').ok).toBe(false);
 });

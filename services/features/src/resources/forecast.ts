@@ -7,7 +7,7 @@
  * - The share must exceed the peaks from which it has fallen by itself, so a sawtooth predicts nothing.
  */
 
-export interface Point {
+export interface TimedShare {
   readonly atMs: number;
   readonly share: number;
 }
@@ -35,9 +35,9 @@ const exhaustedShare = 0.95;
 const maxPauseMs = 150_000;
 
 class Resolution {
-  readonly points: Point[] = [];
+  readonly points: TimedShare[] = [];
   readonly #stepMs: number;
-  #open: Point[] = [];
+  #open: TimedShare[] = [];
   #closedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(stepMs: number) {
@@ -45,7 +45,7 @@ class Resolution {
   }
 
   /** Returns the mean of the open points if the given point completes a step. */
-  add(point: Point): Point | null {
+  add(point: TimedShare): TimedShare | null {
     this.#open.push(point);
     if (point.atMs - this.#closedAtMs < this.#stepMs) return null;
     const mean = meanOf(this.#open);
@@ -58,18 +58,18 @@ class Resolution {
 
 export class Forecast {
   #resolutions: readonly Resolution[] = [];
-  #newest: Point | null = null;
+  #newest: TimedShare | null = null;
   /** The highest share since the last fall. */
   #rise = 0;
-  #peak: Point | null;
+  #peak: TimedShare | null;
 
   /** `peak` is the peak that the node remembered before its restart. */
-  constructor(peak: Point | null = null) {
+  constructor(peak: TimedShare | null = null) {
     this.#peak = peak;
   }
 
   /** Returns the remembered peak. With `isRiseOver`, the present rise counts as a peak too. */
-  peak(isRiseOver: boolean): Point | null {
+  peak(isRiseOver: boolean): TimedShare | null {
     const isNewPeak = isRiseOver && this.#rise < exhaustedShare && this.#rise > (this.#peak?.share ?? 0);
     return isNewPeak && this.#newest !== null ? { atMs: this.#newest.atMs, share: this.#rise } : this.#peak;
   }
@@ -78,7 +78,7 @@ export class Forecast {
     if (this.#newest === null || atMs - this.#newest.atMs > maxPauseMs)
       this.#resolutions = stepsMs.map((stepMs) => new Resolution(stepMs));
     this.#newest = { atMs, share };
-    let point: Point | null = this.#newest;
+    let point: TimedShare | null = this.#newest;
     for (const resolution of this.#resolutions) point &&= resolution.add(point);
     this.#notePeak(share, atMs);
   }
@@ -118,24 +118,25 @@ export class Forecast {
 }
 
 /** Returns the growth per millisecond, or null unless the growth is steady and still goes on. */
-function steadySlope(window: readonly Point[], partSize: number, newest: Point): number | null {
+function steadySlope(window: readonly TimedShare[], partSize: number, newest: TimedShare): number | null {
   const means = Array.from({ length: parts }, (_, part) =>
     meanOf(window.slice(part * partSize, (part + 1) * partSize)),
   );
   const slopeOf = (from: number, to: number): number => {
-    const first = means[from] as Point;
-    const last = means[to] as Point;
+    const first = means[from] as TimedShare;
+    const last = means[to] as TimedShare;
     return (last.share - first.share) / (last.atMs - first.atMs);
   };
   const slope = slopeOf(0, parts - 1);
-  const lastMean = means[parts - 1] as Point;
+  const lastMean = means[parts - 1] as TimedShare;
   const isSteady = slope > 0 && means.slice(1).every((_, part) => slopeOf(part, part + 1) >= minSteadiness * slope);
   const hasMomentum = slopeOf(parts - 3, parts - 1) >= minMomentum * slopeOf(0, 2);
   const isGoingOn = newest.share - lastMean.share >= minSteadiness * slope * (newest.atMs - lastMean.atMs);
   return isSteady && hasMomentum && isGoingOn ? slope : null;
 }
 
-function meanOf(points: readonly Point[]): Point {
-  const mean = (field: keyof Point): number => points.reduce((sum, point) => sum + point[field], 0) / points.length;
+function meanOf(points: readonly TimedShare[]): TimedShare {
+  const mean = (field: keyof TimedShare): number =>
+    points.reduce((sum, point) => sum + point[field], 0) / points.length;
   return { atMs: mean('atMs'), share: mean('share') };
 }
