@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Finding, type NodesResponse, paths } from '@starling/contract';
+import { type Finding, type FindingsResponse, type NodesResponse, paths } from '@starling/contract';
 import { it, onTestFinished } from 'vitest';
 import { writeLeaf } from '../../integration/node-process.js';
 import type { ReceivedNotification } from '../../integration/notification-server.js';
@@ -14,6 +14,7 @@ import { noRules } from '../../support/cluster-process.js';
 import { eventually } from '../../support/eventually.js';
 import { Host } from './host.js';
 import { canMakeNamespaces, Namespace, nextEvent } from './namespace.js';
+import { expectInPast } from './past.js';
 
 export interface FleetOptions {
   /** The first half are in `zone-a`, the others in `zone-b`. Hosts 1 and 2 are the seeds. */
@@ -52,6 +53,8 @@ export class Fleet {
   /** The gateway, as the test reaches it. */
   url = '';
   readonly #options: FleetOptions;
+  /** The findings that the test has waited for, as the node that saw them gave them. */
+  readonly #moments: { readonly host: Host; readonly moment: FindingsResponse }[] = [];
   readonly #folder = mkdtempSync(join(tmpdir(), 'starling-fleet-'));
 
   private constructor(options: FleetOptions, hub: Namespace, authority: TestAuthority) {
@@ -61,7 +64,13 @@ export class Fleet {
   /** Resolves when all hosts report. The fleet ends with the test. */
   static async start(options: FleetOptions): Promise<Fleet> {
     const fleet = new Fleet(options, await Namespace.open(), await createTestAuthority());
-    onTestFinished(() => fleet.#close());
+    onTestFinished(async ({ task }) => {
+      try {
+        if (task.result?.state !== 'fail') await fleet.#expectPastAfterRestart();
+      } finally {
+        await fleet.#close();
+      }
+    }, 2 * deadlineMs);
     writeFileSync(fleet.#path('ca.crt'), fleet.authority.root);
     writeFileSync(fleet.#path('rules.json'), JSON.stringify({ ...JSON.parse(noRules), ...options.rules }));
     // Without an address of its own, a bridge changes it when a port goes down.
@@ -136,10 +145,15 @@ export class Fleet {
 
   /** Waits until there are exactly these findings, by their sentences in alphabetical order. So nobody else is blamed. */
   async untilFindings(sentences: readonly (string | RegExp)[], from?: Host): Promise<Finding[]> {
-    const { findings = [] } = await this.#untilView(`the findings are [${sentences.join('; ')}]`, from, (view) => {
-      const found = (view.findings ?? []).map(({ sentence }) => sentence).sort();
-      return found.length === sentences.length && found.every((sentence, i) => matches(sentence, sentences[i]));
-    });
+    const { asOf, findings = [] } = await this.#untilView(
+      `the findings are [${sentences.join('; ')}]`,
+      from,
+      (view) => {
+        const found = (view.findings ?? []).map(({ sentence }) => sentence).sort();
+        return found.length === sentences.length && found.every((sentence, i) => matches(sentence, sentences[i]));
+      },
+    );
+    await this.#expectPastOf(this.hosts.find(({ name }) => name === asOf.name));
     return findings;
   }
 
@@ -165,6 +179,26 @@ export class Fleet {
   async finalTexts(windowMs = repeatWindowMs): Promise<string[]> {
     await sleep(windowMs);
     return this.messages.map(({ text }) => text);
+  }
+
+  /** The present findings of a host must also be in its past. */
+  async #expectPastOf(host: Host | undefined): Promise<void> {
+    const moment = host && (await this.get<FindingsResponse>(paths.findings, host));
+    if (!host || !moment) return;
+    this.#moments.push({ host, moment });
+    await expectInPast(moment, (path) => this.get(path, host));
+  }
+
+  /** Each host that has seen findings, and still answers with the same identity, must remember them after a restart. */
+  async #expectPastAfterRestart(): Promise<void> {
+    for (const host of new Set(this.#moments.map((seen) => seen.host))) {
+      const id = (await this.view(host))?.asOf.node;
+      const moments = this.#moments.filter(({ moment }) => moment.asOf.node === id);
+      if (moments.length === 0) continue;
+      await host.stop();
+      await host.start();
+      for (const { moment } of moments) await expectInPast(moment, (path) => this.get(path, host));
+    }
   }
 
   #untilView(what: string, from: Host | undefined, isWanted: (view: NodesResponse) => boolean): Promise<NodesResponse> {
