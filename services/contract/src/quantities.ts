@@ -85,7 +85,9 @@ export function formatMetric(value: number | null | undefined, unit: string, nam
   const printed = printedUnit(unit, name);
   // The kernel updates these totals in steps, so a rate over a second can exceed the time that passed.
   if (unit === 's/s' && name.startsWith('starling.pressure.')) return formatMetric(Math.min(1, value), '1', name);
-  if (isPercentage(name, unit)) return { number: threeDigits(value * 100), unit: printed };
+  // Shares travel rounded to a thousandth, so `0.100 %` would suggest a precision that they do not have.
+  if (isPercentage(name, unit))
+    return { number: threeDigits(value * 100).replace(/^(0\.\d+?)0+$/, '$1'), unit: printed };
   if (unit === 's') return seconds(value);
   if (unit === 'ms') return seconds(value / 1_000);
   if (printed === '%' || printed === '°C') return { number: threeDigits(value), unit: printed };

@@ -105,8 +105,23 @@ export function legendOf(content: PlotContent, cursorMs: number | null): LegendE
     if (value === null || !isOld) return entry;
     return { ...entry, value: isAge ? value + (period.toMs - atMs) / 1_000 : value, oldAtMs: atMs };
   });
-  const limit = { label: 'limit', colour: '--suspect', style: 'dashed', oldAtMs: null } as const;
-  return [...ofLines, ...thresholds.map((value) => ({ ...limit, value }))];
+  const limits = [...new Set(thresholds)].sort((a, b) => a - b);
+  const ofLimits = limits.map((value, index): LegendEntry => {
+    const label = index === 0 ? 'limit' : 'higher limit';
+    return { label, colour: '--suspect', style: 'dashed', value, oldAtMs: null };
+  });
+  return [...ofLines, ...ofLimits];
+}
+
+/** A file system below this share counts as empty. */
+const emptyShare = 0.005;
+
+/** Returns true for the chart of a file system that was empty and had no problem all the time, such as /dev/shm. */
+export function isEmptyFileSystem({ chart, lines, bands, thresholds }: PlotContent): boolean {
+  const values = lines.flatMap((line) => (line.isComparison ? [] : line.values)).filter((value) => value !== null);
+  const hasProblem = thresholds.length > 0 || bands.some(({ label }) => label === '');
+  const isFileSystem = chart.name === 'system.filesystem.utilization';
+  return isFileSystem && !hasProblem && values.length > 0 && values.every((value) => value < emptyShare);
 }
 
 function bandsOf(chart: Chart, { period, findings, incidents }: ChartFacts): PlotBand[] {

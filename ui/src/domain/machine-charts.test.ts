@@ -1,7 +1,9 @@
 import type { Finding, MetricInfo } from '@starling/contract';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../test/support/findings.js';
-import { chartsOf, explains } from './machine-charts.js';
+import { isEmptyFileSystem, legendOf, type PlotContent } from './chart-content.js';
+import { formatQuantity } from './format.js';
+import { type Chart, chartsOf, explains } from './machine-charts.js';
 import { capacityOf, factsOf } from './machine-facts.js';
 import { idOf, metricOf, nodeOf } from './sample-network.fixture.js';
 import { vitalsOf } from './vitals.js';
@@ -76,4 +78,48 @@ it('takes the fullest disk and the traffic of both directions as the vital value
   ]);
   expect(vitalsOf(known, all)).toEqual({ cpu: null, memory: null, disk: 0.9, mountpoint: '/srv', network: 15 });
   expect(vitalsOf(known)).toMatchObject({ disk: 0.3, network: null });
+});
+
+it('draws the modes of the CPU without idle time, swap beside memory, and the limits of the kernel', () => {
+  const entry = (name: string, attributes: Record<string, string> = {}) =>
+    [`${name}${JSON.stringify(attributes)}`, metricOf(name, { attributes })] as const;
+  const definitions = new Map([
+    ...['user', 'idle', 'steal'].map((mode) => entry('system.cpu.time', { 'cpu.mode': mode })),
+    entry('system.memory.utilization'),
+    entry('system.paging.utilization'),
+    entry('starling.kernel.limit.utilization', { limit: 'conntrack' }),
+  ]);
+  const charts = chartsOf(definitions, []).filter(({ lines }) => lines.length > 0);
+  expect(charts.map(({ title, lines }) => [title, ...lines.map(({ label }) => label)])).toEqual([
+    ['Memory', 'used', 'swap'],
+    ['CPU by mode', 'user', 'steal'],
+    ['Limits of the kernel', 'conntrack'],
+  ]);
+});
+
+describe('the chart of a file system', () => {
+  const contentWith = (values: number[], thresholds: number[] = []): PlotContent => ({
+    chart: drawn().find(({ title }) => title === 'Disk /srv') as Chart,
+    period: { fromMs: 0, toMs: 2 },
+    timesMs: [0, 1],
+    lines: [{ label: 'used', colour: '', isComparison: false, values }],
+    bands: [],
+    thresholds,
+    ticks: [],
+    isAge: false,
+  });
+
+  it('is left out only if the file system was empty all the time and has no finding', () => {
+    const contents = [contentWith([0, 0.001]), contentWith([0.4, 0]), contentWith([0, 0], [0]), contentWith([])];
+    expect(contents.map(isEmptyFileSystem)).toEqual([true, false, false, false]);
+  });
+
+  it('names each limit once, and gives no two limits the same label', () => {
+    const legend = legendOf(contentWith([0.001, 0.001], [1, 0.9, 0.9]), null);
+    expect(legend.map(({ label, value }) => `${label} ${formatQuantity(value, '1', 'utilization')}`)).toEqual([
+      'used 0.1 %',
+      'limit 90.0 %',
+      'higher limit 100 %',
+    ]);
+  });
 });

@@ -43,8 +43,8 @@ const beforeDisks: readonly ChartPlan[] = [
   { title: 'CPU', lines: { 'system.cpu.utilization': 'busy' }, causes: ['cpu-busy'], collector: 'cpu' },
   {
     title: 'Memory',
-    lines: { 'system.memory.utilization': 'used' },
-    causes: ['memory-used', 'out-of-memory'],
+    lines: { 'system.memory.utilization': 'used', 'system.paging.utilization': 'swap' },
+    causes: ['memory-used', 'out-of-memory', 'swap-full'],
     collector: 'memory',
   },
 ];
@@ -74,7 +74,15 @@ const afterDisks: readonly ChartPlan[] = [
     causes: ['network-delay'],
     minTop: 0.002,
   },
-  { title: 'Load', lines: { 'system.cpu.load_average.1m': '1 minute' }, isOptional: true, minTop: 1 },
+  {
+    title: 'CPU by mode',
+    lines: { 'system.cpu.time': '' },
+    causes: ['cpu-steal', 'cpu-throttled'],
+    isOptional: true,
+    minTop: 0.1,
+  },
+  { title: 'Load over a minute', lines: { 'system.cpu.load_average.1m': 'tasks' }, isOptional: true, minTop: 1 },
+  { title: 'Limits of the kernel', lines: { 'starling.kernel.limit.utilization': '' }, isOptional: true },
   { title: 'Temperature', lines: { 'hw.temperature': '' }, causes: ['temperature'], isOptional: true, minTop: 100 },
 ];
 
@@ -123,7 +131,9 @@ export function metricOf({ evidence }: Finding): string {
 }
 
 function chartOf({ title, lines, causes = [], collector, minTop }: ChartPlan, metrics: readonly Metric[]): Chart {
-  const members = Object.keys(lines).flatMap((name) => metrics.filter(([, info]) => info.name === name));
+  // Idle time would dwarf the modes that explain something.
+  const drawable = metrics.filter(([, { attributes }]) => attributes['cpu.mode'] !== 'idle');
+  const members = Object.keys(lines).flatMap((name) => drawable.filter(([, info]) => info.name === name));
   const [first] = members;
   const { name, unit } = first === undefined ? { name: '', unit: '' } : shownMetric(...first);
   return {

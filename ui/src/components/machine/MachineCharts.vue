@@ -3,7 +3,7 @@
 import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { type Finding, printable } from '@starling/contract';
 import { formatSince, formatTimeOfDay } from '../../domain/format.js';
-import { contentOf, firstKnownMs, type PlotContent } from '../../domain/chart-content.js';
+import { contentOf, firstKnownMs, isEmptyFileSystem, type PlotContent } from '../../domain/chart-content.js';
 import { type Chart, chartsOf, explains, metricOf } from '../../domain/machine-charts.js';
 import { capacityOf } from '../../domain/machine-facts.js';
 import type { KnownNode } from '../../domain/network-view.js';
@@ -86,9 +86,9 @@ watch(
     const { findings, incidents } = props;
     contents.value = charts.value.flatMap((chart) => {
       const median = medians.answer.value?.get(comparedLine(chart) ?? '');
-      return answer === null
-        ? []
-        : contentOf(chart, { ...answer, median, findings, incidents, changes: changes.answer.value ?? [] });
+      if (answer === null) return [];
+      const content = contentOf(chart, { ...answer, median, findings, incidents, changes: changes.answer.value ?? [] });
+      return isEmptyFileSystem(content) ? [] : content;
     });
   },
   { immediate: true },
