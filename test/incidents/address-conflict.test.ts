@@ -20,25 +20,28 @@ incident(
       echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_notify
       ip link set eth0 up
       ip link set eth0 address "$(ip -brief link show eth0 | awk '{ print $3 }')"`);
-    const untilState = (wanted: string, owner: Namespace) => {
-      const hasState = async () => {
-        await announce(owner);
-        return (await fleet.view())?.nodes.some(({ name, state }) => name === host.name && state === wanted);
-      };
-      return eventually(`${host.name} is ${wanted}`, hasState, 60_000, 500);
-    };
-    const takeAddress = async () => {
-      await untilState('failed', intruder);
+    const whileOwnedBy = (owner: Namespace, what: string, holds: () => Promise<boolean | undefined>) =>
+      eventually(what, () => announce(owner).then(holds), 60_000, 500);
+    const takeAddress = async (count: number) => {
+      // Host 3 stays without peers for longer than an ordinary reconnection takes.
+      await whileOwnedBy(intruder, `${host.name} has been missing for a while`, async () =>
+        (await fleet.view())?.nodes.some(
+          ({ name, state, ageSeconds }) => name === host.name && state === 'failed' && ageSeconds > 15,
+        ),
+      );
       await intruder.run('ip link set eth0 down');
-      await untilState('alive', host.namespace);
+      await whileOwnedBy(host.namespace, `${host.name} has counted outage ${count}`, async () => {
+        const record = await fleet.get<{ value: { count: number } | null }>(`/v1/nodes/${host.name}/records/outages`);
+        return record?.value?.count === count;
+      });
     };
     const flapping = /^host-3: its connection is flapping/;
 
-    await takeAddress();
-    await takeAddress();
+    await takeAddress(1);
+    await takeAddress(2);
     await fleet.untilMessage(flapping);
     const told = await fleet.finalTexts();
-    await takeAddress();
+    await takeAddress(3);
     await fleet.untilFindings([flapping]);
     expect(await fleet.finalTexts()).toEqual(told);
     expect(told.filter((text) => /flapping/.test(text))).toHaveLength(1);

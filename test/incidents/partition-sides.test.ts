@@ -10,18 +10,19 @@ incident(
   async () => {
     // The hosts also see the disks of the real machine, which may be nearly full.
     const rules = { 'filesystem-full': { above: 0.99, critical: 0.995 } };
-    const fleet = await Fleet.start({ hosts: 6, senders: [], rules });
+    // The two survivors must be peers. Otherwise each may be left alone, and a node without peers considers nobody failed.
+    const settings = { STARLING_CONNECTION_RATIO: '1' };
+    const fleet = await Fleet.start({ hosts: 6, senders: [], rules, settings });
     const fallback = async () => (await fleet.get<GatewayStatus>(paths.gateway))?.fallback;
 
-    await dropBetween(zoneOf(fleet, 'zone-a'), zoneOf(fleet, 'zone-b'), packets.all);
-    await fleet.untilFindings([/^zone-b is cut off or down/]);
-    // The two survivors must be peers. Otherwise each may be left alone, and a node without peers considers nobody failed.
     const findPeer = async () => {
       const { peers = [] } = (await fleet.get<PeersResponse>(paths.peers, fleet.host(4))) ?? {};
       return [5, 6].find((number) => peers.some(({ name }) => name === `host-${number}`));
     };
-    const full = await eventually('host-4 has a peer in its zone', findPeer, 30_000);
+    const full = await eventually('host-4 has a peer in its zone', findPeer, 90_000);
     const dead = full === 5 ? 6 : 5;
+    await dropBetween(zoneOf(fleet, 'zone-a'), zoneOf(fleet, 'zone-b'), packets.all);
+    await fleet.untilFindings([/^zone-b is cut off or down/]);
     await fleet.host(dead).powerOff();
     await fleet.host(full).fillDisk();
     const expected = [
