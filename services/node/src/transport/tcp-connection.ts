@@ -159,7 +159,8 @@ export class TcpConnection extends BaseConnection<TcpConnectionOptions> {
 
 /** Why a socket failed, for people. */
 export function describeSocketError({ code = 'unknown' }: NodeJS.ErrnoException): string {
-  if (code === 'ECONNRESET' || code === 'EPIPE') return closedWithoutReason;
+  // This node ends a socket when the other side has ended it, so a write just after that fails with the third code.
+  if (code === 'ECONNRESET' || code === 'EPIPE' || code === 'ERR_STREAM_WRITE_AFTER_END') return closedWithoutReason;
   if (/^ERR_SSL_.*_ALERT_/.test(code)) return `closed by the other side: ${code}`;
   if (code.startsWith('ERR_SSL_')) return `the TLS handshake failed: ${code}`;
   return `${unanswered} (${code})`;
