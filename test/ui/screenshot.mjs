@@ -2,7 +2,7 @@
  * Takes the screenshot in the README, docs/screenshot.png, of real nodes:
  *
  *     npm start -- --nodes 8 &
- *     npx starling kill node-7
+ *     npx starling kill node-7 && npx starling kill shop
  *     node test/ui/screenshot.mjs [url] [light | dark]
  */
 import { join } from 'node:path';

@@ -92,7 +92,7 @@ it('draws the modes of the CPU without idle time, swap beside memory, and the li
   const charts = chartsOf(definitions, []).filter(({ lines }) => lines.length > 0);
   expect(charts.map(({ title, lines }) => [title, ...lines.map(({ label }) => label)])).toEqual([
     ['Memory', 'used', 'swap'],
-    ['CPU by mode', 'user', 'steal'],
+    ['CPU by mode, in % of one CPU', 'user', 'steal'],
     ['Limits of the kernel', 'conntrack'],
   ]);
 });

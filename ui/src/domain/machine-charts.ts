@@ -75,7 +75,7 @@ const afterDisks: readonly ChartPlan[] = [
     minTop: 0.002,
   },
   {
-    title: 'CPU by mode',
+    title: 'CPU by mode, in % of one CPU',
     lines: { 'system.cpu.time': '' },
     causes: ['cpu-steal', 'cpu-throttled'],
     isOptional: true,
@@ -135,7 +135,9 @@ function chartOf({ title, lines, causes = [], collector, minTop }: ChartPlan, me
   const drawable = metrics.filter(([, { attributes }]) => attributes['cpu.mode'] !== 'idle');
   const members = Object.keys(lines).flatMap((name) => drawable.filter(([, info]) => info.name === name));
   const [first] = members;
-  const { name, unit } = first === undefined ? { name: '', unit: '' } : shownMetric(...first);
+  const { name: metricName, unit } = first === undefined ? { name: '', unit: '' } : shownMetric(...first);
+  // With its name, CPU time would get the unit "% of a CPU", for which the axis has no room.
+  const name = metricName === 'system.cpu.time' ? '' : metricName;
   return {
     ...{ key: `${title} ${first?.[0] ?? ''}`, title, name, unit, causes, minTop: minTop ?? 0 },
     ...(collector !== undefined && { collector }),
