@@ -1,7 +1,7 @@
 import { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { expect, it, vi } from 'vitest';
-import { TcpConnection } from './tcp-connection.js';
+import { describeSocketError, TcpConnection } from './tcp-connection.js';
 import { FrameReader, frameTypes } from './tcp-frames.js';
 import { transportLimits } from './transport-limits.js';
 
@@ -77,4 +77,8 @@ it('writes neither pings nor pongs to a peer that does not read, but expects an 
   setWaiting(0);
   connection.onPing();
   expect(written()).toEqual(['pong']);
+});
+
+it.each(['ECONNRESET', 'EPIPE', 'ERR_STREAM_WRITE_AFTER_END'])('%s means that the other side has closed', (code) => {
+  expect(describeSocketError(Object.assign(new Error(code), { code }))).toBe('closed by the other side');
 });
