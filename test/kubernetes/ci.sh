@@ -38,6 +38,9 @@ run_tests() { # arguments of vitest; adds the results to the sums
 # This file stops DNS, cert-manager and the API server for the whole cluster, so it runs alone.
 alone=test/kubernetes/health.test.ts
 STARLING_TEST_ALONE=true run_tests "$alone"
-run_tests --maxWorkers 3 --exclude "$alone"
+# This file bounds the delay of records, which the pods of other files would lengthen on a machine with two cores.
+timed=test/kubernetes/disturbances.test.ts
+run_tests "$timed"
+run_tests --maxWorkers 3 --exclude "$alone" --exclude "$timed"
 
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
