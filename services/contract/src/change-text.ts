@@ -4,7 +4,7 @@ import type { Finding } from './types.js';
 
 /**
  * Returns clauses such as `4 min before: postgresql-16 was upgraded`, for findings of one cause that are shown together.
- * The changes are those of the first finding that has any. A clause names its machine unless all findings are about it.
+ * Describes the changes of the first finding that has any. A clause names its machine unless all findings are about it.
  */
 export function describeChangesBefore(findings: readonly Finding[]): string[] {
   const finding = findings.find(({ changes }) => changes !== undefined) ?? findings[0];

@@ -91,7 +91,7 @@ export interface FindingsReader {
   current(): readonly Finding[];
   /** The conditions that absent nodes had last. They are not among the current findings. */
   lastKnown(): readonly Finding[];
-  /** The incidents that this node has seen, including those of the current findings. */
+  /** The incidents that this node has seen, including the incidents that are still open. */
   incidents(): readonly LoggedIncident[];
 }
 

@@ -11,7 +11,7 @@ import { findProgram } from '../../support/installed.mjs';
 import type { Namespace } from './namespace.js';
 
 export interface Nginx {
-  /** Its only process, so a signal kills or stops the whole server. */
+  /** The server's only process, so a signal kills or stops the whole server. */
   readonly process: ChildProcess;
   /** From now on, nginx answers with status 503. */
   readonly startMaintenance: () => void;

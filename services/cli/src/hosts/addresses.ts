@@ -17,7 +17,7 @@ export function ownAddresses(): string[] {
 }
 
 /**
- * The port is that of the seed with the name of this host, or else the port that all seeds have. A host with IPv6 listens on
+ * Uses the port of the seed named like this host, or else the port that all seeds share. A host with IPv6 listens on
  * `[::]`, which serves both families, since the names of the seeds may have addresses of either family.
  */
 export function listenAddressOf(

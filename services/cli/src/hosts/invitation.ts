@@ -32,7 +32,7 @@ export interface Invitation extends NetworkSettings {
   readonly name: string;
   /** As in `STARLING_LABELS`. */
   readonly labels: string;
-  /** As in `STARLING_NOTIFY`; absent if the host keeps what it has. */
+  /** As in `STARLING_NOTIFY`; absent if the host keeps its present receivers. */
   readonly notify?: string;
   /** PEM; the root of the operator comes first. */
   readonly roots: string;

@@ -35,7 +35,7 @@ export interface InvitationOrder {
   readonly name: string;
   readonly labels: string;
   readonly days: number;
-  /** The receivers of notifications; empty to remove those of the host, and undefined to leave the host as it is. */
+  /** The receivers of notifications; an empty text removes the host's receivers, and undefined keeps them. */
   readonly notify?: string | undefined;
   /** SubjectPublicKeyInfo, DER. */
   readonly nodeKey: Uint8Array;

@@ -70,7 +70,7 @@ export class MachineJournal {
       if (this.#changes.some(isPartOfRoutine)) this.#changes = this.#changes.filter((other) => !isPartOfRoutine(other));
       return;
     }
-    // A run of the package manager is reported again while it goes on, with the same start.
+    // A run of the package manager is reported again until it ends, with the same start time.
     const kept = this.#changes.filter(
       (other) => !(isPackageRun(other) && isPackageRun(change) && other.atMs === change.atMs),
     );

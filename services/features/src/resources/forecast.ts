@@ -117,7 +117,7 @@ export class Forecast {
   }
 }
 
-/** Returns the growth per millisecond, or null unless the growth is steady and still goes on. */
+/** Returns the growth per millisecond, or null unless the growth is steady and continues. */
 function steadySlope(window: readonly TimedShare[], partSize: number, newest: TimedShare): number | null {
   const means = Array.from({ length: parts }, (_, part) =>
     meanOf(window.slice(part * partSize, (part + 1) * partSize)),

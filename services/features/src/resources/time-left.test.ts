@@ -55,7 +55,7 @@ describe.each([10, 15])('with a reading every %i s', (step) => {
     expect(others).toEqual([]);
   });
 
-  it('a database that fills its memory after a boot predicts nothing, unless the growth goes on', () => {
+  it('a database that fills its memory after a boot predicts nothing, unless the growth continues', () => {
     const growth = (minute: number) => 0.1 + 0.07 * minute;
     expect(messagesOf(memory, 40, (minute) => Math.min(0.82, growth(minute)), step, 30)).toEqual([]);
     expect(messagesOf(memory, 12, growth, step, 30)).toHaveLength(1);

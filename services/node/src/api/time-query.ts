@@ -9,7 +9,7 @@ export const dayMs = 24 * hourMs;
 const usualStepsMs = [1, 5, 10, 30, 60, 300, 600, 1_800, 3_600, 7_200].map((seconds) => seconds * 1_000);
 /** Up to this number per series, if the client names no step. */
 const usualSteps = 300;
-/** Beyond the last day, these steps are chosen: those of the month and of the year, and coarser ones for many series. */
+/** Beyond the last day, a query uses the month's step, the year's step, or a coarser step for many series. */
 const longStepsMs = [2 * hourMs, dayMs, 7 * dayMs, 30 * dayMs];
 const usualLongSteps = 400;
 const maxHistoryAgeMs = 366 * dayMs;

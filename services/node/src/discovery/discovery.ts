@@ -1,6 +1,6 @@
 /**
  * Resolves the seeds into addresses. Every call asks DNS again, because its answers change. While DNS fails, a seed stands
- * for its last good addresses and for those of the most recent peers, which are newer after a rollout (PROTOCOL 6.2).
+ * for its last good addresses and for the addresses of the most recent peers, which are newer after a rollout (PROTOCOL 6.2).
  */
 import { lookup as lookupAddresses, Resolver } from 'node:dns/promises';
 import { type Address, limits } from '@starling/gossip';
@@ -89,7 +89,7 @@ export function openDiscovery(seeds: readonly Seed[], options: DiscoveryOptions)
     },
     onPeerUp(address) {
       if (seeds.every(({ type }) => type === 'address')) return;
-      // The port is that of the seed, because a peer that dials over TCP has a random source port.
+      // Use the seed's port, because a peer that dials over TCP has a random source port.
       const host = address.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
       const hosts = new Set([host, ...memory.recall(recentPeers)]);
       memory.remember(recentPeers, [...hosts].slice(0, limits.maxLearnedAddresses));

@@ -24,7 +24,7 @@ export interface MachineFiles {
 
 /** For a node in a pod. */
 export interface MountAccess {
-  /** Mount points of remote file systems whose space is measured like that of local ones. */
+  /** Mount points of remote file systems whose space is measured as if they were local. */
   readonly measuredRemotes?: readonly string[];
   /** By default this process asks. */
   readonly ask?: AskMounts | undefined;
