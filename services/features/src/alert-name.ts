@@ -1,4 +1,4 @@
-/** These causes have had an alert of their own in the chart since its first release. */
+/** Prometheus alert names that the Helm chart has already released for some kinds of findings. They must not change. */
 const releasedNames: ReadonlyMap<string, string> = new Map([
   ['missing', 'StarlingMachineMissing'],
   ['filesystem-full', 'StarlingFileSystemFull'],

@@ -1,4 +1,4 @@
-/** The causes of all features, one line for each file that declares some. */
+/** Re-exports every feature's list of causes (the kinds of findings that the feature can report). */
 export { clusterHealthCauses } from './cluster-health/causes.js';
 export { conditionCauses } from './conditions/causes.js';
 export { machineRuleCauses } from './conditions/machine-rules.js';

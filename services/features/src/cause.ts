@@ -1,7 +1,7 @@
 /** What a feature declares about each kind of finding that it reports. docs/extending.md has an example. */
 import type { Rule } from './conditions/rules.js';
 
-/** A predicate for one subject, and its plural: `['has a full disk', 'have full disks']`. */
+/** The wording of a fault for one machine and for several: `['has a full disk', 'have full disks']`. */
 export type Phrases = readonly [one: string, several: string];
 
 /**
@@ -16,25 +16,31 @@ export type CauseClass = 'absence' | 'network' | 'machine' | 'service' | 'monito
 
 export interface Cause {
   readonly class: CauseClass;
-  /** The wording in headlines. A finding may bring more exact phrases of its own. */
+  /** How the summary headline words this kind of finding. A single finding may override the wording. */
   readonly phrases: Phrases;
   /** What Starling has observed, in one or two full sentences. Backticks mark code. */
   readonly meaning: string;
   /** What the operator should do next, in one or two full sentences. Backticks mark code. */
   readonly advice: string;
-  /** Inhibition: a finding of this cause hides the findings of the listed causes on the nodes of its subject. */
+  /** Inhibition: a finding of this kind hides findings of the listed kinds on the same nodes. */
   readonly replaces?: readonly string[];
-  /** The entry of `evidence` whose worst value an incident keeps; by default `value`. */
+  /**
+   * Names the measured value (a key of the finding's `evidence`) whose peak an incident records. The default is
+   * `value`.
+   */
   readonly valueName?: string;
   /**
-   * True for a passing state that is no incident to people. Lists of incidents omit the cause unless it is asked for.
+   * True for a short-lived state that people would not call an incident. Incident lists omit such findings by default.
    */
   readonly isTransient?: true;
-  /** True if a healthy machine can meet the rule too. The conditions of the rule are then non-alerting findings. */
+  /** True if the rule can also fire on a healthy machine. Its findings are then shown, but send no notification. */
   readonly isQuiet?: true;
-  /** The default rule that reports this cause. The rule has the name of the cause. */
+  /** The built-in threshold rule that raises this kind of finding. The rule and the cause share one name. */
   readonly rule?: Rule;
 }
 
-/** The key is the name of the cause, such as `filesystem-full`. Silences and alert routes rely on released names. */
+/**
+ * Maps a cause name, such as `filesystem-full`, to its declaration. Never rename a cause: silences and alert routes use
+ * it.
+ */
 export type Causes = Readonly<Record<string, Cause>>;

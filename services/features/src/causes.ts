@@ -1,5 +1,6 @@
 /**
- * The table of causes, which joins the declarations of all features. Default rules and reference pages derive from it.
+ * The table of all kinds of findings (causes), collected from all features. The default rules and the reference pages
+ * are built from this table.
  */
 import type { Finding } from '@starling/contract';
 import * as causeLists from './cause-lists.js';
@@ -9,7 +10,9 @@ export const causes: ReadonlyMap<string, Cause> = new Map(
   Object.values<Causes>(causeLists).flatMap((list) => Object.entries(list)),
 );
 
-/** Returns the entry of a cause. A user's rule, or a cause of a newer release, gets a general entry. */
+/**
+ * Looks up the wording and advice for a kind of finding. An unknown name, such as a user's rule, gets a generic text.
+ */
 export function causeOf(name: string): Cause {
   return (
     causes.get(name) ?? {
@@ -26,7 +29,10 @@ export function isAbsence({ cause }: Pick<Finding, 'cause'>): boolean {
   return causes.get(cause)?.class === 'absence';
 }
 
-/** Removes the findings that another finding replaces. A non-alerting finding never hides an alerting finding. */
+/**
+ * Applies inhibition: drops each finding that another finding makes redundant. A non-alerting finding never hides an
+ * alerting finding.
+ */
 export function withoutReplaced(findings: readonly Finding[]): readonly Finding[] {
   const isReplacerAlerting = new Map<string, boolean>();
   for (const { cause, subject, isQuiet } of findings)

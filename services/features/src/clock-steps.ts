@@ -1,7 +1,9 @@
 /** Notices when the wall clock of this machine is set, by comparing the wall clock with the monotonic clock. */
 import type { Now } from '@starling/gossip';
 
-/** A smaller difference between the two clocks is drift, which is corrected when it has added up to this much. */
+/**
+ * The smallest jump of the wall clock that is reported. Smaller drift is reported once it has added up to this much.
+ */
 const minStepMs = 2_000;
 
 export class ClockSteps {
@@ -11,7 +13,9 @@ export class ClockSteps {
     this.#offsetMs = wallMs - monotonicMs;
   }
 
-  /** Returns how far the wall clock was set forward since the last step; 0 if it was not set. */
+  /**
+   * Returns how many milliseconds the wall clock has jumped since the last reported jump (negative if backwards), or 0.
+   */
   take({ wallMs, monotonicMs }: Now): number {
     const stepMs = Math.round(wallMs - monotonicMs - this.#offsetMs);
     if (Math.abs(stepMs) < minStepMs) return 0;

@@ -1,6 +1,6 @@
 /**
- * Lists the addresses of this machine. A change names only the interface, because addresses must not spread in the
- * network.
+ * Lists this machine's IP addresses in order to detect changes. A published change names only the interface, because
+ * addresses must not be revealed to other nodes.
  */
 import type { NetworkInterfaceInfo } from 'node:os';
 import type { PresentThing } from './presence.js';

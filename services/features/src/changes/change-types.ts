@@ -1,10 +1,15 @@
-/** What each type of change means: its words, and how likely it is to matter for a fault that follows. */
+/**
+ * For each type of machine change, such as a reboot: its wording, and how likely it is to have caused a later fault.
+ */
 import { type Change as ListedChange, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { JournalEntry, ChangeType } from './record.js';
 
 interface TypeDefinition {
-  /** 3 for a change of software, 2 for a deliberate act on one part, 1 for what is often only a consequence. */
+  /**
+   * How likely this type of change is to cause a fault: 3 for new software, 2 for a deliberate act such as a restart,
+   * and 1 for an event that is often only a side effect.
+   */
   readonly weight: 1 | 2 | 3;
   readonly describe: (change: JournalEntry) => string;
 }
@@ -54,14 +59,14 @@ export const typeDefinitions: Readonly<Record<ChangeType, TypeDefinition>> = {
   version: { weight: 3, describe: ({ subject, detail }) => `Starling ${subject} replaced ${detail}` },
 };
 
-/** A change as the whole network sees it. Its time is by the clock of this node. */
+/** A journal entry together with the machine that changed. Its time is converted to this node's clock. */
 export interface PlacedChange extends JournalEntry {
-  /** The node whose machine changed; null for a mark of the whole network. */
+  /** The node whose machine changed. Null for a user's note (`starling mark`) that applies to the whole network. */
   readonly node: NodeId | null;
   readonly signer: NodeId;
 }
 
-/** Returns the change as the API shows it. Any node can choose the texts, so they are made printable. */
+/** Converts a change to its API form. Its texts come from other nodes, so unprintable characters are replaced. */
 export function toListedChange(change: PlacedChange, nameOf: (node: NodeId) => string): ListedChange {
   const { type, subject, detail, atMs, node, signer } = change;
   return {

@@ -1,4 +1,4 @@
-/** The routes that list changes and add marks. */
+/** HTTP handlers that list the recent changes of machines, and that add a user's note (a mark) such as "deploy 42". */
 import { type ChangesResponse, findNodes, type NodeStatus, ProblemError, type RouteHandlers } from '@starling/contract';
 import { readTime } from '@starling/runtime';
 import type { FeatureContext } from '../feature.js';
@@ -7,7 +7,7 @@ import { type PlacedChange, toListedChange } from './change-types.js';
 import { changesBetween, observedJournalOf } from './network-journal.js';
 import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
 
-/** An answer has at most this many changes; the newest are kept. */
+/** Maximum number of changes in one API response. The newest changes are kept. */
 const maxListed = 5_000;
 
 export function changeHandlers(
@@ -23,7 +23,7 @@ export function changeHandlers(
   return {
     listChanges: ({ query: { from = '24h', node } }) => {
       const view = currentView();
-      // In a query, an unescaped "+" is a space.
+      // Restore the "+" of a time zone offset, which URL decoding turns into a space if the client did not escape it.
       const start = readTime(from.replace(/(?<=T.*\d) (?=\d\d:?\d\d$)/, '+'), clock.now().wallMs);
       if (!start.ok) throw new ProblemError('malformed-request', `from: ${start.reason}.`);
       const only = node === undefined ? undefined : findNode(view.nodes, node);
@@ -55,7 +55,10 @@ function answerOf({ asOf, nameOf }: FinderView, changes: readonly PlacedChange[]
   };
 }
 
-/** A text from a script may have line breaks, such as the subject of a commit. @throws ProblemError */
+/**
+ * Validates the text of a user's note and joins it into one line, since scripts may pass line breaks.
+ * @throws ProblemError
+ */
 function readMarkText(text: string): string {
   const line = text.replaceAll(/\s+/g, ' ').trim();
   if (line === '') throw new ProblemError('malformed-request', 'A mark needs a text, such as "deploy 42".');
@@ -68,7 +71,7 @@ function readMarkText(text: string): string {
   return line;
 }
 
-/** @throws ProblemError */
+/** @throws ProblemError if no node or several nodes match */
 function findNode(nodes: readonly NodeStatus[], text: string): NodeStatus {
   const [found, ...others] = findNodes(nodes, text);
   if (found === undefined) throw new ProblemError('unknown-node', `No node is named "${text}".`);

@@ -1,4 +1,4 @@
-/** Decides when a node publishes its journal, so that all journals together have a bounded cost (PROTOCOL 4.19). */
+/** Limits how often a node publishes its change journal, so that the total traffic stays bounded (PROTOCOL 4.19). */
 import { TokenBucket } from '@starling/gossip';
 import type { FeatureContext } from '../feature.js';
 import { fitChanges, withoutNames } from './journal.js';
@@ -6,10 +6,12 @@ import { type JournalEntry, type JournalRecord, journalKind, maxChanges, maxJour
 
 /** The journals of all machines together cost each node at most this many bytes per second, in the long run. */
 const networkBytesPerSecond = 1_000;
-/** Above this many members, a node publishes only a part of its journal. */
+/** In a network with more nodes than this, each node publishes only a part of its change journal. */
 const maxNodesForWholeJournal = 200;
 const maxChangesInLargeNetwork = 12;
-/** A machine that has been calm can publish this many full journals in a row. */
+/**
+ * Burst size of the rate limit: after a period without changes, a node may publish this many full journals in a row.
+ */
 const burstRecords = 3;
 
 export interface JournalPublisherOptions extends Pick<FeatureContext, 'publish'> {
@@ -19,15 +21,14 @@ export interface JournalPublisherOptions extends Pick<FeatureContext, 'publish'>
 }
 
 /**
- * `in-budget` publishes with the next sample, if the budget allows it. The other two timings may overdraw the budget.
+ * When to publish the change journal. `in-budget` waits until the rate limit allows it. `next-bundle` (with the next
+ * outgoing message) and `at-once` ignore the rate limit.
  */
 export type Timing = 'in-budget' | 'next-bundle' | 'at-once';
 
 export class JournalPublisher {
   readonly #options: JournalPublisherOptions;
-  /**
-   * The budget counts whole journals. Its clock runs more slowly as the network grows, which lowers the refill rate.
-   */
+  /** Rate limit for publishing, with one token for each full journal. It refills more slowly as the network grows. */
   readonly #budget = new TokenBucket(networkBytesPerSecond / maxJournalBytes, burstRecords, 0);
   #budgetClockMs = 0;
   #updatedAtMs: number | null = null;

@@ -1,5 +1,6 @@
 /**
- * The changes that a machine keeps: routine changes are left out, and a flood of one kind cannot displace the others.
+ * The journal of a machine's recent changes. The journal omits recurring changes, such as a nightly restart, and many
+ * changes of one kind cannot push out all the others.
  */
 import { typeDefinitions } from './change-types.js';
 import { type JournalEntry, type ChangeType, journalKind, maxChanges, maxJournalBytes } from './record.js';
@@ -7,26 +8,31 @@ import { type JournalEntry, type ChangeType, journalKind, maxChanges, maxJournal
 /** The times at which each change has happened, oldest first, by type and subject. */
 export type Occurrences = Readonly<Record<string, readonly number[]>>;
 
-/** Room for the fields of a journal record beside its changes. */
+/** Bytes reserved in a journal record for its header fields, such as the kernel version. */
 const headerBytes = 140;
 const maxRememberedSubjects = 128;
 const maxRememberedTimes = 8;
-/** A change that happens this often in an hour is routine, even at irregular times. */
+/** A change that happens this many times in an hour counts as routine, and is left out of the journal. */
 const routineTimesPerHour = 4;
 const hourMs = 3_600_000;
-/** Scans are 30 s apart, so two equal periods can seem to differ by this much. */
+/**
+ * Tolerance when comparing the intervals of a recurring change. The machine is scanned only every 30 s, so equal
+ * intervals can appear to differ by this much.
+ */
 const periodToleranceMs = 60_000;
 /**
- * systemd delays daily and weekly timers by up to an hour. Other periods do not get this tolerance, because some three
- * of the remembered times would then match by chance, and most deployments would count as routine.
+ * Daily and weekly changes get a wider tolerance, because systemd delays such timers by up to an hour. With this
+ * tolerance for all intervals, most deployments would look periodic by chance and be left out of the journal.
  */
 const delayedTimers = { periodsMs: [24 * hourMs, 7 * 24 * hourMs], toleranceMs: 1.2 * hourMs } as const;
-/** The start and the end of one routine run are at most this far from a remembered time. */
+/** A start or stop within this time of a recurring job's known run time counts as part of that run. */
 const sameRunMs = 90_000;
 /** Changes that are more than a week apart are not routine, however regular they are. */
 const maxPeriodMs = 7.5 * 24 * hourMs;
 
-/** The change types of one group start and stop the same thing, so one routine covers the whole group. */
+/**
+ * Related change types, such as start and stop. If one type recurs for a subject, the whole group counts as routine.
+ */
 const workloadTypes: readonly ChangeType[] = ['started', 'restarted', 'stopped'];
 const routineGroups: readonly (readonly ChangeType[])[] = [
   workloadTypes,
@@ -46,7 +52,9 @@ export class MachineJournal {
     this.#occurrences = new Map(Object.entries(occurrences));
   }
 
-  /** Oldest first. The array is replaced whenever its content changes. */
+  /**
+   * The journal's changes, oldest first. Every modification creates a new array, so callers can compare by identity.
+   */
   get changes(): readonly JournalEntry[] {
     return this.#changes;
   }
@@ -55,10 +63,12 @@ export class MachineJournal {
     return Object.fromEntries(this.#occurrences);
   }
 
-  /** Adds a change. If the change turns out to be routine, its earlier occurrences are removed instead. */
+  /**
+   * Adds a change to the journal. A change that turns out to recur is not added, and its earlier entries are removed.
+   */
   add(change: JournalEntry): void {
     const group = routineGroups.find((types) => types.includes(change.type));
-    // Clock steps differ in size, so their subject is ignored when looking for a routine.
+    // A clock adjustment has its size as its subject. Ignore the size, so that repeated adjustments count as routine.
     const subjectOf = ({ type, subject }: JournalEntry): string => (type === 'clock-step' ? '' : subject);
     const routineMs =
       group === undefined ? [] : this.#noteOccurrence(`${change.type} ${subjectOf(change)}`, change.atMs);
@@ -70,7 +80,7 @@ export class MachineJournal {
       if (this.#changes.some(isPartOfRoutine)) this.#changes = this.#changes.filter((other) => !isPartOfRoutine(other));
       return;
     }
-    // A run of the package manager is reported again until it ends, with the same start time.
+    // A package manager run is reported repeatedly while it lasts. Replace the earlier entry with the same start time.
     const kept = this.#changes.filter(
       (other) => !(isPackageRun(other) && isPackageRun(change) && other.atMs === change.atMs),
     );
@@ -80,7 +90,7 @@ export class MachineJournal {
     );
   }
 
-  /** Moves the changes between two times by the size of a clock step, so that their ages stay true. */
+  /** After the system clock was set by `stepMs`, corrects the timestamps of the changes between `fromMs` and `toMs`. */
   shift(fromMs: number, toMs: number, stepMs: number): void {
     const shifted = this.#changes.map((change) =>
       change.atMs < fromMs || change.atMs > toMs ? change : { ...change, atMs: Math.max(0, change.atMs + stepMs) },
@@ -88,7 +98,10 @@ export class MachineJournal {
     this.#changes = shifted.sort((a, b) => a.atMs - b.atMs);
   }
 
-  /** Returns the times that form a routine with this occurrence; empty if there is no routine. */
+  /**
+   * Records that a change has happened. If the change is frequent or periodic, returns the times of its repetitions;
+   * otherwise returns an empty array.
+   */
   #noteOccurrence(key: string, atMs: number): readonly number[] {
     const earlierMs = this.#occurrences.get(key) ?? [];
     this.#occurrences.delete(key);
@@ -120,8 +133,8 @@ export function isPackageRun({ type }: Pick<JournalEntry, 'type'>): boolean {
 }
 
 /**
- * Returns at most `maxCount` changes that fit in a record. Marks, and the changes of each weight, are classes; the
- * largest class loses its oldest change first. So a hundred pods that stop do not displace one kernel upgrade.
+ * Trims a list of changes to `maxCount` and to the size of a record. Changes are grouped by importance, and the largest
+ * group loses its oldest change first. So a hundred stopped pods do not push out one kernel upgrade.
  */
 export function fitChanges(changes: readonly JournalEntry[], maxCount: number): JournalEntry[] {
   const kept = [...changes];

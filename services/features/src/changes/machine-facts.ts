@@ -3,7 +3,7 @@ import { release, uptime } from 'node:os';
 import type { SystemFiles } from '../consumers/system-files.js';
 import { type JournalEntry, makeChange } from './record.js';
 
-/** An empty text stands for a fact that is unknown. */
+/** Properties of a machine that are watched for changes. An empty string means that the property is unknown. */
 export interface MachineFacts {
   readonly bootId: string;
   readonly kernel: string;
@@ -27,7 +27,7 @@ export function readUptimeMs(files: SystemFiles): number {
   return 1_000 * (Number.parseFloat(files.read('/proc/uptime')) || uptime());
 }
 
-/** `bootMs` and `nowMs` are Unix times. */
+/** Returns the changes, such as a reboot or a new kernel, between two readings. `bootMs` and `nowMs` are Unix times. */
 export function changesOfFacts(before: MachineFacts, now: MachineFacts, bootMs: number, nowMs: number): JournalEntry[] {
   const differs = (fact: keyof MachineFacts): boolean =>
     before[fact] !== now[fact] && before[fact] !== '' && now[fact] !== '';

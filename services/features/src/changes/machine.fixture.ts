@@ -1,4 +1,6 @@
-/** A machine as files whose changes a `MachineObserver` sees, in virtual time. */
+/**
+ * A fake machine for tests: a directory with the system files that `MachineObserver` reads, changed in virtual time.
+ */
 import { appendFileSync, mkdirSync, renameSync, rmSync, utimesSync } from 'node:fs';
 import { MachineTree } from '../consumers/machine.fixture.js';
 
@@ -21,13 +23,13 @@ export class ChangingMachine {
   readonly #now: () => number;
   #pods = 0;
 
-  /** `now` returns the Unix time that new files get. */
+  /** `now` returns the Unix time to use as the modification time of new files. */
   constructor(now: () => number) {
     this.#now = now;
     this.tree.write('/var/log/dpkg.log', '');
   }
 
-  /** Creates the group of a unit, and replaces the group if it exists, as a restart does. */
+  /** Creates the cgroup of a systemd unit. An existing cgroup is replaced, as happens when the unit restarts. */
   startUnit(name: string): void {
     this.startGroup(`/system.slice/${name}`);
   }
@@ -40,7 +42,7 @@ export class ChangingMachine {
     this.tree.removeGroup(`/system.slice/${name}`);
   }
 
-  /** Returns the path of the pod's group. */
+  /** Creates the cgroup of a new pod, and returns its path. */
   startPod(name: string): string {
     const path = this.tree.addPod(++this.#pods, name);
     this.startGroup(path);

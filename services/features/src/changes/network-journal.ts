@@ -1,5 +1,6 @@
 /**
- * Reads the journals of all nodes as one: times are corrected for wrong clocks, and marks go to the machines they name.
+ * Merges the change journals of all nodes. Times are corrected for clock offsets, and each user's note (a mark) is
+ * assigned to the machine that the note names.
  */
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
@@ -9,7 +10,7 @@ import { type JournalRecord, journalKind } from './record.js';
 
 export type JournalView = Pick<FinderView, 'nodes' | 'record'>;
 
-/** Returns the changes of all machines and all marks between two Unix times, in no particular order. */
+/** Returns the changes of all machines, including users' notes, between two Unix times and in no particular order. */
 export function changesBetween({ nodes, record }: JournalView, fromMs: number, toMs: number): PlacedChange[] {
   const placed: PlacedChange[] = [];
   for (const { id, clockOffsetSeconds = 0 } of nodes)
@@ -26,8 +27,8 @@ export function changesBetween({ nodes, record }: JournalView, fromMs: number, t
 const rolloutMs = 15 * 60_000;
 
 /**
- * A machine that gets its first pod of a Deployment knows only that the pod has started. The start is part of a rollout
- * if, at about that time, another machine rolled out the same version or stopped a pod of another version.
+ * Relabels pod starts that belong to a Deployment's rollout. One machine cannot always tell this by itself, so a start
+ * counts if, at about that time, another machine rolled out the same version or stopped a pod of another version.
  */
 function withRollouts(changes: readonly PlacedChange[]): PlacedChange[] {
   const evidence = new Map<string, PlacedChange[]>();
@@ -44,14 +45,15 @@ function withRollouts(changes: readonly PlacedChange[]): PlacedChange[] {
   });
 }
 
-/** A mark names a machine by its name, so that the mark also applies to a node that replaces the machine's node. */
+/**
+ * Returns the nodes to which a user's note applies, or `[null]` for the whole network. Notes match by name, so they
+ * still apply after a machine is reinstalled with a new node id.
+ */
 function machinesOfMark(target: string, nodes: readonly NodeStatus[]): (NodeId | null)[] {
   return target === '' ? [null] : nodes.filter(({ id, name }) => name === target || id === target).map(({ id }) => id);
 }
 
-/**
- * Returns the journal of a node that observes its machine. Without such a journal, the machine's changes are unknown.
- */
+/** Returns a node's change journal, or undefined if the node has none or has switched change tracking off. */
 export function observedJournalOf({ record }: JournalView, node: NodeId): JournalRecord | undefined {
   const journal = record(journalKind, node);
   return journal?.isObserving === true ? journal : undefined;

@@ -37,9 +37,12 @@ const settings = {
   ),
 } as const;
 
-/** Minimum time between two scans for new conditions. One scan serves all conditions that begin together. */
+/** When a rule fires, the machine is scanned for recent changes. This is the minimum time between two such scans. */
 const minScanGapMs = 2_000;
-/** A condition counts as ended if `explainCondition` has not been called for it for this long. */
+/**
+ * `explainCondition` is called repeatedly while a rule fires. After this long without a call, the rule counts as
+ * resolved.
+ */
 const conditionGapMs = 40_000;
 
 export const changesFeature: Feature<typeof settings> = {
@@ -92,13 +95,14 @@ export const changesFeature: Feature<typeof settings> = {
     const update = (isForCondition: boolean): Promise<void> | undefined => {
       if (isObserving) observer.observe(clock.now(), isForCondition);
       publisher.update(observer.journal.changes, clock.now().monotonicMs, isForCondition ? 'next-bundle' : 'in-budget');
-      // Write the file only if the journal has changed, and not for a mere new occurrence of a routine change.
+      // Write the file only if the journal's entries have changed. A mere repetition of a routine change causes no
+      // write.
       return observer.journal.changes === savedChanges ? undefined : save();
     };
     guard(() => update(false));
     await save();
 
-    /** When `explainCondition` was last called for each condition, on the monotonic clock. */
+    /** For each firing rule and metric, the monotonic time of the last call of `explainCondition`. */
     const explainedAtMs = new Map<string, number>();
     let scannedAtMs = Number.NEGATIVE_INFINITY;
     return {
@@ -109,8 +113,8 @@ export const changesFeature: Feature<typeof settings> = {
         publisher.update(observer.journal.changes, clock.now().monotonicMs, 'at-once');
         await save();
       }),
-      // A notification follows a new condition at once. This hook runs before the condition is published, so a journal
-      // that is published here travels in the same bundle. The hook adds no words: findings carry changes as fields.
+      // When a rule begins to fire, scan for changes at once. The updated journal then reaches other nodes together
+      // with the alert, so the notification can say what changed before. This hook adds no text to the alert.
       explainCondition: (rule, metric) => {
         const nowMs = clock.now().monotonicMs;
         const key = `${rule} ${metricId(metric)}`;

@@ -1,6 +1,4 @@
-/**
- * Reads the sources of changes on this machine, and writes what they show into the journal. The caller passes the time.
- */
+/** Detects changes on this machine, such as upgrades and restarts, and writes them into the change journal. */
 import { formatSpan } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { MachineJournal, type Occurrences } from './journal.js';
@@ -9,7 +7,7 @@ import { PackageLog, type PackagePosition } from './package-log.js';
 import { PresenceTracker, type PresenceTypes, type PresentThing } from './presence.js';
 import { type JournalEntry, makeChange } from './record.js';
 
-/** What a node stores between two starts. */
+/** The state of change detection that a node keeps on disk across restarts. */
 export interface ObserverState {
   readonly changes: readonly JournalEntry[];
   readonly occurrences: Occurrences;
@@ -22,12 +20,14 @@ export const emptyObserverState: ObserverState = { changes: [], occurrences: {},
 type ListName = 'workloads' | 'ports' | 'mounts' | 'addresses';
 
 export interface MachineSources {
-  /** The path of the machine's files; empty outside of containers. */
+  /** The path at which the host's file system is mounted in this container; empty outside of containers. */
   readonly root: string;
   readonly facts: () => MachineFacts;
   /** The time since the boot, including the time in which the machine was suspended. */
   readonly uptimeMs: () => number;
-  /** Each function returns null while its list is unknown. */
+  /**
+   * Functions that list the machine's current workloads, ports, mounts and addresses. Null means "unknown at present".
+   */
   readonly lists: Readonly<Record<ListName, () => readonly PresentThing[] | null>>;
 }
 
@@ -39,9 +39,9 @@ const typesOfLists: Readonly<Record<ListName, PresenceTypes>> = {
 };
 
 const listIntervalMs = 30_000;
-/** What starts this soon after a boot is part of the boot. */
+/** A service that starts within this time after a boot is part of the boot, and is not recorded as a change. */
 const bootDurationMs = 5 * 60_000;
-/** NTP corrects smaller errors gradually. */
+/** The smallest jump of the system clock that is recorded as a change. NTP corrects smaller errors gradually. */
 const minClockStepMs = 5_000;
 
 export class MachineObserver {
@@ -69,8 +69,8 @@ export class MachineObserver {
   }
 
   /**
-   * Checks clock, facts and packages, which costs two system calls. The lists are read every 30 s, or now if
-   * `isUrgent`.
+   * Looks for changes. Every call checks the clock, the versions and the package log, which is cheap. Workloads, ports,
+   * mounts and addresses are listed every 30 s, or at once if `isUrgent` is true.
    */
   observe(now: Now, isUrgent = false): void {
     const uptimeMs = this.#sources.uptimeMs();
@@ -79,7 +79,7 @@ export class MachineObserver {
     const facts = this.#sources.facts();
     if (this.#facts !== null) changes.push(...changesOfFacts(this.#facts, facts, bootMs, now.wallMs));
     this.#facts = facts;
-    // Allow 2 s of jitter, so that a measurement that comes slightly early still reads the lists.
+    // Allow 2 s of jitter, so that a call that comes slightly early does not postpone the scan.
     if (isUrgent || now.monotonicMs - this.#listedAtMs >= listIntervalMs - 2_000) {
       this.#listedAtMs = now.monotonicMs;
       for (const [name, tracker] of this.#trackers) {

@@ -1,11 +1,13 @@
 /**
- * Notices runs of the package manager: by name from the log of dpkg, and otherwise from the date of the package
- * database.
+ * Detects package manager runs. The log of dpkg names the packages; on other systems, only the modification time of the
+ * package database shows a run.
  */
 import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
 import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
 
-/** How far the packages have been read. The node stores it, and so also finds the runs during which it was stopped. */
+/**
+ * How far the package log has been read. The position is saved, so that a restarted node finds the runs that it missed.
+ */
 export interface PackagePosition {
   readonly path: string;
   readonly inode: number;
@@ -22,15 +24,17 @@ const databases = [
   '/lib/apk/db/installed',
   '/var/lib/pacman/local',
 ];
-/** Only the end of a longer piece of the log is read. An upgrade of one package writes about 700 bytes. */
+/**
+ * Maximum number of bytes read from the end of dpkg's log at a time. An upgrade of one package writes about 700 bytes.
+ */
 const maxReadBytes = 262_144;
-/** Actions that are less than this apart belong to one run. */
+/** Package installs and upgrades that are less than this far apart count as one run of the package manager. */
 const runGapMs = 120_000;
 const maxZoneMs = 14 * 3_600_000;
 const maxNamedPackages = 2;
 const actionPattern = /^(\S+) (\S+) (upgrade|install|remove) ([^\s:]+)\S* \S+ (\S+)\r?$/gm;
 const typesOfActions = { upgrade: 'upgraded', install: 'installed', remove: 'removed' } as const;
-/** Packages that come along with the package that people would name. */
+/** Matches libraries and other support packages, which are less worth naming than the main package of an upgrade. */
 const companionPattern =
   /^(?:lib|python3?-|fonts-|linux-(?:headers|modules|libc))|-(?:common|data|doc|dev|bin|utils|client)\b/;
 
@@ -44,7 +48,7 @@ interface PackageAction {
 export class PackageLog {
   readonly #root: string;
   #position: PackagePosition | null;
-  /** The newest run, which may still go on. */
+  /** The latest run of the package manager, which may still be in progress. */
   #run: { readonly startMs: number; endMs: number; readonly actions: PackageAction[] } | null = null;
 
   constructor(root: string, position: PackagePosition | null) {
@@ -57,8 +61,8 @@ export class PackageLog {
   }
 
   /**
-   * Returns a change for each run that began or went on since the last call. `isRunning` tells which packages to name
-   * first.
+   * Returns one change for each package manager run that began or continued since the last call. Packages for which
+   * `isRunning` returns true are named first.
    */
   read(isRunning: (packageName: string) => boolean): JournalEntry[] {
     const before = this.#position;
@@ -103,14 +107,14 @@ export class PackageLog {
 }
 
 /**
- * The log has local times without a zone, and a container does not know the zone of its machine. The last line was
- * written at the modification time of the file, which gives the zone: it is a multiple of 15 minutes.
+ * Parses dpkg's log. The log has local times without a time zone, and a container does not know the host's zone. The
+ * zone is therefore derived by comparing the last line's time with the file's modification time.
  */
 function parseActions(text: string, modifiedMs: number): PackageAction[] {
   const timeOf = (dateAndTime: string): number => Date.parse(`${dateAndTime.replace(' ', 'T')}Z`);
   const lastMs = timeOf(text.match(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/gm)?.at(-1) ?? '');
   const offsetMs = 900_000 * Math.round((lastMs - modifiedMs) / 900_000);
-  // A larger offset means that the file was copied or touched later. Old runs must not get the date of the copy.
+  // An offset beyond any real time zone means that the log was copied or touched later. Assume UTC in that case.
   const zoneMs = Math.abs(offsetMs) <= maxZoneMs ? offsetMs : 0;
   return [...text.matchAll(actionPattern)].flatMap(([, date, time, action, name = '', version = '']) => {
     const atMs = timeOf(`${date} ${time}`) - zoneMs;
@@ -119,7 +123,7 @@ function parseActions(text: string, modifiedMs: number): PackageAction[] {
   });
 }
 
-/** One run is one change. It names the packages that people are most likely to look for, and counts the rest. */
+/** Summarizes a package manager run as one change, which names the most relevant packages and counts the rest. */
 function summarizeRun(
   startMs: number,
   actions: readonly PackageAction[],

@@ -1,4 +1,7 @@
-/** Chooses the changes that a finding names. The choice is a pure function of the journals, so all nodes agree. */
+/**
+ * Chooses which recent changes, such as an upgrade, are shown with a finding as its possible cause. The choice depends
+ * only on the published journals, so all nodes agree.
+ */
 import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
@@ -6,18 +9,26 @@ import { type PlacedChange, toListedChange, typeDefinitions } from './change-typ
 import { changesBetween } from './network-journal.js';
 import { findSharedFact, type SharedFact, sharedWindowMs } from './shared-facts.js';
 
-/** A finding names changes from this long before it began. */
+/** A finding mentions only changes that happened at most this long before the finding began. */
 export const precedingWindowMs = 15 * 60_000;
-/** Maximum number of changes that a finding names. A change or trait that several machines share counts as one. */
+/**
+ * Maximum number of preceding changes that a finding mentions. Something that all affected machines share counts as
+ * one.
+ */
 const maxNamed = 2;
-/** Package logs and some findings have times in whole seconds. */
+/** Tolerance when comparing times, because package logs and some findings have times in whole seconds. */
 const toleranceMs = 1_000;
-/** A shorter name, such as `at` or `ed`, occurs in the text of a finding by chance. */
+/**
+ * A package name must be this long to be matched against a finding's text. Names such as `at` would match by chance.
+ */
 const minRelatedLength = 3;
 
 type ChangesByNode = ReadonlyMap<NodeId | null, readonly PlacedChange[]>;
 
-/** Returns the findings with their fields `changes` and `shared`. */
+/**
+ * Adds to each finding the changes that preceded it (`changes`), and what only the affected machines have in common
+ * (`shared`).
+ */
 export function withPrecedingChanges(findings: readonly Finding[], view: FinderView): readonly Finding[] {
   const startsMs = findings.flatMap(({ since }) => (since === null ? [] : Date.parse(since)));
   if (startsMs.length === 0) return findings;
@@ -45,8 +56,8 @@ export function withPrecedingChanges(findings: readonly Finding[], view: FinderV
 }
 
 /**
- * Returns the marks of the network and the changes of the finding's machines. A finding about a service or a workload
- * has no machine of its own, so it also gets the changes of any machine or workload that its sentence mentions.
+ * Returns the changes that may have caused a finding: changes on its machines, and users' notes for the whole network.
+ * A finding without a machine of its own also gets the changes of any machine or workload that its text mentions.
  */
 function candidatesFor(
   finding: Finding,
@@ -66,7 +77,10 @@ function candidatesFor(
   return all.filter((change) => isInWindow(change) && (places.has(change.node) || isMentioned(change)));
 }
 
-/** Returns one change for each subject, the most telling first: related to the finding, then weighty, then recent. */
+/**
+ * Ranks the changes that may have caused a finding, by their type, by whether the finding mentions them, and then by
+ * recency. Keeps one change for each package, unit or other subject.
+ */
 function chooseChanges(finding: Finding, candidates: readonly PlacedChange[]): PlacedChange[] {
   if (candidates.length === 0) return [];
   const text = `${finding.id} ${finding.node === '' ? finding.sentence : finding.text}`.toLowerCase();
@@ -80,8 +94,7 @@ function chooseChanges(finding: Finding, candidates: readonly PlacedChange[]): P
 }
 
 /**
- * Whether the finding mentions the subject: `nginx.service` is related to "most: nginx.service", and `postgresql-16` to
- * "(postgres)".
+ * Returns true if a finding's text mentions what was changed. The match is loose: `postgresql-16` matches "postgres".
  */
 function isRelated({ type, subject }: PlacedChange, text: string): boolean {
   if (type === 'mark') return false;
@@ -99,8 +112,7 @@ function restatesFinding({ type, subject }: PlacedChange, text: string): boolean
 }
 
 /**
- * Returns the names in a text, both with and without their path: `tcp://db-1:5432` has `db-1`, and `shop/web` has
- * itself.
+ * Splits a text into the names that it may mention: `tcp://db-1:5432` yields `db-1`, and `shop/web` is also kept whole.
  */
 function wordsOf(text: string): ReadonlySet<string> {
   const lowerCase = text.toLowerCase();

@@ -1,42 +1,48 @@
 /**
- * Turns successive lists of things that exist, such as units or ports, into changes. A thing that lives less than ten
- * minutes is no change: cron jobs, backups and test servers come and go all day.
+ * Compares successive lists of a machine's units, ports or mounts, and reports what has appeared or disappeared. An
+ * item that lives less than ten minutes is not reported, because cron jobs and test servers come and go all day.
  */
 import { type JournalEntry, type ChangeType, makeChange } from './record.js';
 
 export interface PresentThing {
-  /** Identifies the thing across restarts. */
+  /** Identifies the unit, port or mount, and stays the same when it restarts. */
   readonly key: string;
   readonly subject: string;
   readonly detail?: string;
-  /** Identifies each running copy. The thing has restarted if a new copy has replaced an old one. */
+  /** An id for each running copy of a workload. The workload has restarted if a new id has replaced an old id. */
   readonly instances?: readonly string[];
   /** The versions of a Deployment that have pods here. A new version is a rollout. */
   readonly revisions?: readonly string[];
-  /** When the newest copy was created, Unix time; absent if unknown. */
+  /** Unix time at which the workload's newest running copy was created; absent if unknown. */
   readonly createdMs?: number;
-  /** The thing is meant to run all the time, such as an enabled unit, so its changes count at once. */
+  /**
+   * True for a workload that should always run, such as an enabled unit. Its start is reported without any waiting
+   * time.
+   */
   readonly isPermanent?: boolean;
 }
 
 export interface PresenceTypes {
   readonly came: ChangeType;
   readonly went: ChangeType;
-  /** The type for a thing that is back within ten minutes. */
+  /** The type of change to report when an item disappears and is back within ten minutes. */
   readonly returned: ChangeType;
 }
 
 const minLifetimeMs = 10 * 60_000;
-/** Maximum number of tracked things. Further things are ignored until tracked things are forgotten. */
+/** Maximum number of units, ports or mounts that one tracker follows. Further items are ignored. */
 const maxThings = 4_096;
 
 interface Tracked {
   thing: PresentThing;
-  /** When the thing appeared, Unix time. */
+  /** Unix time at which the unit, port or mount appeared. */
   sinceMs: number;
   lastSeenMs: number;
   isPresent: boolean;
-  /** `young`: the thing may still turn out to be a job. `found`: it is young, but was there before the first list. */
+  /**
+   * `young`: the item appeared less than ten minutes ago, and may be a short job. `found`: the item is equally new, but
+   * was already there at startup. `established`: the item is old enough for its changes to be reported.
+   */
   standing: 'young' | 'found' | 'established';
 }
 
@@ -49,7 +55,7 @@ export class PresenceTracker {
     this.#types = types;
   }
 
-  /** Returns the changes since the previous list. While the machine is booting, things that appear are no changes. */
+  /** Returns the changes since the previous list. Items that appear while the machine is booting are not reported. */
   update(things: readonly PresentThing[], nowMs: number, isBooting = false): JournalEntry[] {
     const previousMs = this.#previousMs;
     this.#previousMs = nowMs;
@@ -68,7 +74,7 @@ export class PresenceTracker {
     return changes;
   }
 
-  /** Moves all remembered times by the size of a clock step. */
+  /** Corrects all stored timestamps after the system clock was set by `stepMs`. */
   shift(stepMs: number): void {
     if (this.#previousMs !== null) this.#previousMs += stepMs;
     for (const tracked of this.#tracked.values()) {
@@ -102,7 +108,10 @@ export class PresenceTracker {
     return isReplaced || !wasPresent ? [changeOf(this.#types.returned, thing, atMs)] : [];
   }
 
-  /** A thing that has ended is dated by the last list that had it, so that it precedes a fault which its end caused. */
+  /**
+   * Handles an item that has disappeared. The change gets the time at which the item was last seen, so that the change
+   * precedes any fault that it caused.
+   */
   #onAbsent(tracked: Tracked, nowMs: number): JournalEntry[] {
     const { thing, isPresent: wasPresent, standing, lastSeenMs } = tracked;
     tracked.isPresent = false;

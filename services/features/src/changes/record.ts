@@ -1,4 +1,6 @@
-/** Journal records (kind 65): the newest changes of a machine, and the marks that its node took (PROTOCOL 4.19). */
+/**
+ * The wire format of the change journal (record kind 65): a machine's latest changes and users' notes (PROTOCOL 4.19).
+ */
 import { kinds, Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
@@ -32,22 +34,25 @@ export interface JournalEntry {
   readonly type: ChangeType;
   /** Unix time, by the clock of the node that keeps the journal. */
   readonly atMs: number;
-  /** What changed, or the text of a mark. The subject is empty if the node hides names. */
+  /** What changed, such as a package name, or the text of a user's note. Empty if the node is set to hide names. */
   readonly subject: string;
-  /** The new version of a package, the previous name, or the machine that a mark names. */
+  /**
+   * Depends on the type of change: a package's new version, a machine's previous name, or the machine that a user's
+   * note is about.
+   */
   readonly detail: string;
-  /** The number of packages in the same run that `subject` does not list. */
+  /** How many more packages the package manager changed, besides the packages named in `subject`. */
   readonly others: number;
 }
 
 export interface JournalRecord {
-  /** False if the node does not observe its machine, so that the journal contains only marks. */
+  /** False if change tracking is off on this node. Its journal then contains only the notes that users have added. */
   readonly isObserving: boolean;
   /** The release of the running kernel. */
   readonly kernel: string;
   /** The name and version of the operating system. */
   readonly system: string;
-  /** Oldest first. */
+  /** The machine's recent changes, oldest first. */
   readonly changes: readonly JournalEntry[];
 }
 
@@ -58,7 +63,7 @@ export const maxJournalBytes = 2_400;
 /** The last time that a `Date` can hold, less a margin for calculations. */
 const maxTimeMs = 8e15;
 
-/** Returns a change whose texts and time fit in a record. */
+/** Creates a journal entry, with its texts truncated and its time rounded to fit the wire format. */
 export function makeChange(type: ChangeType, atMs: number, subject = '', detail = '', others = 0): JournalEntry {
   return {
     type,
@@ -91,7 +96,7 @@ function decodeJournal(payload: Uint8Array): JournalRecord | null {
     const subject = reader.text(maxSubjectBytes);
     const detail = reader.text(maxDetailBytes);
     const others = reader.varint();
-    // A later release may add types (PROTOCOL 4.13).
+    // Skip a change of an unknown type, since a later release may add types (PROTOCOL 4.13).
     if (type !== undefined) changes.push({ type, atMs, subject, detail, others });
   }
   return reader.failed ? null : { isObserving, kernel, system, changes };

@@ -21,11 +21,14 @@ const passingUnitPattern =
   /^(?:run-[a-z]?[0-9a-f]+[-.]|.*@\d+-\d|user-runtime-dir@|(?:serial-|auto)?getty@|anacron\.|packagekit\.|fwupd\.|systemd-(?:hostnamed|timedated|localed)\.|starling-node\.)/;
 /** Kubernetes writes generated suffixes without vowels. */
 const suffix = '[bcdfghjklmnpqrstvwxz2456789]';
-/** The Job of a CronJob has the minute of its schedule in its name. A template hash never has the digits 0 to 3. */
+/**
+ * Matches the pod name of a CronJob, which contains the scheduled time in minutes since 1970. A Deployment's pod name
+ * cannot match, because its hash never has the digits 0 to 3.
+ */
 const cronJobPod = new RegExp(`-[23]\\d{7}(?:-\\d+)?-${suffix}{5}$`);
 const deploymentPod = new RegExp(`^(.+)-(${suffix}{6,10})-${suffix}{5}$`);
 /**
- * Kubernetes cuts a generated name to 63 characters, and the cut takes the last hyphen and the end of the template
+ * Matches a Deployment's pod name that Kubernetes has cut to 63 characters, removing the last hyphen and part of the
  * hash.
  */
 const longDeploymentPod = new RegExp(`^(?=[^/]+/.{63}$)(.+)-([4-9bcdf]{3,10})${suffix}{5}$`);
@@ -39,9 +42,7 @@ export class RunningWorkloads {
   readonly #files: SystemFiles;
   readonly #hierarchy: string;
   readonly #podNames: PodNames;
-  /**
-   * What each group is, by path and instance, so that the files of a unit are looked up once for each of its starts.
-   */
+  /** Caches which workload each cgroup belongs to, so that a unit's files are looked up only once after each start. */
   #identities = new Map<string, Identity | null>();
 
   constructor(root: string) {
@@ -51,11 +52,13 @@ export class RunningWorkloads {
     this.#podNames = new PodNames(this.#files);
   }
 
-  /** The pods of one Deployment or DaemonSet are one thing. Returns null while the control groups are unreadable. */
+  /**
+   * Lists the running workloads, with one entry for all pods of a Deployment or DaemonSet. Returns null while the
+   * cgroups are unreadable.
+   */
   list(): PresentThing[] | null {
     const workloads = findWorkloads(this.#files, this.#hierarchy);
-    // The root of a hierarchy always has files. An empty root is a failed read, and does not mean that all units
-    // stopped.
+    // The cgroup root always has files. So an empty listing is a failed read, and does not mean that all units stopped.
     if (workloads.length === 0 && this.#files.list(this.#hierarchy).length === 0) return null;
     const podNames = workloads.some(({ podUid }) => podUid) ? this.#podNames.read() : new Map<string, string>();
     const identities = new Map<string, Identity | null>();
@@ -63,7 +66,7 @@ export class RunningWorkloads {
     for (const { path, name, podUid } of workloads) {
       const stats = this.#stat(this.#hierarchy + path);
       if (stats === undefined) continue;
-      // A restart creates the group again under the same path.
+      // A restart recreates the cgroup under the same path, so the inode and the creation time identify the instance.
       const instance = `${path} ${stats.ino} ${stats.birthtimeMs}`;
       let identity = this.#identities.get(instance);
       if (identity === undefined)

@@ -1,4 +1,7 @@
-/** Finds a change or a trait that all machines with one fault have, and that no other machine has. */
+/**
+ * When several machines have the same fault, looks for a recent change or a property (kernel, system, label) that all
+ * of these machines share and that no other machine has.
+ */
 import { type Finding, type NodeStatus, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
@@ -8,9 +11,12 @@ import { observedJournalOf } from './network-journal.js';
 
 export type SharedFact = NonNullable<Finding['shared']>;
 
-/** How far back to look for a shared change. Such a change stays relevant much longer than a change of one machine. */
+/** How far back to look for a change that all machines with the same fault have in common. */
 export const sharedWindowMs = 24 * 3_600_000;
-/** Two machines often have a kernel or a label in common by chance, so a trait needs more machines than a change. */
+/**
+ * How many machines must have a fault before a shared change or a shared property (trait) is reported. A property needs
+ * more machines, because two machines often have the same kernel or label by chance.
+ */
 const minMachines = { change: 2, trait: 3 } as const;
 
 interface Comparison {
@@ -20,7 +26,10 @@ interface Comparison {
   readonly others: readonly NodeStatus[];
 }
 
-/** `findings` have one cause, and each is about one machine. Returns null if the machines share nothing. */
+/**
+ * Takes the findings of one kind of fault, one for each machine. Returns a change or property that only these machines
+ * have, or null.
+ */
 export function findSharedFact(
   findings: readonly Finding[],
   changesByNode: ReadonlyMap<NodeId | null, readonly PlacedChange[]>,
@@ -30,7 +39,7 @@ export function findSharedFact(
   if (startsMs.size < minMachines.change) return null;
   const affected = view.nodes.filter(({ id }) => startsMs.has(id));
   const others = view.nodes.filter(({ id, state }) => !startsMs.has(id) && state === 'alive');
-  // "No other machine" would be a guess while the changes of one machine are unknown.
+  // Claim that no other machine had the change only if the change journal of every machine is known.
   const isKnown = ({ id }: NodeStatus): boolean => observedJournalOf(view, id) !== undefined;
   if (others.length === 0 || !affected.every(isKnown) || !others.every(isKnown)) return null;
   const comparison = { startsMs, affected, others };
@@ -47,7 +56,7 @@ function findSharedChange(
     return (changesByNode.get(id) ?? []).filter(({ atMs }) => atMs <= startMs && atMs >= startMs - sharedWindowMs);
   };
   const preceding = affected.map(precedingOf);
-  // A machine may have had the change before the window. Its whole journal and its present kernel show that.
+  // An unaffected machine may have had the same change more than a day ago, so check its whole journal and its kernel.
   const hasHad = ({ id }: NodeStatus, change: PlacedChange): boolean => {
     const journal = observedJournalOf(view, id);
     if (change.type === 'kernel') return journal?.kernel === change.subject;
@@ -72,7 +81,7 @@ function findSharedChange(
   return sharedFact(change.type, change.subject, affected.length, predicate);
 }
 
-/** A run names at most two packages, so a larger run may have included any package. */
+/** Returns true if a package manager run changed packages that the journal entry does not name. */
 function hasUnnamedPackages(change: PlacedChange): boolean {
   return change.type === 'packages' || (isPackageRun(change) && change.others > 0);
 }
@@ -80,12 +89,14 @@ function hasUnnamedPackages(change: PlacedChange): boolean {
 type Identity = Pick<PlacedChange, 'type' | 'subject'>;
 
 function isSameChange(a: Identity, b: Identity): boolean {
-  // Changes with hidden names never count as the same change.
+  // Two changes whose names are hidden for privacy cannot be compared, so they never count as equal.
   const isHidden = a.subject === '' && a.type !== 'boot' && a.type !== 'packages';
   return a.type === b.type && a.subject === b.subject && !isHidden;
 }
 
-/** Whether the two changes may concern the same thing: they have a package in common, or one hides its names. */
+/**
+ * Returns true if two changes may concern the same thing: they have a package in common, or the first has hidden names.
+ */
 function overlaps(a: Identity, b: Identity): boolean {
   if (a.type !== b.type) return a.type === 'kernel' && b.type === 'boot';
   return a.subject === '' || a.subject.split(', ').some((name) => b.subject.split(', ').includes(name));

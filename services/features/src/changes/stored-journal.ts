@@ -7,7 +7,9 @@ import { journalKind } from './record.js';
 
 export const journalFile = { name: 'changes.json', maxBytes: 131_072, content: 'journal of changes' } as const;
 
-/** The changes are stored as the payload of a record, so that the file grows by the same rules as the record. */
+/**
+ * Encodes the journal file. The changes are stored in their wire format, so the file stays compatible across releases.
+ */
 export function serializeState({ changes, occurrences, facts, packages }: ObserverState): string {
   const journal = toHex(journalKind.encode({ isObserving: true, kernel: '', system: '', changes }));
   return `${JSON.stringify({ journal, occurrences, facts, packages })}\n`;

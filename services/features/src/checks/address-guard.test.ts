@@ -1,4 +1,4 @@
-/** The guard is a pure function. No test sends anything to these addresses. */
+/** These tests only call a pure function. Nothing is sent to the listed addresses. */
 import { expect, it } from 'vitest';
 import { isAllowedAddress } from './address-guard.js';
 import { addressesInHostsFile } from './resolve-host.js';

@@ -1,4 +1,7 @@
-/** The addresses that no check may contact. A policy must not be able to read the credentials of a cloud machine. */
+/**
+ * The addresses that no service check may contact, so that a check cannot be abused to read a cloud machine's
+ * credentials.
+ */
 import { BlockList, isIP } from 'node:net';
 
 const forbiddenIpv4: readonly (readonly [network: string, prefix: number])[] = [
@@ -25,7 +28,7 @@ const forbiddenIpv6: readonly (readonly [network: string, prefix: number])[] = [
 
 let forbidden: BlockList | undefined;
 
-/** Takes an address after name resolution. A text that is no IP address is not allowed. */
+/** Returns true if a service check may connect to this resolved IP address. Anything but an IP address is rejected. */
 export function isAllowedAddress(address: string): boolean {
   const family = isIP(address);
   if (family === 0 || address.includes('%')) return false;

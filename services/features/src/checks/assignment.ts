@@ -1,4 +1,7 @@
-/** Chooses the nodes that probe each check. All nodes compute the same choice from their views, without any message. */
+/**
+ * Chooses which nodes probe each service check. Every node computes the same choice by itself, so no messages are
+ * needed.
+ */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
@@ -14,7 +17,10 @@ type Candidate = Pick<NodeStatus, 'id' | 'name' | 'labels'> & { readonly zone: s
 type ScoredNode = { readonly id: NodeId; readonly score: number };
 export type Assignment = ReadonlyMap<ServiceCheck, readonly NodeId[]>;
 
-/** Remembers the last assignment, since computing it costs the number of checks times the number of nodes. */
+/**
+ * Assigns service checks to nodes. The result is cached, because computing it takes time for every pair of check and
+ * node.
+ */
 export class Assigner {
   #last: { checks: readonly ServiceCheck[]; candidates: readonly Candidate[]; assignment: Assignment } | null = null;
 
@@ -23,11 +29,12 @@ export class Assigner {
     { nodes, record }: Pick<FinderView, 'nodes' | 'record'>,
   ): Assignment {
     const able = nodes.filter(({ id, state }) => {
-      // A suspect node stays a prober. Otherwise a node that is cut off would soon decide every check alone.
+      // Keep assigning checks to nodes that are only suspected of failure. Otherwise a node that has lost its network
+      // would consider itself the only prober, and decide every check alone.
       if (state !== 'alive' && state !== 'suspect') return false;
       const status = record(policyStatusKind, id);
-      // The version is not compared: Kubernetes updates the file at a different time in each pod, and the first pod
-      // with the new version must not decide alone.
+      // Accept nodes with any version of the policy file. Kubernetes updates the file at a different time in each pod,
+      // and the first pod with the new version must not decide the checks alone.
       return status?.runsChecks === true && (source === 'file' ? status.watchesFile : status.source === 'signed');
     });
     const last = this.#last;
@@ -35,7 +42,7 @@ export class Assigner {
       last?.candidates[index]?.id === id && last.candidates[index].labels === labels;
     if (last?.checks === checks && last.candidates.length === able.length && able.every(isSame)) return last.assignment;
     const candidates = able.map(({ id, name, labels }) => ({ id, name, labels, zone: zoneOf(labels) }));
-    // Many checks share one selector, and matching labels costs more than hashing.
+    // Cache the nodes that each label selector matches, since many checks share one selector and matching is slow.
     const selections = new Map<string, readonly Candidate[]>();
     const selectedFor = ({ on }: ServiceCheck): readonly Candidate[] => {
       const key = JSON.stringify(on);
@@ -50,8 +57,8 @@ export class Assigner {
 }
 
 /**
- * Rendezvous hashing: the nodes with the highest scores for the name of the check probe it, and a node that joins or
- * leaves moves only its own share. The best node of each zone comes before the second node of any zone.
+ * Picks the nodes that probe a check by rendezvous hashing, so that few checks move when a node joins or leaves. Every
+ * zone gets one prober before any zone gets a second.
  */
 function probersOf(check: ServiceCheck, selected: readonly Candidate[]): NodeId[] {
   if (check.isOnEachNode) return selected.map(({ id }) => id);

@@ -1,4 +1,4 @@
-/** A check as the policy defines it. */
+/** Parses and validates the definition of a service check in the policy file. */
 import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { isLoopbackName } from '@starling/contract';
@@ -11,7 +11,10 @@ export const dnsTypes = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'SRV', 'TXT'] as cons
 
 export interface CheckTarget {
   readonly protocol: 'http' | 'https' | 'tcp' | 'tls' | 'dns';
-  /** A name, or an IP address without brackets. For DNS it is the server, and empty for the resolvers of the prober. */
+  /**
+   * The target's host name, or its IP address without brackets. A DNS check names its server here, or leaves the field
+   * empty to use the machine's resolvers.
+   */
   readonly host: string;
   readonly port: number;
   /** For HTTP, the path with its query. For DNS, the name to ask for. */
@@ -21,7 +24,10 @@ export interface CheckTarget {
 
 export interface ServiceCheck {
   readonly name: string;
-  /** A digest of the name and of everything that decides the result. A vote counts only for this definition. */
+  /**
+   * A hash of the check's name and settings. Probe results carry this id, so results of an older definition are
+   * ignored.
+   */
   readonly id: number;
   readonly url: string;
   readonly target: CheckTarget;
@@ -31,9 +37,9 @@ export interface ServiceCheck {
   readonly followsRedirects: boolean;
   readonly timeoutMs: number;
   readonly intervalMs: number;
-  /** The nodes that may probe. */
+  /** Selects the nodes that may run this check. */
   readonly on: NodeSelector;
-  /** True if each selected node probes for itself, instead of three nodes deciding together. */
+  /** True if every selected node runs the check and has its own result. Otherwise three nodes decide by majority. */
   readonly isOnEachNode: boolean;
   /** Name of the node that runs the service, if the policy states it. */
   readonly machine: string | null;
@@ -64,7 +70,10 @@ const defaultPorts: Readonly<Record<CheckTarget['protocol'], number>> = {
 };
 const urlExamples = 'https://shop.example/health, tcp://db-1:5432, tls://mail.example:993 or dns:shop.example';
 
-/** Reads a URL alone, or an object with the fields of `checkFields`. @throws InvalidValue */
+/**
+ * Parses a check from the policy, written either as a plain URL or as an object with a `url` and options.
+ * @throws InvalidValue
+ */
 export function readCheck(name: string, node: DocumentNode): ServiceCheck {
   if (!checkNamePattern.test(name))
     throw new InvalidValue('a name has 1 to 63 letters, digits, dots, hyphens and underscores', node);
@@ -84,7 +93,8 @@ export function readCheck(name: string, node: DocumentNode): ServiceCheck {
     name,
     url,
     statuses: readStatuses(fields.get('status')),
-    // Some editors save an accented letter as two characters, and servers send one.
+    // Normalize the expected text, since some editors save an accented letter as two code points while servers send
+    // one.
     contains: readText(fields, 'contains')?.normalize() ?? null,
     followsRedirects: readSwitch(fields, 'redirects'),
     timeoutMs: readTime(fields, 'timeout', 10, 30_000) ?? 5_000,
@@ -106,17 +116,14 @@ export function doubtsAboutCheck({ target, isOnEachNode }: ServiceCheck): string
     : [];
 }
 
-/**
- * Returns the target of a URL, or what is wrong with the URL. The result never repeats a URL, which may contain a
- * secret.
- */
+/** Parses a check's URL, or returns an error message. The message never quotes the URL, which may contain a secret. */
 export function parseTarget(text: string): CheckTarget | string {
   const url = URL.canParse(text) ? new URL(text) : null;
   const protocol = url?.protocol.slice(0, -1) ?? '';
   if (url === null || !isProtocol(protocol) || /\s/.test(text)) return `must be a URL, such as ${urlExamples}`;
   if (url.username + url.password !== '') return 'must not contain a password, because every node can read the policy';
-  // The parser of URLs normalizes only the hosts of HTTP: their case, their Unicode letters, and addresses such as
-  // 0x7f.1.
+  // Parse the host as part of an HTTP URL, because `URL` normalizes case, Unicode and forms such as 0x7f.1 only for
+  // HTTP.
   const httpUrl = `http://${url.hostname}`;
   const host = URL.canParse(httpUrl) ? new URL(httpUrl).hostname.replace(/^\[|\]$/g, '') : '';
   if (isIP(host) !== 0 && !isAllowedAddress(host))

@@ -1,6 +1,6 @@
 /**
- * Turns verdicts into findings. A check that is down and a check that is unknown share the id `check:<name>`. The
- * unknown state is non-alerting, so a sender does not announce "resolved" just because votes are missing.
+ * Turns the results of service checks into findings. The states "down" and "unknown" share the finding id
+ * `check:<name>`, so that no "resolved" message is sent just because probe results are missing.
  */
 import { formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
@@ -11,14 +11,19 @@ import { majorityOf, type CheckPlace, type CheckVerdict } from './verdicts.js';
 import { describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 
 /**
- * ACME clients renew when a third of the lifetime is left. A fixed number of days would always fire for short
- * lifetimes.
+ * Warn about a TLS certificate when less than this share of its lifetime is left. ACME clients renew at a third, and a
+ * fixed number of days would always fire for short-lived certificates.
  */
 const expiringShare = 0.15;
 const maxExpiringMs = 30 * 86_400_000;
-/** Added to the interval of a check: the time in which the probers notice that a machine has gone or returned. */
+/**
+ * The time, on top of a check's interval, that the probing nodes may need to notice that a machine has died or
+ * returned.
+ */
 const noticeMs = 90_000;
-/** A failure that begins within this time of the start of a node was found by the node's first probe. */
+/**
+ * A check failure that begins within this time of a node's start is assumed to come from the node's very first probe.
+ */
 const firstProbeMs = 30_000;
 
 export function checkFindings(verdicts: readonly CheckVerdict[], view: FinderView): FindingDraft[] {
@@ -40,7 +45,7 @@ function sharedFindings(verdict: CheckVerdict, view: FinderView): FindingDraft[]
   const { check, state, sinceMs, certificate, isFaultOfProbers } = verdict;
   const isWell = state === 'up' && (certificate === null || !isExpiring(certificate, Date.parse(view.asOf.time)));
   if (isWell) return [];
-  // With the machine in the subject, a silence for the machine also covers the machine's checks.
+  // Link the finding to the machine that hosts the service, so that silencing the machine also silences its checks.
   const machine = hostingNodeOf(check, view);
   const subject = { type: 'network' as const, name: check.name, nodes: machine === undefined ? [] : [machine.id] };
   const findings = certificateFindings(check, subject, certificate, view);
@@ -100,7 +105,10 @@ function localFindings(
   ];
 }
 
-/** After a boot, the node often probes before its local service listens. The next probe decides whether to notify. */
+/**
+ * Returns true for a check that has failed since its node started a moment ago. After a boot, the local service may not
+ * be listening yet, so the notification waits for the next probe.
+ */
 function mayStillBeStarting(check: ServiceCheck, node: NodeStatus, failureStartMs: number, view: FinderView): boolean {
   const uptimeMs = 1_000 * node.stateSinceSeconds;
   const startedAtMs = Date.parse(view.asOf.time) - uptimeMs;
@@ -130,14 +138,17 @@ function certificateFindings(
       severity: 'warning',
       text: `${owner} ${hasExpired ? 'expired' : 'expires'} on ${formatTimestamp(certificate.notAfterMs / 1_000)}`,
       evidence: { ...evidenceOf(check, undefined), notAfter: new Date(certificate.notAfterMs).toISOString() },
-      // An expired certificate fails the check, which sends the message. This finding stays, so that it is not
-      // "resolved".
+      // After expiry the check itself fails and sends a notification. Keep the expiry warning as a non-alerting
+      // finding, so that it is not announced as resolved.
       isQuiet: hasExpired,
     },
   ];
 }
 
-/** One finding for the probers that fail most of their checks. It alerts only if these probers outvote the others. */
+/**
+ * Reports the nodes that cannot reach most of their check targets while other nodes can. The finding alerts only if
+ * these nodes form the majority for some check.
+ */
 function proberFindings(verdicts: readonly CheckVerdict[], { nameOf }: FinderView): FindingDraft[] {
   const affected = verdicts.filter(({ isFaultOfProbers }) => isFaultOfProbers);
   if (affected.length === 0) return [];
@@ -159,8 +170,8 @@ function proberFindings(verdicts: readonly CheckVerdict[], { nameOf }: FinderVie
 }
 
 /**
- * Returns the node that runs the service, found by the check's `machine`, the URL's host or a `hosted-checks` record.
- * Returns undefined unless exactly one node matches.
+ * Returns the node whose machine runs the checked service, or undefined unless exactly one node matches. A node matches
+ * by the check's `machine` field, by the URL's host name, or by announcing that it has the URL's IP address.
  */
 function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): NodeStatus | undefined {
   const host = (check.machine ?? check.target.host).toLowerCase();
@@ -168,7 +179,7 @@ function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): Node
     const name = given?.toLowerCase() ?? '';
     return name !== '' && (name === host || host.startsWith(`${name}.`) || name.startsWith(`${host}.`));
   };
-  // Any member can claim a check in its record, so a claim counts only where no name identifies the machine.
+  // Any node could falsely claim to host a checked service, so trust such a claim only if the check names no machine.
   const takesClaims = check.machine === null && isIpAddress(host);
   const isHost = ({ id, name, labels }: NodeStatus): boolean =>
     isNamed(name) ||
@@ -179,9 +190,9 @@ function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): Node
 }
 
 /**
- * Returns the words for a check that is down because its machine is missing or shut down, or null if the machine does
- * not explain the failure. The finding about the machine sends the message then. A failure that begins long after the
- * machine vanished has another cause: the address may have moved to another machine.
+ * If a check is down because its machine is missing or shut down, returns a phrase that says so; only the machine's
+ * finding then sends a notification. Returns null otherwise, also if the failure began long after the machine vanished,
+ * since the address may have moved to another machine.
  */
 function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: FinderView): string | null {
   const { check, failing, sinceMs } = verdict;
@@ -195,14 +206,14 @@ function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: Find
   if (machine.state === 'suspect' || machine.state === 'failed')
     return hasFailedWithMachine ? `its machine ${name} does not report` : null;
   if (machine.stopReason === 'shut-down') {
-    // A short shutdown sends no message, so it must not explain an older outage: a loop of reboots would hide the
-    // outage.
+    // Do not blame a shutdown for an outage that began earlier. Short shutdowns send no notification, so a reboot loop
+    // would hide the outage.
     const isOlderOutage = sinceMs !== null && sinceMs < lastSeenMs - toleranceMs;
     return hasFailedWithMachine && !isOlderOutage ? `its machine ${name} was shut down` : null;
   }
   const stateSinceMs = nowMs - 1_000 * machine.stateSinceSeconds;
   const hasJustReturned = machine.state === 'alive' && nowMs - stateSinceMs < toleranceMs;
-  // Votes state their start in whole seconds.
+  // Allow one second, because a probe result states the start of a failure in whole seconds.
   return hasJustReturned && firstFailureMs + 1_000 < stateSinceMs ? `its machine ${name} has just returned` : null;
 }
 

@@ -9,7 +9,7 @@
  *     shop: down from 3 of 3 places: connection refused     a majority fails, so a notification is sent
  *     shop: fails only from zone-b: no connection within 5s  the web UI shows it, and nobody is paged
  *
- * Votes that have not changed travel with a sample, so passing checks leave an idle network idle.
+ * Unchanged results are sent along with the node's regular measurements, so passing checks cause no extra messages.
  */
 import { networkInterfaces } from 'node:os';
 import type { SecureContext } from 'node:tls';
@@ -91,7 +91,7 @@ function probeOptionsOf({ self, settings: { checksCaFile } }: Context): CheckPro
   } catch (error) {
     throw new FeatureStartError(`STARLING_CHECKS_CA_FILE, ${checksCaFile}: ${(error as Error).message}`);
   }
-  // The CAs take memory, so they are loaded for the first probe with TLS.
+  // The trusted CA certificates take memory, so they are loaded only when the first probe needs TLS.
   let secureContext: SecureContext | undefined;
   return {
     userAgent: `Starling/${self.version} (check)`,
@@ -106,7 +106,7 @@ function ownAddresses(): string[] {
     const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
     return addresses.filter(({ internal }) => !internal).map(({ address }) => address);
   } catch {
-    // A sandbox may forbid listing the interfaces. The field `machine` of a check still works then.
+    // A sandbox may forbid listing the interfaces. Users can still name a check's host with its `machine` field.
     return [];
   }
 }

@@ -1,6 +1,5 @@
 /**
- * The results that a probe can have. A vote carries only a code, so no text of a server and no address enters the
- * gossip.
+ * The possible results of a probe. Nodes publish only a result code, so no server text or address reaches other nodes.
  */
 
 export type Phase = 'dns' | 'connect' | 'tls' | 'status' | 'content';
@@ -40,10 +39,7 @@ export function isFailure(outcome: ProbeOutcome): boolean {
   return outcomes[outcome].phase !== null;
 }
 
-/**
- * Returns true if the prober did not reach the target at all, which a fault of the prober or of the machine can
- * explain.
- */
+/** Returns true if a probe failed at DNS or at connecting. The probing node's own network may then be at fault. */
 export function isUnreached(outcome: ProbeOutcome): boolean {
   return outcomes[outcome].phase === 'dns' || outcomes[outcome].phase === 'connect';
 }

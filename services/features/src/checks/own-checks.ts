@@ -1,5 +1,6 @@
 /**
- * Follows the policy and the membership, tells the prober which checks are its own, and publishes and saves the votes.
+ * Runs this node's share of the service checks: works out which checks are assigned to the node, and publishes and
+ * saves their results.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type NodeStatus, zoneOf } from '@starling/contract';
@@ -26,16 +27,13 @@ export interface OwnChecksOptions extends Pick<FeatureContext, 'policy' | 'publi
 }
 
 /**
- * After a start or a new policy, the node waits for the records of the other nodes. It would otherwise probe every
- * check.
+ * After a start or a new policy, wait this long to hear from the other nodes before assigning checks. Without the wait,
+ * this node would think itself alone and probe every check.
  */
 const settleMs = 2_000;
-/**
- * Unchanged votes are published again after this time to stay fresh. They travel with a sample, which preserves idle
- * mode.
- */
+/** Unchanged check results are published again after this time, so that other nodes do not consider them stale. */
 const refreshMs = 55_000;
-/** Votes that change within this time share one urgent record. */
+/** Check results that change within this time are published together in one message. */
 const batchMs = 250;
 
 export class OwnChecks {
@@ -64,11 +62,11 @@ export class OwnChecks {
       earlierVoteOf: (check) => this.#earlierVoteOf(check),
       onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
     });
-    // The record must be in the first bundle: a machine that has just returned still explains the failure of its
-    // checks.
+    // Announce at once which checked addresses this machine has. Other nodes can then attribute failing checks to this
+    // machine's restart.
     this.#publishHostedChecks();
-    // The saved results do not count as votes. Their certificate dates keep a warning from resolving during the
-    // restart.
+    // Publish the results saved before the restart as `pending`. They decide nothing, but their certificate dates keep
+    // an expiry warning from resolving and firing again.
     if (saved !== null && saved.votes.length > 0 && policy() !== null)
       publish(votesKind, { ...saved, votes: saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const })) });
   }
@@ -87,7 +85,10 @@ export class OwnChecks {
     this.#isAssignmentStale = true;
   }
 
-  /** Call this method with each measurement. `isThorough` recomputes the assignment even if no member has changed. */
+  /**
+   * Reassigns the checks and republishes their results when due. Call this method with each measurement. `isThorough`
+   * recomputes the assignment even if no node has joined or left.
+   */
   update(isThorough: boolean): void {
     const { monotonicMs } = this.#options.clock.now();
     const policy = this.#options.policy();
@@ -112,7 +113,8 @@ export class OwnChecks {
 
   #assign(): void {
     const { network, self } = this.#options;
-    // Wait while this node catches up: it knows too few nodes, and would assign itself too many checks.
+    // Wait while this node is still learning about the network: knowing too few nodes, it would take on too many
+    // checks.
     if (network.asOf().catchingUpSince !== undefined) return;
     this.#isAssignmentStale = false;
     this.#nodes = network.statuses();
@@ -132,7 +134,10 @@ export class OwnChecks {
     this.#options.publish(hostedChecksKind, hosted);
   }
 
-  /** Returns the newest vote that this node saved, or that the former prober of this node's zone published. */
+  /**
+   * Returns the latest earlier result of a check, so that its history continues: either saved by this node before a
+   * restart, or published by the node in this zone that ran the check before.
+   */
   #earlierVoteOf(check: ServiceCheck): EarlierVote | undefined {
     const { saved, network, self } = this.#options;
     const savedVote = saved?.votes[saved.names.indexOf(check.name)];

@@ -18,12 +18,12 @@ export interface CheckProbeOptions {
   readonly isAllowedAddress: (address: string) => boolean;
 }
 
-/** `contains` must be within this many bytes from the start of the body. */
+/** A check searches only this many bytes of the response body for the expected text (`contains`). */
 export const maxBodyBytes = 1_048_576;
 const maxRedirects = 5;
 const redirectStatuses: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 
-/** For each step of a probe: its outcome if the time runs out, and its outcome for an error without a known code. */
+/** For each step of a probe, the result to report on a timeout and the result to report on an unrecognized error. */
 const steps = {
   dns: { timeout: 'dns-timeout', error: 'dns-failed' },
   connect: { timeout: 'connect-timeout', error: 'failed' },
@@ -50,7 +50,7 @@ const outcomesByCertificateError: ReadonlyMap<string, ProbeOutcome> = new Map([
   ['ERR_TLS_CERT_ALTNAME_INVALID', 'certificate-name'],
 ]);
 
-/** These errors are about the prober's own machine, so they say nothing about the target. */
+/** These errors mean that the probing machine is short of resources, so they say nothing about the checked service. */
 const localErrorCodes: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS']);
 
 class ProbeFailure extends Error {
@@ -62,7 +62,7 @@ class ProbeFailure extends Error {
   }
 }
 
-/** Resolves within the timeout of the check, and never rejects. */
+/** Probes a service once. The promise resolves within the check's timeout, and never rejects. */
 export function probeCheck(check: ServiceCheck, options: CheckProbeOptions): Promise<CheckResult> {
   // Loading the CAs takes a while, which must not count as the duration of the first probe.
   if (check.target.protocol === 'https' || check.target.protocol === 'tls') options.secureContext();
@@ -74,7 +74,10 @@ class Probe {
   readonly #options: CheckProbeOptions;
   /** Aborted when the probe ends, which cancels its DNS queries. */
   readonly #end = new AbortController();
-  /** A TLS socket closes its TCP socket. Destroying the TCP socket first, in a callback of TLS, crashes Node.js 20. */
+  /**
+   * The outermost socket, which is the only socket to destroy. A TLS socket closes its TCP socket by itself, and
+   * destroying the TCP socket first from a TLS callback crashes Node.js 20.
+   */
   #socket: Socket | null = null;
   #step: keyof typeof steps = 'dns';
   #status = 0;
@@ -118,8 +121,8 @@ class Probe {
   }
 
   /**
-   * Resolves the host and drops forbidden addresses. The probe connects only to the result, so a second DNS answer
-   * cannot bypass the address guard.
+   * Resolves a host and drops forbidden addresses. The probe connects only to the returned addresses, so a second DNS
+   * answer cannot redirect it to a forbidden address.
    */
   async #allowedAddressesOf(host: string): Promise<readonly string[]> {
     this.#step = 'dns';
@@ -211,7 +214,7 @@ class Probe {
     let window = Buffer.alloc(0);
     let remainingBytes = maxBodyBytes;
     for await (const chunk of response as AsyncIterable<Buffer>) {
-      // The text may begin in the previous chunk.
+      // Keep the end of the previous chunk, since the expected text may span two chunks.
       window = Buffer.concat([window.subarray(-wanted.length), chunk.subarray(0, remainingBytes)]);
       if (window.includes(wanted)) return 'passed';
       remainingBytes -= chunk.length;
@@ -234,8 +237,8 @@ class Probe {
 }
 
 /**
- * Matches a DNS record. An IP address must match exactly, since 10.0.0.1 is a substring of 10.0.0.17. The parts of a
- * TXT record are joined first.
+ * Returns true if a DNS record contains the expected text. An IP address must match exactly, since 10.0.0.1 is a
+ * substring of 10.0.0.17. The parts of a TXT record are joined first.
  */
 function recordContains(record: string | object, wanted: string): boolean {
   if (Array.isArray(record)) return record.join('').includes(wanted);
@@ -254,9 +257,9 @@ function redirectTargetOf(from: CheckTarget, location: string | undefined): Chec
 }
 
 /**
- * Returns the dates of the certificate that ends first. Servers often send a cross-signed root that the verification
- * does not use, so only the server's certificate and its issuer count, unless an expired certificate has failed the
- * verification.
+ * Returns the validity dates to report for a TLS chain. If a certificate failed the verification by its dates, these
+ * dates are returned. Otherwise the earlier expiry of the server certificate and its issuer counts; servers often send
+ * further certificates that nobody uses.
  */
 function decisiveDates(
   leaf: DetailedPeerCertificate,

@@ -1,11 +1,13 @@
-/** Runs the checks that are assigned to this node, and keeps its votes. */
+/** Runs the service checks that are assigned to this node, and keeps the latest result of each check. */
 import type { FeatureContext } from '../feature.js';
 import type { ServiceCheck } from './definition.js';
 import { isFailure } from './outcomes.js';
 import type { CheckResult, Vote, Votes } from './record.js';
 import { emptyStrip, markStrip, shiftStrip } from './strip.js';
 
-/** A vote from before this node took the check over, with the time of its record. */
+/**
+ * A result of a check from before this node began to run the check, with the time at which the result was published.
+ */
 export interface EarlierVote {
   readonly vote: Vote;
   readonly atMs: number;
@@ -14,39 +16,42 @@ export interface EarlierVote {
 export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'guard'> {
   readonly probe: (check: ServiceCheck) => Promise<CheckResult>;
   readonly earlierVoteOf: (check: ServiceCheck) => EarlierVote | undefined;
-  /** Called when a vote has a new outcome. `isNews` is false for a first result that passes. */
+  /** Called when a check's result changes. `isNews` is true if the check has begun or stopped failing. */
   readonly onOutcome: (isNews: boolean) => void;
 }
 
 interface Task {
   check: ServiceCheck;
   vote: Vote;
-  /** The time that the last slot of the strip includes. */
+  /** The time up to which the check's 24-hour pass/fail history has been advanced. */
   stripAtMs: number;
   /** Whether the last result was a failure, also from before a restart; null without any result. */
   wasFailing: boolean | null;
-  /** Start of a failed probe that still needs its confirmation. */
+  /** Start time of a failed probe whose retry is still outstanding; null if there is none. */
   unconfirmedSinceMs: number | null;
   timer: NodeJS.Timeout | undefined;
 }
 
-/** A failure counts only if a second probe after this time fails too. */
+/** A failed probe is repeated after this time. The failure counts only if the repetition fails too. */
 const retryMs = 5_000;
 /** Time between the first probes of two checks, so that a new policy causes no burst. */
 const staggerMs = 100;
-/** The start of a state survives a restart or a change of prober, unless the gap was longer than this. */
+/**
+ * A check keeps its "up since" or "down since" time across a restart or a move to another node, unless it was not
+ * probed for longer than this.
+ */
 const maxGapMs = 3_600_000;
 
 export class Prober {
   readonly #options: CheckProberOptions;
-  /** The key is the name of the check. */
+  /** The checks that this node runs, by name. */
   readonly #tasks = new Map<string, Task>();
 
   constructor(options: CheckProberOptions) {
     this.#options = options;
   }
 
-  /** The names of the checks, in the order of `votes`. */
+  /** The names of the running checks, in the same order as the results that `votes()` returns. */
   get names(): string[] {
     return [...this.#tasks.keys()];
   }
@@ -89,7 +94,7 @@ export class Prober {
     const { clock, probe } = this.#options;
     const { intervalMs, name } = task.check;
     const start = clock.now();
-    // If the probe throws, the vote becomes `pending`, so that an old passing result does not remain.
+    // If the probe throws, the result becomes `pending` (unknown), so that an old passing result does not remain.
     let result: CheckResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
     try {
       result = await probe(task.check);
@@ -116,7 +121,8 @@ export class Prober {
       ...result,
       check: task.check.id,
       sinceMs: isFailing === null || isFailing === task.wasFailing ? before.sinceMs : startedAtMs,
-      // A server that is down shows no certificate. The last dates stay, so that a warning about them does not resolve.
+      // A server that is down shows no certificate. Keep the last known dates, so that an expiry warning does not
+      // resolve.
       certificate: result.certificate ?? (result.outcome === 'passed' ? null : before.certificate),
       strip: isFailing === null ? strip : markStrip(strip, isFailing),
     };

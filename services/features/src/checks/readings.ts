@@ -1,4 +1,7 @@
-/** The results of this node's own probes as metrics, for the long history. Samples have no room for 100 checks. */
+/**
+ * Converts this node's check results to metrics for the long-term history. They are not part of the regular published
+ * measurements, which have no room for 100 checks.
+ */
 import type { FeatureContext, Reading } from '../feature.js';
 import { votesKind } from './record.js';
 import { findVote } from './verdicts.js';

@@ -1,11 +1,14 @@
-/** The votes of one prober, and the checks that target a node's own machine (PROTOCOL 4.22). */
+/**
+ * Wire formats for service checks (PROTOCOL 4.22): one node's probe results, called votes, and the list of checks that
+ * target the node's own machine.
+ */
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { type ProbeOutcome, outcomeCodes } from './outcomes.js';
 
 export const maxChecks = 100;
 
-/** Unix times, in whole seconds. */
+/** The validity period of a TLS certificate, as Unix times in milliseconds, rounded to whole seconds. */
 export interface CertificateDates {
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
@@ -20,16 +23,16 @@ export interface CheckResult {
 }
 
 export interface Vote extends CheckResult {
-  /** The `id` of the check. */
+  /** Identifies the service check to which this result belongs. */
   readonly check: number;
-  /** When the check began to pass or to fail, by the clock of the prober, in whole seconds. */
+  /** When the check began to pass or to fail, by the probing node's clock and rounded to whole seconds. */
   readonly sinceMs: number;
-  /** One digit for each half hour of the last day; see strip.ts. The last digit includes `atMs` of the record. */
+  /** The check's pass/fail history, with one digit for each half hour of the day before publication (see strip.ts). */
   readonly strip: string;
 }
 
 export interface Votes {
-  /** When the prober published the record, by its clock. */
+  /** When the probing node published these results, by its own clock. */
   readonly atMs: number;
   readonly votes: readonly Vote[];
 }
@@ -53,7 +56,7 @@ function writeVote(writer: Writer, vote: Vote): Writer {
 
 function readVote(reader: Reader): Vote {
   const check = reader.varintUpTo(maxCheckId);
-  // An outcome of a later release is a failure, so that it never shows as green.
+  // Treat an unknown result code from a later release as a failure, so that it never shows as green.
   const outcome = outcomeCodes[reader.u8()] ?? 'failed';
   const status = reader.varintUpTo(999);
   const durationMs = reader.varintUpTo(maxDurationMs);
@@ -100,8 +103,8 @@ export const votesKind: RecordKind<Votes> = {
 };
 
 /**
- * Nodes do not know each other's addresses, so only the machine itself can tell that an IP address in a check is its
- * own.
+ * The record in which a node lists the checks whose URL has one of its own IP addresses. Other nodes cannot work this
+ * out, because nodes do not know each other's addresses.
  */
 export const hostedChecksKind: RecordKind<readonly number[]> = {
   name: 'hosted-checks',

@@ -1,4 +1,4 @@
-/** Verdicts as the API and Prometheus show them. */
+/** Presents the results of service checks to the HTTP API and to Prometheus. */
 import { type CheckInfo, printable, zoneOf } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
 import type { FinderView } from '../finder.js';
@@ -8,7 +8,9 @@ import { emptyStrip, shiftStrip } from './strip.js';
 import type { CheckPlace, CheckVerdict } from './verdicts.js';
 import { describePlace, describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 
-/** Maximum number of places of one check in an answer. A check on each node may have thousands. */
+/**
+ * Maximum number of probing nodes that the API lists for one check. A check that runs on every node may have thousands.
+ */
 const maxPlaces = 20;
 const placeOrder: readonly CheckPlace['state'][] = ['down', 'unknown', 'up'];
 
@@ -55,13 +57,16 @@ export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView)
   };
 }
 
-/** A check that this node probes, with this node's own place. */
+/** The overall result of a check that this node probes, together with this node's own result. */
 export interface OwnVerdict {
   readonly verdict: CheckVerdict;
   readonly place: CheckPlace;
 }
 
-/** Only the probers export a check, so the number of series does not grow with the network. */
+/**
+ * Registers the Prometheus metrics of service checks. A node exports only the checks that it probes itself, so the
+ * number of series does not grow with the network.
+ */
 export function addCheckMetrics(registry: Registry, ownVerdicts: () => readonly OwnVerdict[]): void {
   const add = (name: string, help: string, valueOf: (own: OwnVerdict) => number | undefined): void => {
     const read = (): Record<string, number> =>

@@ -1,4 +1,7 @@
-/** The real DNS client asks a server on loopback. A function stands for the system, so no query leaves the test. */
+/**
+ * These tests use the real DNS client against a server on loopback. The system resolver is replaced by a function, so
+ * no query leaves the machine.
+ */
 import { createSocket } from 'node:dgram';
 import { expect, it, onTestFinished } from 'vitest';
 import { createResolver, resolveHost } from './resolve-host.js';

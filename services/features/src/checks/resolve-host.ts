@@ -4,7 +4,10 @@ import { isIP } from 'node:net';
 import { loadTextFile } from '@starling/runtime';
 
 const missingNameCodes: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA']);
-/** A resolver without a route to the internet gives these errors for `shop.web.svc`, which needs a search domain. */
+/**
+ * DNS errors after which the system resolver is tried. A DNS server without internet access gives these errors for
+ * names such as `shop.web.svc`, which resolve only with a search domain.
+ */
 const rejectionCodes: ReadonlySet<unknown> = new Set(['ESERVFAIL', 'EREFUSED']);
 /** Time for the IPv6 answer after the IPv4 answer has arrived. Some resolvers never answer a query for IPv6. */
 const ipv6GraceMs = 100;
@@ -20,9 +23,9 @@ const machineSources: NameSources = {
 };
 
 /**
- * The system's `getaddrinfo` has only two threads, so two names with dead servers would fail every other check. This
- * function therefore reads the hosts file and asks DNS itself. Only short names and names that DNS does not know or
- * rejects go to the system, which applies its search domains.
+ * Resolves a host from /etc/hosts or by asking DNS directly. `getaddrinfo` is avoided, because two hanging lookups
+ * would block its two threads and fail every other check. It is used only for short or local names and for names that
+ * DNS does not know or rejects, since it applies the search domains.
  */
 export async function resolveHost(host: string, signal: AbortSignal, sources = machineSources): Promise<string[]> {
   if (isIP(host) !== 0) return [host];
@@ -48,14 +51,16 @@ export function addressesInHostsFile(text: string, host: string): string[] {
   });
 }
 
-/** Returns a resolver that has read /etc/resolv.conf just now, and that stops its queries at the signal. */
+/** Creates a DNS resolver with the current /etc/resolv.conf. Aborting the signal cancels its queries. */
 export function createResolver(signal: AbortSignal): Resolver {
   const resolver = new Resolver({ timeout: 1_000, tries: 4 });
   signal.addEventListener('abort', () => resolver.cancel());
   return resolver;
 }
 
-/** Returns no address if DNS does not know the name. Rejects if DNS fails. */
+/**
+ * Asks DNS for a host's IPv4 and IPv6 addresses. Returns an empty list for an unknown name, and rejects if DNS fails.
+ */
 async function askDns(host: string, resolver: Resolver): Promise<string[]> {
   const ipv6 = resolver.resolve6(host).catch((): string[] => []);
   const ipv4 = await resolver.resolve4(host).catch((error: NodeJS.ErrnoException) => {

@@ -1,18 +1,24 @@
 /**
- * The file that keeps the votes of this node across a restart: their last day, their start and their certificate dates.
+ * The file that keeps this node's check results across a restart, including their 24-hour history and certificate
+ * dates.
  */
 import { fromHex, toHex } from '@starling/gossip/format';
 import type { StoredFileOptions } from '../feature.js';
 import { type Votes, votesKind } from './record.js';
 
 export interface SavedVotes extends Votes {
-  /** The name of the check of each vote. The last day of a check outlasts a change of its definition. */
+  /**
+   * The name of the check for each saved result. Matching by name keeps a check's history when its definition is
+   * edited.
+   */
   readonly names: readonly string[];
 }
 
 export const votesFile: StoredFileOptions = { name: 'checks.json', maxBytes: 65_536, content: 'results of checks' };
 
-/** The file holds the payload of a record, so that it grows by the same rules. */
+/**
+ * Encodes the saved check results. They are stored in their wire format, so the file stays compatible across releases.
+ */
 export function formatSavedVotes({ names, ...votes }: SavedVotes): string {
   return `${JSON.stringify({ names, votes: toHex(votesKind.encode(votes)) })}\n`;
 }

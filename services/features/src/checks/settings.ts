@@ -1,6 +1,6 @@
 import { readBoolean, setting } from '@starling/runtime';
 
-/** The policy feature publishes this switch, so that the other nodes choose other probers. */
+/** The setting that stops a node from running service checks. Other nodes learn its value, and take over the checks. */
 export const checkSettings = {
   checks: setting(
     'CHECKS',

@@ -1,13 +1,13 @@
 /**
- * The last day of one check from one place, as one digit for each half hour: 0 without a probe, 1 if all probes passed,
- * 2 if all probes failed, and 3 if some passed and some failed.
+ * A "strip" is the 24-hour history of one check as seen from one node, with one digit for each half hour: 0 without a
+ * probe, 1 if all probes passed, 2 if all probes failed, and 3 if some passed and some failed.
  */
 import { stripSlots } from './record.js';
 
 export const slotMs = 1_800_000;
 export const emptyStrip = '0'.repeat(stripSlots);
 
-/** Takes a strip whose last slot includes `fromMs`, and returns the strip whose last slot includes `toMs`. */
+/** Moves the end of a check's 24-hour history from `fromMs` to `toMs`, and fills the new half hours with "no probe". */
 export function shiftStrip(strip: string, fromMs: number, toMs: number): string {
   const slots = Math.floor(toMs / slotMs) - Math.floor(fromMs / slotMs);
   return slots >= 0
@@ -15,7 +15,7 @@ export function shiftStrip(strip: string, fromMs: number, toMs: number): string 
     : strip.slice(0, Math.max(0, stripSlots + slots)).padStart(stripSlots, '0');
 }
 
-/** Adds a result to the last slot. */
+/** Records a passed or failed probe in the newest half hour of a check's 24-hour history. */
 export function markStrip(strip: string, hasFailed: boolean): string {
   return `${strip.slice(0, -1)}${Number(strip.at(-1)) | (hasFailed ? 2 : 1)}`;
 }

@@ -1,4 +1,7 @@
-/** Counts the votes of the probers. Every node runs this pure code over its own view, and reaches the same verdicts. */
+/**
+ * Decides whether each checked service is up or down, by a majority of the nodes that probe it. Every node runs this
+ * code on the same published results, and so reaches the same verdicts.
+ */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
@@ -7,18 +10,20 @@ import type { ServiceCheck } from './definition.js';
 import { isFailure, isUnreached } from './outcomes.js';
 import { type CertificateDates, type Vote, type Votes, votesKind } from './record.js';
 
-/** `partial`: some places fail, but they do not decide. */
+/**
+ * The overall state of a check. `partial` means that some probing nodes fail, but not enough to call the service down.
+ */
 export type CheckState = 'up' | 'partial' | 'down' | 'unknown';
 
-/** One prober of one check. */
+/** The result of a service check as seen by one of the nodes that probe it. */
 export interface CheckPlace {
   readonly node: NodeStatus;
-  /** `unknown` if the prober has no result yet, or its vote is stale. */
+  /** This node's result for the check; `unknown` if there is no result yet, or if the result is too old. */
   readonly state: Exclude<CheckState, 'partial'>;
   readonly vote: Vote | undefined;
-  /** The time of the prober's record, by the prober's clock. */
+  /** When the probing node published its result, by that node's clock. */
   readonly votedAtMs: number;
-  /** The start of the state, by the clock of the node whose view this is. */
+  /** When the check began to pass or to fail on the probing node, converted to this node's clock. */
   readonly sinceMs: number;
 }
 
@@ -27,22 +32,28 @@ export interface CheckVerdict {
   readonly state: CheckState;
   readonly places: readonly CheckPlace[];
   readonly failing: readonly CheckPlace[];
-  /** When the deciding vote began; null if the state is unknown. */
+  /**
+   * When the check reached its overall state, that is, when enough probing nodes agreed. Null if the state is unknown.
+   */
   readonly sinceMs: number | null;
   /**
-   * The earliest-expiring certificate, counting only expiry dates that enough probers have seen to decide the check.
+   * The earliest-expiring TLS certificate of the service. An early expiry counts only if as many probing nodes have
+   * seen it as are needed to declare the check down.
    */
   readonly certificate: CertificateDates | null;
-  /** True if all failing places are probers that fail most of their checks. */
+  /** True if the check fails only on nodes that cannot reach most of their other targets either. */
   readonly isFaultOfProbers: boolean;
 }
 
 /**
- * Maximum age of a vote. Probers publish every minute; the margin covers lost records and a large network's rare
- * samples.
+ * A probe result older than this is ignored. Results are republished every minute; the margin covers lost messages and
+ * the slower updates of large networks.
  */
 export const maxVoteAgeMs = 300_000;
-/** A prober is blamed only if it fails to reach at least this many hosts that other probers reach. */
+/**
+ * A probing node's own network is blamed only if the node fails to reach at least this many hosts that other nodes
+ * reach.
+ */
 const minUnreachedHosts = 3;
 
 const votesByCheck = new WeakMap<Votes, ReadonlyMap<number, Vote>>();
@@ -96,7 +107,7 @@ function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdic
     places.filter((place) => place.state === state).sort((a, b) => a.sinceMs - b.sinceMs);
   const failing = inState('down');
   const passing = inState('up');
-  // For a check with `each`, one failing node makes the check down, and the check is up only if all nodes pass.
+  // If every node runs the check for itself (`each`), one failing node makes it down. Otherwise the majority decides.
   const votesForDown = check.isOnEachNode ? 1 : majorityOf(places);
   const votesForUp = check.isOnEachNode ? Math.max(1, places.length) : majorityOf(places);
   const certificates = places.flatMap(({ vote }) => vote?.certificate ?? []);
@@ -118,8 +129,9 @@ function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdic
 }
 
 /**
- * With two zones, one zone holds two of the three votes, and its firewall must not decide. Only connections that get no
- * answer are discounted, so a lying prober in the other zone cannot hide a service that refuses or answers wrongly.
+ * Returns true if all failures of a check are unanswered connections from one zone. With two zones, one zone has two of
+ * the three probing nodes, and its firewall alone must not make the service "down". Refusals and wrong answers still
+ * count, so a lying node in the other zone cannot hide them.
  */
 function isOneZoneBlocked(failing: readonly CheckPlace[], places: readonly CheckPlace[]): boolean {
   const zones = new Set(failing.map(({ node }) => zoneOf(node.labels)));
@@ -138,9 +150,7 @@ function isReachedElsewhere({ check, places, failing }: CheckVerdict): boolean {
   return !check.isOnEachNode && failing.length > 0 && places.some(({ state }) => state === 'up');
 }
 
-/**
- * Returns the probers that cannot reach most of their targets, although another prober reaches each of these targets.
- */
+/** Returns the probing nodes that cannot reach most of their targets, although other nodes reach these targets. */
 function blindProbersOf(verdicts: readonly CheckVerdict[]): ReadonlySet<NodeId> {
   const probers = new Map<NodeId, { checks: number; readonly unreachedHosts: string[] }>();
   for (const verdict of verdicts.filter(({ check }) => !check.isOnEachNode))

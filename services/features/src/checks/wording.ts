@@ -1,4 +1,4 @@
-/** Verdicts in the words of findings, the terminal and the web UI. */
+/** Describes the results of service checks in words, for findings, the terminal and the web UI. */
 import { describeZone, formatTimestamp, listOf, zoneOf } from '@starling/contract';
 import { formatDuration } from '@starling/runtime';
 import type { FinderView } from '../finder.js';
@@ -10,7 +10,7 @@ import type { CheckPlace, CheckVerdict } from './verdicts.js';
 
 type NameOf = FinderView['nameOf'];
 
-/** Returns the outcome of a vote in words, such as `connection refused` or `HTTP status 502`. */
+/** Describes one probe result in words, such as `connection refused` or `HTTP status 502`. */
 export function describeVote(check: ServiceCheck, { outcome, status, certificate }: Vote): string {
   const dateOf = (timeMs: number | undefined): string =>
     timeMs === undefined ? 'an unknown date' : formatTimestamp(timeMs / 1_000);
@@ -26,7 +26,10 @@ export function describeVote(check: ServiceCheck, { outcome, status, certificate
   return isRedirect ? `${text}, a redirect that the check does not follow` : text;
 }
 
-/** Returns the vote of the most frequent failure, so that one prober alone does not choose the reason. */
+/**
+ * Returns a probe result with the most common failure of a check, so that a single node cannot dictate the shown
+ * reason.
+ */
 export function leadingFailureOf({ failing }: CheckVerdict): Vote | undefined {
   const counts = new Map<string, number>();
   const votes = failing.flatMap(({ vote }) => vote ?? []);
@@ -34,7 +37,10 @@ export function leadingFailureOf({ failing }: CheckVerdict): Vote | undefined {
   return votes.sort((a, b) => (counts.get(b.outcome) ?? 0) - (counts.get(a.outcome) ?? 0))[0];
 }
 
-/** Names a place by its zone if no other prober of the check is in that zone, and otherwise by its node. */
+/**
+ * Returns the label for a node that probes a check: just its zone if it is the check's only prober there, otherwise its
+ * name.
+ */
 export function describePlace({ node }: CheckPlace, { check, places }: CheckVerdict, nameOf: NameOf): string {
   const zone = zoneOf(node.labels);
   if (zone === null || check.isOnEachNode) return nameOf(node.id);
@@ -42,7 +48,7 @@ export function describePlace({ node }: CheckPlace, { check, places }: CheckVerd
   return isAlone ? describeZone(zone) : `${nameOf(node.id)} in ${describeZone(zone)}`;
 }
 
-/** Returns a verdict in words, such as `down from 3 of 3 places` or `fails only from zone-b`. */
+/** Describes a check's overall result in words, such as `down from 3 of 3 places` or `fails only from zone-b`. */
 export function summarizeVerdict(verdict: CheckVerdict, nameOf: NameOf): string {
   const { check, state, places, failing } = verdict;
   const noun = check.isOnEachNode ? 'node' : 'place';

@@ -1,13 +1,16 @@
-/** What this feature needs of the Kubernetes API. `services/node/src/kubernetes/api-server-probe.ts` provides it. */
+/**
+ * The interface for probing the Kubernetes API server. `services/node/src/kubernetes/api-server-probe.ts` implements
+ * it.
+ */
 import type { HostPort } from '@starling/runtime';
 
 export type ApiServerAnswer =
-  /** `endpoints` are the own addresses of the API servers; empty if the role does not permit reading them. */
+  /** `endpoints` are the API servers' direct addresses, behind their Service; empty if RBAC forbids reading them. */
   | { readonly ok: true; readonly endpoints: readonly HostPort[] }
   /** `stage` says how far the request got: to resolving the host name, to connecting, or to awaiting the answer. */
   | { readonly ok: false; readonly stage: 'resolve' | 'connect' | 'answer'; readonly reason: string };
 
-/** Neither method rejects. */
+/** Probes the Kubernetes API server. Failures are returned as values, so the promises never reject. */
 export interface ApiServerProbe {
   /**
    * False if pods get a host name for the API server instead of the address of its Service, as on some managed

@@ -1,4 +1,6 @@
-/** The causes that the probes of a Kubernetes cluster report. Each is about one machine, or about most machines. */
+/**
+ * The kinds of findings about cluster DNS, Service addresses and the API server. Each can concern one machine or most.
+ */
 import type { Causes } from '../cause.js';
 
 export const clusterHealthCauses: Causes = {

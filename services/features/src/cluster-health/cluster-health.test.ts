@@ -32,7 +32,7 @@ beforeEach(async () => {
   nodeCount = names.length;
   urgentRecords = 0;
   alerted = new Set();
-  // The rounds of the machines are spread over the whole interval.
+  // Spread the machines' probe times over the whole interval.
   machines = new Map(
     names.map((name, i) => [name, { faults: new Set(), prober: startProber(name), dueMs: nowMs + i * 7_000 }]),
   );

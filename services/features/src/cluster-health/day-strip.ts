@@ -1,11 +1,12 @@
 /**
- * The last day of one part, in the form of a check's strip. A node publishes only changes, so readers extend the strip.
+ * Maintains the 24-hour pass/fail history of cluster DNS, Services or the API server. A node publishes only when a
+ * state changes, so readers extend the history up to the present.
  */
 import { stripSlots } from '../checks/record.js';
 import { markStrip, shiftStrip, slotMs } from '../checks/strip.js';
 import type { PartHealth } from './record.js';
 
-/** Takes a strip that ends at `fromMs`, and returns the strip that ends at `toMs` if the part has kept its state. */
+/** Extends a 24-hour pass/fail history from `fromMs` to `toMs`, assuming that the state has not changed in between. */
 export function extendStrip(strip: string, { state }: Pick<PartHealth, 'state'>, fromMs: number, toMs: number): string {
   const hasFailed = state === 'failed';
   const newSlots = Math.max(0, Math.min(stripSlots, Math.floor(toMs / slotMs) - Math.floor(fromMs / slotMs)));

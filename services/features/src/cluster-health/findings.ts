@@ -9,10 +9,10 @@ interface Wording {
   /** The id of the finding about one machine. */
   readonly id: string;
   readonly onMachine: string;
-  /** Follows `onMachine` if the part works on all other machines. */
+  /** The phrase added to one machine's finding if all other machines are fine, such as "the other machines can". */
   readonly elsewhere: string;
   readonly subject: string;
-  /** Follows `subject`, and precedes the number of machines. */
+  /** The verb of a cluster-wide finding, such as "fails on" in "cluster DNS fails on 4 of 5 machines". */
   readonly verb: string;
 }
 
@@ -58,8 +58,9 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
 }
 
 /**
- * The machines probe at different moments, so they notice the start and the end of a common fault one after the other.
- * The states `failing` and `recovered` bridge that time: no machine gets a notification of its own for a common fault.
+ * Returns one cluster-wide finding if DNS, Services or the API server fail on most machines, and otherwise one finding
+ * for each machine. Machines probe at different moments, so machines that have just begun to fail or have just
+ * recovered count as affected too. A common fault thus causes no notifications about single machines.
  */
 function findingsOfPart(wording: Wording, all: readonly Observation[], scope: string, nowMs: number): FindingDraft[] {
   const failed = all.filter(({ state }) => state === 'failed');
@@ -69,7 +70,7 @@ function findingsOfPart(wording: Wording, all: readonly Observation[], scope: st
   const confirmed = affected.filter(({ state }) => state !== 'failing');
   if (isMajority(confirmed.length)) {
     const machines = affected.length === all.length ? 'all machines' : `${affected.length} of ${all.length} machines`;
-    // The median ignores a machine that had the fault before the others, or that states a false time.
+    // Date the fault by the median start, which ignores a machine that failed earlier or that states a false time.
     const middle = [...confirmed].sort((a, b) => failureStartOf(a) - failureStartOf(b))[confirmed.length >> 1];
     const { cause, subject, verb } = wording;
     return [

@@ -1,4 +1,4 @@
-/** What the running nodes have published about the parts of their clusters. */
+/** Collects what the live nodes have published about cluster DNS, Service addresses and the Kubernetes API server. */
 import type { NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder.js';
 import { machinesKind } from '../machines/record.js';
@@ -6,7 +6,7 @@ import { type ClusterHealth, clusterHealthKind, type PublishedPart } from './rec
 
 export interface Observation extends PublishedPart, Pick<ClusterHealth, 'windowMs' | 'atMs'> {
   readonly node: NodeStatus;
-  /** Tells the Kubernetes clusters of one Starling network apart. */
+  /** Identifies the node's Kubernetes cluster, since one Starling network can span several clusters. */
   readonly scope: string;
 }
 
@@ -20,7 +20,7 @@ export function observationsOf(view: FinderView): Observation[] {
   });
 }
 
-/** Returns when the failure began, by the clock of the network. */
+/** Returns when a probe began to fail, corrected for the clock offset of the reporting node. */
 export function failureStartOf({ sinceMs, node }: Observation): number {
   return sinceMs - 1_000 * (node.clockOffsetSeconds ?? 0);
 }

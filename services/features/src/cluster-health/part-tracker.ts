@@ -1,11 +1,13 @@
-/** Turns the results of single probes into the state of each part, with hysteresis. */
+/**
+ * Turns single probe results into a stable state for each of cluster DNS, Services and the API server, with hysteresis.
+ */
 import type { Now } from '@starling/gossip';
 import type { RoundResult } from './probe-round.js';
 import { type ClusterPart, clusterParts, type PartHealth } from './record.js';
 
 interface TrackedPart {
   readonly health: PartHealth;
-  /** When the part got its present state, by the monotonic clock. */
+  /** When the probed component entered its present state, by the monotonic clock. */
   readonly changedAtMs: number;
   readonly hasLastProbePassed: boolean;
 }
@@ -13,7 +15,9 @@ interface TrackedPart {
 export class PartTracker {
   readonly #parts = new Map<ClusterPart, TrackedPart>();
 
-  /** `saved` are the parts that had failed before a restart, whose findings must not resolve and fire again. */
+  /**
+   * Starts with the failures that were saved before a restart, so that their findings do not resolve and fire again.
+   */
   constructor(saved: readonly PartHealth[] = []) {
     for (const health of saved) this.#parts.set(health.part, { health, changedAtMs: 0, hasLastProbePassed: false });
   }
@@ -23,8 +27,8 @@ export class PartTracker {
   }
 
   /**
-   * While `isCutOff` is true, new failures are discarded. A node without any peer has probably lost its whole network,
-   * and would otherwise report DNS and the API server as failed when the network returns.
+   * Applies one round of probe results. New failures are discarded while the node has no peers (`isCutOff`): its whole
+   * network is probably down, and it would wrongly blame DNS and the API server once the network returns.
    */
   update(result: RoundResult, now: Now, windowMs: number, isCutOff: boolean): void {
     for (const part of clusterParts) {
@@ -40,7 +44,7 @@ export class PartTracker {
 
 function afterSuccess(part: ClusterPart, before: TrackedPart | undefined, now: Now, windowMs: number): TrackedPart {
   const passed = { changedAtMs: now.monotonicMs, hasLastProbePassed: true };
-  // A failed part recovers only after two successful probes in a row.
+  // A failed component counts as recovered only after two successful probes in a row.
   if (before?.health.state === 'failed')
     return { ...passed, health: before.hasLastProbePassed ? { ...before.health, state: 'recovered' } : before.health };
   if (before?.health.state === 'recovered' && now.monotonicMs - before.changedAtMs < windowMs / 2) return before;
@@ -58,8 +62,7 @@ function afterFailure(
   if (before === undefined || before.health.state === 'working')
     return { ...failed, health: { part, state: 'failing', sinceMs: Math.round(now.wallMs), reason } };
   if (before.health.state === 'failing' && now.monotonicMs - before.changedAtMs < windowMs) return before;
-  // Keep the first reason of a lasting failure, so that a changing error text does not keep the network out of idle
-  // mode.
+  // Keep the first error text of a lasting failure, so that a varying text does not cause a new publication each time.
   return {
     ...failed,
     health: { ...before.health, state: 'failed', ...(before.health.state !== 'failed' && { reason }) },

@@ -1,22 +1,25 @@
-/** One round of probes, and the diagnosis that follows from their answers. */
+/** Probes cluster DNS and the Kubernetes API server once, and works out from the answers which component is broken. */
 import type { HostPort } from '@starling/runtime';
 import type { DnsResult } from '../probes/dns.js';
 import type { ApiServerProbe } from './api-server.js';
 import type { ClusterPart } from './record.js';
 
-/** For each part, why it failed, or null if it works. A part about which the round says nothing is absent. */
+/**
+ * For each of cluster DNS, Services and the API server: why the probe failed, or null if it passed. A component is
+ * absent if the probes could not tell.
+ */
 export type RoundResult = Partial<Record<ClusterPart, string | null>>;
 
-/** What earlier rounds have learned. */
+/** What earlier probes have learned about the Kubernetes cluster, and what later probes need for their diagnosis. */
 export interface ProbeKnowledge {
-  /** The own addresses of the API servers, behind their Service. */
+  /** The direct addresses of the Kubernetes API servers, behind their Service. */
   readonly endpoints: readonly HostPort[];
   readonly hasNameResolved: boolean;
 }
 
 export interface Probes {
   readonly queryDns: () => Promise<DnsResult>;
-  /** Null for a pod without a token. */
+  /** Probes the Kubernetes API server. Null if the pod has no service account token. */
   readonly apiServer: ApiServerProbe | null;
 }
 
@@ -27,7 +30,7 @@ export async function runProbeRound(
   known: ProbeKnowledge,
 ): Promise<{ readonly result: RoundResult; readonly known: ProbeKnowledge }> {
   const [dnsAnswer, apiAnswer] = await Promise.all([queryDns(), apiServer?.request()]);
-  // A name that has never existed points to a wrong cluster domain in the settings, and not to a fault of DNS.
+  // If DNS answers "no such name" and the name has never resolved, the configured cluster domain is wrong. DNS is fine.
   const dns = dnsAnswer.ok || (dnsAnswer.isAnswered && !known.hasNameResolved) ? null : dnsAnswer.reason;
   const learned: ProbeKnowledge = {
     endpoints: apiAnswer?.ok === true ? apiAnswer.endpoints.slice(0, maxEndpoints) : known.endpoints,
@@ -39,8 +42,8 @@ export async function runProbeRound(
   if (!apiServer.usesServiceAddress) return { result, known: learned };
   if (apiAnswer.ok || apiAnswer.stage === 'answer') return { result: { ...result, services: null }, known: learned };
   const connections = await Promise.all(known.endpoints.map((endpoint) => apiServer.connectsTo(endpoint)));
-  // The API server accepts connections at its own address, so the Service path is broken. That also explains a DNS
-  // failure.
+  // The API server is reachable directly but not through its Service, so Service routing is broken. That would also
+  // explain a DNS failure, so report only the Services.
   if (connections.includes(true)) return { result: { services: apiAnswer.reason }, known: learned };
   return { result, known: learned };
 }

@@ -1,4 +1,6 @@
-/** Runs the probe rounds of this pod, and publishes and saves the state of each part when that state changes. */
+/**
+ * Probes cluster DNS, Services and the API server from this pod, and publishes and saves their states when they change.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { emptyStrip } from '../checks/strip.js';
 import type { FeatureContext, Reading, StoredFile } from '../feature.js';
@@ -16,7 +18,7 @@ export interface ProberOptions extends Pick<FeatureContext, 'publish' | 'clock' 
   readonly saved: SavedHealth;
 }
 
-/** All nodes together start at most this many rounds per second, on average. */
+/** Limits the load on cluster DNS and the API server: all nodes together probe at most this many times per second. */
 export const maxRoundsPerSecond = 50;
 const roundsPerWindow = { working: 2, failing: 6 } as const;
 
@@ -36,12 +38,13 @@ export class ClusterProber {
     if (failed.length > 0) this.#publish(options.windowMs);
   }
 
-  /** Runs one round, and returns the milliseconds until the next round. */
+  /** Probes DNS and the API server once, and returns the milliseconds until the next probe. */
   async runRound(): Promise<number> {
     const { probes, network, clock, random, file } = this.#options;
     const { result, known } = await runProbeRound(probes, this.#known);
     const minIntervalMs = (1_000 * network.nodeCount()) / maxRoundsPerSecond;
-    // Every node must probe once within the window, or a common fault would look like the fault of a few machines.
+    // In a large cluster, lengthen the time that a failure must last, so that every node probes within that time.
+    // Otherwise a cluster-wide fault would look like the fault of a few machines.
     const windowMs = Math.max(this.#options.windowMs, 60_000 * Math.floor(minIntervalMs / 20_000));
     this.#known = known;
     this.#tracker.update(result, clock.now(), windowMs, network.asOf().cutOffSince !== undefined);
@@ -71,7 +74,7 @@ export class ClusterProber {
       const last = before?.parts.find((published) => published.part === part);
       return before === null || last === undefined ? emptyStrip : extendStrip(last.strip, last, before.atMs, atMs);
     };
-    // A single lost probe must not wake an idle network, so only the start and the end of a finding are urgent.
+    // Publish at once only when a lasting failure begins or ends. A single lost probe must not cause extra traffic.
     const isUrgent = !isDeepStrictEqual(parts.filter(isFailed), partsBefore.filter(isFailed));
     const withStrips = parts.map((health) => ({ ...health, strip: stripOf(health.part) }));
     this.#published = { atMs, windowMs, parts: withStrips };

@@ -10,32 +10,37 @@ export const clusterParts = ['dns', 'services', 'api-server'] as const;
 export type ClusterPart = (typeof clusterParts)[number];
 
 /**
+ * The state of cluster DNS, Services or the API server. The "window" is the time that a failure must last to be
+ * reported.
  * - `failing`: the probes fail, but not yet for a whole window.
  * - `failed`: the probes have failed for a whole window.
- * - `recovered`: the part had failed, and has worked for less than half a window.
+ * - `recovered`: the probes pass again after a failure, but not yet for half a window.
  */
 const partStates = ['working', 'failing', 'failed', 'recovered'] as const;
 
 export interface PartHealth {
   readonly part: ClusterPart;
   readonly state: (typeof partStates)[number];
-  /** Unix time of the first failed probe; 0 while the part works. */
+  /** Unix time of the first failed probe; 0 while the probes pass. */
   readonly sinceMs: number;
-  /** Why the probe failed; empty while the part works. */
+  /** Why the probe failed; empty while the probes pass. */
   readonly reason: string;
 }
 
 export interface PublishedPart extends PartHealth {
-  /** The last day up to `atMs` of the record, in the form of a check's strip. */
+  /** The pass/fail history, with one digit for each half hour of the day before publication (see checks/strip.ts). */
   readonly strip: string;
 }
 
 export interface ClusterHealth {
-  /** Unix time of the publication. */
+  /** Unix time at which the node published this record. */
   readonly atMs: number;
-  /** How long probes must fail before that is a finding. */
+  /** How long probes must keep failing before a finding is raised. */
   readonly windowMs: number;
-  /** A part that the node cannot probe at present is absent. */
+  /**
+   * The states of cluster DNS, Services and the API server. A component that the node cannot probe at present is
+   * absent.
+   */
   readonly parts: readonly PublishedPart[];
 }
 
@@ -64,7 +69,8 @@ function decode(payload: Uint8Array): ClusterHealth | null {
     const reason = reader.text(max.reasonBytes);
     const strip = reader.text(stripSlots);
     if (strip.length !== stripSlots || !/^[0-3]+$/.test(strip)) return null;
-    // Findings count parts as machines, so a repeated part would let one member pose as a majority.
+    // Reject a record that lists a component twice. Each entry counts as one machine, so one node could fake a
+    // majority.
     if (parts.some((earlier) => earlier.part === part)) return null;
     if (part !== undefined && state !== undefined) parts.push({ part, state, sinceMs, reason, strip });
   }
