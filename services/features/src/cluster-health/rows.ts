@@ -1,5 +1,6 @@
 /**
- * DNS, Services and the API server as built-in checks, so that the overview shows them with the checks of the policy.
+ * Presents cluster DNS, Services and the API server as built-in checks, so that the web UI lists them beside users'
+ * checks.
  */
 import { type CheckInfo, printable, zoneOf } from '@starling/contract';
 import type { FinderView } from '../finder.js';
@@ -14,7 +15,7 @@ const labels: Readonly<Record<ClusterPart, Pick<CheckInfo, 'name' | 'url'>>> = {
 };
 const maxPlaces = 20;
 
-/** Returns no rows for a network outside Kubernetes. */
+/** Returns one check result each for cluster DNS, Services and the API server. The list is empty outside Kubernetes. */
 export function clusterCheckRows(view: FinderView): CheckInfo[] {
   const observations = observationsOf(view);
   return clusterParts.flatMap((part) => {

@@ -1,4 +1,7 @@
-/** What the probes keep across a restart: a pod that is replaced during a fault must still diagnose that fault. */
+/**
+ * The state of the Kubernetes probes that is saved to disk, so that a pod which restarts during a fault still diagnoses
+ * it.
+ */
 import { isIP } from 'node:net';
 import type { StoredFileOptions } from '../feature.js';
 import { maxEndpoints, type ProbeKnowledge } from './probe-round.js';

@@ -1,4 +1,7 @@
-/** Problems of the rules, of the sources that rules read, and of the node certificate. */
+/**
+ * The kinds of findings about monitoring itself: faulty rules, unreadable metric sources and an expiring node
+ * certificate.
+ */
 import type { Causes } from '../cause.js';
 
 export const conditionCauses: Causes = {

@@ -6,7 +6,7 @@ import { conditionsKind } from './record.js';
 const dayMs = 86_400_000;
 const notAfterMs = Date.UTC(2036, 11, 23, 14, 30);
 
-/** The conditions that a node with a certificate for ten years publishes. */
+/** Returns the alerts that a node publishes when its ten-year certificate has `daysLeft` days left. */
 async function conditionsWith(daysLeft: number, obstacle: string | null = null): Promise<unknown> {
   let published: unknown = [];
   const feature = await conditionsFeature.start({

@@ -16,7 +16,7 @@ const counter = (name: string, unit = 's'): MetricDefinition => ({ ...gauge(name
 const data = gauge('system.filesystem.utilization', { 'system.filesystem.mountpoint': '/data' });
 const cpu = gauge('system.cpu.utilization');
 
-/** A machine whose readings the test sets, once a second. */
+/** A fake machine whose metric values the test sets, one second at a time. */
 class Rig {
   readonly monitor: ConditionMonitor;
   readonly log: string[] = [];
@@ -38,12 +38,12 @@ class Rig {
     for (const { text } of changes?.ended ?? []) this.log.push(`over: ${text}`);
   }
 
-  /** Reads the same value for this long. */
+  /** Feeds a constant metric value to the rules for the given number of seconds. */
   hold(metric: MetricDefinition, value: number, seconds: number): void {
     for (let i = 0; i < seconds; i++) this.read([{ metric, value }]);
   }
 
-  /** Reads a counter that grows by `perSecond`. */
+  /** Feeds the rules a counter that grows by `perSecond`, for the given number of seconds. */
   count(metric: MetricDefinition, perSecond: number, seconds: number): void {
     for (let i = 0; i < seconds; i++) this.read([{ metric, value: (this.#count += perSecond) }]);
   }

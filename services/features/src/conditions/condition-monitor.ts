@@ -1,4 +1,6 @@
-/** Evaluates the rules against the readings of this machine. The caller passes the time. */
+/**
+ * Evaluates the threshold rules against this machine's metrics. A rule that fires for a series is called a condition.
+ */
 import type { MetricDefinition, Now } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { ruleOf, withOverflow, worstFirst } from './overflow.js';
@@ -8,42 +10,49 @@ import { type SavedSeries, WatchedRule } from './watched-rule.js';
 import type { Withdrawal, WithdrawalReason } from './withdrawals.js';
 
 export interface ConditionChanges {
-  /** True if only texts have changed, or start times after a clock step. */
+  /** True if no alert has fired, resolved or changed its severity, and only texts or start times were updated. */
   readonly isOnlyText?: true;
-  /** The conditions to publish, worst first. If there are too many, the last entry counts the omitted conditions. */
+  /** The firing alerts to publish, worst first. If there are too many, the last entry says how many were left out. */
   readonly current: readonly Condition[];
-  /** New conditions, and conditions that have become critical. */
+  /** The alerts that have just fired, or have just risen from warning to critical. */
   readonly begun: readonly Condition[];
   readonly ended: readonly Condition[];
-  /** The conditions in `ended` that ended without a good value, for example because their rule was changed. */
+  /**
+   * The ended alerts that must not be called resolved, because their value never recovered: for example, the rule
+   * changed.
+   */
   readonly withdrawn: readonly Withdrawal[];
 }
 
-/** A problem of the rules themselves. It is published as a warning. */
+/** A problem with the rule configuration itself, such as an invalid rules file. It is published as a warning. */
 export type Notice = Pick<Condition, 'id' | 'text'>;
 
 export interface SavedConditions {
   readonly rules: readonly {
     readonly name: string;
-    /** Tells whether the rule was changed while the node did not run. */
+    /**
+     * The rule's definition as JSON. Comparing it after a restart shows whether the rule was edited in the meantime.
+     */
     readonly definition: string;
     readonly series: readonly SavedSeries[];
     readonly isUnmatched?: boolean;
   }[];
-  /** The conditions as they were last published. */
+  /** The firing alerts, as they were last published. */
   readonly current: readonly Condition[];
 }
 
 export interface MonitorOptions {
   readonly saved?: SavedConditions | null;
-  /** Words to append to the text of a condition. */
+  /** Returns explanations to append to an alert's text, such as the name of the process that uses the most memory. */
   readonly explain?: (rule: string, metric: MetricDefinition) => readonly string[];
 }
 
-/** Minimum time between two records that differ only in their texts. Texts contain values that change all the time. */
+/**
+ * Alert texts contain measured values, which change all the time. A changed text alone is published at most this often.
+ */
 const textIntervalMs = 60_000;
 /**
- * If a value has changed by this share, its text is published after `changedValueIntervalMs`, to agree with the charts.
+ * If an alert's value has changed by more than this fraction, its text is republished sooner, to agree with the charts.
  */
 const notableChange = 0.02;
 const changedValueIntervalMs = 5_000;
@@ -53,7 +62,7 @@ export class ConditionMonitor {
   readonly #explain: NonNullable<MonitorOptions['explain']>;
   #rules = new Map<string, WatchedRule>();
   #notices: readonly Notice[] = [];
-  /** All conditions by id, worst first, including conditions that do not fit in the record. */
+  /** All firing alerts by id, worst first, including the alerts that do not fit in the published record. */
   #all: ReadonlyMap<string, Condition>;
   #current: readonly Condition[];
   #reportedAtMs = Number.NEGATIVE_INFINITY;
@@ -83,7 +92,7 @@ export class ConditionMonitor {
     return [...this.#rules.values()];
   }
 
-  /** A rule that stays the same keeps its values and its conditions. */
+  /** Replaces the set of rules. An unchanged rule keeps its collected values and its firing alerts. */
   setRules(rules: Rules): void {
     const previous = this.#rules;
     this.#rules = new Map();
@@ -101,7 +110,8 @@ export class ConditionMonitor {
   }
 
   /**
-   * Returns null if nothing has to be reported. `isComplete` is true if `readings` has all readings of this machine.
+   * Evaluates all rules against new readings, and returns how the alerts have changed, or null if there is nothing to
+   * publish. `isComplete` is true if the readings cover all metrics of this machine.
    */
   update(readings: readonly Reading[], isComplete: boolean, now: Now): ConditionChanges | null {
     const byName = new Map<string, Reading[]>();
@@ -172,9 +182,12 @@ export class ConditionMonitor {
     return { current, begun, ended, withdrawn, ...(isOnlyText && { isOnlyText }) };
   }
 
-  /** Returns why an ended condition was withdrawn, or null if the condition is resolved. */
+  /**
+   * Returns why an alert ended although its value did not recover, such as a changed rule. Returns null for a true
+   * recovery.
+   */
   #withdrawalReasonOf(condition: Condition): WithdrawalReason | null {
-    // A notice has no metric, and ends when the rules are corrected.
+    // A warning about the rules themselves has no metric. Its end means that the rules were corrected.
     if (condition.metric === '') return null;
     const isNoData = ruleOf(condition) === 'no-data';
     const name = isNoData ? condition.id.slice('no-data:'.length) : ruleOf(condition);

@@ -1,11 +1,11 @@
-/** The conditions that nodes report of their machines, as findings. */
+/** Converts the alerts that each node publishes about its own machine (its conditions) to findings. */
 import type { ConditionInfo, NodeStatus } from '@starling/contract';
 import { causeOf } from '../causes.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { ruleOf } from './overflow.js';
 
 export function conditionFindings({ asOf, nodes }: FinderView): FindingDraft[] {
-  // Ignore nodes that are not alive, because their last published conditions may be outdated.
+  // Ignore nodes that are not alive, because their last published alerts may be outdated.
   const alive = nodes.filter(({ state, conditions }) => state === 'alive' && conditions !== undefined);
   return alive.flatMap((node) =>
     (node.conditions ?? []).map(({ id, severity, text, since, ...evidence }) => {
@@ -16,7 +16,7 @@ export function conditionFindings({ asOf, nodes }: FinderView): FindingDraft[] {
         cause,
         severity,
         text,
-        // The answering node reads its conditions and `asOf.time` from one clock, so they need no correction.
+        // Correct the start time for the other node's clock offset. This node's own alerts need no correction.
         since: node.id === asOf.node ? since : correctedTime({ since }, node),
         evidence,
         isCondition: true,
@@ -27,8 +27,8 @@ export function conditionFindings({ asOf, nodes }: FinderView): FindingDraft[] {
 }
 
 /**
- * Returns `since` corrected by the node's clock offset. A node can send any time, so `since` is returned unchanged if
- * the result is not a valid date.
+ * Returns an alert's start time, corrected for its node's clock offset. A node can send any time, so the time is
+ * returned unchanged if the result would not be a valid date.
  */
 function correctedTime({ since }: Pick<ConditionInfo, 'since'>, { clockOffsetSeconds = 0 }: NodeStatus): string {
   if (clockOffsetSeconds === 0) return since;

@@ -1,4 +1,4 @@
-/** Evaluates one rule for one series. */
+/** Evaluates one threshold rule for one metric series, and decides whether the rule fires. */
 import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starling/contract';
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { ClockSteps } from '../clock-steps.js';
@@ -8,15 +8,17 @@ import type { Measure, Rule } from './rules.js';
 import { attributeOf } from './selection.js';
 import { TimeWindow } from './time-window.js';
 
-/** The state that an evaluation needs to continue after a restart, or under a changed rule. */
+/** The state that a rule evaluation needs in order to continue after a restart, or after the rule was edited. */
 export interface JudgementState {
   readonly condition: Condition | null;
-  /** The value from which an increase is counted if the rule's window is infinite. */
+  /**
+   * The lowest value seen so far. A rule that watches for any increase, without a time limit, compares with this value.
+   */
   readonly baseline: number | null;
 }
 
 const daySeconds = 86_400;
-/** Default window of each measure, for rules without `over`. A rate, increase or forecast needs more than one value. */
+/** The default evaluation window in seconds for each aggregation. A rate, increase or forecast needs several values. */
 const usualSeconds: Readonly<Record<Measure, number>> = {
   mean: 0,
   age: 0,
@@ -34,12 +36,12 @@ export class Judgement {
   #window: TimeWindow | null = null;
   #warning: Latch;
   #critical: Latch;
-  /** Detects clock steps since the condition began; null unless the condition began in this process. */
+  /** Detects jumps of the system clock since the alert fired. Null if no alert has fired since the process started. */
   #clockSteps: ClockSteps | null = null;
   #newest = 0;
   /**
-   * Whether the rule was changed after the last bad value. Then a good evaluation does not show that the value
-   * improved.
+   * True if the rule was edited after the last bad value. If the alert then ends, the edit may be the reason, not a
+   * recovery.
    */
   isRuleChanged = false;
   #measured: number | null = null;
@@ -80,14 +82,15 @@ export class Judgement {
     this.#critical = new Latch(this.#condition?.severity === 'critical');
   }
 
-  /** Notes that the series has no value at present. An active condition stays active. */
+  /** Notes that the series has no value at present. A firing alert keeps firing. */
   interrupt(): void {
     this.#warning.interrupt();
     this.#measured = null;
   }
 
   add(value: number, reason: string | undefined, now: Now): void {
-    // Move the start time with each clock step, because other nodes correct it by this machine's current clock offset.
+    // When the system clock jumps, shift the alert's start time too, since other nodes apply the current clock offset
+    // to it.
     if (this.#condition !== null && this.#clockSteps !== null) {
       const stepMs = this.#clockSteps.take(now);
       if (stepMs !== 0)
@@ -95,7 +98,7 @@ export class Judgement {
     }
     const window = this.#record(value, now.monotonicMs);
     const measured = this.#measureIn(window, now.wallMs);
-    // Sums that overflow in both directions give NaN. Treat NaN as no value, so that it cannot resolve a condition.
+    // Sums that overflow in both directions give NaN. Treat NaN as no value, so that it cannot resolve an alert.
     this.#measured = Number.isNaN(measured) ? null : measured;
     if (this.#measured !== null) this.#judge(this.#measured, reason, now);
   }
@@ -126,7 +129,8 @@ export class Judgement {
     if (measure === 'increase' && this.#overSeconds === Number.POSITIVE_INFINITY)
       return this.#newest - (this.#baseline ?? this.#newest);
     if (measure === 'increase') {
-      // A partial window can prove that an increase is too large, but not that the increase is small enough.
+      // Before the time window is full, an increase above the threshold can already fire the alert, but a small
+      // increase cannot resolve it.
       const { above } = this.#rule;
       const isEnough = above !== undefined && (this.#condition === null || window.increase > above);
       return window.isFull || isEnough ? rounded(window.increase) : null;
@@ -148,12 +152,12 @@ export class Judgement {
     }
     const isCritical =
       critical !== undefined && this.#critical.update(excessOver(critical), critical, monotonicMs, keepMs);
-    // While a condition waits to resolve, keep its last bad value: a good value would contradict the text.
+    // While hysteresis keeps an alert firing, keep showing its last bad value. A good value would contradict the alert.
     if (excessOver(threshold) <= 0) return;
     if (this.#condition === null) this.#clockSteps = new ClockSteps({ monotonicMs, wallMs });
     this.isRuleChanged = false;
     this.#condition = {
-      // The id stays when the series is renamed, since a new id would end the alert.
+      // Keep the alert's id when its series is renamed, since a new id would end the alert.
       id: this.#condition?.id ?? ([this.name, ...Object.values(this.metric.attributes)].join(':') || this.metric.name),
       severity: isCritical ? 'critical' : 'warning',
       sinceMs: this.#condition?.sinceMs ?? Math.round(wallMs),

@@ -1,15 +1,18 @@
-/** Hysteresis: decides when a threshold no longer counts as crossed, so that a condition does not flap. */
+/** Hysteresis: decides when a crossed threshold counts as recovered, so that an alert does not flap. */
 
-/** A value is clearly good if it is at least this share of the threshold away from the threshold, on the good side. */
+/** An alert resolves without delay only if its value has recovered by at least this fraction of the threshold. */
 const hysteresis = 0.02;
 /**
- * A good value close to the threshold resolves the condition after this time. Such a value may be the best possible,
- * such as 1 for `up`.
+ * A value that is only just on the good side of the threshold resolves the alert after this time. Such a value may be
+ * the best possible, such as 1 for `up`.
  */
 const marginMs = 30_000;
-/** How long values must be good, by the number of times that the problem has returned. */
+/**
+ * How long values must stay good before an alert resolves: the first time, after one relapse, and after further
+ * relapses.
+ */
 const holdsMs = [0, 15_000, 300_000];
-/** The count of returns is reset after this time without a bad value. */
+/** After this time without a bad value, earlier relapses of an alert are forgotten. */
 const memoryMs = 30 * 60_000;
 
 export class Latch {
@@ -24,9 +27,9 @@ export class Latch {
   }
 
   /**
-   * Returns whether the threshold counts as crossed.
+   * Takes a new value, and returns whether the alert is firing.
    * @param excess how far the value is beyond the threshold; 0 or negative for a good value
-   * @param keepMs how long values must be good; overrides `holdsMs` and `marginMs`
+   * @param keepMs how long values must be good before the alert resolves; overrides the default delays
    */
   update(excess: number, threshold: number, nowMs: number, keepMs?: number): boolean {
     if (excess > 0) {
@@ -46,7 +49,10 @@ export class Latch {
     return this.#isSet;
   }
 
-  /** Restarts the wait for good values, because time without values does not count as good. */
+  /**
+   * Called when values are missing. Restarts the wait before the alert resolves, since missing values are not good
+   * values.
+   */
   interrupt(): void {
     this.#goodSinceMs = null;
   }

@@ -2,7 +2,7 @@
  * Finds what is wrong with this machine, such as a full disk, without a central rule engine.
  *
  * Each node evaluates rules against its own readings (condition-monitor.ts). The default rules apply first, then the
- * policy, then the node's rules file (rules-source.ts). A series that crosses a threshold becomes a condition, and
+ * policy, then the node's rules file (rules-source.ts). A series that crosses a threshold fires an alert, a "condition";
  * hysteresis keeps the condition from flapping (latch.ts). The node logs its conditions, saves them across restarts and
  * publishes them as a record. Every node turns these records into findings (findings.ts):
  *
@@ -34,7 +34,9 @@ const settings = {
 
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 
-/** Caps the lifetime of a certificate, so that the default rule warns at most 90 days before its end. */
+/**
+ * The expiry warning fires at a quarter of a certificate's lifetime. Capping the lifetime makes that at most 90 days.
+ */
 const maxLifetimeMs = 360 * 86_400_000;
 export const certificateMetric: MetricDefinition = {
   name: 'starling.certificate.remaining_ratio',
@@ -43,9 +45,11 @@ export const certificateMetric: MetricDefinition = {
   type: 'gauge',
   exponent: -3,
 };
-/** The most conditions that one update logs. A rule may apply to thousands of series. */
+/** Maximum number of alerts that one evaluation writes to the log. A rule may apply to thousands of series. */
 const maxLogged = 50;
-/** Minimum time between two rules records that differ only in their series counts. */
+/**
+ * The summary of a node's rules is republished at most this often if only the numbers of matching series have changed.
+ */
 const countIntervalMs = 60_000;
 
 export const conditionsFeature: Feature<typeof settings> = {
@@ -73,11 +77,13 @@ class OwnConditions {
   readonly #file: StoredFile;
   readonly #monitor: ConditionMonitor;
   readonly #withdrawals = new RecentWithdrawals();
-  /** The metrics of the last complete readings. */
+  /** The metrics that the last full measurement of this machine contained. */
   #metrics: readonly MetricDefinition[] = [];
   #summaries: RuleSummaries = { rules: [], omitted: 0 };
   #summarizedAtMs = Number.NEGATIVE_INFINITY;
-  /** The saved file's content without its values and texts. The file is rewritten only when this key changes. */
+  /**
+   * The saved alert state without its measured values and texts. The file is rewritten only when this string changes.
+   */
   #savedKey: string;
   saving: Promise<void> = Promise.resolve();
 
@@ -86,12 +92,12 @@ class OwnConditions {
     this.#source = source;
     this.#file = file;
     this.#monitor = new ConditionMonitor(source.ruleSet.rules, { saved, explain: context.explanations });
-    // Some doubts about rules need complete readings, so keep the saved doubts until the first complete readings
-    // arrive.
+    // Some warnings about suspicious rules can be rechecked only after a full measurement. Keep the saved warnings
+    // until then.
     const savedDoubts = saved?.current.filter(({ id }) => id.startsWith('rule-doubtful:')) ?? [];
     this.#monitor.setNotices([...savedDoubts, ...source.notices]);
     this.#savedKey = keyOf(saved ?? { rules: [], current: [] });
-    // Publish the saved conditions at once. Otherwise other nodes would briefly report these conditions as resolved.
+    // Publish the alerts from before the restart at once. Otherwise other nodes would briefly report them as resolved.
     if (saved === null) return;
     if (saved.current.length > 0) context.publish(conditionsKind, saved.current);
     context.publish(rulesKind, summarizeRules(this.#monitor.rules, []));
@@ -108,19 +114,22 @@ class OwnConditions {
       this.#updateNotices();
     }
     const changes = this.#monitor.update(all, isComplete, now);
-    // The withdrawals go first, so that they share the bundle of the urgent record of conditions.
+    // Publish why alerts were withdrawn before publishing that they ended, so that other nodes receive both together.
     const withdrawals = this.#withdrawals.update(changes?.withdrawn ?? [], changes?.begun ?? [], now.monotonicMs);
     if (withdrawals !== null) publish(withdrawalsKind, withdrawals);
     if (changes !== null) {
       this.#log(changes);
-      // A change of text alone is not urgent, so that changing values do not keep the network out of idle mode.
+      // Send at once only if an alert has fired, ended or changed its severity. A mere change of text can wait.
       publish(conditionsKind, changes.current, { isUrgent: !changes.isOnlyText });
     }
     if (changes !== null || isComplete) this.#save();
     if (isComplete) this.#summarize(now);
   }
 
-  /** @throws ProblemError */
+  /**
+   * Lists the rules of a node, by default this node, and what they match.
+   * @throws ProblemError if the node is unknown or its name is ambiguous
+   */
   report(wanted: string | undefined): RulesResponse {
     const { network, self } = this.#context;
     const { id, name, state, conditions = [] } = findNode(network.statuses(), wanted ?? self.id);
@@ -194,7 +203,10 @@ function keyOf(saved: SavedConditions): string {
   return JSON.stringify(saved, (key, value: unknown) => (key === 'value' || key === 'text' ? undefined : value));
 }
 
-/** Finds a node by name or id prefix, preferring a running node to its predecessors. @throws ProblemError */
+/**
+ * Finds a node by name or id prefix. Among nodes with the same name, a running node is preferred.
+ * @throws ProblemError
+ */
 function findNode(nodes: readonly NodeStatus[], wanted: string): NodeStatus {
   const [node, other] = findNodes(nodes, wanted);
   if (node === undefined) throw new ProblemError('unknown-node', `No node has the name or id ${wanted}.`);
@@ -203,8 +215,8 @@ function findNode(nodes: readonly NodeStatus[], wanted: string): NodeStatus {
 }
 
 /**
- * Returns the remaining share of the certificate's lifetime as a reading for the rules. The reading is not published,
- * because the node's credential already contains these times.
+ * Returns the remaining fraction of the node certificate's lifetime as a metric for the rules. The metric is not
+ * published, because other nodes already know the certificate's dates.
  */
 export function certificateReading(
   { notBeforeMs, notAfterMs }: { readonly notBeforeMs: number; readonly notAfterMs: number },

@@ -1,4 +1,4 @@
-/** Which conditions a node publishes if it has more than its record holds. */
+/** Chooses which alerts a node publishes when more alerts fire than fit in one record. */
 import { limits } from '@starling/gossip/format';
 import type { Condition } from './record.js';
 
@@ -7,9 +7,8 @@ export function ruleOf({ id }: Pick<Condition, 'id'>): string {
 }
 
 /**
- * Sorts conditions, critical first. Within a severity the rules take turns, so that a rule with many series hides no
- * other rule. Within a rule, the order of `previousIds` is kept, so that the same conditions stay visible; new
- * conditions follow, worst value first.
+ * Sorts alerts for publication, critical first. Within a severity the rules take turns, so that a rule with many series
+ * cannot crowd out other rules. Within a rule, earlier alerts keep their order, and new alerts follow.
  */
 export function worstFirst(conditions: readonly Condition[], previousIds: readonly string[]): Condition[] {
   const places = new Map(previousIds.map((id, place) => [id, place]));
@@ -29,7 +28,8 @@ export function worstFirst(conditions: readonly Condition[], previousIds: readon
 }
 
 /**
- * Replaces the conditions that do not fit by a summary condition that counts them. Every release can show the summary.
+ * If there are too many alerts to publish, replaces the surplus by one alert that counts them. Older releases can show
+ * this summary like any other alert.
  */
 export function withOverflow(sorted: readonly Condition[]): readonly Condition[] {
   if (sorted.length <= limits.maxConditions) return sorted;

@@ -1,4 +1,6 @@
-/** Conditions records (kind 6): what a node finds wrong with its machine (PROTOCOL 4.8). */
+/**
+ * The wire format of conditions (record kind 6), the alerts that a node raises about its own machine (PROTOCOL 4.8).
+ */
 import { encodeUtf8, kinds, limits, Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
@@ -6,14 +8,17 @@ import type { RecordKind } from '../record-kind.js';
 export const severities = ['warning', 'critical'] as const;
 
 export interface Condition {
-  /** Unique within the node, and the same while the condition lasts, such as `filesystem-full:/data`. */
+  /**
+   * The alert's id, such as `filesystem-full:/data`. The id is unique within the node, and stable while the alert
+   * fires.
+   */
   readonly id: string;
   readonly severity: (typeof severities)[number];
-  /** When the condition began, in Unix milliseconds by the node's clock. */
+  /** When the alert began to fire, in Unix milliseconds by its node's clock. */
   readonly sinceMs: number;
-  /** The `metricId` of the evaluated series. */
+  /** The name and attributes of the series that fired the alert, as formatted by `metricId`. */
   readonly metric: string;
-  /** What was compared, such as a mean or a rate, in the unit of the metric; a rate is per second. */
+  /** The value that crossed the threshold, such as a mean or a rate per second, in the metric's unit. */
   readonly value: number;
   readonly threshold: number;
   /** The description for users, without the node's name, such as `/data is 97 % full`. */
@@ -26,7 +31,7 @@ const max = { idBytes: 192, metricBytes: 256, textBytes: 192 } as const;
 const maxTimeMs = 8.64e15;
 const controlCharacter = /\p{Cc}/u;
 
-/** Keeps the first `maxConditions`, and cuts long texts. */
+/** Encodes a node's alerts. Alerts beyond `maxConditions` are dropped, and long texts are truncated. */
 export function encodeConditions(conditions: readonly Condition[]): Uint8Array {
   const byId = new Map(conditions.map((condition) => [publishedId(condition.id), condition]));
   const kept = [...byId].slice(0, limits.maxConditions);
@@ -38,7 +43,10 @@ export function encodeConditions(conditions: readonly Condition[]): Uint8Array {
   return writer.finish();
 }
 
-/** An id that is too long ends with its hash (FNV-1a, 64 bits), so that ids with the same beginning stay different. */
+/**
+ * Shortens a long alert id for the wire. The end is replaced by a hash (64-bit FNV-1a), so that similar ids stay
+ * distinct.
+ */
 export function publishedId(id: string): string {
   const bytes = encodeUtf8(id);
   if (bytes.length <= max.idBytes) return truncateText(id, max.idBytes);
@@ -48,7 +56,7 @@ export function publishedId(id: string): string {
   return truncateText(id.slice(0, max.idBytes), max.idBytes - ending.length) + ending;
 }
 
-/** Returns null for an invalid payload. */
+/** Decodes a node's alerts. Returns null for an invalid payload. */
 export function decodeConditions(payload: Uint8Array): readonly Condition[] | null {
   const reader = new Reader(payload);
   const count = reader.u8();
@@ -56,8 +64,7 @@ export function decodeConditions(payload: Uint8Array): readonly Condition[] | nu
   const conditions: Condition[] = [];
   for (let i = 0; i < count && !reader.failed; i++) {
     const id = reader.text(max.idBytes);
-    // Read an unknown severity from a later release as critical. Skipping the condition would make the node look
-    // healthy.
+    // Read an unknown severity from a later release as critical. Skipping the alert would make the node look healthy.
     const severity = severities[reader.u8()] ?? 'critical';
     const sinceMs = reader.varintUpTo(maxTimeMs);
     const metric = reader.text(max.metricBytes);

@@ -2,9 +2,9 @@
 import type { Rule } from './rules.js';
 
 export interface CheckedRule {
-  /** The rule, in which the default threshold replaces a threshold that can never be crossed. */
+  /** The rule to apply. If the user's threshold can never be crossed, the default threshold replaces it. */
   readonly rule: Rule;
-  /** Each doubt completes the sentence "The rule x is doubtful: ". */
+  /** Warnings about likely mistakes in the rule. Each text completes the sentence "The rule x is doubtful: ". */
   readonly doubts: readonly string[];
 }
 
@@ -13,14 +13,14 @@ interface Range {
   readonly max: number;
 }
 
-/** Matches Starling's built-in metrics whose values are shares from 0 to 1. */
+/** Matches Starling's built-in metrics whose values are fractions from 0 to 1. */
 const ownShare = /^(?:system|starling)\.(?:.*[._])?(?:utilization|ratio|pressure|iowait)(?:$|\.)/;
 const ownFlag = /^starling\.(?:source\.failed|filesystem\.read_only)$/;
 const userFlag = /(?:^|_)(?:up|healthy)$|^probe_success$/;
 
 /**
- * Checks a rule for likely mistakes. `given` has the fields that the user wrote; `original` is the rule that they
- * change.
+ * Checks a rule for likely mistakes. `given` has the fields that the user wrote, and `original` is the rule that the
+ * user overrides.
  */
 export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | undefined): CheckedRule {
   const doubts: string[] = [];
@@ -54,8 +54,8 @@ export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | und
 }
 
 /**
- * Returns true if the metric is a share, so that the threshold was probably meant as a percentage. A user's `_ratio`
- * metric may exceed 1, as a compression ratio does, so it counts only from a threshold of 20.
+ * Returns true if the metric is a fraction from 0 to 1, so that a larger threshold was probably meant as a percentage.
+ * A user's `_ratio` metric may exceed 1, so its threshold is questioned only from 20 upwards.
  */
 function isShare({ metric, measure }: Rule, threshold: number): boolean {
   if (measure === 'increase' && metric.includes('pressure')) return false;
@@ -64,7 +64,10 @@ function isShare({ metric, measure }: Rule, threshold: number): boolean {
   return ownShare.test(metric) && (measure !== 'forecast' || isFar);
 }
 
-/** The values that the rule can ever compare with its threshold, as far as the name of the metric tells. */
+/**
+ * Guesses from the metric's name which range of values a rule can see, in order to spot thresholds that are never
+ * crossed.
+ */
 function rangeOf(rule: Rule): Range {
   const { metric, measure, above = 0 } = rule;
   const any = { min: Number.NEGATIVE_INFINITY, max: Number.POSITIVE_INFINITY };

@@ -1,4 +1,4 @@
-/** Describes rules and what they match, for people. */
+/** Describes a node's rules and the series that they match, for `starling rules` and the API. */
 import { type NodeStatus, type RuleInfo } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
@@ -34,7 +34,7 @@ function describeSeconds(seconds: number): string {
   return seconds % 3_600 === 0 ? `${seconds / 3_600}h` : `${seconds / 60}m`;
 }
 
-/** Why none of `metrics` fits the rule, with the most likely correction. */
+/** Explains why a rule matches none of the machine's metrics, and suggests the most likely correction. */
 export function describeMismatch({ metric: name, where = {} }: Rule, metrics: readonly MetricDefinition[]): string {
   const named = metrics.filter((metric) => metric.name === name);
   const [example] = named;
@@ -65,8 +65,8 @@ function stemOf(name: string): string {
 }
 
 /**
- * Summarizes the rules for the record. The record may not hold all rules, so unmatched rules come first, then the
- * user's other rules, then the default rules.
+ * Summarizes this node's rules for other nodes. The list may be truncated, so rules that match nothing come first, then
+ * the user's other rules, then the default rules.
  */
 export function summarizeRules(rules: readonly WatchedRule[], metrics: readonly MetricDefinition[]): RuleSummaries {
   const summaries = rules.map(({ name, rule, series, isUnmatched, unusedPatterns }) => ({
@@ -124,7 +124,7 @@ function matchOf({ judgement, hasValue }: WatchedSeries): Match {
   return { metric: metricId(metric), state, value: valueText, text: condition?.text ?? null };
 }
 
-/** Describes the rules of another node. Only series with a published condition are known. */
+/** Describes the rules of another node. Of that node's series, only the series with a firing alert are known here. */
 export function reportOtherRules({ rules }: RuleSummaries, conditions: NodeStatus['conditions'] = []): RuleInfo[] {
   return rules.map(({ name, definition, series, mismatch }) => {
     const original = defaults.get(name);

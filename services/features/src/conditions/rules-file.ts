@@ -16,9 +16,11 @@ const thresholdFields = ['above', 'below', 'critical'] as const;
 type ThresholdField = (typeof thresholdFields)[number];
 
 type Change = Partial<Rule> & { readonly isOptional?: boolean };
-/** A change as the file has it. A threshold with a unit stays a text until the metric of the rule is known. */
+/**
+ * A rule's fields as written in the file. A threshold such as "10GB" stays a string until the rule's metric is known.
+ */
 type WrittenChange = Omit<Change, ThresholdField> & { readonly [Field in ThresholdField]?: number | string };
-/** Returns null for a value that does not fit. */
+/** The parser of one rule field, which returns null for an invalid value, and the description of a valid value. */
 type FieldReader = readonly [read: (value: unknown) => WrittenChange | null, expected: string];
 
 const defaults: ReadonlyMap<string, Rule> = new Map(Object.entries(defaultRules));
@@ -51,7 +53,9 @@ export function lineFinderOf(text: string): LineAt {
   return (offset) => text.slice(0, offset).split('\n').length;
 }
 
-/** Parses JSON with comments and trailing commas. The value is undefined for a text that contains nothing else. */
+/**
+ * Parses JSON that may have comments and trailing commas. The value is undefined if the text is empty or only comments.
+ */
 export function parseJsonTree(text: string): Result<JsonNode | undefined> {
   const syntaxErrors: ParseError[] = [];
   const root = parseTree(withPlainSpaces(text), syntaxErrors, { allowTrailingComma: true });
@@ -62,8 +66,8 @@ export function parseJsonTree(text: string): Result<JsonNode | undefined> {
 }
 
 /**
- * Changes the rules of `base` as a JSON object says: by the name of a rule, `false` to switch it off, or an object with
- * the fields to change. A new name adds a rule. Comments and trailing commas are allowed. Reports all errors at once.
+ * Applies a JSON rules file to the rules of `base`, and reports all errors at once. Each key is a rule name. The value
+ * `false` switches the rule off, and an object overrides fields of the rule or defines a new rule.
  */
 export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<RuleSet> {
   const lineAt = lineFinderOf(text);
@@ -82,8 +86,7 @@ export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<
 }
 
 /**
- * Returns `base` with one rule changed, added or switched off. The entries of rules files and of the policy pass
- * through here.
+ * Applies one entry of a rules file or of the policy: returns the rules with one rule changed, added or switched off.
  */
 export function changeRule(
   base: RuleSet,
@@ -105,8 +108,8 @@ export function changeRule(
 }
 
 /**
- * Reads one entry of a rules file. The value is null if the entry switches the rule off. `original` is the rule that
- * the entry changes.
+ * Reads one entry of a rules file. The value is null if the entry switches the rule off. `original` is the existing
+ * rule of the same name, if there is such a rule.
  */
 function readRule(
   name: string,
@@ -178,7 +181,7 @@ function merge({ isOptional, ...given }: Change, original: Rule | undefined): Ru
   };
 }
 
-/** As with `JSON.parse`, the last of several properties with one name counts. */
+/** Returns the properties of a JSON object. If a name is repeated, the last value wins, as with `JSON.parse`. */
 export function propertiesOf(object: JsonNode): Map<string, { node: JsonNode; earlier: JsonNode | undefined }> {
   const properties: ReturnType<typeof propertiesOf> = new Map();
   for (const { children: [key, node] = [] } of object.children ?? []) {
@@ -207,7 +210,8 @@ function describeSyntaxError({ error, offset, length }: ParseError, text: string
 }
 
 /**
- * Text that was copied from a web page has no-break spaces between its tokens. Strings and offsets stay as they are.
+ * Replaces the no-break spaces that JSON copied from a web page has between its tokens. String contents are not
+ * touched.
  */
 function withPlainSpaces(text: string): string {
   return text.replaceAll(/"(?:[^"\\\n]|\\.)*"|[\u00a0\u200b\u202f]/g, (token) => (token.length === 1 ? ' ' : token));
@@ -239,7 +243,7 @@ function readWrittenThreshold(value: unknown): number | string | undefined {
   return readThreshold(value, { metric: '' }) === null ? undefined : value;
 }
 
-/** A number stands for its digits, as in `{ "code": 500 }`. */
+/** Parses a rule's `where` or `except` filter. Numbers are converted to text, so that `{ "code": 500 }` works. */
 function readFilter(value: unknown): AttributeFilter | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
   const entries = Object.entries(value).map(([key, patterns]) => [key, [patterns as unknown].flat()] as const);

@@ -1,4 +1,6 @@
-/** Rules records (kind 20): the rules of a node, and how many series each rule evaluates (PROTOCOL 4.8). */
+/**
+ * The wire format in which a node lists its rules and how many series each rule matches (record kind 20, PROTOCOL 4.8).
+ */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
@@ -7,22 +9,22 @@ export interface RuleSummary {
   /** The rule in one line, for display. Empty for an unchanged default rule. */
   readonly definition: string;
   readonly series: number;
-  /** Why a rule that should have series has none. For a rule with series, a list of the patterns that match nothing. */
+  /** Explains why the rule matches no series, or lists its filter patterns that match nothing. Empty if all is well. */
   readonly mismatch: string;
 }
 
 export interface RuleSummaries {
   readonly rules: readonly RuleSummary[];
-  /** The number of further rules, which did not fit. */
+  /** The number of rules that were left out because the record was full. */
   readonly omitted: number;
 }
 
-/** Separates the patterns in the `mismatch` of a rule that has series. */
+/** Separates the entries when a rule summary lists several filter patterns that match nothing. */
 export const mismatchSeparator = '; ';
 
 const max = { recordBytes: 4_096, nameBytes: 64, textBytes: 160, count: 1_000_000 } as const;
 
-/** Keeps the first rules that fit. */
+/** Encodes the rule summaries. Rules that do not fit in the record are dropped and counted. */
 function encode({ rules, omitted }: RuleSummaries): Uint8Array {
   const write = (writer: Writer, { name, definition, series, mismatch }: RuleSummary): Writer =>
     writer
@@ -30,7 +32,7 @@ function encode({ rules, omitted }: RuleSummaries): Uint8Array {
       .text(truncateText(definition, max.textBytes))
       .varint(series)
       .text(truncateText(mismatch, max.textBytes));
-  // The two counts take at most 8 bytes.
+  // Reserve 8 bytes for the numbers of listed and omitted rules.
   let bytes = 8;
   const kept = rules.filter((rule) => (bytes += write(new Writer(), rule).finish().length) <= max.recordBytes);
   const writer = new Writer().varint(omitted + rules.length - kept.length).varint(kept.length);

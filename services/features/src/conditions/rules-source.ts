@@ -10,27 +10,29 @@ import { defaultRuleSet, readRules, type RuleSet } from './rules-file.js';
 import { defaultRules } from './rules.js';
 import { findSeriesDoubts } from './series-doubts.js';
 
-/** Polling also notices a replaced link, as in a volume of Kubernetes. */
+/**
+ * How often the rules file is read. Unlike a file watcher, polling notices when Kubernetes swaps a volume's symlink.
+ */
 const pollMs = 1_000;
 
 export class RulesSource {
   readonly #path: string | null;
   readonly #log: Pick<Log, 'info'>;
-  /** The default rules after the changes of the policy. */
+  /** The default rules with the network-wide policy applied, but without this node's own rules file. */
   #base: RuleSet;
   #ruleSet: RuleSet;
-  /** The last content of the file that was valid. */
+  /** The last valid content of the rules file. */
   #validText = '{}';
-  /** Why the present content of the file is not in force. */
+  /** Why the current content of the rules file was rejected; null if it is in force. */
   #error: string | null = null;
   #seriesDoubts: RuleSet['doubts'] = new Map();
-  /** `#applied` is the file content or read error that was last applied; `#seen` is the result of the last poll. */
+  /** The content of the rules file, or its read error: as last applied (`#applied`), and as last polled (`#seen`). */
   #applied = '';
   #seen = '';
   #isReadable = true;
   #nextPollAtMs = Number.NEGATIVE_INFINITY;
 
-  /** @throws FeatureStartError */
+  /** @throws FeatureStartError if the rules file is unreadable or invalid */
   constructor(path: string | null, log: Pick<Log, 'info'>, policyRules?: RuleSet) {
     this.#base = policyRules ?? defaultRuleSet;
     this.#ruleSet = this.#base;
@@ -43,12 +45,16 @@ export class RulesSource {
       throw new FeatureStartError(`STARLING_RULES cannot be read: ${(error as Error).message}`);
     }
     this.#applyFile(this.#applied);
-    // The file may change a rule that the policy has dropped. A new policy must not keep a node from starting.
+    // With a policy, an invalid rules file does not stop the start: the file may refer to a rule that a new policy has
+    // dropped.
     if (this.#error !== null && policyRules === undefined)
       throw new FeatureStartError(`STARLING_RULES, ${path}: ${this.#error}`);
   }
 
-  /** Takes the rules of the policy. Returns true if they have changed. */
+  /**
+   * Applies new rules from the network-wide policy, with the local rules file on top. Returns true if the policy's
+   * rules changed.
+   */
   setBase(base: RuleSet = defaultRuleSet): boolean {
     if (base === this.#base) return false;
     this.#base = base;
@@ -62,14 +68,20 @@ export class RulesSource {
     return this.#ruleSet;
   }
 
-  /** For each rule name, the doubts from parsing the rule and the doubts that `compareWith` has found. */
+  /**
+   * The warnings about likely mistakes in each rule, found either in its text or by comparing it with the machine's
+   * metrics.
+   */
   get doubts(): RuleSet['doubts'] {
     const doubts = new Map(this.#ruleSet.doubts);
     for (const [name, reasons] of this.#seriesDoubts) doubts.set(name, [...(doubts.get(name) ?? []), ...reasons]);
     return doubts;
   }
 
-  /** Checks the rules that the file changes against all metrics of this machine. */
+  /**
+   * Looks for mistakes in the user's rules, such as a misspelled attribute, by comparing them with this machine's
+   * metrics.
+   */
   compareWith(metrics: readonly MetricDefinition[]): void {
     const defaults = new Set<unknown>(Object.values(defaultRules));
     const changed = Object.entries(this.#ruleSet.rules).filter(([, rule]) => !defaults.has(rule));
@@ -86,8 +98,8 @@ export class RulesSource {
   }
 
   /**
-   * Resolves to true if the rules or notices have changed. New content is applied only after two polls have read it,
-   * because the file may be half written.
+   * Reloads the rules file, and resolves to true if its content has changed. New content is applied only after two
+   * polls have read it, because the file may be half written.
    */
   async poll(nowMs: number): Promise<boolean> {
     if (this.#path === null || nowMs < this.#nextPollAtMs) return false;

@@ -1,4 +1,4 @@
-/** What a node considers wrong with its machine: the form of a rule, and the default rules. */
+/** The type of a threshold rule, by which a node checks its own machine, and the default rules. */
 import { causes } from '../causes.js';
 
 /**
@@ -13,11 +13,14 @@ export const measures = ['mean', 'rate', 'increase', 'forecast', 'age'] as const
 
 export type Measure = (typeof measures)[number];
 
-/** A list of patterns for each attribute. At least one pattern of each list must match. A `*` matches any text. */
+/**
+ * Selects series by their attributes. Each listed attribute must match one of its patterns, in which `*` matches any
+ * text.
+ */
 export type AttributeFilter = Readonly<Record<string, readonly string[]>>;
 
 export interface Rule {
-  /** Name of the metric. The rule applies to each set of its attributes. */
+  /** The name of the metric. The rule is evaluated separately for each series of the metric. */
   readonly metric: string;
   /** The rule evaluates only the series that match `where` and do not match `except`. */
   readonly where?: AttributeFilter;
@@ -27,31 +30,34 @@ export interface Rule {
   /** The threshold. Exactly one of `above` and `below` is set. */
   readonly above?: number;
   readonly below?: number;
-  /** Beyond this value, the condition is critical instead of a warning. */
+  /** A second threshold, beyond which the alert is critical instead of a warning. */
   readonly critical?: number;
   /** The evaluation window in seconds. The default is the newest value for a gauge, and one minute for a counter. */
   readonly overSeconds?: number;
   /**
-   * How long values must be good before the condition resolves, in seconds. The default grows if the condition flaps.
+   * How many seconds values must stay good before the alert resolves. By default, the delay grows if the alert flaps.
    */
   readonly keepSeconds?: number;
   /**
-   * If true, a series without a value is reported and keeps its condition. Otherwise the condition ends with its
+   * If true, a series that disappears is reported, and its alert keeps firing. If false, the alert ends with the
    * series.
    */
   readonly expectsValues?: boolean;
-  /** The default rule of the same name, which applies while this rule matches nothing. */
+  /**
+   * If the user has pointed a default rule at another metric, the original rule. It applies while the new metric is
+   * absent.
+   */
   readonly fallback?: Rule;
   /**
-   * The condition's text. Placeholders are `{value}`, `{over}`, `{metric}`, `{time}`, `{reason}`, and attributes such
-   * as `{hw.name}`.
+   * The alert's text. Placeholders are `{value}`, `{over}`, `{metric}`, `{time}`, `{reason}`, and attributes such as
+   * `{hw.name}`.
    */
   readonly text: string;
 }
 
 export type Rules = Readonly<Record<string, Rule>>;
 
-/** Series of these metrics may exist only during a fault, so a rule does not expect them. */
+/** Metrics that exist only during a fault. A rule about such a metric does not report missing data. */
 export const faultMetrics: ReadonlySet<string> = new Set([
   'starling.systemd.unit_failed',
   'starling.memory.limit_kills',
@@ -74,7 +80,9 @@ export const faultMetrics: ReadonlySet<string> = new Set([
   'starling.time_left',
 ]);
 
-/** A feature declares a default rule as the `rule` of a cause. */
+/**
+ * The built-in threshold rules. Each feature declares its rules together with its kinds of findings, in its causes.ts.
+ */
 export const defaultRules: Rules = Object.fromEntries(
   [...causes].flatMap(([name, { rule }]) => (rule === undefined ? [] : [[name, rule] as const])),
 );

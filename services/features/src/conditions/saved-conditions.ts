@@ -1,4 +1,4 @@
-/** The file `conditions.json`, which carries conditions and the series of the rules over a restart. */
+/** The file `conditions.json`, which preserves firing alerts and the list of watched series across a restart. */
 import { compileValidator } from '@starling/contract';
 import type { StoredFileOptions } from '../feature.js';
 import type { SavedConditions } from './condition-monitor.js';
@@ -14,7 +14,10 @@ const text = { type: 'string' } as const;
 const number = { type: 'number' } as const;
 const time = { type: 'integer' } as const;
 const filled = { type: 'string', pattern: '[^]' } as const;
-/** Further fields are allowed, so that the file of a later release opens. */
+/**
+ * Builds the JSON schema of an object. Unknown fields are allowed, so that a file written by a later release still
+ * opens.
+ */
 const having = (properties: Record<string, object>, optional: Record<string, object> = {}): object => ({
   type: 'object',
   required: Object.keys(properties),
@@ -46,12 +49,12 @@ const schema = having({
   current: listOf(condition),
 });
 
-/** @throws Error */
+/** @throws Error if the file is damaged */
 export function parseSavedConditions(content: string): SavedConditions {
   const saved: unknown = JSON.parse(content);
   if (!compileValidator(schema)(saved)) throw new Error('it is not a list of conditions');
   const { rules, current } = saved as SavedConditions;
-  // One condition that cannot be encoded would make the whole record unreadable.
+  // Reject invalid times here, because one alert with such a time would make the whole published record unreadable.
   const conditions = [...current, ...rules.flatMap((rule) => rule.series.flatMap((one) => one.condition ?? []))];
   if (conditions.some(({ sinceMs }) => sinceMs < 0 || sinceMs > 8.64e15))
     throw new Error('it contains an invalid time');

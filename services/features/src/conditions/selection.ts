@@ -8,14 +8,16 @@ export function selects({ metric, where = {}, except }: Rule, { name, attributes
   return name === metric && fits(where, attributes) && (except === undefined || !fits(except, attributes));
 }
 
-/** `key` is the name of the attribute, its spelling in Prometheus, or its last words, such as `mountpoint`. */
+/**
+ * Looks up an attribute of a series by its full name, its Prometheus spelling, or its last words, such as `mountpoint`.
+ */
 export function attributeOf(attributes: Attributes, key: string): string | undefined {
   if (Object.hasOwn(attributes, key)) return attributes[key];
   const isMeant = (name: string): boolean => name.replaceAll('.', '_') === key || name.endsWith(`.${key}`);
   return Object.entries(attributes).find(([name]) => isMeant(name))?.[1];
 }
 
-/** Returns the patterns of a filter, as `key=pattern`, that fit none of these series. */
+/** Returns the patterns of a rule's filter that match none of the given series, each as `key=pattern`. */
 export function findUnusedPatterns(filter: AttributeFilter, series: readonly MetricDefinition[]): string[] {
   return Object.entries(filter).flatMap(([key, patterns]) =>
     patterns
@@ -41,7 +43,7 @@ export function fits(filter: AttributeFilter, attributes: Attributes): boolean {
   });
 }
 
-/** A `*` stands for any text. */
+/** Matches a value against a pattern in which `*` stands for any text. */
 function fitsPattern(pattern: string, value: string): boolean {
   const [first = '', ...others] = pattern.split('*');
   const last = others.pop();

@@ -1,13 +1,19 @@
-/** Finds the mistakes in a rule that show only when the rule is compared with the series of its metric. */
+/**
+ * Finds mistakes in a rule, such as a misspelled attribute, that show only when the rule is compared with real series.
+ */
 import type { MetricDefinition } from '@starling/gossip';
 import { suggestName } from '@starling/runtime';
 import type { Rule, Rules } from './rules.js';
 import { attributeOf, findUnusedPatterns } from './selection.js';
 
-/** The placeholders that the text of every rule can use. Any other placeholder is the name of an attribute. */
+/**
+ * The placeholders that every rule's alert text can use. Any other placeholder must name an attribute of the series.
+ */
 const commonPlaceholders: readonly string[] = ['value', 'over', 'metric', 'time', 'reason'];
 
-/** Returns the doubts by the name of the rule. A rule whose metric has no series raises no doubt. */
+/**
+ * Returns warnings about likely mistakes, by rule name. Rules whose metric does not exist on this machine are skipped.
+ */
 export function findSeriesDoubts(rules: Rules, metrics: readonly MetricDefinition[]): Map<string, string[]> {
   const doubtsByRule = new Map<string, string[]>();
   for (const [name, rule] of Object.entries(rules)) {
@@ -23,10 +29,10 @@ function describeUnknownAttributes({ text, except = {} }: Rule, series: readonly
     series.some(({ attributes }) => attributeOf(attributes, key) !== undefined);
   const attributeNames = Object.keys(series[0]?.attributes ?? {}).map((name) => name.replace(/.*\./, ''));
   const doubts: string[] = [];
-  // The pattern also finds the placeholders of other programs: {{ $value }} and ${value}.
+  // Also match the placeholder syntax of other tools, {{ $value }} and ${value}, in order to warn about it.
   for (const [written, key = ''] of text.matchAll(/\$?\{+\s*\$?\.?([a-z_][\w.]*)\s*\}+/gi)) {
     if (written === `{${key}}` && (commonPlaceholders.includes(key) || isAttribute(key))) continue;
-    // In "${value}", the dollar sign can be a currency.
+    // Accept "${value}", since the user may mean a dollar amount.
     if (written === `\${${key}}` && key === 'value') continue;
     const known = [...commonPlaceholders, ...attributeNames].map((name) => `{${name}}`);
     const advice = suggestName(`{${key.toLowerCase()}}`, known) || `; use ${known.join(', ')}`;
@@ -34,12 +40,13 @@ function describeUnknownAttributes({ text, except = {} }: Rule, series: readonly
   }
   for (const [key, patterns] of Object.entries(except)) {
     const suggestion = isAttribute(key) || patterns.includes('') ? '' : suggestName(key.toLowerCase(), attributeNames);
-    // Machines can have different attributes, so only a near miss is reported.
+    // Warn about an unknown attribute only if it looks like a typo, because other machines may really have this
+    // attribute.
     if (suggestion !== '') doubts.push(`"except" has no effect, since there is no attribute ${key}${suggestion}`);
     const values = new Set(series.map(({ attributes }) => attributeOf(attributes, key)?.toLowerCase()));
     for (const pattern of patterns) {
-      // An exception may name something that this machine lacks. Report a pattern only if it would match when read as a
-      // list or a regular expression, or in another letter case.
+      // An `except` pattern that matches nothing here may be meant for another machine. Warn only if the pattern would
+      // match when read as a list, as a regular expression, or in another letter case.
       const parts = pattern
         .toLowerCase()
         .split(/[,|]/)

@@ -4,11 +4,14 @@ import type { Rule } from './rules.js';
 
 export interface Threshold {
   readonly value: number;
-  /** Why the value may not be what the author of the rule meant. */
+  /** A warning, if the threshold's unit may not mean what the rule's author intended. */
   readonly doubt?: string;
 }
 
-/** A rules file is read before any metric is measured, so only the name of a metric tells its unit. */
+/**
+ * Matches metrics that are measured in bytes. Rules are parsed before anything is measured, so the unit is guessed from
+ * the name.
+ */
 const bytesName =
   /(?:^|[._])bytes(?:$|[._])|^(?:system|process|container|starling)\..*(?:\.(?:usage|limit|working_set)|(?:disk|network)\.io)$/;
 const timeName = /time|duration|latency|delay|round_trip|seconds|(?:^|[._])(?:age|lag|ttl)(?:$|[._])/;
@@ -26,7 +29,7 @@ const unitsPerSecond: Readonly<Record<string, number>> = {
   days: 1 / 86_400,
 };
 
-/** Returns null if the text is neither a duration nor a size. */
+/** Parses a threshold such as "25h" or "10GB". Returns null if the text is neither a duration nor a size. */
 export function readThreshold(
   text: string,
   { metric, measure }: { readonly metric: string; readonly measure?: Rule['measure'] },
@@ -34,7 +37,7 @@ export function readThreshold(
   const sign = text.startsWith('-') ? -1 : 1;
   const quantity = text.replace(/^-/, '');
   const durationMs = parseDuration(quantity);
-  // Digits without a unit are no size: a number is written without quotes. "10MB/s" is the threshold of a rate.
+  // A size must have a unit. Drop a trailing "/s", so that "10MB/s" works as the threshold of a rate.
   const bytes = /[a-z]/i.test(quantity) ? parseSize(quantity.replace(/\/s$/, '')) : null;
   const isAge = measure === 'age';
   const isBytes = !isAge && bytesName.test(metric);
@@ -60,8 +63,8 @@ export function readThreshold(
 }
 
 /**
- * Returns how many of the metric's units make a second; undefined unless its name ends with a time unit other than
- * seconds.
+ * Reads the time unit from the end of a metric's name, and returns its count per second: 1,000 for `_ms`. Returns
+ * undefined for seconds and for other names.
  */
 function unitsPerSecondOf(metric: string): number | undefined {
   const lastWord = /[._]([a-z]+)(?:_total|_sum)?$/.exec(metric)?.[1] ?? '';

@@ -1,18 +1,17 @@
-/** Maximum number of points per window. More points would not change an evaluation over minutes or hours. */
+/** Maximum number of points that a rule's sliding window stores. More points would hardly change the result. */
 const maxPoints = 60;
-/** A shorter pause between two values never begins a new window. Slow readings are up to 100 s apart. */
+/** A gap between two values must be longer than this to reset the window. Some metrics are read only every 100 s. */
 const minPauseMs = 150_000;
 
 interface Point {
   readonly atMs: number;
   value: number;
   /**
-   * Sum of the values since the previous point, each weighted by the milliseconds since the preceding value, because a
-   * node in idle mode measures less often. Each point has its own sum, since one huge value would permanently ruin the
-   * precision of a running total.
+   * The time-weighted sum of the values since the previous point; the weighting is needed because the sampling rate
+   * varies. Each point has its own sum, since one huge value would permanently ruin the precision of a running total.
    */
   readonly sum: number;
-  /** Sum of the weights in `sum`. Weights are integers, so that the mean of a constant integer is exact. */
+  /** The milliseconds that `sum` covers. This is an integer, so that the mean of a constant integer is exact. */
   readonly weight: number;
 }
 
@@ -25,7 +24,10 @@ export class TimeWindow {
   #points: Point[];
   #newest: Point;
 
-  /** The length may be 0, for the newest value alone, or infinite. */
+  /**
+   * Starts a sliding window with its first value. A length of 0 keeps only the newest value; the length may be
+   * infinite.
+   */
   constructor(lengthSeconds: number, value: number, atMs: number) {
     this.#lengthMs = lengthSeconds * 1_000;
     this.#newest = { atMs, value, sum: 0, weight: 0 };
@@ -49,7 +51,7 @@ export class TimeWindow {
     for (const point of this.#allPoints) point.value -= value;
   }
 
-  /** Whether there are values for the whole length. */
+  /** True once the collected values span the whole length of the sliding window. */
   get isFull(): boolean {
     return this.#newest.atMs - this.#oldest.atMs >= this.#lengthMs;
   }
@@ -63,8 +65,8 @@ export class TimeWindow {
   }
 
   /**
-   * The growth per second that lasted for the whole window: the flattest of the three slopes between the means of the
-   * window's quarters. A single step changes at most two slopes, so a step is not a trend.
+   * The sustained growth per second, for forecasts. The window is split into quarters, and the flattest slope between
+   * neighbouring quarters counts, so that a single jump is not taken for a trend.
    */
   get trend(): number {
     const last = this.#points.length - 1;

@@ -1,4 +1,4 @@
-/** Nothing in a rules file is dropped or reinterpreted in silence. */
+/** These tests check that no part of a rules file is ignored or reinterpreted without a warning. */
 import type { MetricDefinition } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
 import { finderViewOf, type NetworkSnapshot } from '../finder.js';

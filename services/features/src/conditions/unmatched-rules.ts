@@ -11,12 +11,12 @@ export function unmatchedRuleFindings({ nodes, record }: FinderView): FindingDra
   const unmatched: { readonly node: NodeId; readonly rule: RuleSummary }[] = [];
   for (const { id, state } of nodes)
     for (const rule of record(rulesKind, id)?.rules ?? []) {
-      // A rule is not wrong just because the only machine with its metric is down.
+      // Count the matches of dead nodes too: a rule is not wrong just because the only machine with its metric is down.
       if (rule.definition !== '' && rule.series > 0) matching.add(rule);
       if (rule.mismatch !== '' && state === 'alive') unmatched.push({ node: id, rule });
     }
   if (unmatched.length === 0) return [];
-  // For each rule that matches somewhere, this map keeps the patterns that match on no node.
+  // For each rule that matches on some node, the patterns of its `where` filter that match on no node at all.
   const unusedEverywhere = new Map<string, readonly string[]>();
   for (const rule of matching) {
     const unusedHere = rule.mismatch === '' ? [] : rule.mismatch.split(mismatchSeparator);

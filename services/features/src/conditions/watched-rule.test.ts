@@ -1,4 +1,4 @@
-/** Rules of a file, from the readings to the published conditions. */
+/** These tests follow rules from a rules file, through metric readings, to the published alerts. */
 import type { MetricDefinition } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
 import type { Reading } from '../feature.js';
@@ -33,7 +33,7 @@ function rulesOf(file: object) {
   return read.value.rules;
 }
 
-/** A machine that is read every ten seconds. */
+/** A fake machine whose metrics are read every ten seconds. */
 class Machine {
   monitor: ConditionMonitor;
   current: readonly Condition[] = [];

@@ -9,7 +9,7 @@ import { findUnusedPatterns, selects } from './selection.js';
 
 export interface SavedSeries extends JudgementState {
   readonly metric: MetricDefinition;
-  /** Unix time; null unless the series is reported as having no value. */
+  /** Unix time since which the series has had no value; null unless the series is reported as missing. */
   readonly missingSinceMs: number | null;
   readonly sources?: Reading['sources'];
   readonly identity?: Reading['identity'];
@@ -21,17 +21,17 @@ export interface WatchedSeries {
   readonly identity: Reading['identity'];
   missingSinceMs: number | null;
   hasValue: boolean;
-  /** When the series first lacked a value without a known reason, such as a failed source. */
+  /** When the series stopped having values. Null if it has a value, or if a failed source explains the gap. */
   gap: Now | null;
   /** True until the series has its first value since the node started. */
   isAwaited: boolean;
 }
 
-/** A script may be rewriting its file, so a shorter gap is not reported. */
+/** A series is reported as missing only after this long, since a script may just be rewriting its metrics file. */
 const gapMs = 15_000;
-/** After a start, sources may need this long for their first answer. */
+/** After the node starts, exporters and other metric sources get this long to deliver their first values. */
 const firstValueMs = 30_000;
-/** After a start, a series whose source is not known is awaited this long while any source has failed. */
+/** After a restart, how long to wait for a saved series of unknown origin while some metric source is still failing. */
 const unknownSourceMs = 300_000;
 /** Maximum number of missing series that one rule remembers, so that ever-changing labels cannot fill the memory. */
 const maxMissing = 1_000;
@@ -44,12 +44,12 @@ export class WatchedRule {
   readonly #series = new Map<string, WatchedSeries>();
   /** The new ids of the series that were renamed in the last update, by their old ids. */
   readonly #renamed = new Map<string, string>();
-  /** Time of the first complete readings under this rule, on the monotonic clock; null until then. */
+  /** Monotonic time of the first full measurement since this rule was loaded or edited; null until then. */
   #startedAtMs: number | null = null;
   #isSettled = false;
   /**
-   * Whether the rule was unmatched before a restart or a rule change. If so, the rule is reported without a new wait,
-   * which would resolve the finding and then fire it again.
+   * True if the rule matched nothing before a restart or an edit. The warning about that then continues without the
+   * usual start-up delay, so that it does not resolve and fire again.
    */
   #wasUnmatched: boolean;
 
@@ -81,13 +81,13 @@ export class WatchedRule {
     return [...this.#series.values()];
   }
 
-  /** Whether the rule, or one pattern of its `where`, should have a series by now, and has none. */
+  /** True if the start-up delay is over and the rule, or one pattern of its `where` filter, still matches no series. */
   get isUnmatched(): boolean {
     if (!(this.#isSettled || this.#wasUnmatched) || this.#rule.expectsValues !== true) return false;
     return !this.#hasOwnSeries || this.unusedPatterns.length > 0;
   }
 
-  /** The patterns of `where` that match nothing, although other patterns of the rule match. */
+  /** The patterns of the rule's `where` filter that match no series, although other patterns do. */
   get unusedPatterns(): string[] {
     if (this.#rule.where === undefined || !this.#hasOwnSeries) return [];
     return findUnusedPatterns(
@@ -100,7 +100,9 @@ export class WatchedRule {
     return this.series.some(({ judgement }) => judgement.rule !== this.#rule.fallback);
   }
 
-  /** Returns the evaluation of the series that had this condition; undefined if the rule no longer has the series. */
+  /**
+   * Returns the evaluation state of the series that fired this alert; undefined if the rule no longer has that series.
+   */
   judgementOf({ metric }: Condition): Judgement | undefined {
     return this.#series.get(this.#renamed.get(metric) ?? metric)?.judgement;
   }
@@ -122,7 +124,7 @@ export class WatchedRule {
     }
   }
 
-  /** `readingsOf` returns the readings with this name. */
+  /** Evaluates the rule against a new measurement. `readingsOf` returns the series of a metric, given its name. */
   update(readingsOf: (name: string) => readonly Reading[], context: UpdateContext): void {
     const { fallback } = this.#rule;
     this.#renamed.clear();
@@ -145,13 +147,14 @@ export class WatchedRule {
     const [first] = missing.sort((a, b) => a.sinceMs - b.sinceMs);
     if (first === undefined) return conditions;
     const subject = missing.length === 1 ? first.metric : `${missing.length} series, such as ${first.metric}`;
-    // This condition has no timeout, because its end would be shown as "Resolved".
+    // The "no data" alert never times out, because its end would be announced as "Resolved" while data is still
+    // missing.
     const text = `The rule ${this.name} no longer gets a value for ${subject}. ${missingAdvice}`;
     const id = `no-data:${this.name}`;
     return [...conditions, { ...first, id, severity: 'warning', value: missing.length, threshold: 0, text }];
   }
 
-  /** Returns the series to save across a restart. Series with a condition come first. */
+  /** Returns the series to save across a restart. Series with a firing alert come first. */
   save(): SavedSeries[] {
     return this.series
       .filter(({ judgement }) => judgement.condition !== null || judgement.rule.expectsValues === true)
@@ -192,7 +195,7 @@ export class WatchedRule {
     }
   }
 
-  /** Moves the state of a series to its new name, if the same thing was measured under another name. */
+  /** If a known series reappears under a new name, moves its state and its alert to the new name. */
   #continueRenamed(rule: Rule, { metric, identity }: Reading): void {
     const [id, series] =
       [...this.#series].find(
@@ -207,8 +210,8 @@ export class WatchedRule {
   }
 
   /**
-   * Returns true if the reading must be ignored: after a restart, a second exporter of the same series must not resolve
-   * a condition whose own exporter has not answered yet.
+   * Returns true if a reading must be ignored because it comes from the wrong exporter. When two exporters offer the
+   * same series, only the exporter that fired an alert may resolve that alert after a restart.
    */
   #awaitsOtherSource(id: string, reading: Reading, failedSources: ReadonlySet<string>): boolean {
     const { isAwaited = false, judgement, sources: [source] = [] } = this.#series.get(id) ?? {};
@@ -234,7 +237,7 @@ export class WatchedRule {
         if (reading === undefined && !mayReturn) this.#series.delete(id);
         if (reading === undefined || judgement.condition === null) continue;
       }
-      // Skip series whose source has failed: the rule `source-failed` reports the source, with the reason.
+      // Do not report a series as missing if its source has failed. The rule `source-failed` already reports that.
       if (reading?.reason !== undefined || mayReturn) continue;
       series.gap ??= now;
       if (now.monotonicMs - series.gap.monotonicMs >= gapMs) series.missingSinceMs ??= Math.round(series.gap.wallMs);
@@ -246,10 +249,8 @@ export class WatchedRule {
 
 export interface UpdateContext {
   readonly now: Now;
-  /** Whether the readings are all that this machine has. */
+  /** True if this measurement covers all metrics of the machine, so that an absent series is really missing. */
   readonly isComplete: boolean;
-  /**
-   * The failed sources, named as in `Reading.sources`. A source that has not answered since the start has no readings.
-   */
+  /** The metric sources, such as exporters, that cannot be read at present, named as in `Reading.sources`. */
   readonly failedSources: ReadonlySet<string>;
 }

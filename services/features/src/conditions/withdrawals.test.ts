@@ -1,4 +1,7 @@
-/** "Resolved" needs a good value. */
+/**
+ * These tests check that an alert is called "Resolved" only after a good value, and not when its rule or series goes
+ * away.
+ */
 import type { MetricDefinition } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
@@ -17,7 +20,9 @@ const diskAt = (mountpoint: string, value: number): Reading => ({
   identity: 'pvc-1',
 });
 
-/** A machine whose volume `pvc-1` is full. `read` returns how conditions have changed in the next minute. */
+/**
+ * Starts a fake machine whose volume `pvc-1` is full. `read` runs one minute, and returns how the alerts have changed.
+ */
 function startFull() {
   const state = { monitor: new ConditionMonitor({ full: rule }), nowMs: 0 };
   const read = (...readings: Reading[]): string[] =>

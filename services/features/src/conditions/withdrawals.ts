@@ -1,4 +1,7 @@
-/** Conditions that ended without a good value. No output may call such a condition resolved (PROTOCOL 4.8). */
+/**
+ * An alert is "withdrawn" if it ended although its value never recovered, for example because its rule was edited. No
+ * message may call such an alert resolved (PROTOCOL 4.8).
+ */
 import { encodeUtf8, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { publishedId } from './record.js';
@@ -8,12 +11,12 @@ const reasons = ['rule-changed', 'unmeasured', 'check-removed'] as const;
 export type WithdrawalReason = (typeof reasons)[number];
 
 export interface Withdrawal {
-  /** The id of the condition. */
+  /** The id of the alert that was withdrawn. */
   readonly id: string;
   readonly reason: WithdrawalReason;
 }
 
-/** These words take the place of "Resolved". */
+/** What notifications and the log say instead of "Resolved" when an alert has ended without a recovery. */
 export const withdrawalTexts: Readonly<Record<WithdrawalReason, string>> = {
   'rule-changed': 'No longer reported, because its rule was changed',
   unmeasured: 'No longer measured',
@@ -21,18 +24,16 @@ export const withdrawalTexts: Readonly<Record<WithdrawalReason, string>> = {
 };
 
 const maxWithdrawals = 64;
-/** A sender may wait ten minutes before it announces the end of a problem. */
+/** How long a node keeps publishing why an alert ended. A notifying node may need ten minutes to announce the end. */
 const keepMs = 20 * 60_000;
 
-/**
- * A withdrawal in a record. A hash stands for the id, since the records of one node share a limited number of bytes.
- */
+/** The published reason why an alert ended without a recovery. The alert's id is hashed to save space. */
 export interface PublishedWithdrawal {
   readonly idHash: number;
   readonly reason: WithdrawalReason;
 }
 
-/** Returns the 32-bit FNV-1a hash of the condition's published id. */
+/** Returns the 32-bit FNV-1a hash of an alert's published id. */
 export function hashOfId(id: string): number {
   return encodeUtf8(publishedId(id)).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
 }
@@ -66,20 +67,22 @@ export const withdrawalsKind: RecordKind<readonly PublishedWithdrawal[]> = {
 };
 
 /**
- * Returns why an ended condition was withdrawn, or undefined if it is resolved. `record` is its node's withdrawals
- * record.
+ * Looks up why an alert ended without a recovery, in the list that its node published. Undefined means a true recovery.
  */
 export function withdrawalOf(id: string, record: readonly PublishedWithdrawal[] = []): WithdrawalReason | undefined {
   const wanted = hashOfId(id);
   return record.find(({ idHash }) => idHash === wanted)?.reason;
 }
 
-/** The withdrawals that this node publishes. */
+/** Keeps the list of this node's alerts that have recently ended without a recovery, for publication. */
 export class RecentWithdrawals {
-  /** The newest comes first. `atMs` is on the monotonic clock. */
+  /** The withdrawn alerts, newest first. `atMs` is on the monotonic clock. */
   #entries: readonly (Withdrawal & { readonly atMs: number })[] = [];
 
-  /** Returns the new record, or null if it is unchanged. A condition that has begun again is no longer withdrawn. */
+  /**
+   * Adds newly withdrawn alerts, and drops old entries and alerts that fire again. Returns the list to publish, or null
+   * if the list is unchanged.
+   */
   update(
     withdrawn: readonly Withdrawal[],
     begun: readonly { readonly id: string }[],

@@ -1,4 +1,4 @@
-/** The default rules about the workloads of a machine. */
+/** The default rules about a machine's workloads: OOM kills at a memory limit, and failed systemd units. */
 import type { Causes } from '../cause.js';
 
 export const consumerCauses: Causes = {

@@ -1,7 +1,4 @@
-/**
- * The files of one control group, in version 1 and version 2 of the kernel's interface. All values include the
- * children.
- */
+/** Reads the resource usage of a control group, for cgroup v1 and v2. All values include the group's children. */
 import { fieldOf, type SystemFiles } from './system-files.js';
 
 export interface Usage {
@@ -31,18 +28,21 @@ export interface MemoryEvents {
 export interface Cgroups {
   /** The directory in which groups are found. */
   readonly hierarchy: string;
-  /** Whether `limitHits` proves that the limit caused a kill. */
+  /** True for cgroup v2, whose count of memory limit hits proves that the limit caused an OOM kill. */
   readonly isExact: boolean;
   usage(path: string): GroupUsage;
   /** Returns the group's memory limit, or null if the group has no limit. */
   limitBytes(path: string): number | null;
   memoryEvents(path: string): MemoryEvents;
-  /** Reads `limitHits` alone. In cgroup v1 this counter also grows without kills, so every scan reads it. */
+  /**
+   * Reads only how often the group hit its memory limit. Cgroup v1 needs this on every scan, since its counter also
+   * grows without kills.
+   */
   limitHits?(path: string): number;
 }
 
 const mountpoint = '/sys/fs/cgroup';
-/** Version 1 shows "no limit" as about 2^63. */
+/** Cgroup v1 shows "no memory limit" as about 2^63, so a limit above this value counts as none. */
 const maxLimitBytes = 2 ** 60;
 
 export function openCgroups(files: SystemFiles): Cgroups {

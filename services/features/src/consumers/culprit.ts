@@ -1,12 +1,15 @@
-/** Names the largest consumer only if it explains a substantial part of what the whole machine uses. */
+/**
+ * Blames a process, container or service for a shortage, but only if it accounts for a substantial part of the total
+ * usage.
+ */
 import { formatMetric } from '@starling/contract';
 import type { Reading } from '../feature.js';
 import type { Resource, TopConsumers } from './record.js';
 import { fieldOf, type SystemFiles } from './system-files.js';
 
-/** The usage of the machine in the units of its consumers. A value is 0 if it is unknown. */
+/** The whole machine's usage: CPUs, bytes of memory, and bytes of I/O per second. A value is 0 if it is unknown. */
 export interface MachineUsage extends Readonly<Record<Resource, number>> {
-  /** The part of `cpu` that the hypervisor gave to other guests. */
+  /** CPU steal: how much of the machine's busy CPU time the hypervisor gave to other guests, as a number of CPUs. */
   readonly stolenCpus: number;
 }
 
@@ -22,7 +25,10 @@ const substantialShare = 0.2;
 const dominantStealShare = 1 / 3;
 const ticksPerSecond = 100;
 
-/** Returns words such as `most: shop/postgres-0, 11.0 GiB`, or undefined if the resource was hardly used. */
+/**
+ * Returns the phrase that names a resource's largest user, such as `most: shop/postgres-0, 11.0 GiB`. Returns undefined
+ * if the resource was hardly used.
+ */
 export function describeCulprit(resource: Resource, top: TopConsumers, usage: MachineUsage): string | undefined {
   if (resource === 'cpu' && usage.stolenCpus > dominantStealShare * usage.cpu)
     return `the hypervisor withholds ${Math.round((100 * usage.stolenCpus) / usage.cpu)} % of that time`;
@@ -34,7 +40,7 @@ export function describeCulprit(resource: Resource, top: TopConsumers, usage: Ma
   return `most: ${largest.name}, ${number} ${unit}`;
 }
 
-/** Measures the whole machine between two scans of its consumers. */
+/** Measures the whole machine's CPU, memory and disk usage, for comparison with the usage of single workloads. */
 export class UsageMeter {
   readonly #files: SystemFiles;
   #readings: readonly Reading[] = [];
@@ -54,7 +60,7 @@ export class UsageMeter {
     return { totalBytes, usedBytes: totalBytes - 1_024 * fieldOf(text, 'MemAvailable:') };
   }
 
-  /** The rates are the means since the previous call. */
+  /** Returns the machine's usage. CPU and disk I/O are averaged over the time since the previous call. */
   measure(nowMs: number): MachineUsage {
     const now = this.#readCounters(nowMs);
     const before = this.#previous ?? now;

@@ -1,6 +1,5 @@
 /**
- * The systemd units that have failed. A failed unit has no control group, so `systemctl` is asked, which needs no
- * privileges.
+ * Lists the failed systemd units by asking `systemctl`, which needs no privileges. Cgroups would not show failed units.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -10,12 +9,11 @@ import type { Reading } from '../feature.js';
 const intervalMs = 30_000;
 const timeoutMs = 10_000;
 /**
- * Maximum number of failed units that are named. Each unit becomes a condition, and a node publishes only 16
- * conditions.
+ * Maximum number of failed units that are reported by name. Each becomes an alert, and a node publishes only 16 alerts.
  */
 const maxUnits = 8;
 const toleratedFailures = 2;
-/** The words of systemctl when the socket of D-Bus does not exist. Version 253 and later say "system scope bus". */
+/** Matches the error of systemctl on a machine without D-Bus. Version 253 and later say "system scope bus". */
 const lacksBusPattern = /^Failed to connect to .*bus.*: No such file or directory/;
 const sources = ['collector systemd'];
 
@@ -49,9 +47,10 @@ export class FailedUnits {
       value,
       sources,
     }));
-    // Tolerate no failure before the first answer, or the conditions restored after a restart would be resolved.
+    // Tolerate a few failed calls of systemctl, but not before its first answer: an empty list would then resolve the
+    // alerts that were restored after a restart.
     if (this.#failures <= (this.#hasAnswered ? toleratedFailures : 0)) return failed;
-    // A system without D-Bus is healthy. Its units were never measured, so the rule `source-failed` must not fire.
+    // A machine without D-Bus is not faulty. Say that its units are not measured, instead of reporting a failed source.
     if (!this.#hasAnswered && lacksBusPattern.test(this.#error))
       return [unmeasuredReading('systemd', 'failed units cannot be listed without D-Bus; install the package dbus')];
     const source = gauge('starling.source.failed', { kind: 'collector', source: 'systemd' });
@@ -65,7 +64,8 @@ export class FailedUnits {
       // them.
       const lines = (await this.#list()).matchAll(/^(?:[●*×] +)?(\S+) +\S+ +failed /gm);
       const failed = new Set([...lines].map(([, unit = '']) => unit));
-      // Units that are already named keep their place, because a series that ends would count as resolved.
+      // Keep the failed units that are already reported at the front, so that truncating the list does not resolve
+      // their alerts.
       this.#units = [...new Set([...this.#units.filter((unit) => failed.has(unit)), ...failed])];
       [this.#failures, this.#hasAnswered] = [0, true];
     } catch (error) {
@@ -76,7 +76,7 @@ export class FailedUnits {
   }
 }
 
-/** Lists a collector under "Not measured" on the page of the machine. */
+/** Returns the metric that makes the web UI list a collector under "Not measured", with the reason. */
 export function unmeasuredReading(source: string, reason: string): Reading {
   return { metric: gauge('starling.source.unmeasured', { kind: 'collector', source, reason }), value: 1 };
 }

@@ -1,4 +1,4 @@
-/** Names the consumer whose growth explains why memory is running out. This is often not the largest consumer. */
+/** Finds the process, container or service whose growth is using up the memory. This is often not the largest one. */
 import { type Consumer, maxConsumers } from './record.js';
 
 interface Snapshot {
@@ -6,22 +6,25 @@ interface Snapshot {
   readonly consumers: readonly Consumer[];
 }
 
-/** A new snapshot is kept each time memory usage has grown by this share of the total memory. */
+/**
+ * A snapshot of each workload's memory is taken whenever total usage has grown by this fraction of the machine's
+ * memory.
+ */
 const stepShare = 0.01;
-/** Growth is measured from the last snapshot whose usage was lower by at least this share of the total memory. */
+/** Growth is measured since the last time that memory usage was lower by this fraction of the machine's memory. */
 const lookBackShare = 0.08;
-/** The consumer must explain this share of the growth. */
+/** A workload is blamed only if it accounts for at least this fraction of the growth in memory usage. */
 const minExplained = 0.5;
 
 export class MemoryGrowth {
   /**
-   * Snapshots, oldest first. Usage rises along the list, because a snapshot is dropped when usage falls below its
-   * value.
+   * Snapshots of memory usage, oldest first. Usage rises along the list, because snapshots above the current usage are
+   * dropped.
    */
   #snapshots: Snapshot[] = [];
   #newest: (Snapshot & { readonly totalBytes: number }) | null = null;
 
-  /** `consumers` are the largest consumers, in descending order. */
+  /** Records the current memory usage. `consumers` lists the largest users of memory, largest first. */
   add(consumers: readonly Consumer[], usedBytes: number, totalBytes: number): void {
     this.#newest = { consumers, usedBytes, totalBytes };
     this.#snapshots = this.#snapshots.filter((snapshot) => snapshot.usedBytes <= usedBytes);
@@ -29,7 +32,10 @@ export class MemoryGrowth {
     if (usedBytes - lastBytes >= stepShare * totalBytes) this.#snapshots.push({ consumers, usedBytes });
   }
 
-  /** Returns words such as `growing: shop.service`, or undefined if no consumer explains the growth. */
+  /**
+   * Returns a phrase such as `growing: shop.service`, or undefined if no single workload explains the growth in memory
+   * usage.
+   */
   describe(): string | undefined {
     const now = this.#newest;
     if (now === null) return undefined;
@@ -37,7 +43,8 @@ export class MemoryGrowth {
       this.#snapshots.filter(({ usedBytes }) => now.usedBytes - usedBytes >= lookBackShare * now.totalBytes).at(-1) ??
       this.#snapshots[0];
     if (before === undefined || before.usedBytes >= now.usedBytes) return undefined;
-    // A consumer that was not listed used at most as much as the smallest listed consumer.
+    // Snapshots list only the largest workloads. Assume that an unlisted workload used as much as the smallest listed
+    // workload.
     const unlistedBytes = before.consumers.length < maxConsumers ? 0 : (before.consumers.at(-1)?.value ?? 0);
     const growths = now.consumers.map(({ name, value }) => ({
       name,

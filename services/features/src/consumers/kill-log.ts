@@ -1,5 +1,6 @@
 /**
- * Turns OOM kills into readings. Kills because the machine ran out are counted apart from kills at a workload's limit.
+ * Turns OOM kills into metrics. Kills for lack of machine memory and kills at a workload's own limit are counted
+ * separately.
  */
 import { formatMetric } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
@@ -13,7 +14,8 @@ interface TimedKill extends Kill<Victim> {
 
 const maxKills = 1_024;
 /**
- * Maximum number of workloads that are named. Each workload becomes a condition, and a node publishes few conditions.
+ * Maximum number of OOM-killed workloads that are reported by name. Each becomes an alert, and a node publishes few
+ * alerts.
  */
 const maxVictims = 4;
 const unknownVictim = 'a container or service';
@@ -43,7 +45,10 @@ export class KillLog {
     return victim ? `${isCertain ? 'killed' : 'probably killed'}: ${victim.name}` : undefined;
   }
 
-  /** Kills at a limit count if they happened after `sinceMs`. */
+  /**
+   * Returns the OOM kill metrics. Kills at a workload's memory limit are included only if they happened after
+   * `sinceMs`.
+   */
   readings(sinceMs: number): Reading[] {
     this.#atLimit = this.#atLimit.filter(({ atMs }) => atMs > sinceMs);
     const byName = new Map<string, Reading>();

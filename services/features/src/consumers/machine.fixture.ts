@@ -1,4 +1,6 @@
-/** A machine as files, laid out as in the kernel's documentation of cgroups v1 and v2 and of /proc. */
+/**
+ * A fake machine for tests: a directory with /proc and cgroup files (v1 or v2), laid out as the kernel documents them.
+ */
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -29,7 +31,10 @@ export class MachineTree {
     writeFileSync(this.root + path, text);
   }
 
-  /** `stalls`: how often an allocation had to reclaim memory of the machine. */
+  /**
+   * Sets the OOM kill count in /proc/vmstat. `stalls` is how often an allocation had to wait for memory to be
+   * reclaimed.
+   */
   setKills(count: number, stalls = 0): void {
     const events = `allocstall_dma 0\nallocstall_normal ${stalls}\noom_kill ${count}\npgmigrate_success 0\n`;
     this.write('/proc/vmstat', 'nr_free_pages 5301\n'.repeat(300) + events);
@@ -48,7 +53,9 @@ export class MachineTree {
       rmSync(`${this.root}/sys/fs/cgroup${controller}${path}`, { recursive: true, force: true });
   }
 
-  /** Returns the path of its group, as the systemd driver (v2) or the cgroupfs driver (v1) of the kubelet names it. */
+  /**
+   * Adds a pod, and returns its cgroup path as the kubelet's systemd driver (v2) or cgroupfs driver (v1) would name it.
+   */
   addPod(number: number, name: string | null): string {
     const uid = `${String(number).padStart(8, '0')}-5717-4562-b3fc-2c963f66afa6`;
     const [namespace, pod] = name?.split('/') ?? [];
@@ -73,7 +80,7 @@ export class MachineTree {
   }
 }
 
-/** The I/O passes through a logical volume and its disk. */
+/** Returns the files of a cgroup v2 group. Its I/O is listed twice, for a logical volume and for the disk below. */
 function filesOfVersion2(values: GroupValues): Record<string, string> {
   const { cpuSeconds = 0, anon = 0, shmem = 0, cache = 0, io = 0, limit, kills = 0, limitHits = 0 } = values;
   const device = (number: string): string => `${number} rbytes=${io / 4} wbytes=${(io * 3) / 4} rios=1 wios=1\n`;

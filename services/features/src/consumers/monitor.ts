@@ -1,6 +1,6 @@
 /**
- * Decides when to scan the consumers, and describes the result. The machine's measurements drive it, so it has no
- * timer.
+ * Decides when to scan which workloads use the most CPU, memory and I/O, and words the result for alerts. The node's
+ * regular measurements trigger the scans, so there is no timer.
  */
 import type { Now } from '@starling/gossip';
 import type { Reading } from '../feature.js';
@@ -13,16 +13,19 @@ import { Scanner } from './scanner.js';
 import { fieldOf, type SystemFiles } from './system-files.js';
 
 const scanIntervalMs = 30_000;
-/** Minimum time between two scans. A rate needs some time to be measured, and several conditions may begin at once. */
+/**
+ * Minimum time between two scans of the workloads. Rates need time to be measured, and several alerts may fire at once.
+ */
 const minIntervalMs = 2_000;
-/** A condition counts as ended if `explain` has not been called for its metric for this long. */
+/**
+ * `explain` is called repeatedly while an alert fires. After this long without a call, the next call counts as a new
+ * alert.
+ */
 const conditionGapMs = 120_000;
-/** Below this utilization, only a burst makes the machine run out of memory. */
+/** Below this memory utilization, an OOM kill is more likely due to a workload's own limit than to a full machine. */
 const plentyOfMemory = 0.8;
 
-/**
- * Maps metric names to resources. Matching by metric instead of by rule also explains the conditions of users' rules.
- */
+/** Maps metric names to CPU, memory or I/O. Matching by metric lets users' own rules name the largest consumer too. */
 const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
   [/^(?:system\.cpu\.(?:utilization|load_average)|starling\.pressure\.cpu)/, 'cpu'],
   [/^(?:system\.(?:memory|paging)|starling\.swap|starling\.pressure\.memory|starling\.memory\.\w*oom_kills)/, 'memory'],
@@ -31,21 +34,23 @@ const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
 
 export class ConsumerMonitor {
   readonly #files: SystemFiles;
-  /** Null if consumers are not measured. Every kill then counts as a machine-wide OOM kill. */
+  /** Measures the workloads. Null if that is switched off; every OOM kill then counts as a lack of machine memory. */
   readonly #scanner: Scanner | null;
   readonly #kills = new KillLog();
   readonly #explainedAtMs = new Map<string, number>();
   readonly #meter: UsageMeter;
   readonly #growth = new MemoryGrowth();
   #top: TopConsumers | null = null;
-  /** The usage of the whole machine over the same time as `#top`. */
+  /** The whole machine's usage, measured over the same period as the list of the largest consumers. */
   #usage: MachineUsage | null = null;
   #scannedAtMs = Number.NEGATIVE_INFINITY;
   #scans = 0;
   #totalKills: number | undefined;
-  /** The counters of stalled allocations, as text. */
+  /**
+   * The `allocstall` lines of /proc/vmstat at the last reading. They change when the machine has had to reclaim memory.
+   */
   #stalls: string | undefined;
-  /** The highest memory utilization since kills were last counted; undefined if it is unknown. */
+  /** The highest memory utilization since OOM kills were last counted; undefined if it is unknown. */
   #peakUtilization: number | undefined;
   #utilization: number | undefined;
 
@@ -55,7 +60,7 @@ export class ConsumerMonitor {
     this.#scanner = isScanning ? new Scanner(files) : null;
   }
 
-  /** The largest consumers. The getter returns the same object until the next scan. */
+  /** The workloads that use the most CPU, memory and I/O. The getter returns the same object until the next scan. */
   get top(): TopConsumers | null {
     return this.#top;
   }
@@ -65,14 +70,14 @@ export class ConsumerMonitor {
     this.#utilization = value;
     this.#meter.onReadings(readings);
     if (value !== undefined) this.#peakUtilization = Math.max(this.#peakUtilization ?? 0, value);
-    // The second scan comes early, because rates need two scans.
+    // Run the second scan soon after the first, because CPU and I/O rates need two scans.
     const intervalMs = this.#scans === 1 ? minIntervalMs : scanIntervalMs;
     if (now.monotonicMs - this.#scannedAtMs >= intervalMs) this.#scan(now, this.#countKills());
   }
 
   /**
-   * Returns the OOM kill readings, or none if the kernel does not count kills. Kills at a limit are reported for
-   * `windowMs`.
+   * Returns the OOM kill metrics, or none if the kernel does not count kills. A kill at a workload's memory limit stays
+   * in the result for `windowMs`.
    */
   readings(now: Now, windowMs: number): Reading[] {
     const kills = this.#countKills();
@@ -80,7 +85,9 @@ export class ConsumerMonitor {
     return this.#totalKills === undefined ? [] : this.#kills.readings(now.monotonicMs - windowMs);
   }
 
-  /** Returns words for a condition of this metric, such as `most: shop/postgres-0, 11.0 GiB`. */
+  /**
+   * Returns the phrase that names the culprit for an alert on this metric, such as `most: shop/postgres-0, 11.0 GiB`.
+   */
   explain(metric: string, now: Now): string | undefined {
     const [, resource] = resourcePatterns.find(([pattern]) => pattern.test(metric)) ?? [];
     if (resource === undefined) return undefined;
@@ -92,7 +99,7 @@ export class ConsumerMonitor {
     return this.#top === null || this.#usage === null ? undefined : describeCulprit(resource, this.#top, this.#usage);
   }
 
-  /** Returns words for the memory forecast, such as `growing: shop.service`. */
+  /** Returns the phrase that names the culprit in a "memory will run out" alert, such as `growing: shop.service`. */
   explainGrowth(): string | undefined {
     return this.#growth.describe();
   }

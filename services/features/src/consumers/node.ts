@@ -8,7 +8,7 @@
  *   db-1: 96 % of the memory is in use; most: shop/postgres-0, 11.0 GiB
  *
  * The feature also attributes OOM kills to workloads (oom-kills.ts) and reports failed systemd units (failed-units.ts).
- * The lists of the largest consumers are published as a record only while the node is watched.
+ * The lists of the largest consumers are published as a record only while somebody looks at the node.
  */
 import { existsSync } from 'node:fs';
 import type { Feature } from '../feature.js';
@@ -18,7 +18,7 @@ import { consumersKind, type TopConsumers } from './record.js';
 import { consumerSettings as settings, publishesNames } from './setting.js';
 import { openSystemFiles } from './system-files.js';
 
-/** How long a kill at a memory limit is reported if the rule `out-of-memory` is off or has no window. */
+/** How long an OOM kill at a workload's limit stays reported, unless the rule `out-of-memory` sets its own window. */
 const defaultKillSeconds = 3_600;
 const offReasons = {
   auto: 'the node runs in a container and sees only its own processes; mount /proc and /sys of the machine, and set STARLING_HOST_ROOT',

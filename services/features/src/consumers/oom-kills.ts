@@ -3,7 +3,7 @@
  */
 import type { GroupUsage, MemoryEvents } from './cgroups.js';
 
-/** What happened to one workload between two scans. */
+/** The OOM kills, limit hits and memory usage of one workload between two scans. */
 export interface KillEvidence extends MemoryEvents, Pick<GroupUsage, 'memoryBytes' | 'cacheBytes'> {
   readonly name: string;
   readonly limitBytes: number | null;
@@ -21,14 +21,16 @@ export interface Kill<Victim extends KillEvidence = KillEvidence> {
   readonly isCertain: boolean;
 }
 
-/** What happened to the whole machine between two scans. */
+/**
+ * The OOM kills of the whole machine between two scans, and the evidence of whether the machine itself lacked memory.
+ */
 export interface MachineKills {
   readonly count: number;
   /** True if every measurement showed plenty of free memory. A burst between two measurements goes unnoticed. */
   readonly hadMemoryLeft: boolean;
   /**
-   * True if an allocation had to reclaim memory machine-wide. Such a stall precedes every machine-wide OOM kill, but a
-   * workload's limit does not cause it.
+   * True if the kernel had to reclaim memory machine-wide. That always happens before an OOM kill for lack of machine
+   * memory, but not before a kill at a workload's own limit.
    */
   readonly hasStalled: boolean;
   /** The memory of the machine, or 0 if it is unknown. */
@@ -36,23 +38,28 @@ export interface MachineKills {
 }
 
 /**
- * The kernel drops a group's page cache before it kills, so a group whose cache exceeds this share of its limit had
- * room.
+ * A cgroup whose page cache exceeds this fraction of its memory limit was not OOM-killed for that limit, because the
+ * kernel would have dropped the cache first.
  */
 const maxCacheShare = 0.5;
-/** A group that ended above this share of its limit has probably reached it. */
+/**
+ * A vanished cgroup that last used more than this fraction of its memory limit was probably OOM-killed at that limit.
+ */
 const nearLimitShare = 0.5;
 /**
- * The kernel kills the largest process, so a group below this share of the machine's memory has ended for another
- * reason.
+ * A vanished cgroup that used less than this fraction of the machine's memory is not taken for the victim of a
+ * machine-wide OOM kill, because the kernel kills the largest process.
  */
 const minVictimShare = 0.02;
-/** A group that ended below this share of its limit is not suspected of having reached the limit. */
+/**
+ * A vanished cgroup that last used less than this fraction of its memory limit is not suspected of having hit the
+ * limit.
+ */
 const minLimitShare = 0.1;
 
 /**
- * Attributes the machine's OOM kills to workloads. The counters in `workloads` are increases between two scans.
- * `isExact` comes from `Cgroups.isExact`.
+ * Works out which workloads the machine's OOM kills have hit. The counters in `workloads` are increases since the last
+ * scan. `isExact` is true for cgroup v2, whose counters prove whether a limit caused a kill.
  */
 export function attributeKills<Victim extends KillEvidence>(
   workloads: readonly Victim[],
@@ -69,7 +76,8 @@ export function attributeKills<Victim extends KillEvidence>(
     .map((victim) => ({ victim, count: victim.kills, isAtLimit: wasAtLimit(victim), isCertain: true }));
   const count = total - counted.reduce((sum, kill) => sum + kill.count, 0);
   if (count <= 0) return counted;
-  // No group has counted the remaining kills: either the victim's group is gone, or the victim was in no workload.
+  // No cgroup has counted the remaining kills, so guess: either the victim's cgroup is gone, or the victim was a plain
+  // process.
   const others = workloads.filter(({ kills }) => kills === 0);
   const suspect = closestToLimit(others);
   const hasEvidence =

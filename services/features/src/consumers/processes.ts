@@ -6,7 +6,7 @@ import { workloadInPath } from './workloads.js';
 export interface ProcessUsage extends Usage {
   /** The process id and start time, which together are unique within one boot. */
   readonly key: string;
-  /** `process <program>`. The kernel keeps only 15 bytes of a program's name. */
+  /** The display name, `process <program>`. The kernel keeps only 15 bytes of a program's name. */
   readonly name: string;
 }
 
@@ -18,7 +18,7 @@ export interface ProcessScan {
 const noWorkload = Symbol('no workload');
 const kernelThread = Symbol('kernel thread');
 const maxProcesses = 2_048;
-/** USER_HZ, which is the same on all architectures that Node.js supports. */
+/** The unit of CPU times in /proc (USER_HZ), which is the same on all architectures that Node.js supports. */
 const ticksPerSecond = 100;
 const kernelThreadFlag = 0x0020_0000;
 /** Positions in /proc/<pid>/stat, counted from the field after the name. */
@@ -29,7 +29,10 @@ const starterPattern =
   /^(?:(?:ba|da|a)?sh|(?:docker-|dumb-)?init|tini.*|catatonit|s6-.*|runc.*|pause|.*entrypo.*|.*\.sh)$/;
 const maxProgramCandidates = 8;
 
-/** Returns the name of the main program in a control group, or null. Only root may read the name of a container. */
+/**
+ * Returns the name of the main program in a cgroup, or null. It stands in for the container's name, which only root can
+ * read.
+ */
 export function mainProgramOf(files: SystemFiles, groupDirectory: string): string | null {
   const ids = files.read(`${groupDirectory}/cgroup.procs`).split('\n', maxProgramCandidates);
   const programs = ids.filter((id) => /^[1-9]\d*$/.test(id)).map((id) => files.read(`/proc/${id}/comm`).trim());
@@ -46,8 +49,9 @@ export class LooseProcesses {
   }
 
   /**
-   * @param hasWorkloads false if the control groups tell nothing, so that every process counts
-   * @param unaccounted the names of the workloads whose memory must be added up from their processes
+   * Measures the processes in /proc.
+   * @param hasWorkloads false if the cgroups show no workloads, so that every process is listed by itself
+   * @param unaccounted the workloads without cgroup memory accounting, whose memory is summed from their processes
    */
   read(hasWorkloads: boolean, unaccounted: ReadonlySet<string>): ProcessScan {
     const known = this.#workloads;

@@ -1,4 +1,4 @@
-/** Consumers records (kind 1030): what uses most of a machine (PROTOCOL 4.16). */
+/** The wire format of a machine's largest users of CPU, memory and disk I/O (record kind 1030, PROTOCOL 4.16). */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
@@ -12,7 +12,7 @@ export interface Consumer {
   readonly value: number;
 }
 
-/** For each resource, the largest consumer comes first. */
+/** The workloads that use the most CPU, memory and disk I/O. Each list is sorted, largest first. */
 export type TopConsumers = { readonly measuredMs: number } & Readonly<Record<Resource, readonly Consumer[]>>;
 
 export const maxConsumers = 5;

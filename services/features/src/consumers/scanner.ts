@@ -1,4 +1,7 @@
-/** Measures all consumers of a machine, and compares them with the previous scan. */
+/**
+ * Measures the CPU, memory and I/O of all pods, containers, services and processes, and compares with the previous
+ * scan.
+ */
 import { type Cgroups, type GroupUsage, type MemoryEvents, openCgroups, type Usage } from './cgroups.js';
 import { attributeKills, type Kill, type KillEvidence, type MachineKills } from './oom-kills.js';
 import { LooseProcesses, mainProgramOf } from './processes.js';
@@ -7,7 +10,10 @@ import type { SystemFiles } from './system-files.js';
 import { findWorkloads, PodNames, type Workload } from './workloads.js';
 
 export interface Victim extends KillEvidence {
-  /** A pod that the kubelet of this machine does not list: it belongs to another machine on the same kernel. */
+  /**
+   * True for a pod that this machine's kubelet does not list. It belongs to another Kubernetes node on the same kernel,
+   * as with kind.
+   */
   readonly isForeign: boolean;
 }
 
@@ -25,7 +31,7 @@ interface NamedUsage extends Usage {
 
 interface Group extends NamedUsage, GroupUsage, MemoryEvents, Pick<Victim, 'limitBytes' | 'isForeign'> {
   readonly inode: number;
-  /** The name that the path of the group gives. */
+  /** The workload's name as derived from its cgroup path alone, such as `pod <uid>`. */
   readonly pathName: string;
   /** Whether the group replaces an earlier group of the same path, as after systemd has restarted a service. */
   readonly isRecreated: boolean;
@@ -38,7 +44,7 @@ export class Scanner {
   readonly #cgroups: Cgroups;
   readonly #podNames: PodNames;
   readonly #processes: LooseProcesses;
-  /** The groups of the previous scan, by path. */
+  /** The cgroups of the previous scan, by path. */
   #groups: ReadonlyMap<string, Group> = new Map();
   /** The usage of groups and processes in the previous scan. */
   #usage: ReadonlyMap<string, NamedUsage> = new Map();
@@ -70,7 +76,10 @@ export class Scanner {
     return { top, kills };
   }
 
-  /** Limits and events are read only for new groups and after a kill, which saves two files in five. */
+  /**
+   * Reads the usage of all cgroups. To save file reads, memory limits and OOM counters are read only for new cgroups
+   * and after a kill.
+   */
   #readGroups(hasKills: boolean): Map<string, Group> {
     const cgroups = this.#cgroups;
     const workloads = findWorkloads(this.#files, cgroups.hierarchy);
@@ -130,7 +139,9 @@ export class Scanner {
   }
 }
 
-/** A counter that has fallen belongs to a new group of the same name. */
+/**
+ * Returns how much a cgroup's counter has grown. A counter that has fallen was reset, because the cgroup was recreated.
+ */
 function increase(before: number | undefined, now: number): number {
   return before === undefined || now < before ? now : now - before;
 }

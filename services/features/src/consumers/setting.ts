@@ -11,12 +11,17 @@ export const consumerSettings = {
   ),
 } as const;
 
-/** `root` is the path of the machine's files; it is empty outside of containers. */
+/**
+ * Returns true if the node may publish the names of workloads. `root` is the mount path of the host's files, or empty.
+ */
 export function publishesNames(consumers: 'auto' | 'true' | 'false', root: string): boolean {
   return consumers === 'auto' ? root !== '' || !isInContainer() : consumers === 'true';
 }
 
-/** In a container, the node sees the machine's memory but only its own processes, and would blame itself. */
+/**
+ * Detects a container. A node in a container sees the machine's memory but only its own processes, and would blame
+ * itself.
+ */
 function isInContainer(): boolean {
   return 'KUBERNETES_SERVICE_HOST' in process.env || existsSync('/.dockerenv') || existsSync('/run/.containerenv');
 }

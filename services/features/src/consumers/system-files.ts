@@ -1,5 +1,5 @@
 /**
- * Reads /proc and /sys of the machine. Groups and processes vanish at any moment, so every error gives an empty result.
+ * Reads files in /proc and /sys. Cgroups and processes can vanish at any moment, so every error gives an empty result.
  */
 import { closeSync, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
 
@@ -15,7 +15,7 @@ export interface SystemFiles {
 
 const buffer = Buffer.allocUnsafe(16_384);
 
-/** `root` is prepended to every path. */
+/** Returns a reader of the machine's system files. `root` is prepended to every path. */
 export function openSystemFiles(root: string): SystemFiles {
   return {
     read: (path) => attempt(() => readStart(root + path), ''),
@@ -39,7 +39,7 @@ function readStart(path: string): string {
   const file = openSync(path, 'r');
   try {
     let length = 0;
-    // The kernel returns at most a page at a time, cut at the end of a line.
+    // Keep reading while the chunks are large: the kernel returns at most a page at a time, cut at the end of a line.
     for (let count = buffer.length; count > 3_072 && length < buffer.length; length += count)
       count = readSync(file, buffer, length, buffer.length - length, null);
     return buffer.toString('utf8', 0, length);

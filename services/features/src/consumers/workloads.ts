@@ -2,7 +2,7 @@
 import type { SystemFiles } from './system-files.js';
 
 export interface Workload {
-  /** The group's path below the root of the hierarchy. Workloads are never nested. */
+  /** The cgroup's path below the root of the hierarchy. One workload never lies inside another. */
   readonly path: string;
   readonly name: string;
   readonly podUid?: string;
@@ -23,7 +23,9 @@ const proxmoxPattern = /(?:^|\/)(?:lxc\/(\d+)|qemu\.slice\/(\d+)\.scope)$/;
 /** Matches systemd services, except `user@.service`, which only contains the units of one user. */
 const servicePattern = /^(?!user@).+\.service$/;
 
-/** Returns null for a group that is not a workload, such as a slice or a login session. */
+/**
+ * Identifies the pod, container, guest or service of a cgroup. Returns null for a slice, a login session and the like.
+ */
 export function workloadOf(directory: string, parent = ''): Omit<Workload, 'path'> | null {
   const proxmoxGuest = proxmoxPattern.exec(`${parent}/${directory}`);
   if (proxmoxGuest !== null) return { name: `guest ${proxmoxGuest[1] ?? proxmoxGuest[2] ?? ''}` };
@@ -64,7 +66,10 @@ export function findWorkloads(files: SystemFiles, hierarchy: string): Workload[]
 
 const containerLogs = '/var/log/containers';
 
-/** The names of pods by their uids, from the links to their logs, which the kubelet creates. The logs are not read. */
+/**
+ * Maps pod uids to pod names, by reading the kubelet's symlinks in /var/log/containers. The logs themselves are not
+ * read.
+ */
 export class PodNames {
   readonly #files: SystemFiles;
   /** Caches the pod of each log link, by link name. */
@@ -80,7 +85,10 @@ export class PodNames {
     return new Map([...this.#pods.values()].filter((pod) => pod !== null));
   }
 
-  /** The target is `/var/log/pods/<namespace>_<pod>_<uid>/<container>/0.log`. */
+  /**
+   * Extracts a pod's uid and name from a log symlink, which points to
+   * `/var/log/pods/<namespace>_<pod>_<uid>/<container>/0.log`.
+   */
   #podOf(link: string): readonly [uid: string, name: string] | null {
     const target = this.#files.readLink(`${containerLogs}/${link}`);
     const [, namespace, pod, uid] = /\/([^/_]+)_([^/_]+)_([0-9a-f-]+)\/[^/]+\/[^/]+$/.exec(target) ?? [];

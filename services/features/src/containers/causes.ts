@@ -1,5 +1,5 @@
 /**
- * Troubles of the workloads on a Kubernetes machine. They cause notifications only with `STARLING_CONTAINERS=notify`.
+ * The kinds of findings about crashing, throttled and evicted pods. They notify only with `STARLING_CONTAINERS=notify`.
  */
 import type { Causes } from '../cause.js';
 

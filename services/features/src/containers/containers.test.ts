@@ -1,4 +1,4 @@
-/** The containers of a machine that is made of files, in virtual time. */
+/** These tests run in virtual time on a fake Kubernetes machine, which is a directory of cgroup and log files. */
 import { mkdirSync, symlinkSync } from 'node:fs';
 import type { NodeStatus } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';

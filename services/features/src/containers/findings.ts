@@ -1,4 +1,4 @@
-/** One finding for each machine and kind of trouble, which names the affected containers. */
+/** Reports crashing, throttled and evicted containers, with one finding for each machine and kind of problem. */
 import { listOf } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { reportedMachines } from '../machines/reported-machines.js';

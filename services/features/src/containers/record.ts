@@ -15,7 +15,7 @@ export interface ContainerProblem {
 export interface ContainersRecord {
   /** Whether the findings about the containers of this machine cause notifications. */
   readonly isNotifying: boolean;
-  /** Within each fault, the oldest problems come first. */
+  /** The crashing and the throttled containers. Within each of the two kinds, the oldest problems come first. */
   readonly problems: readonly ContainerProblem[];
 }
 

@@ -12,7 +12,7 @@ const containerLogs = '/var/log/containers';
 const logPattern =
   /\/(?<namespace>[^/_]+)_(?<pod>[^/_]+)_(?<uid>[0-9a-f-]+)\/(?<container>[^/]+)\/(?<restarts>\d+)\.log$/;
 const loopRestarts = 3;
-/** The kubelet waits up to 5 minutes before a restart, so a loop has three restarts in this time. */
+/** Three restarts within this time are a crash loop. The time allows for the kubelet's back-off of up to 5 minutes. */
 const loopWindowMs = 16 * 60_000;
 /** A container that has not been restarted for this time has recovered. */
 const recoveryMs = 7 * 60_000;

@@ -1,6 +1,9 @@
 import { readOneOf, setting } from '@starling/runtime';
 
-/** The feature `machines` reads this setting too, because its watchers list the evictions. */
+/**
+ * The setting for reporting container problems. The `machines` feature reads it too, because that feature lists
+ * evictions.
+ */
 export const containerSettings = {
   containers: setting(
     'CONTAINERS',

@@ -27,7 +27,7 @@ export class ThrottlingTracker {
     this.#hierarchy = files.list(mountpoint).includes('cgroup.controllers') ? mountpoint : `${mountpoint}/cpu`;
   }
 
-  /** Returns the names of the throttled pods. A pod enters and leaves the list after two scans that agree. */
+  /** Returns the names of the CPU-throttled pods. A pod is added or removed only after two scans in a row agree. */
   scan(nowMs: number): string[] {
     const names = this.#podNames.read();
     // Compare with all elapsed periods. The kernel's own ratio counts only busy periods, and would blame short bursts.

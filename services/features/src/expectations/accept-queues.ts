@@ -1,17 +1,23 @@
 /**
- * Finds services that listen but no longer accept connections, such as a frozen process or a process without free file
- * descriptors. The queue of a busy service is often not empty either, so its length alone proves little. The proof is
- * that the same connection is still waiting half a minute later, and that the service has accepted no other connection.
+ * Finds services that listen but no longer accept connections, such as a frozen process. A busy service also has
+ * waiting connections, so a port counts as stalled only if the same connection is still waiting half a minute later and
+ * no other connection was accepted.
  */
 import type { Listener } from './sockets.js';
 
-/** The full table of connections is expensive, so it is read only after a queue has not shrunk for this long. */
+/**
+ * The kernel's connection table is expensive to read, so it is read only after an accept queue has not shrunk for this
+ * long.
+ */
 const firstLookMs = 20_000;
 const stalledMs = 60_000;
 const minBetweenLooksMs = 30_000;
-/** A connection that its client has reset stays in the queue but leaves the table. A queue this long needs no proof. */
+/**
+ * An accept queue this long counts as stalled even if no single connection is seen waiting twice. Connections that
+ * their clients have reset stay in the queue, but vanish from the kernel's connection table.
+ */
 const longQueue = 16;
-/** So many connections may arrive between the reading of the queue length and the reading of the table. */
+/** Tolerance for connections that arrive between reading an accept queue's length and reading the connection table. */
 const lateArrivals = 2;
 
 interface FirstLook {
@@ -40,7 +46,8 @@ export class AcceptQueues {
   }
 
   /**
-   * Returns the number of waiting connections for a stalled port, null for a port that works, and otherwise undefined.
+   * Returns the number of waiting connections if the port is stalled, null if the port works, and undefined while
+   * undecided.
    */
   waitingAt(name: string): number | null | undefined {
     const suspicion = this.#suspicions.get(name);

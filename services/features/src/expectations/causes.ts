@@ -1,4 +1,7 @@
-/** The default rules about what a machine is expected to have. Their series exist only during and after a fault. */
+/**
+ * The default rules for things that used to work on a machine: ports, mounts, the default route, DNS and link speeds.
+ * Their metrics exist only during and shortly after a fault.
+ */
 import type { Causes } from '../cause.js';
 
 export const expectationCauses: Causes = {

@@ -1,4 +1,7 @@
-/** The routes that list and retire expectations, and that state the scope of the network. */
+/**
+ * HTTP handlers that list the ports, mounts and other things that machines are expected to have, that stop expecting
+ * such a thing ("retire" it), and that summarize what is monitored.
+ */
 import {
   type ExpectationsResponse,
   findNodes,
@@ -53,7 +56,8 @@ export function expectationHandlers(context: FeatureContext, requests: RetireReq
 }
 
 /**
- * `what` is an id, a name, the owner of ports, or a kind of which the machine has one expectation.
+ * Finds the expected ports, mounts or other items that the user means by `what`: an id, a name, a port's owner, or a
+ * kind such as `route` if the machine has only one item of that kind.
  * @throws ProblemError
  */
 export function choose(nodeName: string, all: readonly Expectation[], what: string): Expectation[] {
@@ -89,12 +93,12 @@ function describeNode(
   };
 }
 
-/** Ports are ordered by their numbers. */
+/** Sorts names alphabetically, except that port numbers are compared as numbers. */
 function compareNames(a: string, b: string): number {
   return Number.parseInt(a, 10) - Number.parseInt(b, 10) || (a < b ? -1 : 1);
 }
 
-/** @throws ProblemError */
+/** @throws ProblemError if no node or several nodes match */
 function findNode(nodes: readonly NodeStatus[], wanted: string): NodeStatus {
   const [node, other] = findNodes(nodes, wanted);
   if (node === undefined) throw new ProblemError('unknown-node', `No node has the name or id ${wanted}.`);

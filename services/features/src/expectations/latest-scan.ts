@@ -1,18 +1,27 @@
-/**
- * Lets other features read the ports and mounts that the scan of expectations has found, so that /proc is read once.
- */
+/** Shares this feature's latest list of ports and mounts with other features, so that /proc is read only once. */
 
-/** Without random ports, the ports of this node, automounts, USB disks and the mounts of containers. */
+/**
+ * The machine's lasting ports and mounts. Random ports, Starling's own ports, automounts, USB disks and container
+ * mounts are left out.
+ */
 export interface MachineScan {
-  /** A name is `443` or `53/udp`. The owner is a unit, program or user; it is empty if names are hidden. */
+  /**
+   * The listening ports, named like `443` or `53/udp`. The owner is a unit, program or user, or empty if names are
+   * hidden.
+   */
   readonly ports: readonly { readonly name: string; readonly owner: string }[];
   readonly mounts: readonly string[];
 }
 
-/** The key is `context.self`, which all features of one node share. */
+/**
+ * The latest scan of each node in this process. The key is `context.self`, an object that all features of a node share.
+ */
 const scansByNode = new WeakMap<object, MachineScan>();
 
-/** Returns null before the first scan, and on a node without expectations. */
+/**
+ * Returns the latest list of ports and mounts; null before the first scan, or if the node does not watch ports and
+ * mounts.
+ */
 export function latestMachineScan(self: object): MachineScan | null {
   return scansByNode.get(self) ?? null;
 }

@@ -1,17 +1,16 @@
 /**
- * Decides what a machine is expected to have, and when an absence is a fault. The same rules apply to all subjects:
- * ports, mounts, routes, resolvers and links. The ledger has no clock and reads nothing; observers pass in what they
- * see.
+ * The ledger remembers what has worked on this machine, and decides when something that disappears is a fault. The same
+ * logic applies to ports, mounts, routes, DNS resolvers and network links. The ledger does no I/O and has no clock.
  */
 import { type Expectation, expectationId, type ExpectationKind, type ExpectationState } from './record.js';
 
 const minuteMs = 60_000;
 /**
- * How long a new subject must be present to become expected: `managed` by the system, or `casual` if a person started
- * it.
+ * How long a new port or mount must exist before its disappearance is a fault: `managed` applies if the system started
+ * it, and `casual` if a person did.
  */
 export const earnMs = { managed: 60 * minuteMs, casual: 24 * 60 * minuteMs, never: Number.POSITIVE_INFINITY } as const;
-/** The grace period for each kind. A shorter absence is taken for a restart or a deployment. */
+/** How long a port, mount or other item may be gone before that is a fault. A shorter gap is taken for a restart. */
 const graceMs: Readonly<Record<ExpectationKind, number>> = {
   port: 90_000,
   mount: 90_000,
@@ -20,27 +19,32 @@ const graceMs: Readonly<Record<ExpectationKind, number>> = {
   link: 90_000,
 };
 const bootGraceMs = 120_000;
-/** The longest time for which something that is still starting is awaited. */
+/** The longest wait for a missing port or mount whose systemd unit, or whose machine, is still starting. */
 const maxStartMs = 10 * minuteMs;
-/** Something that was stopped on purpose is forgotten after this time. */
+/** A port or mount that was stopped on purpose is no longer expected after this time. */
 const stoppedMs = 60 * minuteMs;
-/** An absence that may be deliberate is shown for this time, and then forgotten. */
+/** A port or mount that may have been removed on purpose is shown as gone for this time, and then forgotten. */
 const ambiguousMs = 24 * 60 * minuteMs;
-/** A new port that a service opened at most this long before it closed an old port takes the place of the old port. */
+/**
+ * If a service opens a new port and closes its old port within this time, the service has moved, and no fault is
+ * reported.
+ */
 const handoverMs = 15 * minuteMs;
 /**
- * A new subject is listed and stored only after this time, so that short-lived servers cause neither traffic nor
+ * A new port or mount is published and saved only after this time, so that short-lived servers cause no traffic or
  * writes.
  */
 const listedAfterMs = 5 * minuteMs;
 const maxEntriesOfKind = 1_024;
 
-/** What is remembered about a subject, to name it and to explain its absence. */
+/** Details of a port or mount that are remembered in order to name it and to explain why it has disappeared. */
 export interface Traits {
   readonly owner?: string;
-  /** The systemd unit that provides the subject. */
+  /** The systemd unit that provides the port or mount. */
   readonly unit?: string;
-  /** Subjects of the same service can take each other's place. */
+  /**
+   * Identifies the service behind a port. A new port of the same service can replace a closed port without an alert.
+   */
   readonly service?: string;
   /** True for a mount that /etc/fstab lists. False for other mounts, and for a port of a login session. */
   readonly isConfigured?: boolean;
@@ -50,41 +54,48 @@ export interface Sighting {
   readonly name: string;
   readonly earnMs: number;
   readonly traits?: Traits;
-  /** Why the subject does not work although it is present. Null if it works, undefined while that is undecided. */
+  /**
+   * Why the item does not work although it exists, as with a stalled port. Null if it works; undefined while undecided.
+   */
   readonly fault: string | null | undefined;
-  /** The speed of a link. The ledger remembers the highest level. */
+  /** The speed of a network link. The highest speed seen is remembered, so that a slowdown can be reported. */
   readonly level?: number | undefined;
 }
 
 /**
- * What an observer knows about an absence:
- * - `unexplained`: a fault, once the grace period has passed.
- * - `starting`: the subject is probably about to return.
- * - `stopped`: somebody stopped the subject on purpose.
- * - `ambiguous`: a stop on purpose and a fault look alike, so the absence is a non-alerting finding.
- * - `removed`: somebody removed the subject for good.
- * - `covered`: another finding reports the cause.
+ * Why an expected port, mount or other item is gone:
+ * - `unexplained`: no reason is known, so this is a fault once the grace period has passed.
+ * - `starting`: the item is probably about to return.
+ * - `stopped`: somebody stopped the item on purpose.
+ * - `ambiguous`: this may be a deliberate stop or a fault, so it is shown without a notification.
+ * - `removed`: somebody removed the item for good.
+ * - `covered`: another finding already reports the cause.
  */
 export type AbsenceVerdict = 'unexplained' | 'starting' | 'stopped' | 'ambiguous' | 'removed' | 'covered';
 
-/** One subject in the ledger. The stored file has entries of the same form. */
+/**
+ * What is remembered about one port, mount, route, resolver or network link. Entries are saved to disk in this form.
+ */
 export interface Entry {
   readonly kind: ExpectationKind;
   readonly name: string;
   traits: Traits;
   state: ExpectationState;
-  /** Whether a rule should report the state `missing` or `failing`, or the state `stopped` of an ambiguous absence. */
+  /** True if the item's failure or disappearance is exposed as a metric, so that a rule raises a finding about it. */
   isReported: boolean;
   fault: string;
-  /** How long the subject has been present. The count ends at the time that a newcomer needs. */
+  /** How long the port or mount has existed. Counting stops once it has existed long enough to be expected. */
   presentMs: number;
-  /** The boot in which the subject was last seen. */
+  /** The kernel's boot id at the time when the port or mount was last seen. */
   bootId: string;
   bestLevel: number;
 }
 
 export interface SavedLedger {
-  /** The kinds that have had their first scan, in which everything counts as established. */
+  /**
+   * The kinds of items (ports, mounts and so on) that were scanned before. Whatever a first scan finds is expected at
+   * once.
+   */
   readonly kinds: readonly ExpectationKind[];
   readonly entries: readonly Entry[];
 }
@@ -92,7 +103,7 @@ export interface SavedLedger {
 export interface KindScan {
   readonly kind: ExpectationKind;
   readonly sightings: readonly Sighting[];
-  /** The verdicts for the entries that `absentFrom` returned, by entry name. */
+  /** For each expected item that this scan did not find, the reason why it is gone, by name. */
   readonly verdicts: ReadonlyMap<string, AbsenceVerdict>;
   /** The time of the scan, on the monotonic clock. */
   readonly nowMs: number;
@@ -115,18 +126,21 @@ export class Ledger {
     return [...this.#entries.values()].filter((entry) => kind === undefined || entry.kind === kind);
   }
 
-  /** The entries of this kind that the last scan has found. */
+  /** Returns the items of one kind, such as ports, that the last scan has found. */
   present(kind: ExpectationKind): Readonly<Entry>[] {
     return this.entries(kind).filter((entry) => !this.#absentSinceMs.has(entry));
   }
 
-  /** The expected entries of this kind that are not among the sightings. */
+  /** Returns the expected items of one kind, such as ports, that are missing from a scan's result. */
   absentFrom(kind: ExpectationKind, sightings: readonly Sighting[]): Readonly<Entry>[] {
     const names = new Set(sightings.map(({ name }) => name));
     return this.entries(kind).filter((entry) => isExpected(entry) && !names.has(entry.name));
   }
 
-  /** Whether an expected subject of this kind, in this state, was absent in the last scan. */
+  /**
+   * Returns true if the last scan missed an expected item of this kind. If `state` is given, only items in that state
+   * count.
+   */
   hasAbsence(kind: ExpectationKind, state?: ExpectationState): boolean {
     return this.entries(kind).some(
       (entry) => isExpected(entry) && this.#absentSinceMs.has(entry) && (state === undefined || entry.state === state),
@@ -155,8 +169,8 @@ export class Ledger {
   }
 
   /**
-   * Stops expecting a subject. A subject that is still present stays retired until it has gone; if it then returns, it
-   * is a newcomer. A link is expected at its present speed from now on.
+   * Stops expecting a port, mount or other item. If the item still exists, it is ignored until it disappears, and
+   * counts as new if it returns. For a network link, the current speed becomes the expected speed.
    */
   retire(id: string): void {
     const entry = this.#entries.get(id);
@@ -165,7 +179,10 @@ export class Ledger {
     else Object.assign(entry, { state: 'retired', isReported: false });
   }
 
-  /** Lists the expectations. Faults come first, so that they are kept if the record is too small for the whole list. */
+  /**
+   * Lists the expected ports, mounts and other items. Faulty items come first, so that they survive if the list is
+   * truncated.
+   */
   list(): Expectation[] {
     return this.entries()
       .filter(isListed)
@@ -201,7 +218,7 @@ export class Ledger {
     if (entry.state === 'retired') return;
     if (entry.presentMs < sighting.earnMs) entry.presentMs += Math.round(elapsedMs);
     if (entry.state === 'new') {
-      // A file system that answers with I/O errors is broken, however new its mount is.
+      // Report a mount with I/O errors at once, even if it is too new to be expected.
       const isBrokenMount = entry.kind === 'mount' && typeof sighting.fault === 'string';
       if (entry.presentMs < sighting.earnMs && !isBrokenMount) return;
     }
@@ -214,7 +231,7 @@ export class Ledger {
   #noteAbsence(entry: Entry, verdict: AbsenceVerdict, nowMs: number): void {
     const absentMs = nowMs - (this.#absentSinceMs.get(entry) ?? nowMs);
     const isOverdue = absentMs >= (entry.bootId === this.#bootId ? graceMs[entry.kind] : bootGraceMs);
-    // An ambiguous absence that has been reported stays ambiguous, so that a later reboot does not turn it into an
+    // Once a disappearance was reported as "perhaps on purpose", keep it so. A later reboot must not turn it into an
     // alert.
     const wasAmbiguous = entry.state === 'stopped' && entry.isReported;
     const isAmbiguous = verdict === 'ambiguous' || wasAmbiguous;
@@ -238,7 +255,10 @@ export class Ledger {
     }
   }
 
-  /** A service that has moved to another port, as in a blue-green deployment, is expected at the new port. */
+  /**
+   * Handles a service that has moved to another port, as in a blue-green deployment: the new port becomes expected
+   * instead of the old port. Returns true if there is such a new port.
+   */
   #handOver({ kind, traits: { service } }: Entry, absentMs: number): boolean {
     if (service === undefined) return false;
     const successor = [...this.#entries.values()].find(

@@ -1,20 +1,29 @@
-/** Everything that the observers ask of the machine. Files vanish at any moment, so an error gives an empty result. */
+/** Access to the machine's files and programs. Files can vanish at any moment, so every error gives an empty result. */
 import { execFile } from 'node:child_process';
 import { closeSync, constants, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { StringDecoder } from 'node:string_decoder';
 
 export interface MachineAccess {
-  /** Reads until `isEnough` accepts the newest chunk. Returns null if the file cannot be read or exceeds 4 MiB. */
+  /**
+   * Reads a file in chunks, stopping early if `isEnough` returns true. Returns null if the file is unreadable or over 4
+   * MiB.
+   */
   read(path: string, isEnough?: (chunk: string) => boolean): string | null;
-  /** Reads without blocking the node: for large files, and for files behind which a driver may wait. */
+  /**
+   * Reads a file without blocking the event loop. Use this for large files, and for /sys files whose driver may be
+   * slow.
+   */
   readAsync(path: string): Promise<string | null>;
   list(path: string): readonly string[];
   readLink(path: string): string;
   modifiedMs(path: string): number | null;
   /** Returns the error code of `stat`, or null if the call succeeds. */
   statError(path: string): Promise<string | null>;
-  /** Returns the output of a program, or null if the program is absent, has failed or would not see the machine. */
+  /**
+   * Runs a program and returns its output. Returns null if the program is missing or fails, or if the node is in a
+   * container.
+   */
   run(program: string, args: readonly string[]): Promise<string | null>;
 }
 
@@ -22,7 +31,7 @@ const buffer = Buffer.allocUnsafe(65_536);
 const maxFileBytes = 4 * 1_024 * 1_024;
 const programTimeoutMs = 5_000;
 
-/** `root` is prepended to every path of the machine. */
+/** Returns access to the machine's files and programs. `root` is prepended to every path. */
 export function openMachineAccess(root: string): MachineAccess {
   // In a container, /proc/self shows the container's network and mounts, so try /proc/1 first, which shows the
   // machine's.
@@ -70,7 +79,8 @@ function readUntil(path: string, isEnough?: (chunk: string) => boolean): string 
 function runProgram(program: string, args: readonly string[]): Promise<string | null> {
   const env = { PATH: `${process.env['PATH'] ?? '/usr/bin'}:/usr/bin:/bin:/usr/sbin:/sbin`, LC_ALL: 'C' };
   return new Promise((resolve) => {
-    // A process in uninterruptible sleep does not end when it is killed, so the answer must not wait for its end.
+    // Give up after a deadline of our own, because a process in uninterruptible sleep does not exit even when it is
+    // killed.
     const deadline = setTimeout(() => resolve(null), 2 * programTimeoutMs).unref();
     const options = { env, timeout: programTimeoutMs, maxBuffer: maxFileBytes };
     const finish = (output: string | null): void => {

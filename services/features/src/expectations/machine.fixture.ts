@@ -1,4 +1,6 @@
-/** A made-up machine with systemd, and a monitor with the default rules that runs on it in virtual time. */
+/**
+ * A fake machine with systemd for tests. The port and mount monitor runs on it with the default rules, in virtual time.
+ */
 import { causeOf } from '../causes.js';
 import { ConditionMonitor } from '../conditions/condition-monitor.js';
 import { ruleOf } from '../conditions/overflow.js';
@@ -33,14 +35,14 @@ export class MadeUpMachine {
     ['/etc/fstab', ''],
   ]);
   readonly links = new Map<string, string>();
-  /** The part of a line of mountinfo after the two ids, by mount point. */
+  /** The fake machine's mounts: for each mount point, its line of /proc/self/mountinfo without the first two ids. */
   readonly mounts = new Map([['/', '8:1 / / rw - ext4 /dev/sda1 rw']]);
   readonly brokenMounts = new Set<string>();
   readonly units = new Map<string, UnitProperties>();
   readonly ports = new Map<number, Socket & { readonly inode: number }>();
   /**
-   * The text of each condition that fired, and `Resolved: <id>` for each condition that ended. A non-alerting condition
-   * begins with `Shown: `.
+   * A log of alerts: the text of each alert that fired, and `Resolved: <id>` for each alert that ended. A finding that
+   * sends no notification begins with `Shown: `.
    */
   readonly messages: string[] = [];
   systemState = 'running';
@@ -81,7 +83,7 @@ export class MadeUpMachine {
     for (const [port, { cgroup }] of this.ports) if (cgroup === `/system.slice/${unit}`) this.ports.delete(port);
   }
 
-  /** Starts the node, or starts it again with what it has stored. */
+  /** Starts the node, or restarts it with its saved state. */
   startNode(): void {
     if (this.#conditions !== undefined)
       this.#saved = parseStoredExpectations(JSON.stringify({ ...this.monitor.save(), retirements: [] }));
@@ -106,7 +108,7 @@ export class MadeUpMachine {
     });
   }
 
-  /** No unit and no port is running afterwards. */
+  /** Simulates a reboot, after which no unit runs and no port is open. */
   reboot(): void {
     for (const unit of this.units.keys()) this.endUnit(unit);
     this.ports.clear();
@@ -114,7 +116,9 @@ export class MadeUpMachine {
     this.startNode();
   }
 
-  /** Returns the messages of this time. `eachStep` is called every 10 s. */
+  /**
+   * Advances virtual time, and returns the alerts that fired or resolved meanwhile. `eachStep` is called every 10 s.
+   */
   async run(seconds: number, eachStep?: (step: number) => void): Promise<string[]> {
     const before = this.messages.length;
     for (let step = 0; step < (seconds * 1_000) / stepMs; step++) {

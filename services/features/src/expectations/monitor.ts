@@ -1,4 +1,7 @@
-/** Runs the observers, keeps the ledger, and turns its faults into series for the default rules. It has no timer. */
+/**
+ * Scans the machine's ports, mounts, routes, DNS and links, and exposes each fault as a metric on which a default rule
+ * fires.
+ */
 import { listOf } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
@@ -17,26 +20,31 @@ import { ambiguousResult, type RestartLoop, UnitWatcher } from './unit-watcher.j
 
 export interface ExpectationOptions {
   readonly machine: MachineAccess;
-  /** The kinds that this node observes. */
+  /** Which kinds of items this node watches: ports, mounts, routes, DNS or links. */
   readonly kinds: readonly ExpectationKind[];
   readonly saved: StoredExpectations | null;
   /** Whether the names of units, programs and users may be published. */
   readonly showsOwners: boolean;
   readonly isRuleOn: (name: string) => boolean;
   readonly queryDns: (query: DnsQuery) => Promise<DnsResult>;
-  /** The clock of systemd's monotonic timestamps. */
+  /** Returns the current time on the monotonic clock that systemd's timestamps use. */
   readonly systemMonotonicMs: () => number;
 }
 
 const scanIntervalMs = 30_000;
-/** The time between scans while an absence or a stalled port awaits its confirmation. */
+/** The shorter time between scans that applies while a missing item or a stalled port is still unconfirmed. */
 const hurriedIntervalMs = 10_000;
-/** The series of a fault stays this long with the value 0, so that its rule notices a fault that keeps returning. */
+/**
+ * After a fault has ended, its metric is kept at 0 for this long, so that the rule's hysteresis can notice a relapse.
+ */
 const afterFaultMs = 30 * 60_000;
-/** Maximum number of series per metric. A node publishes only 16 conditions, and counts the rest. */
+/** Maximum number of series for each fault metric. More would be useless, since a node publishes only 16 alerts. */
 const maxSeries = 32;
 
-/** By kind: the attribute that holds the name, and the metrics for the states `missing` and `failing`. */
+/**
+ * For each kind of watched item: the metrics that say "gone" and "present but broken", and the attribute with the
+ * item's name.
+ */
 const seriesByKind: Readonly<Record<ExpectationKind, { attribute: string; missing: string; failing: string }>> = {
   port: { attribute: 'port', missing: 'starling.port.closed', failing: 'starling.port.stalled' },
   mount: { attribute: 'mountpoint', missing: 'starling.mount.missing', failing: 'starling.mount.failing' },
@@ -45,7 +53,7 @@ const seriesByKind: Readonly<Record<ExpectationKind, { attribute: string; missin
   link: { attribute: 'interface', missing: 'starling.interface.slowed', failing: 'starling.interface.slowed' },
 };
 
-/** The metrics for an absence that may be deliberate. */
+/** The metrics for a port or mount that has disappeared, but perhaps on purpose. */
 const goneMetrics: Readonly<Partial<Record<ExpectationKind, string>>> = {
   port: 'starling.port.gone',
   mount: 'starling.mount.gone',
@@ -116,7 +124,7 @@ export class ExpectationMonitor {
     };
   }
 
-  /** Learns from the complete readings of the machine which units have failed. */
+  /** Extracts the names of the failed systemd units from a full measurement of the machine. */
   noteFailedUnits(readings: readonly Reading[]): void {
     const failed = readings.filter(
       ({ metric, value }) => metric.name === 'starling.systemd.unit_failed' && value === 1,
@@ -144,7 +152,9 @@ export class ExpectationMonitor {
     });
   }
 
-  /** Returns words about the closed ports of a unit, for the finding about the unit. */
+  /**
+   * Returns a phrase such as "port 443 has stopped listening", to append to the finding about a failed systemd unit.
+   */
   describePortsOf(unit: string): string | undefined {
     const closed = this.#ledger
       .entries('port')
@@ -156,7 +166,7 @@ export class ExpectationMonitor {
 
   retire(id: string): void {
     this.#ledger.retire(id);
-    // Drop the recovered series, so that their conditions end at once instead of waiting for the hysteresis.
+    // Drop the metrics of past faults, so that their alerts end at once instead of waiting for the hysteresis.
     this.#recentFaults.clear();
   }
 

@@ -7,9 +7,9 @@ import { maxNameBytes } from './record.js';
 import type { Systemd } from './systemd.js';
 
 interface Mount {
-  /** `major:minor` of the file system. */
+  /** The device number of the file system, as `major:minor`. */
   readonly device: string;
-  /** The directory of the file system that is mounted. */
+  /** Which directory of the file system is mounted; `/` unless this is a bind mount or a subvolume. */
   readonly root: string;
   readonly path: string;
   readonly type: string;
@@ -17,14 +17,22 @@ interface Mount {
   readonly options: string;
 }
 
-/** These file systems answer `stat` on their root from memory, so the call does not wait for a dead disk. */
+/**
+ * The file system types that are safe to check with `stat`: they answer from memory, so a dead disk cannot block the
+ * call.
+ */
 const diskType = /^(?:xfs|ext[234]|btrfs|f2fs|bcachefs|jfs)$/;
 const otherDataType =
   /^(?:zfs|tmpfs|vfat|exfat|ntfs3?|ubifs|nfs4?|cifs|smb3|ceph|lustre|beegfs|gpfs|gfs2|ocfs2|9p|virtiofs|fuse(?:blk|\..+)?)$/;
-/** Desktops, sessions, package builders and container runtimes mount and unmount here all the time. */
+/**
+ * Mounts under these paths are ignored, because desktops, sessions and container runtimes mount and unmount there all
+ * the time.
+ */
 const transientPath =
   /^\/(?:dev|proc|sys|run|media|snap|tmp|var\/(?:run|tmp|snap))(?:\/|$)|\/(?:kubelet|docker|containers|containerd|lxc|lxd|incus|machines|rancher|schroot|\.zfs)\//;
-/** Orchestrators put the id of a job into the paths of its mounts, wherever their own directory is. */
+/**
+ * Matches mount paths that contain a generated id. Such mounts belong to a pod or a job, and are not expected to last.
+ */
 const generatedPath = /kubernetes\.io[~/]|[0-9a-f]{8}-[0-9a-f]{4}-|[0-9a-f]{32}/;
 const statDeadlineMs = 5_000;
 
@@ -33,7 +41,8 @@ export class MountObserver implements Observer {
   readonly #machine: MachineAccess;
   readonly #systemd: Systemd;
   /**
-   * The names of the mounts that this process has seen as ZFS datasets. A dataset lost in a reboot is not among them.
+   * The mount points that were seen as ZFS datasets since this process started. A dataset lost in a reboot is not
+   * listed.
    */
   #datasets: ReadonlySet<string> = new Set();
   /** The mount options by mount point. Null if /etc/fstab cannot be read. */
@@ -60,7 +69,7 @@ export class MountObserver implements Observer {
       if (!diskType.test(mount.type) && !otherDataType.test(mount.type)) continue;
       const name = nameOf(mount.path);
       const neededMs = this.#earnMsOf(mount);
-      // The sandbox of the node may put a bind mount on top of a mount of the machine.
+      // Ignore a bind mount that Starling's own systemd sandbox has put on top of a real mount.
       if (neededMs === earnMs.never && sightings.has(name)) continue;
       const isChecked = neededMs !== earnMs.never && diskType.test(mount.type);
       const traits = { isConfigured: this.#fstab?.has(mount.path) === true };
@@ -76,7 +85,8 @@ export class MountObserver implements Observer {
     const isInTransition = await this.#systemd.isInTransition();
     const verdictOf = (entry: Entry): AbsenceVerdict => {
       if (isRemoved(entry)) return 'removed';
-      // ZFS mounts its datasets without /etc/fstab, so `zfs destroy` leaves no trace that the node can read.
+      // An unmounted ZFS dataset may have been destroyed on purpose. ZFS does not use /etc/fstab, so the node cannot
+      // tell.
       const isUnmountedDataset = entry.state === 'stopped' || (!isInTransition && this.#datasets.has(entry.name));
       if (isUnmountedDataset && entry.traits.isConfigured !== true) return 'ambiguous';
       // A boot may wait minutes for a file system check or for a file server.
@@ -89,11 +99,11 @@ export class MountObserver implements Observer {
     const configured = this.#fstab?.get(path);
     if (isOnDemand(configured ?? '') || this.#isAutomount(path)) return earnMs.never;
     if (configured === undefined && path !== '/') {
-      // The sandbox of a systemd service consists of bind mounts, which differ when the node is started by hand.
+      // Ignore bind mounts. Many belong to Starling's own systemd sandbox, and vanish when the node is started by hand.
       const isBindMount = root !== '/' && !options.split(',').includes(`subvol=${root}`);
       const isOfUser = /(?:^|,)user_id=[1-9]/.test(options);
       const isOfSnapshotOrGuest = type === 'zfs' && /@|\/subvol-/.test(source);
-      // Services keep secrets and sockets in small file systems in memory, deep in their own directories.
+      // Ignore a tmpfs deep in the directory tree: services create such mounts temporarily for secrets and sockets.
       const isOfService = (type === 'tmpfs' && path.split('/').length > 3) || type === 'fuse.lxcfs';
       if (
         transientPath.test(path) ||
@@ -105,7 +115,8 @@ export class MountObserver implements Observer {
       )
         return earnMs.never;
     }
-    // USB disks are not expected, unless the machine needs the disk to boot, as many single-board computers do.
+    // Do not alert when a USB disk is unplugged, unless the machine needs the disk to boot, as many single-board
+    // computers do.
     const isRequired = path === '/' || (configured !== undefined && !/\bnofail\b/.test(configured));
     if (!isRequired && this.#isOnUsb(device, source)) return earnMs.never;
     return configured === undefined && type !== 'zfs' ? earnMs.casual : earnMs.managed;
@@ -132,7 +143,7 @@ export class MountObserver implements Observer {
   }
 
   /**
-   * Checks a mount with `stat`, which fails on an XFS that has shut down although its free space can still be read.
+   * Checks a mount with `stat`. Unlike reading the free space, `stat` fails on an XFS that has shut down after errors.
    * Only one call is pending at a time.
    */
   async #faultOf({ path }: Mount): Promise<Sighting['fault']> {
@@ -176,7 +187,7 @@ function parseFstab(text: string | null): ReadonlyMap<string, string> | null {
   return new Map(lines.map(([, path = '', options = '']) => [unescapeOctal(path).replace(/(?<=.)\/+$/, ''), options]));
 }
 
-/** White space and backslashes in a path are written as octal numbers. */
+/** Decodes a mount path, in which the kernel and /etc/fstab write white space and backslashes as octal escapes. */
 function unescapeOctal(text: string): string {
   return text.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));
 }

@@ -20,8 +20,8 @@ export function routeObserver(machine: MachineAccess): Observer {
       // A router may have a million routes. Routes to 0.0.0.0 come first, so the first chunk of the table is enough.
       const ipv4 = machine.read('/proc/net/route', () => true);
       if (ipv4 === null) return null;
-      // With an IPv4 route, the IPv6 route is not expected: it comes and goes with router advertisements, and programs
-      // fall back to IPv4.
+      // If there is an IPv4 default route, do not watch the IPv6 default route. That route comes and goes with router
+      // advertisements, and programs fall back to IPv4.
       if ([...ipv4.matchAll(ipv4Default)].some(([, device = '', flags = '']) => isUsable(device, flags)))
         return [
           { name: 'IPv4', earnMs: earnMs.managed, fault: null },
@@ -36,13 +36,13 @@ export function routeObserver(machine: MachineAccess): Observer {
 }
 
 /**
- * This name exists for examples (RFC 2606). A local cache must ask its upstream server for it, unlike for a name under
- * `.invalid`. The answer that the name does not exist counts as success, so a network without the internet is healthy.
+ * The name that is resolved to test DNS. Unlike a name under `.invalid`, a local cache must forward it upstream. The
+ * answer "no such name" counts as success, so a network without internet access is healthy.
  */
 const probeName = 'example.com';
 const probeIntervalMs = 60_000;
 const retryIntervalMs = 15_000;
-/** The C library ignores further name servers. */
+/** The C library uses only this many name servers of /etc/resolv.conf. */
 const maxServers = 3;
 
 export class ResolverObserver implements Observer {
@@ -76,7 +76,9 @@ export class ResolverObserver implements Observer {
     return this.#failure ?? 'no answer';
   }
 
-  /** Asks the servers in turn, as the C library does. */
+  /**
+   * Tests the name servers of /etc/resolv.conf in turn. Returns null as soon as one answers, and otherwise the errors.
+   */
   async #probe(): Promise<string | null> {
     const lines = (this.#machine.read('/etc/resolv.conf') ?? '').matchAll(/^nameserver[ \t]+([^\s#;]+)/gm);
     const reasons = new Set<string>();
@@ -85,7 +87,7 @@ export class ResolverObserver implements Observer {
       if (result.ok || result.isAnswered) return null;
       reasons.add(result.reason);
     }
-    // The finding does not name the servers, because addresses do not spread through the network.
+    // Do not name the servers in the error, because addresses must not be revealed to other nodes.
     return reasons.size === 0 ? '/etc/resolv.conf lists no name server' : [...reasons].join(', ');
   }
 }
@@ -95,7 +97,9 @@ export class ResolverObserver implements Observer {
  * the speed on Hyper-V and Azure follows the present host, and USB adapters move between networks.
  */
 const variableLink = /\/(?:virtual|usb\d*|virtio\d+|(?:VMBUS|MSFT1000):\d+)\//;
-/** A link must stay slower for this long to count, because a link renegotiates its speed while its peer boots. */
+/**
+ * A network link must stay slower for this long to be reported, because links renegotiate while the other end boots.
+ */
 const slowLinkMs = 60_000;
 
 export function linkObserver(machine: MachineAccess): Observer {
@@ -106,7 +110,7 @@ export function linkObserver(machine: MachineAccess): Observer {
       const sightings: Sighting[] = [];
       for (const name of machine.list('/sys/class/net')) {
         if (variableLink.test(machine.readLink(`/sys/class/net/${name}`))) continue;
-        // Some Wi-Fi drivers state their present bit rate as the speed.
+        // Skip Wi-Fi interfaces, since some drivers report the fluctuating bit rate as the link speed.
         if (machine.readLink(`/sys/class/net/${name}/phy80211`) !== '') continue;
         const speed = Number(await machine.readAsync(`/sys/class/net/${name}/speed`));
         const best = known.find((entry) => entry.name === name)?.bestLevel ?? 0;

@@ -78,8 +78,8 @@ export const expectationsFeature: Feature<typeof settings> = {
 };
 
 /**
- * The ports of a Kubernetes machine come and go with its pods, and a pod has its own route and resolver. So a pod
- * observes only the hardware of its machine, and only if the pod can see that machine.
+ * Returns which kinds of items this node watches. In Kubernetes, ports come and go with pods, and each pod has its own
+ * route and DNS. So a pod watches only mounts and links, and only if it can see the host's files.
  */
 function observedKinds({ settings: { expectations, probes }, machine: { root } }: Context): ExpectationKind[] {
   if (!expectations || process.platform !== 'linux') return [];
@@ -87,7 +87,10 @@ function observedKinds({ settings: { expectations, probes }, machine: { root } }
   return expectationKinds.filter((kind) => kind !== 'dns' || probes);
 }
 
-/** How many completed retire requests are remembered. This is more than the record of one node can hold. */
+/**
+ * How many `starling retire` requests a node remembers as done, so as not to repeat them. One node can publish fewer
+ * than this.
+ */
 const maxRememberedRetirements = 128;
 
 class OwnExpectations {
@@ -127,7 +130,10 @@ class OwnExpectations {
     if (!this.#isStopped) this.#publishAndSave(false);
   }
 
-  /** Carries out each request once, so that a port that returns can become expected again. */
+  /**
+   * Handles `starling retire` requests, which tell this node to stop expecting a port or mount. Each request is carried
+   * out only once, so that a port that returns can become expected again.
+   */
   retire(requests: readonly RetireRequest[]): void {
     if (requests.length === 0) return;
     const { self, log } = this.#context;
@@ -142,7 +148,10 @@ class OwnExpectations {
     }
   }
 
-  /** Saves how long the newcomers and the ports of login sessions have been present. */
+  /**
+   * On shutdown, saves how long the newer ports and mounts have existed, so that their probation continues after a
+   * restart.
+   */
   async stop(): Promise<void> {
     this.#isStopped = true;
     const isEarning = ({ state, traits, presentMs }: Entry): boolean =>
@@ -160,7 +169,7 @@ class OwnExpectations {
     this.#save();
   }
 
-  /** Shortens the list on a node whose other records leave little room. */
+  /** Truncates the list of expected ports and mounts to the space that this node's other published records leave. */
   #fitting(expectations: readonly Expectation[]): ExpectationList {
     const { network, self } = this.#context;
     const before = network.record(expectationsKind, self.id);
@@ -186,7 +195,10 @@ class OwnExpectations {
   }
 }
 
-/** The stored state without the values that change with every scan. */
+/**
+ * Returns the saved state without the values that change with every scan. The file is rewritten only if the result
+ * changes.
+ */
 function keyOf(stored: StoredExpectations | null): string {
   if (stored === null) return '';
   const entries = stored.entries.map(({ kind, name, state, isReported, bootId, bestLevel, traits }) =>

@@ -1,19 +1,19 @@
 import type { Entry, Sighting, AbsenceVerdict } from './ledger.js';
 import type { ExpectationKind } from './record.js';
 
-/** Finds the subjects of one kind on the machine. */
+/** Lists one kind of watched item on the machine, such as its listening ports or its mounts. */
 export interface Observer {
   readonly kind: ExpectationKind;
   /**
-   * Returns the present subjects, or null if they are unknown at the moment, which leaves the ledger unchanged.
-   * @param known the ledger's entries of this kind
+   * Returns the items that exist now. Returns null if that is unknown at the moment, so that nothing counts as gone.
+   * @param known the items of this kind that earlier scans have found
    * @param nowMs the time on the monotonic clock
    */
   observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<readonly Sighting[] | null>;
-  /** Returns a verdict for each absent entry, by name. An absence without a verdict is unexplained. */
+  /** Says why each missing item is gone, such as a deliberate stop. An item without an answer counts as a fault. */
   explain?(absent: readonly Readonly<Entry>[]): Promise<ReadonlyMap<string, AbsenceVerdict>>;
-  /** Returns words for the finding about an absent subject. */
+  /** Returns the phrase for a finding about a missing item, such as "has stopped listening". */
   describeAbsence?(): string;
-  /** Whether the next scan should come early, to confirm a suspicion. */
+  /** Returns true if a possible fault is still unconfirmed, so that the next scan should come early. */
   isSuspicious?(): boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * Finds out to whom a port belongs. On recent kernels, `ss` tells every user the control group of a socket. It tells
- * the program only to root and to the owner of the socket. The user of a socket is always known.
+ * Finds the unit, program or user that owns a listening port. On recent kernels, `ss` shows a socket's cgroup to
+ * everybody, but its program only to root and to the socket's owner. The socket's user id is always known.
  */
 import type { Traits } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
@@ -10,18 +10,20 @@ import type { Systemd } from './systemd.js';
 export interface PortOwner {
   readonly traits: Traits;
   /**
-   * - `session`: a person started the program.
-   * - `container`: people start and stop containers without a trace.
-   * - `account`: the program runs as a user who can log in, and the kernel does not tell who started the program.
+   * Who started the program behind a port:
+   * - `system`: the machine itself, usually through systemd.
+   * - `session`: a person, in a login session.
+   * - `container`: a container runtime; people stop containers without leaving a trace.
+   * - `account`: unknown, but the program runs as a user who can log in.
    */
   readonly origin: 'system' | 'session' | 'container' | 'account';
   /** True for a port of a container that has no unit of its own, so that systemd cannot tell a stop from a crash. */
   readonly isUnmanagedContainer: boolean;
 }
 
-/** These programs hold the ports of unrelated services. */
+/** Program names that do not identify a service, such as interpreters. The systemd unit's name is shown instead. */
 const genericProgram = /^(?:systemd$|node$|python|java|ruby|perl|php|dotnet|beam|deno|bun|socat|nc\b)/;
-/** These units hold the ports of all containers. */
+/** The systemd units of container runtimes, which listen on behalf of all their containers. */
 const containerRuntime = /^(?:docker|snap\.docker\.dockerd|podman|containerd)\.service$/;
 
 const containerGroup = /docker|libpod|machine\.slice/;
@@ -33,7 +35,7 @@ export function isContainerRuntime(unit: string | undefined): boolean {
   return containerRuntime.test(unit ?? '');
 }
 
-/** Returns the owners by inode. */
+/** Looks up the unit, program or user of each listening socket. The result is keyed by socket inode. */
 export async function findOwners(
   machine: MachineAccess,
   systemd: Systemd,
@@ -56,11 +58,13 @@ export async function findOwners(
       const tellingProgram = genericProgram.test(program ?? '') ? undefined : program;
       const owner =
         tellingProgram ?? unit?.replace(/\.(?:service|socket)$/, '') ?? program ?? `user ${users.get(uid) ?? uid}`;
-      // The ports of a container runtime belong to unrelated containers, so no port may take the place of another port.
+      // A container runtime's ports belong to unrelated containers, so a new port must not count as replacing a closed
+      // port.
       const isOfRuntime = isContainerRuntime(unit) || program === 'docker-proxy';
       const service = isOfRuntime ? undefined : (unit ?? tellingProgram);
       const origin = originOf(group, unit ?? '', program ?? '', Number(uid));
-      // The session or container in which the node itself runs cannot end while the node watches.
+      // If a port belongs to the node's own session or container, a logout or `docker stop` cannot explain its closing:
+      // the node would have ended too.
       const isOfOtherGroup = group !== ownGroup;
       const traits = {
         owner,

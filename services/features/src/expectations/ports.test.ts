@@ -5,7 +5,7 @@ const hour = 3_600;
 const session = '/user.slice/user-1000.slice/session-3.scope';
 const closed443 = 'port 443 (nginx) has stopped listening';
 
-/** nginx.service listens at port 443, and a program without a unit listens at port 5432. */
+/** Starts a fake machine on which nginx.service listens at port 443, and a program without a unit at port 5432. */
 async function startServer(prepare?: (machine: MadeUpMachine) => void): Promise<MadeUpMachine> {
   const machine = new MadeUpMachine();
   machine.startUnit('nginx.service', [443]);

@@ -13,14 +13,14 @@ export interface PortOptions {
   readonly systemd: Systemd;
   readonly units: UnitWatcher;
   readonly bootId: string;
-  /** Whether a finding about this unit exists, which then names the ports of the unit. */
+  /** Returns true if this systemd unit already has a finding. That finding then names the unit's closed ports too. */
   readonly isUnitReported: (unit: string) => boolean;
-  /** The clock of systemd's monotonic timestamps. */
+  /** Returns the current time on the monotonic clock that systemd's timestamps use. */
   readonly systemMonotonicMs: () => number;
 }
 
 /**
- * The default range of ports that the kernel assigns at random. Some servers widen the range over their fixed ports.
+ * The kernel's default range of ephemeral ports. Some machines widen the range, so that it overlaps real service ports.
  */
 const randomPorts = { first: 32_768, last: 60_999 } as const;
 /** These services let the kernel choose their ports, so the ports differ after every start. */
@@ -28,18 +28,18 @@ const randomPortOwner = /^(?:rpc[.-]|nfs-mountd$|containerd$|tailscaled$)/;
 const nfsPort = 2_049;
 /** sshd opens these loopback ports for the forwarded X11 displays of login sessions. */
 const forwardedDisplays = { first: 6_010, last: 6_063 } as const;
-/** systemd calls most services active at once, although they may need minutes to open their ports. */
+/** How long a started unit may take to open its ports. systemd calls most services active long before they listen. */
 const unitStartMs = 150_000;
 
 export class PortObserver implements Observer {
   readonly kind = 'port';
   readonly #options: PortOptions;
   readonly #queues: AcceptQueues;
-  /** The owner of each socket, by inode; null for a socket of this node. */
+  /** The owner of each listening socket, by inode; null for Starling's own sockets. */
   #owners: ReadonlyMap<string, PortOwner | null> = new Map();
-  /** For each absent port, a guess at its unit: the only service that ended at the same time as the port closed. */
+  /** For each closed port, a guess at its systemd unit: the only service that ended when the port closed. */
   #guessedUnits: ReadonlyMap<string, string | undefined> = new Map();
-  /** The names of the ports that this process has last seen in a container without a unit of its own. */
+  /** The ports that were last seen in a container which systemd does not manage. */
   #containerPorts: ReadonlySet<string> = new Set();
 
   constructor(options: PortOptions) {
@@ -91,7 +91,7 @@ export class PortObserver implements Observer {
     const guesses = this.#guessedUnits;
     this.#guessedUnits = new Map(absent.map(({ name }) => [name, guesses.has(name) ? guesses.get(name) : onlyEnded]));
     const unitOf = ({ name, traits }: Entry): string | undefined => traits.unit ?? this.#guessedUnits.get(name);
-    // During a shutdown every unit looks as if it had been stopped on purpose.
+    // Do not ask systemd during a boot or a shutdown, when every unit looks as if it had been stopped on purpose.
     const isInTransition = await systemd.isInTransition();
     const answers = isInTransition ? null : await systemd.show(absent.flatMap((entry) => unitOf(entry) ?? []));
     return new Map(
@@ -107,15 +107,17 @@ export class PortObserver implements Observer {
     );
   }
 
-  /** Whether a logout or `docker stop` explains the absence as well as a crash does. */
+  /**
+   * Returns true if a port may have been closed on purpose, by a logout or `docker stop`, just as well as by a crash.
+   */
   #isAmbiguous(entry: Entry, properties: UnitProperties | undefined, isInTransition: boolean): boolean {
     const { name, traits, state, presentMs, bootId } = entry;
-    // The first scan expects a port of a login session at once, but the port needs a day before its absence alerts.
+    // A port that a person opened in a login session must have existed for a day before its closing sends an alert.
     if (traits.isConfigured === false && presentMs < earnMs.casual) return true;
-    // systemd explains the ports of a container runtime that is not running.
+    // If the port's unit, such as Docker itself, is not running, the unit's state explains why the port is closed.
     if (properties !== undefined && properties.ActiveState !== 'active') return false;
     const isContainer = this.#containerPorts.has(name) || isContainerRuntime(traits.unit);
-    // A container that ran until a reboot and has not started since was not stopped by anybody.
+    // A container's port may have been closed on purpose, unless the port vanished in a reboot, which is a fault.
     return isContainer && (state === 'stopped' || (bootId === this.#options.bootId && !isInTransition));
   }
 
@@ -133,7 +135,8 @@ export class PortObserver implements Observer {
     // A unit that a socket, path or timer starts on demand, such as CUPS, need not run after a boot. Docker has a
     // socket too, but its containers stay down until the daemon starts.
     if (TriggeredBy !== '' && unit !== 'docker.service') return 'stopped';
-    // A unit that ran before the reboot and has not started since was not stopped by anybody: it did not come back.
+    // An inactive unit was stopped on purpose, unless it was last seen before a reboot: then it has failed to come
+    // back.
     return entry.bootId === bootId || entry.state === 'stopped' ? 'stopped' : 'unexplained';
   }
 
@@ -157,7 +160,7 @@ export class PortObserver implements Observer {
   }
 }
 
-/** Whether a port is not meant to last. `firstRandom` is the lowest port that this kernel assigns at random. */
+/** Returns true for a port that is not meant to last. `firstRandom` is the lowest ephemeral port of this kernel. */
 function isTransient({ port, inode, isLoopbackOnly }: Listener, owner: PortOwner, firstRandom: number): boolean {
   // A loopback port of a login session is a tunnel, a forwarded display or a development server.
   const isDisplay = port >= forwardedDisplays.first && port <= forwardedDisplays.last;

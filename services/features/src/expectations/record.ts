@@ -1,20 +1,23 @@
-/** The record of what a machine is expected to have, and the record of retire requests (PROTOCOL 4.23). */
+/**
+ * Wire formats (PROTOCOL 4.23): the ports, mounts and other items that a machine is expected to have, and users'
+ * requests to stop expecting such an item.
+ */
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
-/** The position in this list is the number on the wire. */
+/** The kinds of watched items. A kind's index is its number on the wire, so add new kinds at the end. */
 export const expectationKinds = ['port', 'mount', 'route', 'dns', 'link'] as const;
 
 export type ExpectationKind = (typeof expectationKinds)[number];
 
-/** The position in this list is the number on the wire. */
+/** The states of a watched item. A state's index is its number on the wire, so add new states at the end. */
 export const expectationStates = ['working', 'new', 'missing', 'failing', 'stopped', 'retired'] as const;
 
 export type ExpectationState = (typeof expectationStates)[number];
 
 export interface Expectation {
   readonly kind: ExpectationKind;
-  /** The subject's name, such as `443`, `53/udp`, `/data`, `IPv4`, `resolvers` or `eth0`. */
+  /** The name of the watched item, such as `443`, `53/udp`, `/data`, `IPv4`, `resolvers` or `eth0`. */
   readonly name: string;
   /** The unit, program or user of a port; empty if the owner is unknown or hidden. */
   readonly owner: string;
@@ -22,17 +25,17 @@ export interface Expectation {
 }
 
 export interface ExpectationList {
-  /** The kinds that the node observes. */
+  /** Which kinds of items the node watches: ports, mounts, routes, DNS or links. */
   readonly kinds: readonly ExpectationKind[];
   readonly expectations: readonly Expectation[];
-  /** The number of expectations that did not fit in the record. The node watches them too. */
+  /** How many watched items did not fit in the published list. The node still watches them. */
   readonly omitted: number;
 }
 
 export const maxNameBytes = 96;
 const maxOwnerBytes = 48;
 const maxRecordBytes = 4_096;
-/** Room for the kinds and the two counts that precede the expectations. */
+/** Bytes reserved for the record's header, which has the watched kinds and two counts. */
 const headerBytes = 10;
 
 export function expectationId({ kind, name }: Pick<Expectation, 'kind' | 'name'>): string {
@@ -60,7 +63,7 @@ function encodeList({ kinds, expectations, omitted }: ExpectationList): Uint8Arr
   return writer.finish();
 }
 
-/** An expectation whose kind or state comes from a later release counts as omitted. */
+/** Decodes a node's list of watched items. An item with a kind or state from a later release is counted as omitted. */
 function decodeList(payload: Uint8Array): ExpectationList | null {
   const reader = new Reader(payload);
   const kindBits = reader.varintUpTo(2 ** 30);
@@ -98,9 +101,9 @@ export const expectationsKind: RecordKind<ExpectationList> = {
   decode: decodeList,
 };
 
-/** A request to another node to retire an expectation. Both fields are hexadecimal. */
+/** A user's request that another node stop expecting a port, mount or other item. Both fields are hexadecimal. */
 export interface RetireRequest {
-  /** A hash of the id of the node and the id of the expectation. */
+  /** Identifies the target of the request: a hash of the node's id and of the port, mount or other item. */
   readonly subject: string;
   /** A random value that identifies the request, so that the target node carries out each request only once. */
   readonly nonce: string;

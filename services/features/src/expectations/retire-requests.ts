@@ -1,8 +1,13 @@
-/** The requests to retire an expectation that people have made on this node. They travel in a record of this node. */
+/**
+ * Keeps the `starling retire` requests that users have made on this node. Each asks some node to stop expecting a port
+ * or mount, and reaches that node by gossip.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { type RetireRequest, retireRequestLimits } from './record.js';
 
-/** How long a request stays published. A live node gets it within seconds; an absent node gets it when it returns. */
+/**
+ * How long a `starling retire` request stays published. A node that is down needs longer, to receive it on its return.
+ */
 const lifetimesMs = { alive: 5 * 60_000, absent: 7 * 86_400_000 } as const;
 
 export function retireSubject(node: string, expectationId: string): string {
@@ -18,7 +23,7 @@ export class RetireRequests {
     this.#publish = publish;
   }
 
-  /** Returns false, and adds nothing, if the record has no room for the requests. */
+  /** Publishes requests to stop expecting ports or mounts. Returns false, and adds nothing, if too many are pending. */
   add(subjects: readonly string[], isNodeAlive: boolean, nowMs: number): boolean {
     const untilMs = nowMs + (isNodeAlive ? lifetimesMs.alive : lifetimesMs.absent);
     const requests = [

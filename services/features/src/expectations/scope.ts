@@ -1,9 +1,9 @@
-/** Says what "All 6 nodes report." covers, so that a green answer gives no false comfort. */
+/** Writes the sentence that says what is monitored and what is not, so that a green status gives no false comfort. */
 import { formatCount, type ScopeResponse } from '@starling/contract';
 import type { ExpectationKind, ExpectationList } from './record.js';
 
 export interface ScopeFacts {
-  /** The record of each node that reports; undefined for a node without expectations. */
+  /** The watched ports and mounts of each live node; undefined for a node that watches none. */
   readonly lists: readonly (ExpectationList | undefined)[];
   readonly checks: number;
   readonly senders: number;

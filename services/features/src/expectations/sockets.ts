@@ -3,13 +3,13 @@ import type { MachineAccess } from './machine-access.js';
 
 /** All sockets that listen at one port. */
 export interface Listener {
-  /** `443` for TCP, and `53/udp` for UDP. */
+  /** The port's display name, such as `443` for TCP or `53/udp` for UDP. */
   readonly name: string;
   readonly port: number;
   readonly inode: string;
   readonly uid: string;
   isLoopbackOnly: boolean;
-  /** The connections that the kernel has completed and the service has not accepted. */
+  /** The length of the accept queue: connections that the kernel has completed but the service has not yet accepted. */
   waiting: number;
 }
 
@@ -27,7 +27,7 @@ const tcpConnection = /:\w{4} (?!0A)0\w \w{8}:/;
 /** 127.0.0.0/8, also mapped into IPv6, and ::1, in the byte order of little-endian CPUs. */
 const loopbackAddress = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 
-/** Returns null if the machine has no table of sockets. */
+/** Returns the machine's listening TCP and UDP ports, or null if /proc/net/tcp cannot be read. */
 export function readListeners(machine: MachineAccess): Listener[] | null {
   // Stop at the first connection: the kernel lists listeners first, and reading 20,000 connections would take 100 ms.
   const readTcp = (path: string): string | null => machine.read(path, (chunk) => tcpConnection.test(chunk));
@@ -52,7 +52,10 @@ export function readListeners(machine: MachineAccess): Listener[] | null {
   return [...listeners.values()];
 }
 
-/** Returns the peers of the connections that wait to be accepted, by local port. Such a connection has no inode yet. */
+/**
+ * Returns the remote addresses of the connections in each port's accept queue. Such connections have inode 0 in
+ * /proc/net/tcp.
+ */
 export async function readWaitingPeers(machine: MachineAccess): Promise<ReadonlyMap<number, readonly string[]>> {
   const peers = new Map<number, string[]>();
   for (const path of ['/proc/net/tcp', '/proc/net/tcp6']) {

@@ -1,4 +1,4 @@
-/** The file in which expectations survive a reboot. */
+/** The file that preserves the list of expected ports, mounts and other items across a reboot. */
 import type { StoredFileOptions } from '../feature.js';
 import type { Entry, SavedLedger } from './ledger.js';
 import { expectationKinds, expectationStates } from './record.js';
@@ -6,7 +6,10 @@ import type { RestartLoop } from './unit-watcher.js';
 
 export interface StoredExpectations extends SavedLedger {
   readonly loops: readonly RestartLoop[];
-  /** The requests to retire an expectation that this node has carried out, each as its subject and nonce. */
+  /**
+   * The `starling retire` requests that this node has already carried out, each as its target hash followed by its
+   * nonce.
+   */
   readonly retirements: readonly string[];
 }
 
@@ -16,7 +19,10 @@ export const expectationsFile: StoredFileOptions = {
   content: 'expectations of this machine',
 };
 
-/** Entries of a later release, with an unknown kind or state, are left out. @throws Error if the file is damaged */
+/**
+ * Parses the saved list of expected ports and mounts. Entries with a kind or state from a later release are skipped.
+ * @throws Error if the file is damaged
+ */
 export function parseStoredExpectations(text: string): StoredExpectations {
   const stored = JSON.parse(text) as StoredExpectations;
   const isValid =

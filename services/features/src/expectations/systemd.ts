@@ -29,7 +29,7 @@ export class Systemd {
     this.#machine = machine;
   }
 
-  /** Returns the properties by the name of the unit, or null if systemd does not answer. */
+  /** Returns the properties of the given systemd units, by unit name, or null if systemd does not answer. */
   async show(units: readonly string[]): Promise<ReadonlyMap<string, UnitProperties> | null> {
     if (units.length === 0) return new Map();
     const names = [...new Set(units)].slice(0, maxUnitsPerRequest);
@@ -66,7 +66,9 @@ export class Systemd {
     return this.#machine.modifiedMs(invocationFolder);
   }
 
-  /** The id of the present run of each running service. No program is started to find the ids. */
+  /**
+   * Returns systemd's invocation id for each running service. The ids are read from /run, without starting `systemctl`.
+   */
   invocations(): ReadonlyMap<string, string> {
     const links = this.#machine.list(invocationFolder).filter((name) => /^invocation:.*\.service$/.test(name));
     return new Map(
