@@ -1,4 +1,7 @@
-/** What a feature gets from the node, and what it gives back. docs/extending.md has an example. */
+/**
+ * The plug-in interface: what the node offers to a feature, and the hooks that a feature returns. See
+ * docs/extending.md.
+ */
 import type { AsOf, Finding, NodeStatus, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, MetricDefinition, NodeId, Now, Random, RevokedIds } from '@starling/gossip';
 import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runtime';
@@ -17,11 +20,13 @@ export type SettingTable = Readonly<Record<string, SettingDefinition<unknown>>>;
 
 export interface Feature<Table extends SettingTable = SettingTable> {
   /**
-   * Settings that are added to the node's settings. Values are logged as JSON, so a value must hide a secret in a
-   * closure.
+   * The feature's own settings. Their values are logged as JSON, so keep a secret in a closure, not in a plain field.
    */
   readonly settings?: Table;
-  /** Runs before the node connects to its peers. @throws FeatureStartError */
+  /**
+   * Starts the feature, before the node connects to its peers.
+   * @throws FeatureStartError
+   */
   start(context: FeatureContext<ValidSettingValues<Table>>): RunningFeature | Promise<RunningFeature>;
 }
 
@@ -31,41 +36,50 @@ export interface FeatureContext<Settings = unknown> {
   readonly machine: OwnMachine;
   readonly network: KnownNetwork;
   /**
-   * Whether somebody looks at this node, or the network is so small that every node publishes in full (PROTOCOL 8.1).
+   * Returns true if this node publishes its metrics in full detail: because a user is looking at it, or because the
+   * network is small (PROTOCOL 8.1).
    */
   readonly isWatched: () => boolean;
   /**
-   * Whether the node is in idle mode, in which periodic work should be rare. An urgent record ends idle mode (PROTOCOL
-   * 8.15).
+   * Returns true while the node saves CPU and traffic because nobody is looking (idle mode). Periodic work should then
+   * be rare. Publishing an urgent record ends idle mode (PROTOCOL 8.15).
    */
   readonly isQuiet: () => boolean;
-  /** The present findings of all features. Do not call it from a finder. */
+  /** Returns the current findings of all features. Do not call this from a `findings` hook, which would recurse. */
   readonly findings: () => readonly Finding[];
-  /** Adds the present silences to findings that are no longer among `findings()`. */
+  /**
+   * Applies the current silences to findings that have already ended, so that their "resolved" messages are muted too.
+   */
   readonly withSilences: (findings: readonly Finding[]) => readonly Finding[];
-  /** Replaces this node's record of this kind. The record is sent with the next sample, or at once if it is urgent. */
+  /**
+   * Publishes a value to all nodes, replacing this node's previous record of the same kind. The value is sent with the
+   * node's next measurement, or at once if it is urgent.
+   */
   readonly publish: <Value>(kind: RecordKind<Value>, value: Value, options?: { readonly isUrgent?: boolean }) => void;
-  /** The members that have not announced a kind of record or a capability of the protocol, because they are too old. */
+  /** Returns the nodes whose release is too old to understand the given kind of record or protocol capability. */
   readonly nodesWithout: (kindOrCapability: number | string) => readonly NodeId[];
   /**
-   * Returns the rule in force, or undefined if it is switched off. Call this function at each use, since rules are
+   * Returns a threshold rule by name, or undefined if it is switched off. Do not cache the result, since rules are
    * reloaded.
    */
   readonly rule: (name: string) => Rule | undefined;
   /**
-   * Returns the policy in force, or null. The object is replaced when the policy changes, so call this function at each
-   * use.
+   * Returns the network-wide configuration (the policy), or null. Do not cache the result, since the policy can change.
    */
   readonly policy: () => PolicyInForce | null;
-  /** What the features add to the text of a condition. */
+  /**
+   * Returns the explanations that all features append to an alert's text, such as the process that uses the most
+   * memory.
+   */
   readonly explanations: (rule: string, metric: MetricDefinition) => readonly string[];
   /**
-   * Makes every node forget these absent nodes. A node is absent if it has failed or left, or if it is silent while
-   * this node is cut off.
+   * Makes the whole network forget the given nodes. This works only for nodes that have failed or left, or that are
+   * silent while this node has no peers.
    */
   readonly retire: (nodes: readonly NodeId[]) => void;
   /**
-   * Marks the farewell of this process as final, so that other nodes do not expect it back. It does not stop the node.
+   * Makes this node's next clean shutdown final, so that other nodes do not report it as missing. This does not stop
+   * the node.
    */
   readonly retireSelf: () => void;
   /**
@@ -73,11 +87,14 @@ export interface FeatureContext<Settings = unknown> {
    * time.
    */
   readonly isRevoked: (nodeOrKeyId: string) => boolean;
-  /** Replaces the nodes and keys that the engine, the transport and the API reject. */
+  /** Sets the list of revoked nodes and keys, whose records, connections and API requests are then rejected. */
   readonly setRevoked: (revoked: RevokedIds) => void;
   /** Measurements of the connections of this node, and probes of the paths to its peers. */
   readonly links: Links;
-  /** Runs the work of a timer, a listener or a promise. An error becomes a finding, and does not end the node. */
+  /**
+   * Runs a callback from a timer, listener or promise. If the callback throws, the error becomes a finding instead of
+   * crashing the node.
+   */
   readonly guard: (work: () => unknown) => void;
   readonly storage: (file: StoredFileOptions) => StoredFile;
   /** The Prometheus metrics of this process. */
@@ -94,22 +111,31 @@ export interface OwnNode {
   readonly version: string;
   /** Returns the present labels. On Kubernetes, the zone and the pool may arrive after the start. */
   readonly labels: () => NodeStatus['labels'];
-  /** The bytes that stand for the cluster in everything that is signed. */
+  /**
+   * The bytes that identify this Starling network in every signed message, so that a signature is useless in another
+   * network.
+   */
   readonly clusterTag: Uint8Array;
-  /** Signs with the key of this node. The message must come from `signingInput`, so that it has no second meaning. */
+  /**
+   * Signs a message with this node's key. Build the message with `signingInput`, whose prefix keeps the signature from
+   * being reused for another purpose.
+   */
   readonly sign: (message: Uint8Array) => Uint8Array;
-  /** The validity of the present certificate, Unix time. */
+  /** Returns the validity period of this node's current certificate, as Unix times. */
   readonly certificate: () => { readonly notBeforeMs: number; readonly notAfterMs: number };
-  /** Returns the component that has not answered the request for a new certificate, or null. */
+  /**
+   * If the renewal of this node's certificate is stuck, returns the component that does not answer. Otherwise returns
+   * null.
+   */
   readonly renewalObstacle?: () => 'cert-manager' | 'the API server' | null;
 }
 
 export interface OwnMachine {
-  /** Prepended to every path of the machine; empty outside of containers. */
+  /** The path at which the host's file system is mounted in this container; empty outside of containers. */
   readonly root: string;
   /** Access to the Kubernetes API for the DaemonSet `namespace/name`. Null outside Kubernetes. */
   readonly cluster: (daemonSet: string) => Cluster | null;
-  /** Absent for a node that does not use the Kubernetes API. */
+  /** Probes the Kubernetes API server. Absent if this node does not use the Kubernetes API. */
   readonly apiServer?: ApiServerProbe | undefined;
 }
 
@@ -117,59 +143,72 @@ export interface OwnMachine {
 export interface KnownNetwork {
   asOf(): AsOf;
   statuses(): NodeStatus[];
-  /** Returns the length of `statuses()` without building the list. */
+  /** Returns the number of known nodes. This is cheaper than `statuses().length`. */
   nodeCount(): number;
-  /** The current record of a node; undefined if it has published none since it started, or it is unreadable. */
+  /**
+   * Returns the latest record of this kind that a node has published; undefined if there is none, or if it cannot be
+   * decoded.
+   */
   record<Value>(kind: RecordKind<Value>, node: NodeId): Value | undefined;
-  /** Calls `listener` with each new readable record of this kind. */
+  /** Calls `listener` whenever any node publishes a new record of this kind. */
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void;
-  /** Lets the API show the long history of this machine, which the node does not publish in a large network. */
+  /**
+   * Registers the source of this machine's month and year of history. The API needs that source in large networks,
+   * where this history is not published.
+   */
   provideOwnLongHistory(read: (span: LongSpan) => LongRecap): void;
   /**
-   * Returns the last recap of the node that this node replaces, with times on this node's clock; null if none is known.
+   * If this node replaces an earlier node of the same name, returns that node's last 24-hour history, converted to this
+   * node's clock. Otherwise returns null.
    */
   predecessor(): { readonly nodeId: NodeId; readonly recap: Recap } | null;
 }
 
 export interface StoredFileOptions {
-  /** The name of the file in the data directory. Its format is a promise to all later releases. */
+  /** The file's name in the data directory. All later releases must be able to read the file's format. */
   readonly name: string;
   readonly maxBytes: number;
   /** A description of the content for log messages, such as `history of this machine`. */
   readonly content: string;
 }
 
-/** Neither method rejects: errors are logged. */
+/** A file in the node's data directory. Errors are logged, so the promises never reject. */
 export interface StoredFile {
-  /** Resolves to null if there is no file. If `parse` throws, the file is renamed so that it is not overwritten. */
+  /**
+   * Reads and parses the file; resolves to null if there is none. If `parse` throws, the file is renamed to preserve
+   * it.
+   */
   read<T>(parse: (text: string) => T): Promise<T | null>;
   /** Replaces the content atomically. */
   write(text: string): Promise<void>;
 }
 
-/** One value of this machine. */
+/** One measured value of one metric series of this machine. */
 export interface Reading {
   readonly metric: MetricDefinition;
   /** The measured value; undefined while the metric cannot be measured. */
   readonly value: number | undefined;
-  /** Why the source of this series has failed, which the rule `source-failed` reports. */
+  /** The error text if this series' source has failed. The alert `source-failed` shows the text. */
   readonly reason?: string | undefined;
-  /** What the series is read from, such as `file backup.prom`: `kind` and `source` of `starling.source.failed`. */
+  /** The sources of this series, such as `file backup.prom`, written as the source's kind followed by its name. */
   readonly sources?: readonly string[] | undefined;
-  /** Names what is measured, if its attributes may change. A condition then continues under the new attributes. */
+  /**
+   * A stable id for the measured thing, for series whose attributes can change. A firing alert then survives the
+   * renaming.
+   */
   readonly identity?: string | undefined;
   /**
-   * True if the subject exists but cannot be measured. Such a reading keeps an existing series, but starts no new
-   * series.
+   * True if the thing exists but cannot be measured at present. Such a reading keeps a known series alive, but starts
+   * no new series.
    */
   readonly isUnmeasurable?: boolean;
 }
 
 /**
- * The `review` hooks run in this order. Hooks of one stage must not depend on each other.
+ * Features post-process the list of findings in these stages, in this order. Hooks of one stage must be independent.
  * 1. `filter` drops findings that are expected or cannot be trusted.
- * 2. `merge` replaces several findings by their common cause. The node then applies `replaces` of the table of causes,
- *    and fixes `since` to the start of the incident.
+ * 2. `merge` replaces several findings by their common cause. The node then applies the inhibition rules (`replaces`),
+ * and sets each finding's start to the start of its incident.
  * 3. `annotate` adds facts to the remaining findings.
  * 4. `policy` changes the severity of findings, or makes them non-alerting.
  * 5. `silence` marks the silenced findings.
@@ -184,29 +223,45 @@ export type ReviewStage = (typeof reviewStages)[number];
  */
 export interface RunningFeature {
   readonly findings?: Finder;
-  /** Changes the findings of all features, for example to replace several by their common cause. A pure function. */
+  /**
+   * Post-processes the findings of all features, for example to replace several by their common cause. Must be pure.
+   */
   readonly review?: (findings: readonly Finding[], view: FinderView) => readonly Finding[];
-  /** When `review` runs; by default `merge`. */
+  /** The stage of post-processing in which this feature's `review` hook runs. The default is `merge`. */
   readonly reviewStage?: ReviewStage;
   /** The routes of `apiRoutes` that this feature serves. */
   readonly handlers?: Partial<RouteHandlers>;
-  /** Called with each measurement of this machine. `isComplete` is true if the readings include the slow metrics. */
+  /**
+   * Called with each measurement of this machine. `isComplete` is true if the rarely measured metrics are included too.
+   */
   readonly onReadings?: (readings: readonly Reading[], isComplete: boolean) => void;
   /**
-   * Returns values to add to the slow metrics of this machine. Rules evaluate these values, and the node publishes
-   * them.
+   * Returns additional metrics for this machine. They are collected with each full measurement, checked by rules and
+   * published.
    */
   readonly readings?: () => readonly Reading[];
-  /** Words that follow the text of a condition of this machine, after a semicolon, such as its cause. */
+  /**
+   * Returns an explanation to append to the text of one of this machine's alerts, such as the process that caused it.
+   */
   readonly explainCondition?: (rule: string, metric: MetricDefinition) => string | undefined;
-  /** Implements `context.rule` for all features. */
+  /**
+   * Looks up a threshold rule. The one feature that owns the rules provides this hook, and others call it as
+   * `context.rule`.
+   */
   readonly rule?: FeatureContext['rule'];
-  /** Implements `context.policy` for all features. */
+  /**
+   * Returns the network-wide policy. The one feature that owns it provides this hook, and others call it as
+   * `context.policy`.
+   */
   readonly policy?: FeatureContext['policy'];
-  /** Implements `context.withSilences` for all features. */
+  /**
+   * Marks silenced findings. The one feature that owns silences provides this hook, and others call it as
+   * `context.withSilences`.
+   */
   readonly withSilences?: FeatureContext['withSilences'];
   /**
-   * Called for every event of the engine, after the view has applied it. `views-compared` comes with each measurement.
+   * Called for every event of the gossip engine, after the node's view of the network was updated. The event
+   * `views-compared` occurs with each measurement, and can serve as a tick.
    */
   readonly onEvent?: (event: EngineEvent, now: Now) => void;
   /** Called after the node has left the network. */

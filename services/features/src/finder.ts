@@ -1,4 +1,7 @@
-/** Turns a node's view into findings. Each feature drafts its own findings; this file completes and sorts them. */
+/**
+ * Each feature has a "finder", a function that derives findings from the state of the network. This file runs the
+ * finders, fills in default fields and sorts the findings.
+ */
 import { type AsOf, distinctName, type Finding, type NodeStatus, printable, sortFindings } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { Phrases } from './cause.js';
@@ -9,7 +12,10 @@ import type { RecordKind } from './record-kind.js';
 export interface NetworkSnapshot {
   readonly asOf: AsOf;
   readonly nodes: readonly NodeStatus[];
-  /** The current record of a node; undefined if it has none or it is unreadable. Absent for a past moment. */
+  /**
+   * Returns the latest record of this kind that a node has published, or undefined. Snapshots of the past lack this
+   * function.
+   */
   readonly record?: <Value>(kind: RecordKind<Value>, node: NodeId) => Value | undefined;
 }
 
@@ -21,15 +27,15 @@ export interface FinderView extends Required<NetworkSnapshot> {
 export type { Phrases };
 
 export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text'> {
-  /** The id of one node, or a subject with its name for people. */
+  /** What the finding is about: the id of one node, or a named subject such as a zone or a service. */
   readonly subject: NodeId | (Finding['subject'] & { readonly name: string });
-  /** The wording in headlines. Defaults to the phrases in the table of causes. */
+  /** How the summary headline words this finding. The default is the wording declared for the finding's cause. */
   readonly phrases?: Phrases;
   /**
-   * Defaults to the cause. The id must be unique among the findings of one node, or among all findings without a node.
+   * The finding's id, by default its cause. It must be unique within its node, or among the findings that have no node.
    */
   readonly id?: string;
-  /** ISO 8601, by the clock of the node whose view it is. */
+  /** When the problem began, in ISO 8601 and by the clock of the node that computes the finding. */
   readonly since?: string | null | undefined;
   readonly evidence?: Finding['evidence'];
   readonly isCondition?: boolean;
@@ -37,8 +43,8 @@ export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text
 }
 
 /**
- * Drafts findings from a view. A finder is pure and runs about once a second, so its cost must be linear in the node
- * count.
+ * A pure function that derives a feature's findings from the state of the network. It runs about once a second, so its
+ * cost must be linear in the number of nodes.
  */
 export type Finder = (view: FinderView) => readonly FindingDraft[];
 
@@ -49,12 +55,12 @@ export function finderViewOf({ asOf, nodes, record = (): undefined => undefined 
   return { asOf, nodes, record, nameOf };
 }
 
-/** Runs the finders and sorts their findings: critical first, then oldest first. */
+/** Collects the findings of the given features, and sorts them: critical first, then oldest first. */
 export function runFinders(finders: readonly Finder[], view: FinderView): Finding[] {
   return sortFindings(finders.flatMap((find) => find(view)).map((draft) => completeFinding(draft, view)));
 }
 
-/** Makes all texts printable, since they may contain the words of any node. */
+/** Fills in a finding's default fields, and replaces unprintable characters, since its texts may come from any node. */
 export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView, 'nameOf'>): Finding {
   const {
     cause,
@@ -88,13 +94,16 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
   };
 }
 
-/** Returns the finding with another text, which must be printable, and with the sentence for that text. */
+/**
+ * Returns a copy of the finding with a new text and a matching full sentence. The text must be free of control
+ * characters.
+ */
 export function withText(finding: Finding, text: string): Finding {
   return { ...finding, text, sentence: sentenceOf(finding, text) };
 }
 
 function sentenceOf({ node, name }: Pick<Finding, 'node' | 'name'>, text: string): string {
-  // The text about a zone may begin with the name of the zone.
+  // Prefix the text with its subject's name, unless the text already begins with that name, as texts about zones may.
   return node === '' && text.startsWith(`${name} `) ? text : `${name}: ${text}`;
 }
 

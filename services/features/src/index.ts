@@ -1,4 +1,7 @@
-/** The pure parts of the features, for every program. The node also imports `@starling/features/node`. */
+/**
+ * Exports the parts of the features that do no I/O, for use by any program. The node also imports
+ * `@starling/features/node`.
+ */
 import type { RecordKind } from './record-kind.js';
 import * as listedKinds from './record-kinds.js';
 

@@ -2,7 +2,7 @@
  * Finds what is wrong with this machine, such as a full disk, without a central rule engine.
  *
  * Each node evaluates rules against its own readings (condition-monitor.ts). The default rules apply first, then the
- * policy, then the node's rules file (rules-source.ts). A series that crosses a threshold fires an alert, a "condition";
+ * policy, then the node's rules file (rules-source.ts). A series that crosses a threshold fires an alert (a condition);
  * hysteresis keeps the condition from flapping (latch.ts). The node logs its conditions, saves them across restarts and
  * publishes them as a record. Every node turns these records into findings (findings.ts):
  *

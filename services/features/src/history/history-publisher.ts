@@ -1,6 +1,6 @@
 /**
- * Decides when a node publishes a recap (its whole history), and when an increment (the values since the last recap).
- * See PROTOCOL 4.11.
+ * Decides when a node publishes a full snapshot of its 24-hour history (a "recap"), and when only the values since that
+ * snapshot (an "increment"). See PROTOCOL 4.11.
  */
 import { baseOf, type IncrementBase, incrementKind, makeIncrement, maxIncrementSteps } from './increment.js';
 import { recapDetailKind, recapDetailOf } from './recap-detail.js';
@@ -9,46 +9,52 @@ import type { FeatureContext } from '../feature.js';
 
 /** The history traffic budget in bytes per second: for one node, and for all nodes together. */
 const budget = { node: 14.5, network: 5_600 } as const;
-/** The part of the budget that recaps may use. */
+/** The fraction of the history traffic budget for full snapshots. The rest is for incremental updates. */
 const recapShare = 0.4;
-/** The shortest and longest time between scheduled recaps, in steps of 30 seconds. */
+/** The shortest and longest time between two scheduled full snapshots of the history, in units of 30 seconds. */
 const recapPeriod = { min: 60, max: 2_400 } as const;
 /**
- * The time between increments, in steps. The maximum, plus the wait for the next sample, stays within the 15 minutes of
- * samples that readers keep.
+ * The time between incremental history updates, in units of 30 seconds. The maximum leaves no gap in charts, because
+ * other nodes keep the last 15 minutes of live values.
  */
 const incrementPeriod = { min: 2, max: 20 } as const;
 /**
- * Minimum number of steps between two recaps. The gap is shorter after a start, so that a new node soon has a history.
+ * Minimum time between two full snapshots of the history, in units of 30 seconds. The limit is lower just after a
+ * start, so that a new node soon has a history.
  */
 const minRecapGap = 20;
 /**
- * Above this many nodes, a recap has only the essential series, because every node stores every recap. Above
- * `withIncrements`, a scheduled recap also has less of the last hour.
+ * Above this many nodes, a published history has only the essential series, because every node stores every history.
+ * The lower limit applies while old releases, which cannot read incremental updates, are in the network.
  */
 export const maxNodesForAllSeries = { withIncrements: 2_000, without: 500 } as const;
-/** How many 30-second values a shortened recap keeps. The 5-minute values end up to 9 steps before the recap's end. */
+/**
+ * How many 30-second values a history snapshot keeps in a very large network: just enough to reach back to the last
+ * complete 5-minute value.
+ */
 const shortHour = 10;
-/** Encoding overhead of an increment, including its kind and length, and of each series in the increment. */
+/** Encoding overhead of an incremental history update: once for the record, and once for each series. */
 const overheadBytes = { increment: 21, series: 5 } as const;
 
 export interface PublisherOptions {
   readonly publish: FeatureContext['publish'];
   /** A per-node offset from 0 to 1, which keeps nodes that start or fail together from publishing together. */
   readonly phase: number;
-  /** The room that the other records of this node leave for the detail of a recap; unlimited if absent. */
+  /**
+   * Returns how many bytes this node may still publish, for the optional high-precision history. Unlimited if absent.
+   */
   readonly roomBytes?: (() => number) | undefined;
 }
 
 export interface PublisherInput {
-  /** Complete intervals of 30 seconds since the start. */
+  /** The number of complete 30-second intervals since recording began. */
   readonly step: number;
-  /** The whole past, up to this step. */
+  /** The machine's whole 24-hour history, up to now. */
   readonly recap: Recap;
-  /** The ids of the main metrics, and of the metrics that have had a condition. */
+  /** The series to keep when the history must be trimmed: the main metrics, and series that have fired an alert. */
   readonly essential: ReadonlySet<string>;
   readonly nodeCount: number;
-  /** Whether a member cannot read increments. */
+  /** True if some node runs a release that cannot read incremental history updates. */
   readonly hasOldNodes: boolean;
 }
 
@@ -57,7 +63,7 @@ interface LastRecap {
   readonly base: IncrementBase;
   readonly bytes: number;
   readonly incidents: string;
-  /** The fraction of the period after which the next record is due. */
+  /** The fraction of the usual period to wait before the next publication. A value below 1 staggers the nodes. */
   readonly share: number;
 }
 
@@ -65,7 +71,10 @@ export class HistoryPublisher {
   readonly #options: PublisherOptions;
   #last: LastRecap | null = null;
   #earliestRecapStep = 0;
-  /** The step since which a new recap is needed; infinite while increments are enough. */
+  /**
+   * The 30-second interval since which a new full snapshot has been needed; infinite while incremental updates are
+   * enough.
+   */
   #outdatedAtStep = Number.POSITIVE_INFINITY;
   #incrementStep = 0;
   #hasPublishedDetail = false;
@@ -74,7 +83,9 @@ export class HistoryPublisher {
     this.#options = options;
   }
 
-  /** Publishes a recap or an increment if either is due. Call this method once per step. */
+  /**
+   * Publishes a full snapshot of the history, or an incremental update, if either is due. Call this every 30 seconds.
+   */
   update(input: PublisherInput): void {
     const { step, nodeCount, hasOldNodes } = input;
     const last = this.#last;
@@ -84,7 +95,7 @@ export class HistoryPublisher {
     const hasNewSeries = recap.series.some(({ metric }) => !last.base.metrics.includes(metric));
     const isOutdated = hasOldNodes || hasNewSeries || incidentsOf(recap) !== last.incidents;
     this.#outdatedAtStep = isOutdated ? Math.min(this.#outdatedAtStep, step) : Number.POSITIVE_INFINITY;
-    // Stagger the recaps in case all nodes need one at once: over 30 seconds for each 500 nodes, and at most 10
+    // Stagger full snapshots in case all nodes need to publish at once: over 30 seconds per 500 nodes, and at most 10
     // minutes.
     const delay = Math.floor(this.#options.phase * Math.min(nodeCount / 500, minRecapGap));
     const isScheduled = step >= last.step + last.share * periodOfRecap(last.bytes, nodeCount);
@@ -94,7 +105,10 @@ export class HistoryPublisher {
     else this.#publishIncrement(input, false);
   }
 
-  /** Publishes the newest values at once, for a machine that may not live until its next turn. */
+  /**
+   * Publishes the newest history values at once. This is for a machine in trouble, which may die before its next
+   * update.
+   */
   flush(input: PublisherInput): void {
     this.#publishIncrement(input, true);
   }
@@ -104,7 +118,8 @@ export class HistoryPublisher {
     const wanted = recapDetailOf(recap);
     const lacksRoom = wanted.series.length > 0 && (roomBytes?.() ?? Infinity) < recapDetailKind.maxBytes;
     const detail = lacksRoom ? { ...wanted, series: [] } : wanted;
-    // An empty detail is published once, so that other nodes can drop the previous one.
+    // When the high-precision copies are no longer needed, publish an empty record once, so that other nodes drop the
+    // old copies.
     const isDetailNeeded = detail.series.length > 0 || this.#hasPublishedDetail;
     this.#hasPublishedDetail = detail.series.length > 0;
     const bytes = encodeRecap(recap).length + (isDetailNeeded ? recapDetailKind.encode(detail).length : 0);
@@ -140,7 +155,7 @@ function periodOfRecap(bytes: number, nodeCount: number): number {
   return clamp(bytes / (recapShare * budgetPerStep(nodeCount)), recapPeriod.min, recapPeriod.max);
 }
 
-/** Returns how many values a series can have in each of `hour`, `day` and `dayMaxima`, in an increment of this size. */
+/** Returns how many values each series may have in each of its three lists, for a history update to fit in `bytes`. */
 function valuesWithin(bytes: number, series: number): number {
   const bytesOfValues = (bytes - overheadBytes.increment) / Math.max(1, series) - overheadBytes.series;
   return Math.max(2, Math.floor(bytesOfValues / 3));

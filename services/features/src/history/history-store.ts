@@ -16,7 +16,10 @@ import {
 import { recapDetailKind, recapDetailOf, withDetail } from './recap-detail.js';
 import { decodeRecap, encodeRecap, type Incident, type Recap } from './record.js';
 
-/** How often each file is written, in steps of 30 seconds. After a crash, the last `recent` write dates the crash. */
+/**
+ * How often the two history files are written, in units of 30 seconds. After a crash, the last write of the small file
+ * tells when the crash happened.
+ */
 const savePeriod = { recent: 2, whole: 30 } as const;
 
 export interface HistoryFiles {
@@ -26,7 +29,7 @@ export interface HistoryFiles {
 
 interface RecentHistory {
   readonly increment: Increment;
-  /** All incidents, including incidents that the whole-history file already has. */
+  /** All recorded alerts and downtimes, including the entries that the full history file already has. */
   readonly incidents: readonly Incident[];
 }
 
@@ -40,7 +43,7 @@ export class HistoryStore {
     this.#files = files;
   }
 
-  /** Resolves to null if no history is saved. Never rejects. */
+  /** Loads the saved 24-hour history. Resolves to null if there is none, and never rejects. */
   async read(): Promise<Recap | null> {
     const [whole, recent] = await Promise.all([
       this.#files.whole.read(parseHistory),
@@ -52,8 +55,8 @@ export class HistoryStore {
   }
 
   /**
-   * Saves the history if a save is due. Call this method once per step. `step` restarts at 0 when the history is
-   * replaced.
+   * Saves the history if a save is due. Call this every 30 seconds. `step` counts these calls, and restarts at 0 when
+   * the history is replaced.
    */
   update(recap: Recap, step: number): void {
     const whole = this.#whole;
@@ -70,13 +73,13 @@ export class HistoryStore {
     );
   }
 
-  /** Writes the whole past, and resolves when no write of either file is pending. Never rejects. */
+  /** Writes the full history file, and resolves when no write of either history file is pending. Never rejects. */
   async write(recap: Recap, step: number): Promise<void> {
     this.#whole = { step, base: baseOf(recap) };
     this.#savedStep = step;
     const text = serializeHistory(encodeRecap(recap));
     const detail = recapDetailOf(recap);
-    // Released nodes read only the first two words of the file, so the detail follows as two more words.
+    // Append the high-precision copies after the checksum and the payload, where earlier releases ignore them.
     const wholeText =
       detail.series.length === 0 ? text : `${text.trimEnd()} ${serializeHistory(recapDetailKind.encode(detail))}`;
     await Promise.all([this.#files.whole.write(wholeText), this.#recentWrite]);
@@ -88,7 +91,10 @@ export function serializeHistory(payload: Uint8Array): string {
   return `${checksumOf(payload)} ${Buffer.from(payload).toString('base64')}\n`;
 }
 
-/** @throws Error with a message for people */
+/**
+ * Parses the saved 24-hour history.
+ * @throws Error if the file is damaged
+ */
 export function parseHistory(text: string): Recap {
   const recap = parseFile(text, decodeRecap);
   const detailText = text.split(' ').slice(2).join(' ');
@@ -108,7 +114,10 @@ function parseRecent(text: string): RecentHistory {
   });
 }
 
-/** Reads what `serializeHistory` has written. @throws Error if the text is damaged */
+/**
+ * Verifies the checksum of a saved history, and decodes the payload.
+ * @throws Error if the text is damaged
+ */
 export function parseFile<Value>(text: string, decode: (payload: Uint8Array) => Value | null): Value {
   const [checksum, encoded = ''] = text.split(' ');
   const payload = new Uint8Array(Buffer.from(encoded, 'base64'));

@@ -41,7 +41,7 @@ export class VirtualNode {
   readonly files = { whole: new MemoryFile(), recent: new MemoryFile() };
   readonly published: Published[] = [];
 
-  /** Starts a process on the same files. */
+  /** Starts or restarts the history recording, on the same in-memory files. */
   start(options: Partial<HistoryOptions> = {}): Promise<History> {
     return openHistory({
       files: this.files,
@@ -57,7 +57,7 @@ export class VirtualNode {
     });
   }
 
-  /** Measures every 15 seconds, up to and including that second. */
+  /** Records a measurement every 15 virtual seconds, up to and including `second`. */
   runUntil(history: History, second: number, readingsAt: (second: number) => readonly Reading[]): void {
     for (; this.second <= second; this.second += 15) history.record(readingsAt(this.second));
   }
@@ -66,7 +66,7 @@ export class VirtualNode {
     return this.published.filter((one) => one.kind === kind).map(({ second }) => second);
   }
 
-  /** What another node reads from the current records. */
+  /** The history that another node would reconstruct from this node's published records. */
   get shown(): Recap | null {
     const current = (name: string): Uint8Array =>
       this.published.filter(({ kind }) => kind === name).at(-1)?.payload ?? new Uint8Array();

@@ -9,7 +9,7 @@ import { chooseSeries } from './series-choice.js';
 const metric = 'system.cpu.utilization';
 const nodeId = 'ab'.repeat(32);
 const series = [{ metric, hour: [0.25, 0.25], day: [], dayMaxima: [] }];
-/** Its last interval ended a minute before the present node started. */
+/** The history of a replaced node, which ends a minute before the present node started. */
 const old: Predecessor = { nodeId, recap: { endMs: startMs - 60_000, lag: 2, series } };
 const steady = () => [{ metric: gaugeNamed(metric), value: 0.5 }];
 const rising = (second: number) => [{ metric: gaugeNamed(metric), value: Math.floor(second / 30) }];
@@ -24,7 +24,7 @@ const condition = {
   text: 'busy',
 } as const;
 
-/** The largest past: a full day of 16 series, and as many incidents as fit. */
+/** Builds the largest possible history: a full day of 16 series, and as many incidents as fit. */
 function withFullDay(nodeCount: number) {
   const recorded = Array.from({ length: 16 }, (_, i) => `a.series.with.a.name.of.the.usual.length.${i}`);
   const ids = chooseSeries({ judged: [], recorded, fileSystems: [] });
@@ -59,7 +59,7 @@ describe('a predecessor', () => {
     expect(node.shown?.predecessor).toEqual({ nodeId, ownSteps: 2 });
     const hour = node.shown?.series[0]?.hour.map((value) => value?.toFixed(2));
     expect(hour).toEqual(['0.25', '0.25', undefined, undefined, '0.50', '0.50']);
-    // After a restart, it continues its own past, and still tells so.
+    // After a restart, the node continues its saved history, which still names the node that it replaced.
     node.runUntil(await node.start(), 120, steady);
     expect(node.shown?.predecessor).toMatchObject({ nodeId });
   });

@@ -15,13 +15,14 @@ export interface HistoryOptions extends Pick<PublisherOptions, 'publish' | 'phas
   readonly files: HistoryFiles;
   readonly clock: { now(): Now };
   /**
-   * Returns the last recap of the node that this node replaces, with times on this node's clock; null if none is known.
+   * If this node replaces an earlier node of the same name, returns that node's last 24-hour history, converted to this
+   * node's clock. Otherwise returns null.
    */
   readonly predecessor: () => Predecessor | null;
   /** The Starling version of this node. */
   readonly version: string;
   readonly nodeCount: () => number;
-  /** The members that have not announced that they read increments. */
+  /** Returns the nodes whose release cannot read incremental history updates. */
   readonly oldNodes: () => readonly NodeId[];
 }
 
@@ -33,19 +34,21 @@ export interface Predecessor {
 export interface History {
   /** Records one measurement of this machine. */
   readonly record: (readings: readonly Reading[]) => void;
-  /** Must be called whenever the conditions of this node change. */
+  /** Records this machine's firing alerts in the history. Call this whenever the alerts change. */
   readonly onConditions: (conditions: readonly Condition[]) => void;
   /** Saves the history a last time. Never rejects. */
   readonly close: () => Promise<void>;
 }
 
 /**
- * How long after its start a node looks for the node that it replaces. After this time, the network has forgotten that
- * node.
+ * How long a new node looks for an earlier node of the same name, in order to inherit its history. After this time, the
+ * network has forgotten the earlier node.
  */
 const maxSearchMs = limits.retentionMs;
 
-/** Opens the history. Never rejects: without a file or a predecessor, the history starts empty. */
+/**
+ * Opens this machine's history. Never rejects: without a saved file or an inherited history, the history starts empty.
+ */
 export async function openHistory(options: HistoryOptions): Promise<History> {
   const { clock, predecessor, version, publish, phase, roomBytes } = options;
   const store = new HistoryStore(options.files);
@@ -55,8 +58,8 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
   let log = new IncidentLog(saved, version, start.wallMs);
   let publisher = new HistoryPublisher({ publish, phase, roomBytes });
   /**
-   * The last step that the publisher and the store have seen. A restart supersedes the last recap, so -1 makes a saved
-   * history go out at once.
+   * The last 30-second interval that was handled. Starting at -1 publishes a saved history at once, which is needed
+   * because a restart invalidates the node's earlier records.
    */
   let step = saved === null ? 0 : -1;
   let oldNodes = new Set<NodeId>();
@@ -64,7 +67,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
   let conditionIds: readonly string[] = [];
   let searchesUntilMs = saved === null ? start.monotonicMs + maxSearchMs : start.monotonicMs;
   let judged: readonly string[] = [];
-  /** The recorded series that have had a condition since the start. */
+  /** The recorded series that have fired an alert since this node started. */
   let everJudged: readonly string[] = [];
   const selectSeries = (fileSystems: readonly string[]): void => {
     const chosen = chooseSeries({ judged, recorded: recorder.recorded, fileSystems });
@@ -79,7 +82,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     hasOldNodes,
   });
   const clockSteps = new ClockSteps(start);
-  /** Returns the present time. If the clock was stepped, the incident times are moved first. */
+  /** Returns the current time. If the system clock has jumped, the recorded incident times are corrected first. */
   const readClock = (): Now => {
     const now = clock.now();
     const stepMs = clockSteps.take(now);
@@ -87,7 +90,8 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     return now;
   };
   const checkMembers = (): void => {
-    // A node that has just connected has announced nothing yet, so it counts only at the second check.
+    // Count a node as an old release only at the second check, since a node that has just connected has not yet
+    // announced what it supports.
     const present = options.oldNodes();
     hasOldNodes = present.some((id) => oldNodes.has(id));
     oldNodes = new Set(present);
@@ -108,7 +112,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     record: (readings) => {
       const now = readClock();
       continuePredecessor(now);
-      // Only some measurements include the file systems.
+      // Only some measurements include the file systems, so keep the choice of series when there are none.
       const fileSystems = fullestFileSystems(readings);
       if (fileSystems.length > 0) selectSeries(fileSystems);
       recorder.update(readings, now);

@@ -1,10 +1,10 @@
-/** What happened to this node and its machine in the last week: conditions, and times in which the node did not run. */
+/** Records the last week of this machine's alerts, and of the periods in which its node did not run. */
 import { limits } from '@starling/gossip';
 import type { Incident } from './record.js';
 import type { Condition } from '../conditions/record.js';
 
 const maxAgeMs = 7 * 86_400_000;
-/** A condition that returns within this time is the same incident. */
+/** An alert that fires again within this time continues its previous incident. */
 const pauseMs = 10 * 60_000;
 
 export interface SavedIncidents {
@@ -13,10 +13,10 @@ export interface SavedIncidents {
   readonly endMs: number;
 }
 
-/** All times are Unix times, by the clock of this node. */
+/** The list of this machine's past alerts and downtimes. All times are Unix times by this node's clock. */
 export class IncidentLog {
   #incidents: readonly Incident[];
-  /** The timestamps that come from earlier runs of the node. A clock step does not move these timestamps. */
+  /** The timestamps that were saved by earlier runs of the node. They are not corrected when the system clock jumps. */
   readonly #savedTimesMs: ReadonlySet<number | null | undefined>;
 
   /** Restores the saved incidents and adds the downtime since they were saved. `saved` is null at the first start. */
@@ -38,13 +38,16 @@ export class IncidentLog {
     return this.#incidents;
   }
 
-  /** Opens and closes incidents. Call this method whenever the conditions change. */
+  /**
+   * Opens an incident for each new alert, and closes the incidents of ended alerts. Call this whenever the alerts
+   * change.
+   */
   update(conditions: readonly Condition[], nowMs: number): void {
     const current = new Map(conditions.map((condition) => [condition.id, condition]));
     const updated = this.#incidents.map((incident) => {
       const condition = current.get(incident.id);
       if (condition === undefined) return ended(incident, nowMs);
-      // A condition that outlasted a restart still has its original start time, and so continues its incident.
+      // An alert that lasted through a restart still has its original start time, and so continues its incident.
       const isOver = incident.untilMs !== null && incident.untilMs < Math.min(nowMs - pauseMs, condition.sinceMs);
       if (isOver) return incident;
       current.delete(incident.id);
@@ -60,8 +63,8 @@ export class IncidentLog {
   }
 
   /**
-   * Moves the times of this run after the clock was set. Times of earlier runs stay: the usual step corrects a wrong
-   * boot.
+   * Corrects this run's timestamps after the system clock was set. Timestamps of earlier runs stay, because usually the
+   * clock was wrong only since the boot.
    */
   onClockStep(stepMs: number): void {
     const moved = (atMs: number): number => (this.#savedTimesMs.has(atMs) ? atMs : Math.max(0, atMs + stepMs));

@@ -1,24 +1,29 @@
-/** Increment records (kind 1036): the values of a node since its last recap (PROTOCOL 4.11). */
+/**
+ * The wire format of an incremental history update (record kind 1036): a node's values since its last full history
+ * snapshot (PROTOCOL 4.11).
+ */
 import { kinds, limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { detailsOf, hasSameLengths, maxDetailsBytes, readDetails, writeDetails } from './recap-detail.js';
 import { maxOwnSteps, type Recap, type RecapSeries, recapSteps, type RecapValues } from './record.js';
 
-/** Each value stands for a group of intervals (`groupEnds`). All series have the same numbers of values. */
+/**
+ * One series in a history update. Each value may summarize several intervals, and all series have equally many values.
+ */
 export type IncrementSeries = Omit<RecapSeries, 'metric'>;
 
 export interface Increment {
-  /** The `endMs` of the recap that this increment continues. */
+  /** Identifies the full history snapshot that this update continues, by the snapshot's end time. */
   readonly recapEndMs: number;
-  /** The end of the increment, in Unix milliseconds by the node's clock. */
+  /** The time up to which this history update has values, in Unix milliseconds by its node's clock. */
   readonly endMs: number;
-  /** Intervals of 30 seconds since the end of the recap. */
+  /** How many 30-second intervals have passed since the end of the full history snapshot. */
   readonly steps: number;
-  /** The series, in the same order as in the recap. */
+  /** The new values of each series, in the same order as in the full history snapshot. */
   readonly series: readonly IncrementSeries[];
 }
 
-/** What an increment must know of the recap that it continues. */
+/** The facts about a full history snapshot that are needed to build incremental updates to it. */
 export interface IncrementBase {
   readonly endMs: number;
   readonly lag: number;
@@ -27,14 +32,14 @@ export interface IncrementBase {
 
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 export const maxIncrementSteps = recapSteps.day.max * ratio;
-/** Maximum number of values per series at each resolution. */
+/** Maximum number of 30-second values (`hour`) and of 5-minute values (`day`) for one series in a history update. */
 const maxValuesOf = { hour: 90, day: 30 } as const;
 const maxTimeMs = 8.64e15;
 const maxByte = 254;
 const missingByte = 255;
 /**
- * An increment with fewer values carries no detail copies (recap-detail.ts), because it covers only a few minutes or
- * must stay small in a large network.
+ * A history update with fewer values than this gets no high-precision copies of its series (recap-detail.ts), because
+ * it covers only minutes or must stay small.
  */
 const minValuesForDetails = 8;
 
@@ -42,14 +47,17 @@ export function baseOf({ endMs, lag, series }: Recap): IncrementBase {
   return { endMs, lag, metrics: series.map(({ metric }) => metric) };
 }
 
-/** The intervals of each resolution that have ended since a recap, as far as a recap holds them. */
+/**
+ * Returns how many 30-second intervals (at most an hour's worth) and 5-minute intervals have ended since a history
+ * snapshot.
+ */
 function intervalsSince(lag: number, steps: number): { readonly hour: number; readonly day: number } {
   return { hour: Math.min(steps, recapSteps.hour.max), day: Math.floor((lag + steps) / ratio) };
 }
 
 /**
- * Divides intervals into groups, with older groups being larger. Returns how many intervals ago each group begins,
- * oldest first, followed by 0.
+ * Splits a time range into buckets for downsampling, with wider buckets for older values. Returns how many intervals
+ * ago each bucket begins, oldest first, followed by 0.
  */
 function groupEnds(intervals: number, groups: number): number[] {
   const ends: number[] = [];
@@ -61,7 +69,9 @@ function groupEnds(intervals: number, groups: number): number[] {
 const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
 const maximum = (values: readonly number[]): number => Math.max(...values);
 
-/** Reduces the newest `intervals` values to at most `maxValues` values, by combining each group. */
+/**
+ * Downsamples the newest `intervals` values to at most `maxValues` values. `combine` merges the values of one bucket.
+ */
 function downsample(values: RecapValues, intervals: number, maxValues: number, combine: typeof mean): RecapValues {
   const ends = groupEnds(intervals, Math.min(intervals, maxValues)).map((ago) => Math.max(0, values.length - ago));
   return ends.slice(1).map((end, i) => {
@@ -70,7 +80,7 @@ function downsample(values: RecapValues, intervals: number, maxValues: number, c
   });
 }
 
-/** Reverses `downsample`: repeats each group's value, so that there is one value for each interval. */
+/** Undoes downsampling by repeating each bucket's value, so that there is one value for each interval again. */
 function expand(values: RecapValues, intervals: number): RecapValues {
   const ends = groupEnds(intervals, values.length);
   const expanded: (number | undefined)[] = [];
@@ -80,7 +90,10 @@ function expand(values: RecapValues, intervals: number): RecapValues {
   return expanded;
 }
 
-/** The values of `present` since `base`, which ended `steps` earlier, in at most `maxValues` of each resolution. */
+/**
+ * Builds a history update with the values recorded since the snapshot `base`, which ended `steps` × 30 seconds ago.
+ * Each list of values is downsampled to at most `maxValues`.
+ */
 export function makeIncrement(base: IncrementBase, present: Recap, steps: number, maxValues: number): Increment {
   const intervals = intervalsSince(base.lag, steps);
   const [hours, days] = [Math.min(maxValues, maxValuesOf.hour), Math.min(maxValues, maxValuesOf.day)];
@@ -95,7 +108,9 @@ export function makeIncrement(base: IncrementBase, present: Recap, steps: number
   return { recapEndMs: base.endMs, endMs: present.endMs, steps, series };
 }
 
-/** A recap series followed by its increment. The values are joined lazily, when they are first read. */
+/**
+ * A series that joins the values of a full history snapshot and of a later update. The join happens at the first read.
+ */
 class ContinuedSeries implements RecapSeries {
   readonly metric: string;
   readonly #older: RecapSeries;
@@ -129,7 +144,7 @@ class ContinuedSeries implements RecapSeries {
   }
 }
 
-/** The recap up to the end of the increment. Null if the increment does not continue this recap. */
+/** Applies an incremental update to a full history snapshot. Returns null if the update belongs to another snapshot. */
 export function continueRecap(recap: Recap, increment: Increment | null): Recap | null {
   if (increment?.recapEndMs !== recap.endMs || increment.series.length !== recap.series.length) return null;
   const { endMs, steps } = increment;
@@ -148,8 +163,8 @@ export function continueRecap(recap: Recap, increment: Increment | null): Recap 
 }
 
 /**
- * Rounds each value to 1/126 of its series' range, or finer. Appends detail copies of series that this rounding
- * flattens.
+ * Encodes a history update, with one byte for each value. If a peak makes that too coarse for a series, a
+ * high-precision copy of the series is appended.
  */
 function encodeIncrement({ recapEndMs, endMs, steps, series }: Increment): Uint8Array {
   const writer = new Writer().varint(recapEndMs).varint(endMs).varint(steps);
@@ -159,7 +174,8 @@ function encodeIncrement({ recapEndMs, endMs, steps, series }: Increment): Uint8
     const values = [...hour, ...day, ...dayMaxima];
     const known = values.filter((value) => value !== undefined);
     const [low, high] = known.length === 0 ? [0, 0] : [Math.min(...known), Math.max(...known)];
-    // 31 bits hold a Unix time to the second. Dividing first avoids an overflow.
+    // Choose the quantization step. 31 bits are enough for a Unix time in seconds, and dividing first avoids an
+    // overflow.
     const smallestUnit = Math.max(high / (maxByte - 1) - low / (maxByte - 1), Math.abs(low) / 2 ** 31);
     const exponent = smallestUnit === 0 ? 0 : Math.ceil(Math.log2(smallestUnit));
     const multipleOf = (value: number): number => Math.round(value / 2 ** exponent);
@@ -186,8 +202,7 @@ function decodeIncrement(payload: Uint8Array): Increment | null {
     series.push({ hour: read(hours), day: read(days), dayMaxima: read(days) });
   }
   if (reader.failed) return null;
-  // The detail copies are optional, so trailing bytes that do not parse are ignored like an unknown field (PROTOCOL
-  // 4.13).
+  // The high-precision copies at the end are optional, so ignore trailing bytes that do not parse (PROTOCOL 4.13).
   const details = reader.remaining === 0 ? [] : readDetails(reader);
   for (const { index, ...copy } of reader.failed ? [] : details) {
     const original = series[index];

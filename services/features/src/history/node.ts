@@ -22,7 +22,8 @@ export const historyFeature: Feature = {
     const history = await openHistory({
       files: { whole: storage(historyFile), recent: storage(recentHistoryFile) },
       publish,
-      // Skip the first byte of the id, which already sets the time of republishing (PROTOCOL 8.8).
+      // Derive this node's publishing offset from its id. Skip the first byte, which already staggers other traffic
+      // (PROTOCOL 8.8).
       phase: Number.parseInt(self.id.slice(2, 6), 16) / 0x1_0000,
       roomBytes: () => roomForYieldingRecords({ network, self }),
       clock,

@@ -8,7 +8,7 @@
  */
 import type { Reader, Writer } from '@starling/gossip/format';
 
-/** Oldest first; undefined where nothing was measured. */
+/** The values of a series, oldest first; undefined where nothing was measured. */
 export type PackedValues = readonly (number | undefined)[];
 
 const scales = { linear: 0, logarithmic: 1 } as const;
@@ -16,10 +16,11 @@ const maxStepByte = 253;
 const zeroByte = 254;
 const missingByte = 255;
 /**
- * The coarsest logarithmic step is 2^(1/8), which errs by at most 4.5 %. The finest holds a Unix time to the second.
+ * The range of step sizes on the logarithmic scale, as exponents of two. The coarsest step has an error of at most 4.5
+ * %, and the finest keeps a Unix time exact to the second.
  */
 const logExponents = { min: -32, max: -3 } as const;
-/** Maximum size of the fields that precede the values. */
+/** Maximum size in bytes of the header that precedes a series' encoded values. */
 export const packedOverheadBytes = 14;
 
 export function writeValues(writer: Writer, values: PackedValues): Writer {
@@ -31,7 +32,7 @@ export function writeValues(writer: Writer, values: PackedValues): Writer {
   const lowest = isLinear ? Number.NEGATIVE_INFINITY : high - (maxStepByte - 1) * 2 ** logExponents.max;
   const low = Math.min(high, ...positions.filter((position) => position >= lowest));
   const finestStep = isLinear ? Math.max(-low / 2 ** 31, 2 ** -1_000) : 2 ** logExponents.min;
-  // Dividing first avoids an overflow.
+  // Choose the quantization step as a power of two. Dividing before subtracting avoids an overflow.
   const exponent = Math.ceil(Math.log2(Math.max(high / (maxStepByte - 1) - low / (maxStepByte - 1), finestStep)));
   const base = Math.round(low / 2 ** exponent);
   const byteOf = (value: number | undefined): number => {
@@ -47,7 +48,8 @@ export function writeValues(writer: Writer, values: PackedValues): Writer {
 }
 
 /**
- * Checks and skips a series. Returns a function that decodes it, since most readers of a record need only one series.
+ * Validates an encoded series and moves past it. Returns a function that decodes the series on demand, since most
+ * callers need only one series of a record.
  */
 export function readValues(
   reader: Reader,

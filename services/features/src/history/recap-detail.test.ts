@@ -13,7 +13,7 @@ const worstError = (read: PackedValues = [], original: PackedValues): number =>
   Math.max(
     ...original.map((value, i) => (value === read[i] ? 0 : Math.abs((read[i] ?? Number.NaN) / (value ?? 0) - 1))),
   );
-/** Between 100 and 200 kB/s. */
+/** Returns ordinary traffic rates, between 100 and 200 kB/s. */
 const usual = (count: number): number[] => Array.from({ length: count }, (_, i) => 150_000 + 50_000 * Math.sin(i));
 
 describe('packed values', () => {

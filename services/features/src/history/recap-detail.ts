@@ -1,9 +1,8 @@
 /**
- * Detail records (kind 64): exact copies of the series that a peak has flattened in a recap (PROTOCOL 4.20).
- *
- * A recap scales each series linearly, so one maximum of 125 MB/s rounds all values below 250 kB/s to one number.
- * Released nodes read that format, so the recap stays as it is, and newer nodes replace its flattened series by these
- * copies.
+ * High-precision copies of history series (record kind 64, PROTOCOL 4.20).
+ * The 24-hour history stores each value in one byte on a linear scale, so one peak of 125 MB/s rounds all values below
+ * 250 kB/s to the same number. That format must stay for older releases. Newer nodes therefore also publish such
+ * flattened series on a logarithmic scale, and prefer these copies.
  */
 import { kinds, limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
@@ -13,30 +12,32 @@ import { type Recap, type RecapSeries, recapSteps } from './record.js';
 type SeriesValues = Omit<RecapSeries, 'metric'>;
 
 export interface SeriesDetail extends SeriesValues {
-  /** The position of the series in the recap or increment. */
+  /** Which series this is a high-precision copy of, as an index into the history snapshot or update. */
   readonly index: number;
 }
 
 export interface RecapDetail {
-  /** The `endMs` of the recap that the detail belongs to. */
+  /** Identifies the history snapshot to which these high-precision copies belong, by the snapshot's end time. */
   readonly recapEndMs: number;
   readonly series: readonly SeriesDetail[];
 }
 
 export const maxDetailedSeries = 4;
-/** A series needs a copy if the linear scale can err by more than this share of the series' typical value. */
+/** A history series gets a high-precision copy if its rounding error can exceed this fraction of its typical value. */
 const maxRelativeError = 0.05;
-/** An error below this size is invisible in the chart of a share or of seconds, however small the typical value is. */
+/** A rounding error below this value is too small to see in a chart, so it never justifies a high-precision copy. */
 const minAbsoluteError = 0.000_5;
 
-/** Returns copies of the flattened series, largest error first. `steps` is the number of steps of the linear scale. */
+/**
+ * Picks the series that would lose the most precision if rounded to `steps` linear levels, and returns copies of them.
+ */
 export function detailsOf(series: readonly SeriesValues[], steps: number): SeriesDetail[] {
   return series
     .flatMap(({ hour, day, dayMaxima }, index) => {
       const means = [...hour, ...day].filter((value) => value !== undefined);
       const all = [...means, ...dayMaxima.filter((value) => value !== undefined)];
       const error = (Math.max(...all) - Math.min(...all)) / steps / 2;
-      // The lower quartile stands for the calm hours, which a peak flattens first.
+      // Take the lower quartile as the typical value, because rounding hurts the small values most.
       const sizes = Float64Array.from(means.filter((value) => value > 0)).sort();
       const typical = sizes[sizes.length >> 2] ?? Number.POSITIVE_INFINITY;
       const isFlattened = error > Math.max(maxRelativeError * typical, minAbsoluteError) && Math.min(...all) >= 0;
@@ -47,12 +48,15 @@ export function detailsOf(series: readonly SeriesValues[], steps: number): Serie
     .map(({ detail }) => detail);
 }
 
-/** Returns the detail of a recap that is about to be encoded. */
+/** Returns high-precision copies of the series that the one-byte encoding of this history snapshot would flatten. */
 export function recapDetailOf({ endMs, series }: Recap): RecapDetail {
   return { recapEndMs: endMs, series: detailsOf(series.slice(0, limits.maxRecapSeries), 254) };
 }
 
-/** Returns the recap with the copies in place of its flattened series. A detail of another recap changes nothing. */
+/**
+ * Replaces the coarsely rounded series of a history snapshot by their high-precision copies. Copies that belong to
+ * another snapshot are ignored.
+ */
 export function withDetail(recap: Recap, detail: RecapDetail | null): Recap {
   if (detail?.recapEndMs !== recap.endMs) return recap;
   const series = recap.series.map((original, index) => {
@@ -87,7 +91,7 @@ export function readDetails(reader: Reader): SeriesDetail[] {
   return details;
 }
 
-/** The size of the copies if each of their series has `valueCount` values in all. */
+/** Returns the maximum encoded size of the high-precision copies, if each series has `valueCount` values. */
 export function maxDetailsBytes(valueCount: number): number {
   return 1 + maxDetailedSeries * (1 + 3 * packedOverheadBytes + valueCount);
 }

@@ -1,6 +1,6 @@
 /**
- * Recap records (kind 9): the last day of the main metrics of a node, and its incidents of the last week (PROTOCOL
- * 4.11).
+ * The wire format of a "recap" (record kind 9): a snapshot of a node's main metrics over the last day, with its alerts
+ * and downtimes of the last week (PROTOCOL 4.11).
  */
 import {
   fromHex,
@@ -15,31 +15,35 @@ import {
 } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
-/** For each resolution, the seconds between two values and the maximum number of values. */
+/** The two resolutions of the history: the seconds between two values, and the maximum number of values. */
 export const recapSteps = { hour: { seconds: 30, max: 120 }, day: { seconds: 300, max: 288 } } as const;
 
-/** Oldest first; undefined where nothing was measured. */
+/** The values of a series, oldest first; undefined where nothing was measured. */
 export type RecapValues = readonly (number | undefined)[];
 
 export interface RecapSeries {
-  /** The `metricId`. Values of a counter are rates per second. */
+  /** The series' name and attributes, as formatted by `metricId`. A counter's values are stored as rates per second. */
   readonly metric: string;
-  /** Means of 30 seconds, up to `endMs`. */
+  /** The last hour of the series, as 30-second means. */
   readonly hour: RecapValues;
-  /** Means and maxima of 5 minutes, which end `lag` × 30 seconds before `endMs`. Both lists have the same length. */
+  /**
+   * The last day of the series, as 5-minute means and maxima. Both lists have the same length, and end with the last
+   * complete 5-minute interval.
+   */
   readonly day: RecapValues;
   readonly dayMaxima: RecapValues;
 }
 
-/** The node that had the same name before, and whose recap is continued. */
+/** The earlier node of the same name from which this node has inherited the older part of its history. */
 export interface RecapPredecessor {
   readonly nodeId: NodeId;
-  /** Intervals of 30 seconds before `endMs` that the present node measured itself. */
+  /** How many of the newest 30-second intervals this node measured itself, instead of inheriting them. */
   readonly ownSteps: number;
 }
 
 /**
- * An incident is a condition (`warning`, `critical`), or a downtime after a clean stop (`stopped`) or a crash (`lost`).
+ * The types of recorded incidents: an alert (`warning`, `critical`), or a downtime after a clean stop (`stopped`) or
+ * after a crash (`lost`).
  */
 export const incidentTypes = ['warning', 'critical', 'stopped', 'lost'] as const;
 
@@ -49,21 +53,21 @@ export interface Incident {
   readonly sinceMs: number;
   /** The end of the incident; null while the incident lasts. */
   readonly untilMs: number | null;
-  /** The condition's id; empty for a downtime. */
+  /** The id of the alert behind this incident; empty if the incident is a downtime. */
   readonly id: string;
-  /** The condition's text. For a downtime, the version with which the node started again. */
+  /** The alert's text. If the incident is a downtime, the Starling version with which the node started again. */
   readonly text: string;
 }
 
 export interface Recap {
-  /** The end of the recap, in Unix milliseconds by the node's clock. */
+  /** The time up to which this history has values, in Unix milliseconds by its node's clock. */
   readonly endMs: number;
   /** The number of 30-second intervals since the last 5-minute interval ended, from 0 to 9. */
   readonly lag: number;
-  /** Absent if the node measured everything itself. */
+  /** The earlier node from which older values were inherited. Absent if this node measured all values itself. */
   readonly predecessor?: RecapPredecessor;
   readonly series: readonly RecapSeries[];
-  /** Oldest first; absent if there are none. */
+  /** The node's alerts and downtimes of the last week, oldest first; absent if there are none. */
   readonly incidents?: readonly Incident[];
 }
 
@@ -72,25 +76,32 @@ export const maxMetricBytes = 256;
 const maxTimeMs = 8.64e15;
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 const maxLag = ratio - 1;
-/** Maximum of `ownSteps`. After more steps, the recap no longer contains any value of the predecessor. */
+/**
+ * After this many 30-second intervals, a little over a day, no inherited value of an earlier node is left in the
+ * history.
+ */
 export const maxOwnSteps = recapSteps.day.max * ratio + maxLag;
-/** Each value is stored as one byte, where 0 stands for the series' `low` and 254 for its `high`. */
+/** Each history value is stored as one byte, where 0 stands for the minimum of its series and 254 for the maximum. */
 const maxByte = 254;
 const missingByte = 255;
 /** Maximum size of an incident's id or text, in bytes of UTF-8. */
 const maxTextBytes = 192;
 /** Maximum total size of the incidents in a record that this node writes. */
 const maxIncidentsBytes = 2_048;
-/** Maximum total size of the series in a new record, so that the record fits in a bundle together with a sample. */
+/**
+ * Maximum total size of the series in a history snapshot, so that the snapshot fits in one message with the live
+ * values.
+ */
 export const maxSeriesBytes = 12_400;
 
-/** The size of a series with a whole day. */
+/** Returns the encoded size of a series with a full day of values, given the length of its name. */
 export function seriesBytes(metricBytes: number): number {
   return metricBytes + 23 + recapSteps.hour.max + 2 * recapSteps.day.max;
 }
 
 /**
- * Keeps the first `maxRecapSeries` and the newest incidents, and rounds each value to 1/254 of the range of its series.
+ * Encodes a history snapshot, with each value rounded to 1/254 of its series' range. Surplus series and the oldest
+ * incidents are dropped.
  */
 export function encodeRecap({ endMs, lag, predecessor, series, incidents = [] }: Recap): Uint8Array {
   const kept = series.slice(0, limits.maxRecapSeries);
@@ -140,7 +151,7 @@ function readIncidents(reader: Reader): Incident[] {
     const type = incidentTypes[reader.u8()];
     const [sinceMs, untilMs] = [reader.varintUpTo(maxTimeMs), reader.varintUpTo(maxTimeMs)];
     const [id, text] = [reader.text(maxTextBytes), reader.text(maxTextBytes)];
-    // A later release may add types (PROTOCOL 4.13).
+    // Skip an incident of an unknown type, since a later release may add types (PROTOCOL 4.13).
     if (type === undefined) continue;
     if ((untilMs !== 0 && untilMs < sinceMs) || /\p{Cc}/u.test(id + text)) reader.fail();
     else incidents.push({ type, sinceMs, untilMs: untilMs === 0 ? null : untilMs, id, text });
@@ -148,7 +159,7 @@ function readIncidents(reader: Reader): Incident[] {
   return incidents;
 }
 
-/** Returns null for an invalid payload. */
+/** Decodes a history snapshot. Returns null for an invalid payload. */
 export function decodeRecap(payload: Uint8Array): Recap | null {
   const reader = new Reader(payload);
   const endMs = reader.varintUpTo(maxTimeMs);
@@ -179,9 +190,8 @@ export function decodeRecap(payload: Uint8Array): Recap | null {
 type Resolution = Exclude<keyof RecapSeries, 'metric'>;
 
 /**
- * Decodes values when they are first read, since most readers of a recap need one series, or only the incidents. All
- * instances share their getters: V8 would put an object literal's getters in the old generation, where they would keep
- * the values alive until a major collection.
+ * A history series that decodes its values at the first read, since most callers need only one series. This is a class
+ * because V8 keeps the getters of an object literal, and with them the values, alive until a major collection.
  */
 class LazySeries implements RecapSeries {
   static readonly #getters: PropertyDescriptorMap = Object.fromEntries(

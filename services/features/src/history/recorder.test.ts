@@ -7,7 +7,10 @@ const cpu = gauge('cpu', '1', -3);
 const io = counter('io', 'By', 0);
 const wallMs = Date.UTC(2026, 11, 22);
 
-/** Reads once a second from `fromS` to `toS`, and returns the recap. `startMs`: wall clock at second 0. */
+/**
+ * Feeds the recorder one reading per second from `fromS` to `toS`, and returns its history. `startMs` is the Unix time
+ * of second 0.
+ */
 function run(
   recorder: Recorder,
   [fromS, toS]: readonly [number, number],

@@ -1,4 +1,4 @@
-/** Records the last day of some metrics of this machine. The caller passes the time. */
+/** Records the last day of selected metrics of this machine, as means over 30 seconds and over 5 minutes. */
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import {
   type Incident,
@@ -10,11 +10,13 @@ import {
 } from './record.js';
 import type { Reading } from '../feature.js';
 
-/** Accumulates the values of one interval. */
+/** Accumulates the measurements of one 30-second or 5-minute interval. */
 interface Interval {
-  /** Sum of the values, each multiplied by its weight. */
+  /** The sum of the measured values, each multiplied by the seconds that it covers. */
   sum: number;
-  /** Total seconds that the values cover. Values are weighted because a node in idle mode measures less often. */
+  /**
+   * The total seconds that the measured values cover. The mean is weighted by time, because the sampling rate varies.
+   */
   weight: number;
   max: number;
 }
@@ -25,12 +27,12 @@ interface Series {
   hour: Values;
   day: Values;
   dayMaxima: Values;
-  /** The open 30-second interval (`short`) and the open 5-minute interval (`long`). */
+  /** The 30-second interval (`short`) and the 5-minute interval (`long`) that are still being filled. */
   short: Interval;
   long: Interval;
   /** When the newest value was measured. */
   measuredAtMs?: number;
-  /** The newest total of a counter. */
+  /** For a counter, its latest value, from which the next rate is computed. */
   total: { readonly value: number; readonly atMs: number } | null;
 }
 
@@ -49,14 +51,17 @@ export class Recorder {
   readonly #series = new Map<string, Series>();
   /** The end of the newest complete 30-second interval, on the monotonic clock. */
   #endMs: number;
-  /** Complete short intervals since the start of this process. */
+  /** The number of complete 30-second intervals since this process started. */
   #steps = 0;
   /** The number of 30-second intervals since the last 5-minute interval ended. */
   #lag: number;
 
   #predecessor: RecapPredecessor | undefined;
 
-  /** Continues `recap`, which is this node's recap from before a restart, its predecessor's recap, or null. */
+  /**
+   * Starts recording. `recap` is an existing history to continue, saved before a restart or inherited from a replaced
+   * node.
+   */
   constructor(metrics: readonly string[], recap: Recap | null, now: Now) {
     this.select(metrics);
     this.#endMs = now.monotonicMs;
@@ -73,7 +78,7 @@ export class Recorder {
     // Insert a gap for the downtime. If the clock was set back, insert no gap, so that the values stay in order.
     const missed = Math.max(0, Math.floor((now.wallMs - recap.endMs) / stepMs));
     for (let i = 0; i < Math.min(missed, recapSteps.day.max * ratio); i++) this.#endStep();
-    // The gap between the predecessor and this node does not count toward `ownSteps`.
+    // When a history was just inherited, do not count the gap since its end as time that this node has measured.
     if (recap.predecessor?.ownSteps === 0) this.#predecessor = recap.predecessor;
   }
 
@@ -90,7 +95,7 @@ export class Recorder {
       .map(([id]) => id);
   }
 
-  /** Records these metrics from now on, and drops the past of all others. */
+  /** Records these metrics from now on, and discards the history of all other metrics. */
   select(metrics: readonly string[]): void {
     this.#metrics = new Set(metrics);
     this.#names = new Set(metrics.map((id) => id.replace(/\{.*/s, '')));
@@ -131,7 +136,7 @@ export class Recorder {
     if (type === 'counter') {
       const { total } = series;
       series.total = { value, atMs };
-      // A counter that starts again has no rate.
+      // A rate needs an earlier counter value, so skip the first value and a counter reset.
       if (total === null || value < total.value || atMs <= total.atMs) return;
       measured = (1_000 * (value - total.value)) / (atMs - total.atMs);
     }

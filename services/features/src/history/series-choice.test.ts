@@ -11,7 +11,9 @@ const load = gauge('system.cpu.load_average.1m');
 const data = gauge('system.filesystem.utilization', { 'system.filesystem.mountpoint': '/data' });
 const queue = gauge('queue_length');
 
-/** The published series after 5 minutes, in the first of which the queue has a condition. */
+/**
+ * Returns the series in the published history after 5 minutes. The queue metric fires an alert during the first minute.
+ */
 async function publishedSeries(nodeCount: number, oldNodes: string[] = []) {
   const node = Object.assign(new VirtualNode(), { nodeCount, oldNodes });
   const history = await node.start({ phase: 0 });
@@ -72,6 +74,6 @@ it('chooses no more than the publisher accepts, however long the ids are', () =>
   const incidents = Array.from({ length: limits.maxIncidents }, () => incident);
   const predecessor = { nodeId: '0e'.repeat(32), ownSteps: 300 };
   const bytes = encodeRecap({ endMs: Date.now(), lag: 0, predecessor, series, incidents }).length;
-  // The publisher keeps room for the header of a bundle and for the largest sample.
+  // The history must leave room in a gossip message for the header and for the largest set of live values.
   expect(bytes).toBeLessThanOrEqual(limits.maxBundleBytes - 512 - 1_058);
 });

@@ -1,25 +1,26 @@
-/**
- * Chooses the series of a machine that have a history. A recap has room for few, and a post-mortem needs these most.
- */
+/** Chooses which series get a 24-hour history. Only a few fit, so the choice favours what a post-mortem needs. */
 import { mainMetrics } from '@starling/contract';
 import { limits, metricId } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { maxMetricBytes, maxSeriesBytes, seriesBytes } from './record.js';
 
-/** The main metrics without the metrics of the Starling process, which rank below the series of a condition. */
+/**
+ * The main metrics of the machine. Starling's own process metrics are left out, so that series with an alert rank above
+ * them.
+ */
 const machineMetrics = mainMetrics.filter((id) => !id.startsWith('process.'));
 const contextMetrics = [
   'system.cpu.load_average.1m',
   'system.network.io{network.io.direction="receive"}',
   'system.network.io{network.io.direction="transmit"}',
 ];
-/** Maximum number of file systems to choose, including the root file system. */
+/** Maximum number of file systems that get a history, including the root file system. */
 const maxFileSystems = 5;
 
 export interface SeriesCandidates {
-  /** The ids of the series that have a condition at present. */
+  /** The ids of the series that are firing an alert at present. */
   readonly judged: readonly string[];
-  /** The series that have values. They keep their place, so that the history outlasts a condition. */
+  /** The series that already have a history. They stay selected, so that their history outlasts their alert. */
   readonly recorded: readonly string[];
   readonly fileSystems: readonly string[];
 }
@@ -38,7 +39,7 @@ export function chooseSeries({ judged, recorded, fileSystems }: SeriesCandidates
   return chosen.slice(0, limits.maxRecapSeries);
 }
 
-/** The utilization of the fullest file systems, as ids of metrics. */
+/** Returns the series ids for the utilization of the fullest file systems. */
 export function fullestFileSystems(readings: readonly Reading[]): string[] {
   return readings
     .filter(({ metric, value }) => metric.name === 'system.filesystem.utilization' && value !== undefined)

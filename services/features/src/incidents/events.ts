@@ -1,10 +1,13 @@
-/** The start and the end of an incident as events. */
+/** Converts the start and the end of an incident to events for the timeline. */
 import { resolvedText, type TimelineEvent } from '@starling/contract';
 import { causeOf, isAbsence } from '../causes.js';
 import { withText } from '../finder.js';
 import type { LoggedIncident } from './incident.js';
 
-/** Maps finding ids to the event types of their starts. The view sends events of these types to the stream itself. */
+/**
+ * The findings that have their own timeline event type, such as `failed` for a missing node. The node already streams
+ * these events live, without the incident log.
+ */
 const ownTypes: ReadonlyMap<string, TimelineEvent['type']> = new Map([
   ['missing', 'failed'],
   ['silent', 'suspect'],
@@ -26,9 +29,10 @@ export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
   const { finding, steps, startMs, lastMs, outcome } = incident;
   const { id, name, severity, subject } = finding;
   const type = startTypeOf(incident);
-  // Omit a silent phase that turned into another finding, such as "missing", so that one problem has one start event.
+  // If a briefly silent node went on to be missing, omit the "silent" event, so that one problem has one start event.
   if (type === 'suspect' && outcome !== 'open' && outcome !== 'resolved') return [];
-  // The event `recovered` without `conditions` means that the node is back.
+  // Events about a node's presence have no `conditions` field: clients read `recovered` without that field as "the node
+  // is back".
   const isPresence = type === 'cut-off' || (type !== 'condition' && isAbsence(finding));
   const isOfNetwork = subject.type !== 'node' || causeOf(finding.cause).class === 'network';
   const common = {

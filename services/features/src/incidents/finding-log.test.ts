@@ -13,7 +13,7 @@ const msAt = (minute: number): number => epochMs + minute * 60_000;
 const timeAt = (minute: number): string => new Date(msAt(minute)).toISOString();
 const minuteOf = (time: string | null): number | null => (time === null ? null : (Date.parse(time) - epochMs) / 60_000);
 
-/** The log of the node `a`, which also knows the node `b`. */
+/** A test rig for the incident log of the node `a`, in a network with one other node, `b`. */
 class Rig {
   log: FindingLog;
   b: Partial<NodeStatus> | null = {};
@@ -28,7 +28,7 @@ class Rig {
     );
   }
 
-  /** Returns the findings as the node would serve them. */
+  /** Feeds the given findings to the log at this minute, and returns them as the API would serve them. */
   see(minute: number, ...given: Finding[]): readonly Finding[] {
     const now = { wallMs: msAt(minute) + this.clockErrorMs, monotonicMs: msAt(minute) };
     const nodes = [{ id: 'a', state: 'alive' }, ...(this.b === null ? [] : [{ id: 'b', state: 'alive', ...this.b }])];

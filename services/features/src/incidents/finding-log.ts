@@ -1,6 +1,5 @@
 /**
- * The incident log: it opens and closes incidents by comparing successive lists of findings. The caller passes the
- * time.
+ * The incident log, which opens an incident when a finding appears and closes the incident when the finding vanishes.
  */
 import { type Finding, incidentIdOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
@@ -12,22 +11,24 @@ import { outcomesIn } from './outcome.js';
 
 export const incidentLimits = {
   /**
-   * Maximum number of closed incidents. Transient incidents are dropped first, then the incidents that ended earliest.
+   * Maximum number of closed incidents. Brief states, such as a late node, are dropped first, and then the oldest
+   * incidents.
    */
   maxClosed: 2_000,
   /**
-   * A full log drops a node's incidents beyond this number first, so that one noisy node cannot erase the others' past.
+   * When the log is full, nodes with more incidents than this lose theirs first, so that one noisy node cannot crowd
+   * out others.
    */
   closedSharePerNode: 200,
   /**
-   * Maximum number of a node's incidents that stay open without a finding. Further incidents end with an unknown
-   * outcome.
+   * An incident stays open while its alert cannot be observed. This limits such incidents for each node; the rest are
+   * closed with the outcome `unknown`.
    */
   maxHiddenPerNode: 100,
   /** Maximum number of open incidents. Further findings get an incident only after other incidents have closed. */
   maxOpen: 5_000,
   maxSteps: 12,
-  /** Minimum time between two steps of one severity. */
+  /** While an incident's severity stays the same, a changed text is recorded at most this often. */
   stepIntervalMs: 30_000,
   /**
    * Open incidents are saved at least this often. After a crash, an incident is assumed to have lasted up to this much
@@ -36,22 +37,25 @@ export const incidentLimits = {
   saveIntervalMs: 10 * 60_000,
 } as const;
 
-/** Start times this close together are the same start. They differ through rounding and the travel time of records. */
+/** Two start times this close together count as equal. Rounding and network delay cause such differences. */
 const sameStartMs = 5_000;
-/** A finding that starts this long after its incident was last seen is a new occurrence. */
+/** A finding that begins more than this long after its previous incident was last seen opens a new incident. */
 const newOccurrenceMs = 120_000;
-/** After its start, a node considers all remembered nodes silent until it has connected. */
+/** For this long after its start, a node logs no "silent" incidents: all nodes look silent until it has connected. */
 const startupMs = 30_000;
 
 /**
- * Returns the start of a node's condition by the clock of this node, from the age of the record; undefined if unknown.
+ * Returns when a node's alert began, calculated from the age of the record and so independent of that node's clock.
+ * Returns undefined if unknown.
  */
 export type ConditionStart = (node: string, id: string) => number | undefined;
 
 export class FindingLog {
   /** Called when an incident has opened or closed. */
   onChange: (incident: LoggedIncident) => void = () => undefined;
-  /** Tells whether a finding has vanished only because nothing watches its subject any more. */
+  /**
+   * Returns true if a finding has vanished only because its subject is no longer monitored, as with a removed check.
+   */
   isWithdrawn: (vanished: Finding) => boolean = () => false;
   readonly #conditionStartMs: ConditionStart;
   readonly #clockSteps: ClockSteps;
@@ -62,8 +66,8 @@ export class FindingLog {
   readonly #newestIds = new Map<string, string>();
   readonly #openIds = new Set<string>();
   /**
-   * The incidents whose times come from this process's clock: `startMs` and `lastMs` (`both`), or only `lastMs`
-   * (`last`).
+   * The incidents whose timestamps this process has set, and must correct if the clock jumps: both the start and the
+   * end (`both`), or only the end (`last`).
    */
   readonly #datedHere = new Map<string, 'both' | 'last'>();
 
@@ -73,7 +77,7 @@ export class FindingLog {
     this.#conditionStartMs = conditionStartMs;
   }
 
-  /** An incident is replaced by a new object whenever it changes. */
+  /** All incidents. A changed incident is a new object, so callers can compare by identity. */
   get incidents(): LoggedIncident[] {
     return [...this.#byId.values()];
   }
@@ -83,8 +87,8 @@ export class FindingLog {
   }
 
   /**
-   * Adds the incidents of earlier runs. An incident that was open gets the outcome `unknown`, unless its finding
-   * returns.
+   * Adds the incidents that were saved before a restart. An open incident is closed with the outcome `unknown`, and
+   * reopens if its finding returns.
    */
   restore(saved: readonly LoggedIncident[]): void {
     for (const incident of [...saved].sort((a, b) => a.startMs - b.startMs)) {
@@ -95,7 +99,9 @@ export class FindingLog {
     this.#dropOldest();
   }
 
-  /** Gives each finding the start of its incident, so that `since` does not move when a clock is set. */
+  /**
+   * Sets each finding's start time to the start of its incident, so that the time does not move when a clock is set.
+   */
   withFixedStarts(findings: readonly Finding[], now: Now): readonly Finding[] {
     this.#followClock(now);
     return findings.map((finding) => {
@@ -131,8 +137,7 @@ export class FindingLog {
       else {
         const outcome = this.isWithdrawn(incident.finding) ? 'withdrawn' : outcomeOf(incident.finding);
         if (outcome !== 'open') this.#change({ ...incident, outcome, lastMs: Math.max(incident.startMs, nowMs) });
-        // Ever new conditions behind `more-conditions` would otherwise fill `maxOpen`, and keep all nodes out of the
-        // log.
+        // Limit the open incidents of alerts that a node no longer lists. One node could otherwise fill the whole log.
         else if (incident.finding.isCondition) {
           const hidden = countUp(hiddenByNode, incident.finding.node);
           if (hidden > incidentLimits.maxHiddenPerNode) this.#change({ ...incident, outcome: 'unknown' });
@@ -143,8 +148,8 @@ export class FindingLog {
   }
 
   /**
-   * Moves the times that this process has dated, after the clock of this machine was set. Times of earlier runs stay,
-   * since the usual step corrects a clock that was wrong since the boot.
+   * Corrects this run's timestamps after the system clock was set. Timestamps of earlier runs stay, because usually the
+   * clock was wrong only since the boot.
    */
   #followClock(now: Now): void {
     const stepMs = this.#clockSteps.take(now);
@@ -158,7 +163,7 @@ export class FindingLog {
     }
   }
 
-  /** The start that the finding claims, corrected for the clock of its node, and never in the future. */
+  /** Returns when a finding began, corrected for the clock of its node, and never in the future. */
   #startOf({ since, isCondition, node, id }: Finding, nowMs: number): number {
     const claimedMs = Date.parse(since ?? '');
     const measuredMs = (isCondition ? this.#conditionStartMs(node, id) : undefined) ?? claimedMs;
@@ -166,13 +171,15 @@ export class FindingLog {
     return startMs >= 0 && startMs <= nowMs ? startMs : nowMs;
   }
 
-  /** The incident to which a finding with this start belongs, also if the incident was closed meanwhile. */
+  /**
+   * Returns the existing incident, open or closed, that a finding continues. Returns undefined for a new occurrence.
+   */
   #continued(finding: Finding, startMs: number): LoggedIncident | undefined {
     const newest = this.#byId.get(this.#newestIds.get(finding.key) ?? '');
     if (newest === undefined || startMs <= newest.startMs + sameStartMs) return newest;
     if (newest.outcome === 'open' && finding.since === null) return newest;
-    // Conditions and absences keep their start time when this node restarts. Other findings get a new start time, and
-    // may still belong to the old incident.
+    // A finding with a later start may still continue the old incident, because most findings get a new start time when
+    // this node restarts. Alerts of rules and missing nodes keep their start time, so for them it is a new incident.
     const mayHaveLasted =
       newest.outcome === 'open' || (newest.outcome === 'unknown' && !finding.isCondition && !isAbsence(finding));
     return mayHaveLasted && startMs <= newest.lastMs + newOccurrenceMs ? newest : undefined;
@@ -181,7 +188,8 @@ export class FindingLog {
   #open(finding: Finding, startMs: number, nowMs: number): void {
     if (this.#openIds.size >= incidentLimits.maxOpen) return;
     let id = incidentIdOf(finding.key, startMs);
-    // A clock that was set back can repeat the second of an earlier incident.
+    // An incident's id contains its start second. If the clock was set back and the id is taken, use the next free
+    // second.
     for (let laterMs = 1_000; this.#byId.has(id); laterMs += 1_000) id = incidentIdOf(finding.key, startMs + laterMs);
     this.#datedHere.set(id, 'both');
     const steps = [stepOf(finding, 0)];
@@ -189,14 +197,14 @@ export class FindingLog {
   }
 
   #continue(known: LoggedIncident, finding: Finding, nowMs: number): void {
-    // Keep the fields that other features added, even if the newer finding lacks them. Only `silence` and `isQuiet`
-    // always come from the newer finding.
+    // Keep annotations, such as preceding changes, that the newer finding lacks. Only the muting (`silence`, `isQuiet`)
+    // always comes from the newer finding.
     const { silence: _silence, isQuiet: _isQuiet, ...kept } = known.finding;
     const incident: LoggedIncident = {
       ...known,
       outcome: 'open',
       lastMs: Math.max(known.startMs, nowMs),
-      // A passing state under the same key, such as missing votes during an outage, must not hide the incident.
+      // Do not let a brief state, such as "no check result" during an outage, overwrite the incident's real finding.
       finding:
         isTransient(finding) && !isTransient(known.finding)
           ? known.finding
@@ -256,7 +264,10 @@ function stepOf({ severity, text, evidence }: Finding, afterMs: number): Inciden
   return { afterMs, severity, text, evidence };
 }
 
-/** Appends the step if it says something new. A full list loses the step that follows its predecessor most closely. */
+/**
+ * Appends an entry to an incident's progression if the severity or the text has changed. If the list is full, the entry
+ * that came soonest after its predecessor is dropped.
+ */
 function withStep(steps: readonly IncidentStep[], step: IncidentStep): readonly IncidentStep[] {
   const last = steps.at(-1) ?? step;
   const isDue = step.text !== last.text && step.afterMs - last.afterMs >= incidentLimits.stepIntervalMs;

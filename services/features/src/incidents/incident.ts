@@ -10,7 +10,7 @@
 import { type Finding, type IncidentInfo, parseIncidentId } from '@starling/contract';
 import { causeOf } from '../causes.js';
 
-/** What a finding said from some moment of its incident on. */
+/** One entry in an incident's progression: the severity, text and values that its finding had from some moment on. */
 export interface IncidentStep extends Pick<Finding, 'severity' | 'text' | 'evidence'> {
   /** Time since the start of the incident. */
   readonly afterMs: number;
@@ -19,11 +19,11 @@ export interface IncidentStep extends Pick<Finding, 'severity' | 'text' | 'evide
 /** The stored form of an incident. All times are Unix times by the clock of this node. */
 export interface LoggedIncident extends Pick<IncidentInfo, 'id' | 'outcome' | 'source'> {
   readonly startMs: number;
-  /** When the finding was last seen while the incident is open; otherwise the end of the incident. */
+  /** For an open incident, when its finding was last seen. For a closed incident, its end. */
   readonly lastMs: number;
-  /** The finding at its worst, with the newest values of the fields that other features add. */
+  /** The incident's finding at its worst moment, but with the newest annotations, such as silences. */
   readonly finding: Finding;
-  /** The versions of the finding, oldest first. */
+  /** How the finding's severity and text changed during the incident, oldest first. */
   readonly steps: readonly IncidentStep[];
 }
 
@@ -34,7 +34,7 @@ export function endOf({ outcome, lastMs }: LoggedIncident): number {
   return outcome === 'open' ? Number.POSITIVE_INFINITY : lastMs;
 }
 
-/** Returns the measured value behind a finding, or null if its cause has none. */
+/** Returns the measured value behind a finding, such as a disk's utilization, or null if there is none. */
 export function measuredValueOf({ cause, evidence }: Finding): number | null {
   const value = evidence[causeOf(cause).valueName ?? 'value'];
   return typeof value === 'number' ? value : null;
@@ -75,7 +75,8 @@ export function describeIncident(incident: LoggedIncident, nowMs: number): Incid
 }
 
 /**
- * Returns the incident with this id, or else the incident of the same finding that is closest to the time in the id.
+ * Finds an incident by id. An id from another node may have a slightly different start time, so the closest incident of
+ * the same finding is accepted too.
  */
 export function findIncident(incidents: readonly LoggedIncident[], id: string): LoggedIncident | undefined {
   const wanted = parseIncidentId(id);

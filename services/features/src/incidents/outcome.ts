@@ -4,7 +4,10 @@ import { causeOf, isAbsence } from '../causes.js';
 import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';
 import type { NetworkSnapshot } from '../finder.js';
 
-/** Returns a function that tells the outcome of a finding which is no longer among `present`. */
+/**
+ * Returns a function that classifies a vanished finding: resolved, replaced by another finding, no longer monitored, or
+ * still open because it cannot be observed.
+ */
 export function outcomesIn(
   present: readonly Finding[],
   { asOf, nodes, record }: NetworkSnapshot,
@@ -19,8 +22,8 @@ export function outcomesIn(
   return (vanished) => {
     const others = presentByNode.get(vanished.node) ?? [];
     if (others.some(({ cause }) => causeOf(cause).replaces?.includes(vanished.cause))) return 'replaced';
-    // A finding that merged into a network-wide finding is replaced. Checks are exempt: a per-node check has the same
-    // cause as a shared check, but is never merged into it.
+    // A machine's finding counts as replaced if a network-wide finding of the same cause exists. Service checks are
+    // exempt, because their findings are never merged.
     const canBeMerged = vanished.subject.type !== 'network' && vanished.evidence['check'] === undefined;
     if (canBeMerged && causesOfNetwork.has(vanished.cause)) return 'replaced';
     const subjects = vanished.subject.nodes.map((id) => nodesById.get(id));

@@ -1,4 +1,4 @@
-/** What was wrong at a past moment. */
+/** Reconstructs the findings of a past moment from the incident log. */
 import { type Finding, sortFindings } from '@starling/contract';
 import { finderViewOf, type NetworkSnapshot, withText } from '../finder.js';
 import { mergeMissingZones } from '../mesh/findings.js';
@@ -7,8 +7,8 @@ import { endOf, type LoggedIncident } from './incident.js';
 import { isSameProblem } from './recorded.js';
 
 /**
- * Returns the findings of the incidents that were open at that moment. The past state of the nodes, which comes from
- * their signed histories, adds the findings that the answering node did not see.
+ * Returns the findings that were active at a past moment: from this node's incident log, and from the other nodes'
+ * published histories for anything that this node did not see.
  */
 export function pastFindings(past: NetworkSnapshot, incidents: readonly LoggedIncident[]): Finding[] {
   const atMs = Date.parse(past.asOf.time);

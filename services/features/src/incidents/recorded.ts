@@ -1,4 +1,4 @@
-/** Converts the signed history of a node into incidents, for the time that the answering node did not see. */
+/** Derives incidents from another node's published history, to cover the time in which this node was not running. */
 import { type Finding, incidentIdOf, type NodeStatus, printable } from '@starling/contract';
 import { isAbsence } from '../causes.js';
 import { ruleOf } from '../conditions/overflow.js';
@@ -8,14 +8,15 @@ import { defaultShutdownGraceMs, shutdownText } from '../membership/findings.js'
 import { endOf, type LoggedIncident } from './incident.js';
 
 /**
- * A crashed node dates its outage by its last save, which is up to a minute early. Shorter outages are only restarts.
+ * A recorded downtime must be this long to count as an incident. A crashed node dates its crash by its last save, up to
+ * a minute early, so a quick restart can look like a minute's outage.
  */
 const minOutageMs = 75_000;
 
 /**
- * @param records the incidents in the node's history, dated by the clock of the answering node
- * @param observed the logged incidents that involve the node. They are more exact, so they replace the records that
- * they overlap.
+ * Converts the alerts and downtimes in a node's published history to incidents.
+ * @param records the entries of that history, converted to this node's clock
+ * @param observed the incidents that this node logged itself; they are more exact, so overlapping entries are skipped
  */
 export function recordedIncidents(
   node: Pick<NodeStatus, 'id' | 'name'>,
@@ -48,7 +49,8 @@ export function isSameProblem(a: Finding, b: Finding): boolean {
 }
 
 /**
- * Returns null for an absence that still lasts, since the present findings decide whether that absence is a problem.
+ * Converts an entry of a node's history to a finding. Returns null for a short downtime, and for a downtime that still
+ * lasts, which the live findings cover.
  */
 function draftOf({ id: subject }: Pick<NodeStatus, 'id'>, record: Incident): FindingDraft | null {
   const { type, sinceMs, untilMs, id, text } = record;

@@ -1,6 +1,6 @@
 /**
- * The default rules about jobs. `starling job` writes their metrics into a text file, so a job needs no code in the
- * node.
+ * The default rules about failed and overdue jobs. They evaluate the metrics that `starling job` writes into a text
+ * file.
  */
 import type { Causes } from '../cause.js';
 

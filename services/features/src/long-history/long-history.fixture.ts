@@ -1,4 +1,4 @@
-/** Runs the long history of a machine in virtual time, with its file in memory. */
+/** Runs a machine's month and year of history in virtual time, with its file in memory. */
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { MemoryFile } from '../history/history.fixture.js';
@@ -23,7 +23,7 @@ export class VirtualMachine {
   roomBytes = 70_000;
   custom: readonly string[] = [];
   readonly file = new MemoryFile();
-  /** The current records of the node, by the name of their kind. */
+  /** The records that the node has published, by the name of their kind. */
   readonly records = new Map<string, Uint8Array>();
   publishedBytes = 0;
   #history: LongHistory | null = null;
@@ -32,7 +32,7 @@ export class VirtualMachine {
     this.wallMs = wallMs;
   }
 
-  /** Starts a process on the same file. The previous process ends as in a power cut, unless the test has saved. */
+  /** Starts or restarts the history on the same file. Unsaved values are lost, as in a power cut. */
   async start(): Promise<LongHistory> {
     this.records.clear();
     this.#history = await LongHistory.open({
@@ -50,7 +50,7 @@ export class VirtualMachine {
     return this.#history;
   }
 
-  /** Measures after each step. */
+  /** Advances virtual time by `durationMs`, and records a measurement every `stepMs`. */
   run(durationMs: number, stepMs: number, read: () => readonly Reading[]): void {
     for (let passedMs = 0; passedMs < durationMs; passedMs += stepMs) {
       this.wallMs += stepMs;
@@ -59,7 +59,7 @@ export class VirtualMachine {
     }
   }
 
-  /** Returns what another node reads from the current record. */
+  /** Returns the month or year of history that another node would read from this node's published record. */
   shown(span: LongSpan): LongRecap | null {
     return longKinds[span].decode(this.records.get(span) ?? new Uint8Array());
   }

@@ -1,4 +1,4 @@
-/** Saves the long history of this machine, and decides when to publish it (PROTOCOL 4.20). */
+/** Saves this machine's month and year of history, and decides when to publish them (PROTOCOL 4.20). */
 import type { Now } from '@starling/gossip';
 import type { FeatureContext, Reading, StoredFile } from '../feature.js';
 import { parseFile, serializeHistory } from '../history/history-store.js';
@@ -7,10 +7,10 @@ import { fitLongRecap, longKinds, type LongRecap, type LongSpan, longSpans, maxL
 
 export interface LongHistoryOptions extends Pick<FeatureContext, 'publish' | 'clock'> {
   readonly file: StoredFile;
-  /** From 0 to 1. The phase keeps the nodes of a network from publishing together. */
+  /** A per-node offset from 0 to 1, which keeps the nodes from all publishing at the same moment. */
   readonly phase: number;
   readonly nodeCount: () => number;
-  /** The room that the other records of this node leave for the month and the year together. */
+  /** Returns how many bytes this node may still publish, for its month and its year of history together. */
   readonly roomBytes: () => number;
 }
 
@@ -22,16 +22,21 @@ export const longHistoryFile = {
 
 const hourMs = 3_600_000;
 /**
- * The day in the recap covers the time since the last month record, and the month the time since the last year record.
+ * How often the month and the year of history are published. Charts have no gap in between, because the next finer
+ * history covers the time since the last publication.
  */
 const publishPeriodsMs: Readonly<Record<LongSpan, number>> = { month: 4 * hourMs, year: 7 * 24 * hourMs };
 /**
- * Saves are aligned with the ends of the month's intervals, so a power cut loses only a part of the newest interval.
+ * How often the long-term history is saved. Saves coincide with the ends of its two-hour intervals, so a power cut
+ * never loses a completed interval.
  */
 const savePeriodMs = hourMs / 2;
-/** Maximum network size for sharing the long history. The two limits give hysteresis, so that sharing does not flap. */
+/** The largest network in which nodes publish their month and year of history. The two limits give hysteresis. */
 const maxNodes = { toBegin: 200, toContinue: 220 } as const;
-/** A node knows the size of the network this long after its start. */
+/**
+ * After a start, wait this long before judging the size of the network, since the node is still discovering other
+ * nodes.
+ */
 const settleMs = 60_000;
 const spans = Object.keys(longSpans) as LongSpan[];
 
@@ -44,16 +49,18 @@ export class LongHistory {
   readonly #options: LongHistoryOptions;
   readonly #recorder: LongRecorder;
   readonly #startedAtMs: number;
-  /** Whether the network is small enough for every node to hold the long history of every machine. */
+  /** True if the network is small enough for every node to store the month and year of history of every machine. */
   #isShared: boolean;
-  /** The number of the period in which each record was last published. */
+  /** For the month and for the year, the number of the publishing period in which that history was last published. */
   readonly #publishedPeriods = new Map<LongSpan, number>();
   readonly #spansWithValues = new Set<LongSpan>();
   #savedPeriod: number;
-  /** False if the node began without a file, so that it may continue the history of a node that it replaces. */
+  /**
+   * False if no saved history was found at startup. The node may then inherit the history of a node that it replaces.
+   */
   readonly hadFile: boolean;
 
-  /** Never rejects: without a readable file, the history begins now. */
+  /** Opens the month and year of history. Never rejects: without a readable file, the history starts empty. */
   static async open(options: LongHistoryOptions): Promise<LongHistory> {
     return new LongHistory(options, await options.file.read(parseLongHistory));
   }
@@ -77,16 +84,17 @@ export class LongHistory {
     if (Math.floor(now.wallMs / savePeriodMs) !== this.#savedPeriod) void this.save();
   }
 
-  /** Continues a record of the node that this node replaces. */
+  /** Takes over the month or year of history from an earlier node of the same name. */
   adopt(span: LongSpan, recap: LongRecap): void {
     this.#recorder.adopt(span, recap, this.#options.clock.now().wallMs);
-    // Share at once: the predecessor's record proves that the network is small, and that record will soon be forgotten.
+    // Publish the inherited history at once, before the old node's copy expires. That copy proves that the network is
+    // small enough.
     this.#isShared ||= recap.series.length > 0;
     this.#publishedPeriods.delete(span);
     void this.save();
   }
 
-  /** Returns all series at full resolution, whether or not they are published. */
+  /** Returns the month or the year of all series at full resolution, whether or not they are published. */
   recap(span: LongSpan): LongRecap {
     return this.#recorder.recap(span, this.#options.clock.now().wallMs);
   }
@@ -98,7 +106,10 @@ export class LongHistory {
     return this.#options.file.write(serializeHistory(payload));
   }
 
-  /** A restart supersedes all records of a node, so a node that shared its history publishes it again at once. */
+  /**
+   * Publishes the month and the year of history when they are due. That includes the first call after a restart,
+   * because a restart invalidates the node's earlier records.
+   */
   #publishIfDue({ monotonicMs, wallMs }: Now): void {
     const { phase, nodeCount, roomBytes, publish } = this.#options;
     const wasShared = this.#isShared;
@@ -112,7 +123,7 @@ export class LongHistory {
       const whole = this.recap(span);
       const maxBytes = Math.min(maxLongRecapBytes, roomBytes() / spans.length);
       const recap = this.#isShared ? fitLongRecap(whole, maxBytes) : { ...whole, series: [] };
-      // An empty record is needed only to replace a record with values.
+      // Publish an empty history only if it has to replace an earlier history with values.
       if (recap.series.length > 0) this.#spansWithValues.add(span);
       else if (!this.#spansWithValues.delete(span)) continue;
       publish(longKinds[span], recap);

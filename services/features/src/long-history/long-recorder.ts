@@ -1,4 +1,4 @@
-/** Records a month and a year of some series of this machine. The caller passes the time. */
+/** Records a month and a year of history for selected metrics of this machine. */
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { encodeUtf8, Reader, Writer } from '@starling/gossip/format';
 import type { Reading } from '../feature.js';
@@ -10,13 +10,15 @@ import { groupOf, groupQuotas, isWanted, recordedNames } from './series-groups.j
 interface Series extends Readonly<Record<LongSpan, Ring>> {
   /** When the series last had a value, Unix time. */
   lastMs: number;
-  /** The previous measurement of this process, on the monotonic clock. */
+  /** The series' previous measurement since this process started, with its monotonic time. */
   previous: { readonly value: number; readonly atMs: number } | null;
 }
 
-/** A series keeps its place for this long after its last value, even if a new series waits for the place. */
+/**
+ * A series that gets no more values keeps its slot in the history for this long, before a new series may take the slot.
+ */
 const keepPlaceMs = 24 * 3_600_000;
-/** One measurement stands for at most this many seconds, so that a value after a pause does not outweigh the others. */
+/** A measurement's weight in a mean is capped at this many seconds, so that a value after a pause does not dominate. */
 const maxWeightSeconds = 60;
 const formatVersion = 1;
 const groupOrder = Object.keys(groupQuotas);
@@ -44,7 +46,9 @@ export class LongRecorder {
     }
   }
 
-  /** Returns the complete intervals up to this Unix time. Series without any value in them are left out. */
+  /**
+   * Returns the month or the year of history, up to the last complete interval. Series without any value are left out.
+   */
   recap(span: LongSpan, nowMs: number): LongRecap {
     const { stepMs } = longSpans[span];
     const endInterval = Math.floor(nowMs / stepMs);
@@ -55,7 +59,7 @@ export class LongRecorder {
     return { endMs: endInterval * stepMs, stepMs, series };
   }
 
-  /** Fills the intervals that this node has not measured from a record of the node that it replaces. */
+  /** Fills the gaps in this node's history with the values of an earlier node of the same name. */
   adopt(span: LongSpan, { endMs, stepMs, series }: LongRecap, nowMs: number): void {
     const own = longSpans[span];
     const endInterval = Math.round(endMs / own.stepMs);
@@ -80,7 +84,7 @@ export class LongRecorder {
     return writer.finish();
   }
 
-  /** Returns null for invalid bytes. */
+  /** Restores the recorder from its saved bytes. Returns null if the bytes are invalid. */
   static decode(payload: Uint8Array): LongRecorder | null {
     const reader = new Reader(payload);
     if (reader.u8() !== formatVersion) return null;
@@ -96,7 +100,8 @@ export class LongRecorder {
   }
 
   /**
-   * Admits a new series if its group has a free place, or a series that has ended. A live series is never displaced.
+   * Starts recording a new series if its category's quota allows that. A series that has ended can be evicted to make
+   * room, but a live series never is.
    */
   #admit(id: string, nowMs: number): Series | null {
     if (encodeUtf8(id).length > maxMetricBytes) return null;
@@ -122,7 +127,7 @@ function addValue(series: Series, type: MetricDefinition['type'], value: number,
   series.previous = { value, atMs: monotonicMs };
   series.lastMs = wallMs;
   const seconds = previous === null ? 1 : (monotonicMs - previous.atMs) / 1_000;
-  // A counter that has just begun, or has begun again, has no rate.
+  // A rate needs an earlier counter value, so skip the first value and a counter reset.
   if (seconds <= 0 || (type === 'counter' && (previous === null || value < previous.value))) return;
   const measured = type === 'counter' ? (value - (previous?.value ?? 0)) / seconds : value;
   const weight = Math.min(seconds, maxWeightSeconds);

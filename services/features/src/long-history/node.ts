@@ -31,7 +31,8 @@ export const longHistoryFeature: Feature = {
     });
     network.provideOwnLongHistory((span) => history.recap(span));
 
-    // A node without a file may replace a node of the same name. The records of that node arrive one by one.
+    // A node without a saved history may replace an earlier node of the same name. Wait for that node's month and year,
+    // which arrive separately.
     const searchEndMs = clock.now().monotonicMs + limits.retentionMs;
     const awaitedSpans = new Set<LongSpan>(history.hadFile ? [] : ['month', 'year']);
     let predecessor: NodeId | undefined;

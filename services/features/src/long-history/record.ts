@@ -7,7 +7,7 @@ import { maxMetricBytes } from '../history/record.js';
 import type { RecordKind } from '../record-kind.js';
 
 /**
- * The length of an interval, and the number of intervals. Intervals begin at multiples of their length in Unix time.
+ * The resolution of the month and of the year: the length and number of intervals. Intervals are aligned to Unix time.
  */
 export const longSpans = {
   month: { stepMs: 2 * 3_600_000, count: 360 },
@@ -16,15 +16,15 @@ export const longSpans = {
 export type LongSpan = keyof typeof longSpans;
 
 export interface LongSeries {
-  /** The `metricId`. Values of a counter are rates per second. */
+  /** The series' name and attributes, as formatted by `metricId`. A counter's values are stored as rates per second. */
   readonly metric: string;
-  /** Both lists have the same length, and end at the `endMs` of the record. */
+  /** The mean and the maximum of each interval, oldest first. Both lists have the same length. */
   readonly means: PackedValues;
   readonly maxima: PackedValues;
 }
 
 export interface LongRecap {
-  /** Unix time, by the clock of the node. */
+  /** The end of the newest interval, as Unix time by the recording node's clock. */
   readonly endMs: number;
   /** The time that each value covers. */
   readonly stepMs: number;
@@ -35,12 +35,13 @@ export const maxLongSeries = 64;
 export const maxLongRecapBytes = 13_500;
 const headerBytes = 16;
 const maxValues = longSpans.year.count;
-/** The numbers of neighbouring intervals that may be merged into one, to make room for more series. */
+/** The downsampling factors that are tried, in this order, until all series fit in the published record. */
 const mergeFactors = [1, 2, 3, 4, 6];
 const maxTimeMs = 8e15;
 
 /**
- * Returns the finest version of the recap that fits in `maxBytes`. If no version fits, the last series are left out.
+ * Downsamples a month or year of history just enough to fit in `maxBytes`. If that is not enough, the last series are
+ * dropped.
  */
 export function fitLongRecap(recap: LongRecap, maxBytes = maxLongRecapBytes): LongRecap {
   const fittingSeries = (factor: number): LongSeries[] => {
@@ -93,7 +94,7 @@ function decodeLongRecap(payload: Uint8Array): LongRecap | null {
     const means = readValues(reader, maxValues);
     const maxima = readValues(reader, maxValues);
     if (metric === '' || means.length !== maxima.length) return null;
-    // Each read decodes again, so that a record which stays in memory takes only its bytes.
+    // Decode on every read instead of caching, so that a stored record takes no more memory than its bytes.
     series.push({
       metric,
       get means(): PackedValues {

@@ -9,12 +9,15 @@ import type { LongSeries } from './record.js';
 
 export class Ring {
   readonly #count: number;
-  /** For each slot, how often the ring has been filled since 1970: the number of the interval, divided by `#count`. */
+  /**
+   * For each slot, the pass through the ring in which it was written (interval number / ring size). This reveals stale
+   * slots.
+   */
   readonly #laps: Uint16Array;
   /** The mean of each slot; NaN where nothing was measured. */
   readonly #means: Float32Array;
   readonly #maxima: Float32Array;
-  /** The interval that is being measured. Each value in `sum` is multiplied by its seconds. */
+  /** The interval that is still being filled. `sum` is weighted by the seconds that each value covers. */
   #open = { interval: 0, sum: 0, seconds: 0, max: 0 };
 
   constructor(count: number) {
@@ -24,7 +27,7 @@ export class Ring {
     this.#maxima = new Float32Array(count).fill(Number.NaN);
   }
 
-  /** Adds a value that stands for `seconds` of the interval with this number. */
+  /** Adds a measurement to the given interval, with a weight of `seconds`. */
   add(interval: number, value: number, seconds: number): void {
     if (interval !== this.#open.interval || this.#open.seconds === 0)
       this.#open = { interval, sum: 0, seconds: 0, max: value };
@@ -35,7 +38,7 @@ export class Ring {
     this.#set(interval, open.sum / open.seconds, open.max);
   }
 
-  /** Fills an interval that has no value with the result of another node. */
+  /** Sets an interval's mean and maximum from an inherited history, unless the interval already has a value. */
   fill(interval: number, mean: number, max: number): void {
     if (interval >= 0 && this.#get(this.#means, interval) === undefined) this.#set(interval, mean, max);
   }
@@ -52,7 +55,7 @@ export class Ring {
   write(writer: Writer): void {
     const { interval, sum, seconds, max } = this.#open;
     writer.varint(interval).float64(sum).float64(seconds).float64(max);
-    // Neighbouring slots mostly have the same lap, so the laps are written as runs.
+    // Write the slots' pass numbers with run-length encoding, since neighbouring slots mostly have the same number.
     for (let start = 0, end = 0; start < this.#count; start = end) {
       while (end < this.#count && this.#laps[end] === this.#laps[start]) end++;
       writer.varint(end - start).varint(this.#laps[start] ?? 0);
@@ -60,7 +63,7 @@ export class Ring {
     writeValues(writeValues(writer, [...this.#means]), [...this.#maxima]);
   }
 
-  /** Replaces the content by what `write` has written. */
+  /** Restores the ring from the bytes that `write` produced. */
   read(reader: Reader): void {
     this.#open = { interval: reader.varint(), sum: reader.float64(), seconds: reader.float64(), max: reader.float64() };
     for (let start = 0; start < this.#count && !reader.failed;) {

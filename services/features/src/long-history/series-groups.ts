@@ -1,4 +1,7 @@
-/** Which series have a month and a year. Each group has its own quota, so that no group can displace another. */
+/**
+ * Chooses which series get a month and a year of history. Fixed metrics, file systems, custom metrics and checks have
+ * separate quotas, so that no category can crowd out another.
+ */
 import { mainMetrics } from '@starling/contract';
 
 const fixedMetrics: ReadonlySet<string> = new Set([
@@ -10,7 +13,10 @@ const fixedMetrics: ReadonlySet<string> = new Set([
   'system.disk.io{disk.io.direction="write"}',
 ]);
 
-/** The number of series in each group. If a record has no room for all series, the last groups are left out first. */
+/**
+ * The maximum number of series in each category of the long-term history. If space is short, the last categories go
+ * first.
+ */
 export const groupQuotas = { fixed: fixedMetrics.size, filesystem: 8, custom: 16, check: 24 } as const;
 export type SeriesGroup = keyof typeof groupQuotas;
 
@@ -24,21 +30,19 @@ export function nameOfMetric(id: string): string {
   return id.replace(/\{.*/s, '');
 }
 
-/**
- * Returns the names of the metrics that may have a long history. `custom` has the names or ids that the policy lists.
- */
+/** Returns the names of the metrics that may get a month and a year of history. `custom` lists the user's additions. */
 export function recordedNames(custom: readonly string[]): ReadonlySet<string> {
   return new Set([...fixedMetrics, ...groupsOfNames.keys(), ...custom].map(nameOfMetric));
 }
 
-/** Returns the group of a series that has a long history. */
+/** Returns the quota category of a series in the long-term history. */
 export function groupOf(id: string): SeriesGroup {
   return fixedMetrics.has(id) ? 'fixed' : (groupsOfNames.get(nameOfMetric(id)) ?? 'custom');
 }
 
 export function isWanted(id: string, custom: readonly string[]): boolean {
   if (groupOf(id) === 'custom') return custom.includes(id) || custom.includes(nameOfMetric(id));
-  // These file systems are in memory and nearly always empty. A series of each would halve the resolution of the
-  // others.
+  // Skip /dev/shm and /run unless the user asks for them. They are nearly always empty, and would take space from other
+  // series.
   return !/mountpoint="\/(?:dev\/shm|run)"/.test(id) || custom.includes(id);
 }

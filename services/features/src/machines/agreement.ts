@@ -1,6 +1,6 @@
 /**
- * Decides which reports about machines count (PROTOCOL 4.17). Only the elected watchers of a DaemonSet vote, and two of
- * them must agree, so that one member can neither invent nor hide a finding about another machine.
+ * Decides which reports about Kubernetes machines to believe (PROTOCOL 4.17). Three elected nodes watch the Kubernetes
+ * API, and two of them must agree, so that one dishonest node can neither invent nor hide a finding.
  */
 import type { NodeStatus } from '@starling/contract';
 import { keyOf, type MachineReport, type MachinesRecord } from './record.js';
@@ -12,22 +12,22 @@ export interface ScopeMember {
 
 export interface AgreedReports {
   readonly reports: readonly MachineReport[];
-  /** False if the DaemonSet has only one member that can vote, so that nobody has confirmed the reports. */
+  /** False if only one node watches the Kubernetes API, so that no second node has confirmed its reports. */
   readonly isConfirmed: boolean;
 }
 
-/** The running nodes with the lowest ids watch. */
+/** How many nodes watch the Kubernetes API. The live nodes with the lowest ids are chosen. */
 export const watcherCount = 3;
-/** Marks a reason that a watcher repeats while the API does not answer. */
+/** The suffix for a machine's problem text when the Kubernetes API is down and the text may be outdated. */
 export const lastKnownMark = ' (last known)';
 const handoverSeconds = 60;
 const clockToleranceMs = 60_000;
 
-/** `members` are the nodes of one DaemonSet. */
+/** Returns the machine reports on which the API-watching nodes agree. `members` are the nodes of one DaemonSet. */
 export function agreeOnReports(members: readonly ScopeMember[], nowMs: number): AgreedReports {
   const elected = lowestIds(members.filter(({ node, record }) => node.state === 'alive' && record.isStarting !== true));
   const lastElected = elected[watcherCount - 1]?.node.id;
-  // A departed watcher's overdue reports keep counting until another node has had time to take over.
+  // When an API-watching node leaves, its lasting reports keep counting until another node has had time to take over.
   const departed = members.filter(
     ({ node: { id, state, ageSeconds } }) =>
       state !== 'alive' && ageSeconds < handoverSeconds && (lastElected === undefined || id < lastElected),
@@ -40,7 +40,10 @@ export function agreeOnReports(members: readonly ScopeMember[], nowMs: number): 
   return { reports: agreed.map((votes) => mergeVotes(votes, quorum)), isConfirmed: quorum === 2 };
 }
 
-/** Takes linear time, because finders run often and a DaemonSet may have thousands of members. */
+/**
+ * Returns the three nodes with the lowest ids. This avoids a sort, since it runs often and there may be thousands of
+ * nodes.
+ */
 function lowestIds(members: readonly ScopeMember[]): ScopeMember[] {
   const lowest: ScopeMember[] = [];
   for (const member of members) {
@@ -52,7 +55,8 @@ function lowestIds(members: readonly ScopeMember[]): ScopeMember[] {
 }
 
 /**
- * A report that a record repeats counts once. A report from the future does not count, because it would never expire.
+ * Returns one node's valid reports about machines, without duplicates. A report dated in the future is ignored, because
+ * it would never expire.
  */
 function votesOf({ node, record }: ScopeMember, nowMs: number): ReadonlyMap<string, MachineReport> {
   const latestMs = nowMs + 1_000 * (node.clockOffsetSeconds ?? 0) + clockToleranceMs;
@@ -63,8 +67,8 @@ function votesOf({ node, record }: ScopeMember, nowMs: number): ReadonlyMap<stri
 }
 
 /**
- * Merges the votes on one report. The earliest start wins, since a watcher may have begun late. A reason is shown only
- * if a quorum of the votes gives that reason.
+ * Merges what several nodes report about the same problem. The earliest start time wins, and a reason is shown only if
+ * enough of the nodes give the same reason.
  */
 function mergeVotes(votes: readonly [MachineReport, ...MachineReport[]], quorum: number): MachineReport {
   const plain = ({ reason }: MachineReport): string =>

@@ -1,7 +1,10 @@
-/** The causes that follow from what Kubernetes reports about machines. */
+/** The kinds of findings that come from what Kubernetes reports about its machines. */
 import type { Causes } from '../cause.js';
 
-/** The default threshold of `kubelet-disk`. Healthy machines cross it while their image cache grows. */
+/**
+ * The disk utilization at which the rule `kubelet-disk` fires. Healthy machines cross it too, as their image cache
+ * grows.
+ */
 export const imageCacheShare = 0.82;
 
 export const kubernetesMachineCauses: Causes = {
@@ -39,8 +42,8 @@ export const kubernetesMachineCauses: Causes = {
     replaces: ['kubelet-disk'],
     rule: {
       metric: 'starling.kubernetes.disk.utilization',
-      // The kubelet deletes images every 5 minutes. A large pull just before that does not lift this mean to the
-      // threshold.
+      // Use a 15-minute mean, so that a large image pull does not fire the rule before the kubelet's next cleanup
+      // (every 5 minutes).
       above: 0.87,
       overSeconds: 15 * 60,
       text: '{system.filesystem.mountpoint} stays {value} full; the kubelet frees too little space and may evict pods',

@@ -1,4 +1,7 @@
-/** What this feature needs to know of a Kubernetes cluster. `services/node/src/kubernetes` provides it. */
+/**
+ * The interface through which this feature reads Kubernetes Nodes and pods. `services/node/src/kubernetes` implements
+ * it.
+ */
 
 export interface ClusterMachine {
   readonly name: string;
@@ -6,7 +9,7 @@ export interface ClusterMachine {
   readonly isBeingRemoved: boolean;
   /** Null if the machine is Ready; otherwise the message from Kubernetes, which may be empty. */
   readonly notReady: string | null;
-  /** The conditions other than `Ready` whose status is known. */
+  /** The Kubernetes Node's conditions other than `Ready`, leaving out conditions with the status `Unknown`. */
   readonly conditions?: readonly { readonly type: string; readonly isTrue: boolean }[];
 }
 
@@ -15,7 +18,7 @@ export interface ClusterPod {
   /** Why the pod's Starling node does not run, such as `waits: ImagePullBackOff`; null if the pod is ready. */
   readonly problem: string | null;
   readonly uid?: string;
-  /** The containers have started, whether or not the pod is ready. */
+  /** True if the pod's containers have started, whether or not the pod is ready. */
   readonly isRunning?: boolean;
 }
 
@@ -42,13 +45,16 @@ export interface ClusterWatch {
   stop(): void;
 }
 
-/** Methods reject if the API does not answer. */
+/** Access to the Kubernetes API. The methods reject if the API does not answer. */
 export interface Cluster {
   /**
-   * Identifies the DaemonSet. All its pods have the same scope, and pods in another Kubernetes cluster have another.
+   * An id for Starling's DaemonSet. All its pods have the same id, and pods in another Kubernetes cluster have another
+   * id.
    */
   readonly scope: string;
-  /** Reads the DaemonSet. */
+  /**
+   * Reads Starling's DaemonSet, and returns its desired number of pods and a function that starts watching the cluster.
+   */
   open(): Promise<{ readonly desiredPods: number; watch(options?: { readonly evictions: boolean }): ClusterWatch }>;
   hasMachine(name: string): Promise<boolean>;
   /** Returns a text that changes whenever the kubelet of the machine renews its lease. */

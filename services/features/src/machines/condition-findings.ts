@@ -3,10 +3,15 @@ import type { FindingDraft } from '../finder.js';
 import { conditionEffects, isCertainFault } from './node-conditions.js';
 import { append, type ReportedMachine } from './reported-machines.js';
 
-/** A record names only about a hundred machines, so from this number on a fault counts as common in any cluster. */
+/**
+ * A fault on this many machines counts as cluster-wide in a cluster of any size, because a report lists only about 100
+ * machines.
+ */
 const manyMachines = 50;
 
-/** A fault that most machines of a cluster share is one finding. */
+/**
+ * Returns the findings about NotReady and other bad Node conditions. A fault on most machines becomes a single finding.
+ */
 export function nodeConditionFindings(machines: readonly ReportedMachine[]): FindingDraft[] {
   const byFault = new Map<string, ReportedMachine[]>();
   for (const machine of machines)
@@ -22,7 +27,8 @@ export function nodeConditionFindings(machines: readonly ReportedMachine[]): Fin
       const alive = machine.nodes.find(({ state }) => state === 'alive');
       if (alive === undefined) return [];
       const finding = machineFinding(machine, alive.id);
-      // The other machines will be overdue in a moment, and the common finding then sends the notification.
+      // Do not notify for a single machine if most machines have just got the same fault. A cluster-wide finding will
+      // follow.
       return isCommon(group.length) ? { ...finding, isQuiet: true } : finding;
     });
   });

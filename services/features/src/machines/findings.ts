@@ -9,14 +9,15 @@ import { unreachablePods } from './report.js';
 import { reportedMachines } from './reported-machines.js';
 
 /**
- * A removal counts as stuck after this time, counted from its announcement while the node runs, and otherwise from the
- * node's last record.
+ * A planned removal of a machine excuses its problems for this long. The time runs from the announcement while the
+ * machine still reports, and otherwise from its last report.
  */
 const maxRemovalSeconds = 1_800;
 
 export function machineFindings(view: FinderView): FindingDraft[] {
   const machines = reportedMachines(view);
-  // Report only machines without any known node. The absence of a known node already has its own finding.
+  // Report a machine as unmonitored only if no Starling node was ever seen on it. A known node is reported as missing
+  // instead.
   const unmonitored = machines.filter(
     ({ state, isOverdue, nodes }) => isOverdue && state === 'no-node' && nodes.length === 0,
   );
@@ -35,8 +36,8 @@ export function machineFindings(view: FinderView): FindingDraft[] {
 }
 
 /**
- * Drops the findings that a planned removal causes, and adds the reason from Kubernetes to findings about other absent
- * nodes.
+ * Drops the findings caused by the planned removal of a machine. For other missing nodes, adds the reason that
+ * Kubernetes gives.
  */
 export function reviewAbsences(findings: readonly Finding[], view: FinderView): readonly Finding[] {
   const machines = reportedMachines(view).filter(({ state }) => state === 'removed' || state === 'no-node');
@@ -55,7 +56,8 @@ export function reviewAbsences(findings: readonly Finding[], view: FinderView): 
     // Keep a shared-key finding, because a planned removal cannot explain a stolen key.
     if (id === 'key-shared') return finding;
     if (id === 'cut-off' && isLast) return [];
-    // Drop the findings about a removed machine and its links. Keep its conditions, which are valid as long as it runs.
+    // Drop the findings about a removed machine and its links. Keep its own alerts, such as a full disk, while it still
+    // runs.
     const isOfRemoved = subject.nodes.length > 0 && subject.nodes.every((one) => removed.has(one));
     const isOfLink = subject.type === 'pair' && subject.nodes.some((one) => removed.has(one));
     if (isOfLink || (isOfRemoved && !finding.isCondition)) return [];

@@ -1,10 +1,13 @@
-/** Asks the API why a Ready machine has no running node, where the watched objects do not tell. */
+/** Asks the Kubernetes API why no Starling node reports from a machine that is Ready and has a running Starling pod. */
 import type { Cluster, ClusterPod } from './cluster.js';
 
-/** `unreachable`: the kubelet runs and calls the pod ready. `certificate`: the pod waits for cert-manager. */
+/**
+ * Why a running Starling pod does not report. `unreachable`: the pod is ready, but the network does not reach it.
+ * `certificate`: the pod waits for cert-manager.
+ */
 export interface Diagnosis {
   readonly kind: 'unreachable' | 'certificate';
-  /** When the watcher first made this diagnosis, by the monotonic clock. */
+  /** When this diagnosis was first made, by the monotonic clock. */
   readonly sinceMs: number;
 }
 
@@ -18,7 +21,7 @@ interface Inquiry {
 
 const intervalMs = 5_000;
 const maxPerRound = 16;
-/** A kubelet renews its lease every 10 s. */
+/** A kubelet counts as dead if its lease is not renewed for this long. Kubelets renew their lease every 10 s. */
 const leaseMs = 30_000;
 
 export class Inquiries {
@@ -30,8 +33,8 @@ export class Inquiries {
   }
 
   /**
-   * Starts the requests that are due, and returns the diagnoses so far by the name of the machine.
-   * @param pods the running pods on Ready machines from which no node reports
+   * Starts the API requests that are due, and returns what is known so far about each silent pod, by machine name.
+   * @param pods the running Starling pods on Ready machines from which nothing is heard
    */
   update(pods: readonly ClusterPod[], nowMs: number): ReadonlyMap<string, Diagnosis> {
     const before = this.#byMachine;
@@ -52,7 +55,7 @@ export class Inquiries {
     return new Map([...this.#byMachine].flatMap(([name, { diagnosis }]) => (diagnosis ? [[name, diagnosis]] : [])));
   }
 
-  /** A request that fails leaves the diagnosis as it was. */
+  /** Asks the Kubernetes API about one silent pod. If the request fails, the previous diagnosis stays. */
   async #ask(pod: ClusterPod, inquiry: Inquiry, nowMs: number): Promise<void> {
     inquiry.askedAtMs = nowMs;
     inquiry.isPending = true;
@@ -63,8 +66,8 @@ export class Inquiries {
   }
 
   /**
-   * Checks the kubelet's lease. A dead machine stays Ready for most of a minute, so only a lease renewal after the node
-   * fell silent proves that the machine runs.
+   * Checks whether a silent machine still runs. Kubernetes shows a dead machine as Ready for most of a minute, so only
+   * a new renewal of the kubelet's lease is proof.
    */
   async #askLease({ machine }: ClusterPod, inquiry: Inquiry, nowMs: number): Promise<void> {
     const renewal = await this.#cluster.leaseRenewal(machine);

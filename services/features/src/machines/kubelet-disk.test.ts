@@ -1,4 +1,7 @@
-/** The rules about the disk of the kubelet, against the kubelet's image garbage collection. */
+/**
+ * These tests check the kubelet disk rules against the fill levels that the kubelet's image garbage collection
+ * produces.
+ */
 import { expect, it } from 'vitest';
 import { withoutReplaced } from '../causes.js';
 import { ConditionMonitor } from '../conditions/condition-monitor.js';
@@ -15,7 +18,7 @@ const metric = {
   exponent: -3,
 } as const;
 
-/** Returns the causes that fire within two hours. A non-alerting cause is in parentheses. */
+/** Returns the names of the rules that fire within two hours. Rules that send no notification are in parentheses. */
 function causesOf(shareAt: (minute: number) => number, change: Partial<Rule> = {}): string[] {
   const monitor = new ConditionMonitor({
     'kubelet-disk': { ...defaultRules['kubelet-disk']!, ...change },

@@ -1,5 +1,6 @@
 /**
- * The usage of the file systems on which the kubelet keeps pods and images, whose rule warns before evictions begin.
+ * Derives a metric for the file systems on which the kubelet keeps pods and images, so that a rule can warn before
+ * evictions.
  */
 import type { Finding } from '@starling/contract';
 import type { Reading } from '../feature.js';
@@ -8,11 +9,14 @@ import { imageCacheShare } from './causes.js';
 const kubeletDiskMetric = 'starling.kubernetes.disk.utilization';
 
 const mountpointAttribute = 'system.filesystem.mountpoint';
-/** These folders are on the file system with the longest mount point that contains them. */
+/**
+ * The usual directories of the kubelet and containerd. Each lies on the file system whose mount point is its longest
+ * prefix.
+ */
 const usualFolders = ['/var/lib/kubelet/', '/var/lib/containerd/'];
 /**
- * These paths count only if they are mount points. They belong to CRI-O, Docker, K3s and RKE2, Container-Optimized OS,
- * and Bottlerocket.
+ * Further places for container images, which count only if they are mount points. They belong to CRI-O, Docker, K3s and
+ * RKE2, Container-Optimized OS, and Bottlerocket.
  */
 const otherMountpoints = new Set([
   '/var/lib/containers',

@@ -1,4 +1,4 @@
-/** The watchers of a DaemonSet and the findings of their records, in virtual time. */
+/** These tests simulate the nodes that watch the Kubernetes API, and check the resulting findings, in virtual time. */
 import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
 import { completeFinding, finderViewOf, runFinders } from '../finder.js';
@@ -91,7 +91,7 @@ async function pass(seconds: number) {
     for (const watcher of watchers.values()) await watcher.update();
 }
 
-/** As `n1` sees it, which misses failed nodes and may be cut off. */
+/** Returns the sentences of the findings from the viewpoint of the node `n1`, which can be made to have no peers. */
 function sentences({ isCutOff = false, hasWrongClock = '', sharesKey = '' } = {}) {
   const asOf = { node: 'n1', name: 'n1', time: new Date(nowMs).toISOString() };
   const view = finderViewOf({ asOf, nodes: [...nodes.values()], record });
@@ -336,7 +336,7 @@ it('shows evicted pods with their machine for an hour, without a notification', 
   expect(sentences()).toEqual([]);
 });
 
-/** The member publishes these reports, and nothing else from now on. */
+/** Turns a node into a liar, which publishes the given machine reports and nothing else from now on. */
 function lie(id: string, reports: readonly Partial<MachineReport>[], scope = 'a') {
   watchers.delete(id);
   const base = { name: 'n2', state: 'removed', isOverdue: true, sinceMs: nowMs, reason: 'call 555' } as const;

@@ -1,7 +1,7 @@
 /** Which conditions of a Node object are faults. Kubernetes does not say whether `True` is good or bad for a type. */
 import type { ClusterMachine } from './cluster.js';
 
-/** The effect on the machine's pods, for the condition types that the kubelet and network plugins set. */
+/** What each standard Kubernetes Node condition means for the machine's pods. */
 export const conditionEffects: ReadonlyMap<string, string> = new Map([
   ['DiskPressure', 'the kubelet evicts pods to free disk space'],
   ['MemoryPressure', 'the kubelet evicts pods to free memory'],
@@ -9,17 +9,17 @@ export const conditionEffects: ReadonlyMap<string, string> = new Map([
   ['NetworkUnavailable', 'the pod network of the machine is not set up'],
 ]);
 
-/** `False` is the fault for these types, such as `KernelReady` of Amazon EKS. */
+/** Matches the Node condition types that are healthy when `True`, such as `KernelReady` of Amazon EKS. */
 const goodWhenTrue = /(?<!Not|Un)(?:Ready|Healthy|Available)$/;
-/** These types state facts: a role in K3s and RKE2, and notices of GKE and AKS. */
+/** Matches the Node condition types that are never a fault: a role in K3s and RKE2, and notices of GKE and AKS. */
 const informational = /^(?:EtcdIsVoter|.*Changed|Swap|VMEventScheduled|Deprecated.*)$/;
 const namesFault =
   /Pressure|Un[Aa]vailable|Un[Hh]ealthy|Not(?:Ready|Healthy|Available)|Problem|Deadlock|Read[Oo]nly|Frequent|Corrupt|Fail|Error|XfsShutdown/;
 const maxPerMachine = 4;
 
 /**
- * Returns true if the name of a bad condition states a fault. Any other bad condition is a guess: `RebootScheduled` and
- * `UpdateAvailable=False` also occur on healthy machines.
+ * Returns true if a Node condition's name clearly states a fault. Others, such as `RebootScheduled` or
+ * `UpdateAvailable=False`, also occur on healthy machines.
  */
 export function isCertainFault(condition: string): boolean {
   return namesFault.test(condition) || /(?:Ready|Healthy)=False$/.test(condition);
@@ -36,8 +36,8 @@ export function badConditionsOf(machines: readonly ClusterMachine[]): ReadonlyMa
   const isBad = (type: string, isTrue: boolean): boolean => {
     if (informational.test(type)) return false;
     if (goodWhenTrue.test(type)) return !isTrue;
-    // An unknown type that several machines have, and that is true on all of them, describes a property and not a
-    // fault.
+    // An unknown Node condition that is true on all machines that have it, and on more than one, is a property and not
+    // a fault.
     const { isTrue: trueCount = 0, isFalse: falseCount = 0 } = counts.get(type) ?? {};
     return isTrue && (namesFault.test(type) || trueCount === 1 || falseCount > 0);
   };

@@ -5,12 +5,12 @@ import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
 /**
+ * What Kubernetes reports about a machine:
  * - `removed`: the machine has been removed on purpose, or soon will be.
- * - `not-ready`: Kubernetes reports NotReady, although the machine's Starling node runs.
+ * - `not-ready`: the machine is NotReady, although its Starling node runs.
  * - `no-node`: no Starling node runs on the machine.
- * - `condition`: the Node object has a bad condition, whose type is the reason. A machine may have several such
- * reports.
- * - `evicted`: the machine's kubelet has evicted the pods that the reason names.
+ * - `condition`: the Node object has a bad condition, named in `reason`. A machine may have several.
+ * - `evicted`: the kubelet has evicted the pods named in `reason`.
  */
 const machineStates = ['removed', 'not-ready', 'no-node', 'condition', 'evicted'] as const;
 
@@ -28,13 +28,16 @@ export interface MachineReport {
 export interface MachinesRecord {
   /** Identifies one DaemonSet in one Kubernetes cluster. */
   readonly scope: string;
-  /** Empty unless the node watches the Kubernetes API. */
+  /** The machines with a problem. Empty unless this node is among the few that watch the Kubernetes API. */
   readonly machines: readonly MachineReport[];
-  /** True if the node has just started and has not read the API yet, so that its empty list is not a vote. */
+  /**
+   * True if the node has not read the Kubernetes API yet, so that its empty list of problems does not mean "all is
+   * well".
+   */
   readonly isStarting?: true;
 }
 
-/** Returns the same text for all reports of one problem. */
+/** Returns a key that is equal for all reports of the same problem on the same machine. */
 export function keyOf({ name, state, reason }: Pick<MachineReport, 'name' | 'state' | 'reason'>): string {
   return JSON.stringify([state, name, state === 'condition' ? reason : '']);
 }
@@ -42,7 +45,10 @@ export function keyOf({ name, state, reason }: Pick<MachineReport, 'name' | 'sta
 const max = { scopeBytes: 32, nameBytes: 253, reasonBytes: 120, timeMs: 8.64e15, machines: 255 } as const;
 const maxBytes = 6_000;
 
-/** Returns how many of the first reports fit in a record, leaving room for a final report that counts the rest. */
+/**
+ * Returns how many machine reports, from the start of the list, fit in a record. Room is left for an "and N more"
+ * entry.
+ */
 export function countFitting(machines: readonly MachineReport[]): number {
   let free = maxBytes - 200;
   const first = machines.slice(0, max.machines - 1);

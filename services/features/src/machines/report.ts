@@ -11,13 +11,13 @@ export type LabelledNode = Pick<NodeStatus, 'id' | 'state' | 'labels' | 'ageSeco
 
 export interface ReportInput {
   readonly cluster: ClusterSnapshot;
-  /** The nodes of the DaemonSet. */
+  /** The Starling nodes that belong to this DaemonSet. */
   readonly nodes: readonly LabelledNode[];
-  /** Machines whose Node is known to be deleted. */
+  /** The names of the machines whose Kubernetes Node object is confirmed to be deleted. */
   readonly deleted: ReadonlySet<string>;
-  /** Earlier reports. The earliest report of a problem gives that problem's start time. */
+  /** Earlier reports about machines. A problem that is still present keeps the earliest start time found here. */
   readonly previous: readonly MachineReport[];
-  /** The diagnoses by machine name. */
+  /** For each machine with a silent Starling pod, the reason that was found, by machine name. */
   readonly diagnoses: ReadonlyMap<string, Diagnosis>;
   readonly nowMs: number;
   readonly monotonicMs: number;
@@ -26,7 +26,10 @@ export interface ReportInput {
 
 type Problem = Pick<MachineReport, 'name' | 'state' | 'reason'>;
 
-/** The share of the grace time that applies to a running machine, which needs no time to boot or to pull an image. */
+/**
+ * A machine that already runs gets only this fraction of the grace time, since it needs no time to boot or pull an
+ * image.
+ */
 const runningShare = 0.2;
 /** How long an eviction is shown. Kubernetes keeps events for the same time. */
 const evictionMs = 3_600_000;
@@ -58,8 +61,8 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   const reports = problems.map((problem) => {
     const sinceMs = began.get(keyOf(problem)) ?? Math.round(nowMs);
     const isOverdue = isLate(problem, sinceMs);
-    // Do not say that the pod is ready until the report is overdue: Kubernetes needs most of a minute to notice a dead
-    // machine.
+    // Withhold "Kubernetes reports its pod as ready" during the grace time, since Kubernetes needs most of a minute to
+    // notice a dead machine.
     return { ...problem, sinceMs, isOverdue, reason: problem.reason === readyPod && !isOverdue ? '' : problem.reason };
   });
   const rankOf = ({ name, state, isOverdue }: MachineReport): number => {
@@ -71,7 +74,7 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   return reports.sort((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1));
 }
 
-/** Returns the reports that fit in a record, plus a final report that counts the omitted overdue reports. */
+/** Truncates the machine reports to fit in a record, and appends an entry that counts the omitted lasting problems. */
 export function selectReports(reports: readonly MachineReport[]): MachineReport[] {
   const count = countFitting(reports);
   const omitted = reports.slice(count).filter(({ state, isOverdue }) => isOverdue && state !== 'condition');
@@ -80,7 +83,9 @@ export function selectReports(reports: readonly MachineReport[]): MachineReport[
   return [...reports.slice(0, count), ...rest.map((report): MachineReport => ({ ...report, state: 'no-node' }))];
 }
 
-/** Returns the running pods on Ready machines from which no node reports. */
+/**
+ * Returns the Starling pods that run on Ready machines according to Kubernetes, but from which gossip hears nothing.
+ */
 export function silentPods({ machines, pods }: ClusterSnapshot, nodes: readonly LabelledNode[]): ClusterPod[] {
   const running = machinesWithNode(nodes);
   const ready = new Set(
@@ -97,7 +102,7 @@ function problemsOf({ cluster, diagnoses }: ReportInput, running: ReadonlySet<st
   const { machines, pods, desiredPods } = cluster;
   const podsByMachine = new Map(pods.map((pod) => [pod.machine, pod]));
   const badConditions = badConditionsOf(machines);
-  // Unless the DaemonSet wants a pod on every machine, only its existing pods show which machines it selects.
+  // If the DaemonSet does not select all machines, a machine without a pod may be excluded on purpose.
   const isEverywhere = desiredPods >= machines.length;
   const problems = machines.flatMap((machine): Problem | Problem[] => {
     const { name, isBeingRemoved, notReady } = machine;
@@ -125,7 +130,7 @@ function reasonOf({ notReady }: ClusterMachine, pod: ClusterPod | undefined, dia
   return pod.problem === null ? readyPod : `its pod ${pod.problem}`;
 }
 
-/** Returns one problem for each machine that has evicted pods recently, which names the last of these pods. */
+/** Returns one report for each machine with recent evictions. The report names the pod that was evicted last. */
 function evictionsOf({ cluster: { evictions = [] }, nowMs }: ReportInput, running: ReadonlySet<string>): Problem[] {
   const recent = evictions.filter(({ machine, atMs }) => running.has(machine) && nowMs - atMs < evictionMs);
   const podsByMachine = new Map<string, Set<string>>();

@@ -1,4 +1,7 @@
-/** The agreed reports of all DaemonSets in the network, joined with the nodes that they are about. */
+/**
+ * Collects the confirmed reports about Kubernetes machines from all clusters, and links each to the machine's Starling
+ * node.
+ */
 import type { NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder.js';
 import { agreeOnReports, type ScopeMember } from './agreement.js';
@@ -6,9 +9,9 @@ import { type MachineReport, machinesKind } from './record.js';
 
 export interface ReportedMachine extends MachineReport {
   readonly scope: string;
-  /** The number of running nodes in the DaemonSet. */
+  /** The number of live Starling nodes in the DaemonSet that covers this machine. */
   readonly scopeSize: number;
-  /** The nodes that run or ran on the machine, if the view has any. */
+  /** The known Starling nodes that run or ran on this machine. */
   readonly nodes: readonly NodeStatus[];
 }
 
@@ -27,12 +30,12 @@ export function reportedMachines(view: FinderView): readonly ReportedMachine[] {
   const machines = [...membersByScope].flatMap(([scope, members]) => {
     const { reports, isConfirmed } = agreeOnReports(members, Date.parse(view.asOf.time));
     const scopeSize = members.filter(({ node }) => node.state === 'alive').length;
-    // Any member can claim a scope of its own. So a node in another scope accepts a lone watcher's reports only for
-    // nodes that publish the watcher's scope.
+    // Any node could claim to be the only API watcher of its own cluster. So an unconfirmed report from another cluster
+    // applies only to nodes that say they belong to that cluster.
     const isTrusted = isConfirmed || scopeOf(view.asOf.node) === scope;
     return reports.flatMap((report) => {
       const nodes = ((nodesByMachine ??= groupByMachine(view.nodes)).get(report.name) ?? []).filter(({ id }) =>
-        // A node of an earlier release publishes no scope.
+        // A node of an earlier release does not say to which DaemonSet it belongs, so only trusted reports apply to it.
         scopeOf(id) === undefined ? isTrusted : scopeOf(id) === scope,
       );
       return isTrusted || nodes.length > 0 ? { ...report, scope, scopeSize, nodes } : [];

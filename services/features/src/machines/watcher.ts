@@ -17,20 +17,29 @@ export type WatcherContext = Pick<FeatureContext, 'publish' | 'retire' | 'clock'
   readonly log: Pick<FeatureContext['log'], 'info' | 'warn'>;
 };
 
-/** An elected node that cannot read the API counts as starting for this long. */
+/**
+ * A node that is elected to watch the Kubernetes API gets this long for its first answer, before its empty report
+ * counts.
+ */
 const maxStartMs = 60_000;
 /**
- * A node that sees less than this share of the DaemonSet does not watch. Otherwise, if gossip failed, every node would
- * watch.
+ * A node watches the Kubernetes API only if it sees at least this fraction of the DaemonSet's pods. Otherwise, if
+ * gossip failed, every node would elect itself and overload the API.
  */
 const minVisibleShare = 1 / 8;
 const minIntervalMs = 2_000;
-/** The interval between rounds grows with the network, so that each node's CPU cost stays constant. */
+/**
+ * The pause between two comparisons with Kubernetes grows with the number of nodes, so that the CPU cost stays
+ * constant.
+ */
 const intervalMsPerNode = { watching: 2, idle: 20 } as const;
 const reopenMs = 30_000;
-/** How long reports are kept without the API. It is limited because the outage may affect only this node. */
+/**
+ * How long reports about machines are kept while the Kubernetes API is unreachable. The outage may affect only this
+ * node, so they must expire.
+ */
 const maxOutageMs = 1_800_000;
-/** Maximum number of requests for single Node objects in one round. */
+/** Maximum number of API requests in one pass for confirming that Node objects were deleted. */
 const maxLookups = 16;
 
 export class MachineWatcher {
@@ -39,7 +48,10 @@ export class MachineWatcher {
   readonly #graceMs: number;
   readonly #watchesEvictions: boolean;
   readonly #inquiries: Inquiries;
-  /** The node counts as starting until this time, or until it has its first result. */
+  /**
+   * Until this time, or until the first answer of the Kubernetes API, this node tells others to ignore its empty
+   * report.
+   */
   #startEndsMs: number;
   #watch: ClusterWatch | null = null;
   #reports: readonly MachineReport[] = [];
@@ -59,11 +71,13 @@ export class MachineWatcher {
     this.#context = context;
     this.#cluster = cluster;
     this.#graceMs = graceMs;
-    // Delay the first round, because a node that has just started knows no other nodes yet.
+    // Delay the first election of API watchers, because a node that has just started knows no other nodes yet.
     this.#dueMs = context.clock.now().monotonicMs + 2 * minIntervalMs;
   }
 
-  /** Runs a round if one is due. Call this method with each measurement. Never rejects. */
+  /**
+   * Compares Kubernetes with the gossip state if that is due. Call this method with each measurement. Never rejects.
+   */
   async update(): Promise<void> {
     if (this.#published === null) this.#publish([]);
     if (this.#isBusy || this.#context.clock.now().monotonicMs < this.#dueMs) return;
@@ -90,14 +104,14 @@ export class MachineWatcher {
     const scopeOf = (id: NodeId): string | undefined => network.record(machinesKind, id)?.scope;
     const own = all.filter(({ id }) => scopeOf(id) === this.#cluster.scope);
     const running = own.filter(({ state }) => state === 'alive');
-    // A watcher hands over only to nodes that are ready to vote.
+    // Keep watching the Kubernetes API until the nodes that will take over have finished starting.
     const hasStarted = (id: NodeId): boolean => network.record(machinesKind, id)?.isStarting !== true;
     const ahead = running.filter(({ id }) => id < self.id && (this.#watch === null || hasStarted(id)));
     const isElected = ahead.length < watcherCount;
     if (!isElected) this.#startEndsMs = 0;
     const intervalMs = all.length * intervalMsPerNode[isElected ? 'watching' : 'idle'];
     this.#dueMs = clock.now().monotonicMs + Math.max(minIntervalMs, intervalMs);
-    // Nodes of earlier releases publish no scope.
+    // Include the nodes of earlier releases, which do not say to which DaemonSet they belong.
     const nodes = all.filter(({ id }) => (scopeOf(id) ?? this.#cluster.scope) === this.#cluster.scope);
     if (isElected) await this.#startWatch(nodes.filter(({ state }) => state === 'alive').length);
     else this.#stopWatch();
@@ -128,10 +142,14 @@ export class MachineWatcher {
     this.#publish(this.#reports);
   }
 
-  /** Returns the overdue reports from before an API outage, so that the outage does not resolve them. */
+  /**
+   * Returns the lasting machine problems from before an outage of the Kubernetes API, so that the outage does not
+   * resolve them.
+   */
   #lastKnown(): MachineReport[] {
     if (this.#context.clock.now().monotonicMs - this.#answeredAtMs >= maxOutageMs) return [];
-    // Do not mark the reason of a condition, because that reason is the condition's type and identifies the report.
+    // Append "(last known)" to each reason, except to the name of a Node condition, which also serves as the report's
+    // key.
     return this.#reports
       .filter(({ isOverdue }) => isOverdue)
       .map((report) => (report.state === 'condition' ? report : { ...report, reason: report.reason + lastKnownMark }));
@@ -153,8 +171,8 @@ export class MachineWatcher {
   }
 
   /**
-   * Retires the absent nodes of deleted machines. The cached Node list may be silently outdated, so the API must
-   * confirm each deletion.
+   * Makes the network forget the nodes of deleted Kubernetes machines. The cached Node list may be outdated, so each
+   * deletion is confirmed with the API.
    */
   async #retireDeleted({ machines }: ClusterSnapshot, nodes: readonly LabelledNode[]): Promise<void> {
     const existing = new Set(machines.map(({ name }) => name));

@@ -1,4 +1,6 @@
-/** What a node reports while it fetches a large network after its start (PROTOCOL 9.8). */
+/**
+ * The findings of a node that has just started and is still downloading the state of a large network (PROTOCOL 9.8).
+ */
 import { type Finding, formatCount } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 
@@ -18,7 +20,8 @@ export function catchingUpFindings({ asOf, nodes }: FinderView): FindingDraft[] 
 }
 
 /**
- * Drops the findings about absent nodes while catching up, because their newer records may just not have arrived yet.
+ * Drops findings about missing nodes while this node is still downloading the network's state. Their news may be on its
+ * way.
  */
 export function withoutAbsencesWhileCatchingUp(
   findings: readonly Finding[],

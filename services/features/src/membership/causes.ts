@@ -1,4 +1,6 @@
-/** The causes that one node notices about other nodes, and about its own place in the network. */
+/**
+ * The kinds of findings about the nodes themselves: missing, cut off, wrong clock, duplicate name or key, and so on.
+ */
 import type { Causes } from '../cause.js';
 
 export const membershipCauses: Causes = {
@@ -53,7 +55,7 @@ export const membershipCauses: Causes = {
     rule: {
       metric: 'starling.name.shared',
       above: 0,
-      // A successor may run beside its predecessor for a short time, as in a rolling update.
+      // Wait three minutes, since a new node may briefly run beside the node that it replaces, as in a rolling update.
       overSeconds: 180,
       text: 'another machine that runs has the same name: set STARLING_NAME on one of them',
     },

@@ -63,7 +63,7 @@ function findingsOfNode(node: NodeStatus, missingText: string, { asOf, nameOf }:
   if (node.stopReason === 'certificate-expired')
     add('certificate-expired', { ...missing, text: 'missing because its certificate expired' });
   else if (state === 'failed') add('missing', { ...missing, text: missingText });
-  // A late node causes no notification: it will soon be either missing or back.
+  // A node that is merely late sends no notification, because it will soon be either missing or back.
   if (state === 'suspect')
     add('silent', {
       severity: 'warning',
@@ -107,7 +107,7 @@ function findLostTogether(nodes: readonly NodeStatus[]): ReadonlySet<string> {
   );
 }
 
-/** Names the nodes that a cut-off node has lost, leaving out nodes that were already missing. */
+/** Words the finding of a node that has lost all its peers. Nodes that were already missing are not named. */
 function cutOffText({ asOf, nodes, nameOf }: FinderView): string {
   const others = nodes.filter(({ id, state }) => id !== asOf.node && state !== 'left');
   const lost = others.filter(({ state }) => state !== 'failed');

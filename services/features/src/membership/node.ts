@@ -36,14 +36,14 @@ export const membershipFeature: Feature<typeof settings> = {
   settings,
   start: ({ settings: { shutdownGraceMs, isEphemeral }, self, clock, network, publish, retireSelf }) => {
     if (isEphemeral) retireSelf();
-    /** `lastMs` is on the monotonic clock. */
+    /** The records that this node has rejected recently, counted by reason. `lastMs` is on the monotonic clock. */
     const rejections = new Map<RejectionReason, RejectionSeries & { readonly lastMs: number }>();
     const isRecent = ({ lastMs }: { readonly lastMs: number }): boolean =>
       clock.now().monotonicMs - lastMs < rejectionMemoryMs;
     const outageCounter = new OutageCounter(
       (ids) => new Map(network.statuses().flatMap(({ id, incarnation }) => (ids.has(id) ? [[id, incarnation]] : []))),
     );
-    /** Why a connection of this node was last rejected. A record from a peer clears the reason. */
+    /** Why this node's last connection attempt was rejected. Receiving any record from a peer clears the reason. */
     let refusal: string | null = null;
     return {
       findings: (view) => [

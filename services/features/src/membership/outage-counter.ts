@@ -4,7 +4,10 @@ import { flappingLimits, noOutages, type Outages } from './flapping.js';
 
 interface Outage {
   readonly since: Now;
-  /** The incarnations of the last peers when the outage began. */
+  /**
+   * The start counters (incarnations) of this node's peers when it lost them. A changed counter shows that a peer has
+   * restarted.
+   */
   readonly incarnations: ReadonlyMap<NodeId, number | undefined>;
   /** When a peer connected again, on the monotonic clock. */
   endedAtMs: number | null;
@@ -18,7 +21,10 @@ export class OutageCounter {
   readonly #connections = new Set<number>();
   /** The peers that disconnected last, with the time on the monotonic clock. */
   #lost: readonly { readonly peer: NodeId; readonly atMs: number }[] = [];
-  /** The present outage, or an ended outage that a record of a former peer has not confirmed yet. */
+  /**
+   * The current loss of all peers. After a reconnection, it stays here until a peer's record shows that the peer kept
+   * running.
+   */
   #outage: Outage | null = null;
   #outages = noOutages;
   #lastEndMs = 0;
@@ -27,7 +33,7 @@ export class OutageCounter {
     this.#incarnationsOf = incarnationsOf;
   }
 
-  /** Returns the new record if the event changes the count, and otherwise null. */
+  /** Handles a gossip event. Returns the new outage count to publish, or null if the count is unchanged. */
   onEvent(event: EngineEvent, now: Now): Outages | null {
     if (event.type === 'peer-up') this.#onConnected(event.connection, now.monotonicMs);
     if (event.type === 'peer-down') this.#onDisconnected(event.connection, event.peer, now);
@@ -53,7 +59,8 @@ export class OutageCounter {
   }
 
   /**
-   * Counts the outage if a former peer has published since it began, without a restart. Otherwise the peers were down.
+   * Counts an outage as this node's own once a former peer proves that it kept running. Otherwise the peers were simply
+   * down.
    */
   #confirm({ origin, bundle, ageMs }: Extract<EngineEvent, { type: 'bundle-merged' }>, nowMs: number): Outages | null {
     const outage = this.#outage;

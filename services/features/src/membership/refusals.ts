@@ -1,8 +1,8 @@
 /** Says why a node has no peers, from the reasons with which its connections were closed (PROTOCOL 7.3). */
 
 /**
- * The remote side chooses the text of a close reason, so that text is never shown. It only selects one of these
- * sentences.
+ * Maps the reason why a connection was closed to a message for users. The reason itself is never shown, because the
+ * remote side chooses its text.
  */
 const refusals: readonly (readonly [RegExp, string])[] = [
   [
@@ -21,7 +21,10 @@ const refusals: readonly (readonly [RegExp, string])[] = [
   [/^credential /, 'it rejects the certificates of its peers. Compare the root certificates and the clocks'],
 ];
 
-/** Returns the cause and the next step if one end of a connection rejected the other end, and otherwise null. */
+/**
+ * If a connection was closed because one end rejected the other, returns a message with the cause and the remedy.
+ * Otherwise returns null.
+ */
 export function describeRefusal(closeReason: string): string | null {
   return refusals.find(([pattern]) => pattern.test(closeReason))?.[1] ?? null;
 }

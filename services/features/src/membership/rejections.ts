@@ -3,7 +3,10 @@ import type { RejectionReason } from '@starling/gossip/format';
 import type { FindingDraft } from '../finder.js';
 
 export interface RejectionAdvice {
-  /** True if this rejection never happens in a healthy network, so that it stays listed however old it is. */
+  /**
+   * True if this rejection never happens in a healthy network. The web UI then keeps showing it, however long ago it
+   * was.
+   */
   readonly lasting: boolean;
   /** What is wrong with the records, and the next step. */
   readonly text: string;
@@ -72,13 +75,16 @@ const adviceByReason: Readonly<Record<RejectionReason, RejectionAdvice | null>> 
 
 const byReason: ReadonlyMap<string, RejectionAdvice | null> = new Map(Object.entries(adviceByReason));
 
-/** Returns null if no action is needed. A newer node may report reasons that this release does not know. */
+/**
+ * Returns the advice for a reason why records were rejected, or null if no action is needed. A reason from a newer
+ * release gets a generic text.
+ */
 export function rejectionAdvice(reason: string): RejectionAdvice | null {
   const advice = byReason.get(reason);
   return advice === undefined ? transient('unknown reason. Reload the page to get its current version') : advice;
 }
 
-/** A series of rejections for one reason, each at most `rejectionMemoryMs` after the previous rejection. */
+/** Counts the records that were rejected for one reason, as long as the rejections keep coming. */
 export interface RejectionSeries {
   readonly reason: RejectionReason;
   readonly count: number;
@@ -89,12 +95,14 @@ export interface RejectionSeries {
 /** A finding about rejected records lasts this long after the last rejection. */
 export const rejectionMemoryMs = 10 * 60_000;
 
-/** These reasons get no finding of their own, because the finding `key-shared` covers them. */
+/**
+ * Rejections that mean that two processes share a key. They raise no finding here, because `key-shared` reports that.
+ */
 const sharedKeyReasons: ReadonlySet<RejectionReason> = new Set<RejectionReason>(['equivocation', 'own-identity']);
 
 /**
- * The findings are non-alerting: only the rejecting node knows them, so senders could not deduplicate their
- * notifications.
+ * Returns findings about rejected records. They send no notification: only this node knows them, so the notifying nodes
+ * could not deduplicate the messages.
  */
 export function rejectionFindings(self: string, series: readonly RejectionSeries[]): FindingDraft[] {
   return series.flatMap(({ reason, count, sinceMs }) => {

@@ -112,7 +112,9 @@ describe('blame', () => {
 });
 
 describe('Verdicts', () => {
-  /** The ids that are shown after each of these states, which last five seconds each. */
+  /**
+   * Applies each network state for five seconds, and returns the ids of the faults that are reported after each state.
+   */
   function shownAfter(states: readonly FaultOf[]): string[] {
     const verdicts = new Verdicts(30_000);
     return states.map((faultOf, i) => {

@@ -1,25 +1,27 @@
 /**
- * Locates network faults: finds the fewest places (nodes, pairs, zones) that explain the bad links that nodes report.
- * Every node reaches the same verdicts from the same records. A node is blamed only if at least two peers report it, or
- * if its own reports point to it.
+ * Locates network faults: finds the fewest nodes, node pairs or zones that explain all the bad links that nodes report.
+ * Every node computes the same result. A node is blamed only if at least two peers report it, or if its own reports
+ * point to it.
  */
 import type { NodeId } from '@starling/gossip/format';
 import { type Fault, faults, type LinkFault, linkLimits, type LinkReport } from './record.js';
 import { groupBy } from './statistics.js';
 
-/** A node that is alive and measures its links. */
+/** A live node, together with its published measurements of its network links. */
 export interface Reporter {
   readonly id: NodeId;
   readonly zone: string | null;
   readonly report: LinkReport;
 }
 
-/** One bad link, as `from` reports it. */
+/** The report of the node `from` that its link to the node `to` is bad. */
 export type Testimony = LinkFault & { readonly from: Reporter; readonly to: Reporter };
 
 export type FaultPlace =
   | { readonly type: 'network' }
-  /** `names` has one node id (`node`), two node ids (`pair`), one zone (`zone`) or two zones (`zones`), sorted. */
+  /**
+   * Where a network fault lies. `names` is sorted, and has one node id, two node ids (`pair`), one zone, or two zones.
+   */
   | { readonly type: 'node' | 'pair' | 'zone' | 'zones'; readonly names: readonly string[] };
 
 export interface Verdict {
@@ -28,15 +30,19 @@ export interface Verdict {
   readonly evidence: readonly Testimony[];
 }
 
-/** A rise in round trip counts only if it is at least this many times the timer lag of both ends together. */
+/**
+ * A rise in round-trip time counts only if it is this many times the event loop lag of both ends. Otherwise busy
+ * processes may explain it.
+ */
 const lagFactor = 4;
 /**
- * Ignore MTU reports if the timer lag of both ends exceeds this value, because a slow handshake alone can fail the
- * probe.
+ * Ignore an MTU report if the event loop lag of both ends adds up to more than this, since a slow process alone can
+ * fail the probe.
  */
 const maxProbeLagMs = 250;
 /**
- * To blame a pair of zones, this share of the nodes with links to the other zone must report the fault, on each side.
+ * The path between two zones is blamed only if, on each side, this fraction of the nodes with such links report the
+ * fault.
  */
 const minZoneShare = 0.25;
 
@@ -58,7 +64,7 @@ export function blame(members: readonly Reporter[]): Verdict[] {
   });
 }
 
-/** Whether a fault at this place makes this link bad. */
+/** Returns true if a fault at the given node, pair or zone would explain this bad link. */
 export function isCauseOf(place: FaultPlace, { from, to }: Testimony): boolean {
   if (place.type === 'network') return true;
   const ends = place.type === 'node' || place.type === 'pair' ? [from.id, to.id] : [from.zone, to.zone];
@@ -71,18 +77,20 @@ function isExplainedByLag(testimony: Testimony): boolean {
   return testimony.fault === 'delay' && testimony.roundTripMs - testimony.usualRoundTripMs < lagFactor * lagMs;
 }
 
-/** Counts the member's links on which it could notice this fault: all such links, or only its links to `zone`. */
+/**
+ * Counts a node's links on which it can measure this type of fault. If `zone` is given, only links to that zone count.
+ */
 function countLinks({ report }: Reporter, fault: Fault, zone: string | null = null): number {
   const totals = zone === null ? report : report.zones.find((one) => one.zone === zone);
   return (fault === 'loss' ? totals?.lossLinks : totals?.links) ?? 0;
 }
 
-/** Returns true if `other` is in the member's zone. For a member without a zone, every node is near. */
+/** Returns true if `other` is in the same zone as `member`, or if `member` has no zone. */
 function isNear(member: Reporter, other: Reporter): boolean {
   return member.zone === null || member.zone === other.zone;
 }
 
-/** Whether the other end reports the link too. */
+/** Returns true if both ends of a link report the same fault. */
 function isMutual({ from, to, fault }: Testimony): boolean {
   return to.report.bad.some((link) => link.peer === from.id && link.fault === fault);
 }
@@ -92,8 +100,8 @@ function witnessesOf(evidence: readonly Testimony[]): Set<Reporter> {
 }
 
 /**
- * Counts the reporters. If some reporters are not confirmed by the other end, one of them is not counted, since it may
- * lie.
+ * Counts the nodes that report a fault. Unless all are confirmed by the other end, the count is reduced by one, so that
+ * a single lying node cannot tip the result.
  */
 function countWitnesses(evidence: readonly Testimony[]): number {
   const confirmed = witnessesOf(evidence.filter(isMutual)).size;
@@ -101,8 +109,8 @@ function countWitnesses(evidence: readonly Testimony[]): number {
 }
 
 /**
- * Searches for the places of one type of fault. Each verdict removes the reports that it explains from the open
- * reports.
+ * Locates one type of network fault, such as packet loss. Each blamed place takes away the reports that it explains,
+ * until no report is left.
  */
 class Inquiry {
   readonly #fault: Fault;
@@ -119,8 +127,8 @@ class Inquiry {
   decide(): Verdict[] {
     if (this.#open.size === 0) return [];
     this.#blameAreas();
-    // First blame nodes by the links within their zone. Most links of a node may lead to another zone, and would
-    // confuse a bad node with a bad path between zones.
+    // First blame single nodes, judging only by links within their zone. Links between zones could make a bad path
+    // between the zones look like a bad node.
     this.#blameNodes(true);
     this.#blameZonePairs();
     this.#blameNodes(false);
@@ -135,8 +143,8 @@ class Inquiry {
   }
 
   /**
-   * Blames the whole network or a whole zone if over two thirds of its nodes are swamped: they report all their near
-   * links as bad, or as many as a record holds.
+   * Blames the whole network, or a whole zone, if over two thirds of its nodes report all their links within their zone
+   * as bad (or as many links as a report can hold).
    */
   #blameAreas(): void {
     const near = [...this.#open].filter(({ from, to }) => isNear(from, to));
@@ -188,7 +196,8 @@ class Inquiry {
   }
 
   #blameRest(): void {
-    // Both ends measure loss and delay, so discard a report if the other end had room to report this link and did not.
+    // Both ends measure loss and delay. So discard a report that the other end does not confirm, unless that end's list
+    // was full.
     const isContradicted = (one: Testimony): boolean =>
       (one.fault === 'loss' || one.fault === 'delay') &&
       !isMutual(one) &&

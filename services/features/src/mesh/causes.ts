@@ -1,4 +1,7 @@
-/** The faults of the network. Their rules evaluate each link, not a series of the machine (docs/network.md). */
+/**
+ * The kinds of findings about the network: loss, delay, unreachable peers and MTU. Their rules are evaluated for each
+ * link (docs/network.md).
+ */
 import type { Causes } from '../cause.js';
 
 export const meshCauses: Causes = {

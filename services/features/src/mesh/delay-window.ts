@@ -1,13 +1,13 @@
 /**
- * Compares the round trip of one link with its usual value. Busy processes can only lengthen a round trip, so the
- * shortest round trip in a window is taken as the network's round trip.
+ * Detects a rise in one link's round-trip time. The shortest round trip in a time window is used, because busy
+ * processes can only make a round trip longer.
  */
 import type { LinkFault } from './record.js';
 
 const hourMs = 3_600_000;
 /** A round trip that stays long for this time becomes the new usual round trip. */
 const acceptAfterMs = 24 * hourMs;
-/** A new link is sampled quickly until it has this many samples, to learn its usual round trip. */
+/** A new link is measured more often until it has this many samples, in order to learn its usual round-trip time. */
 const firstSamples = 8;
 const minLongSamples = 5;
 /** A round trip counts as long only above this multiple of the usual round trip, which matters on slow paths. */
@@ -15,16 +15,16 @@ const minFactor = 1.5;
 
 export class DelayWindow {
   readonly #windowMs: number;
-  /** The samples of the last two windows, oldest first. */
+  /** The recent round-trip samples, oldest first. They cover twice the evaluation window. */
   readonly #samples: { readonly ms: number; readonly atMs: number }[] = [];
   #count = 0;
   /**
-   * The shortest round trips of this hour and of the previous hour. Both values are frozen while the round trip is
-   * long.
+   * The link's baseline: its shortest round trips in this hour and the previous hour. Both are frozen while the link is
+   * slow.
    */
   #shortestMs = { current: Number.POSITIVE_INFINITY, previous: Number.POSITIVE_INFINITY };
   #hourEndsAtMs = Number.NEGATIVE_INFINITY;
-  /** The current run of long samples: its start and its length. Null if the last sample was not long. */
+  /** The start and length of the current streak of slow round trips. Null if the last round trip was normal. */
   #long: { readonly sinceMs: number; samples: number } | null = null;
   #isBad = false;
 
@@ -32,7 +32,7 @@ export class DelayWindow {
     this.#windowMs = windowMs;
   }
 
-  /** Whether the link needs samples more often than usual, because it is new or its round trip is long. */
+  /** True if the link should be measured more often than usual, because it is new or slow. */
   get needsSamples(): boolean {
     return this.#count < firstSamples || this.#long !== null;
   }
@@ -53,7 +53,10 @@ export class DelayWindow {
     return Math.min(this.#shortestMs.current, this.#shortestMs.previous);
   }
 
-  /** `ms` is null if there is no new sample. `thresholdMs` is null while the delay rule is off. */
+  /**
+   * Adds a round-trip sample. `ms` is null if there is no new sample, and `thresholdMs` is null while the delay rule is
+   * off.
+   */
   update(ms: number | null, thresholdMs: number | null, nowMs: number): void {
     while ((this.#samples[0]?.atMs ?? nowMs) < nowMs - 2 * this.#windowMs) this.#samples.shift();
     if (this.#samples.length === 0) [this.#long, this.#isBad] = [null, false];
@@ -68,7 +71,7 @@ export class DelayWindow {
   }
 
   /**
-   * Hysteresis: a bad link recovers only below half of the threshold rise, so that a link near the threshold does not
+   * Returns true if a round trip is too long. A slow link recovers only below half the threshold, so that it does not
    * flap.
    */
   #isLong(ms: number, thresholdMs: number): boolean {

@@ -1,4 +1,4 @@
-/** Turns verdicts about the network into findings, and merges the absences of a whole zone into one finding. */
+/** Words the located network faults as findings, and merges the missing nodes of a whole zone into one finding. */
 import { compareNames, type Finding, listOf, type NodeStatus } from '@starling/contract';
 import { completeFinding, type FinderView, type FindingDraft, type Phrases } from '../finder.js';
 import type { Testimony } from './blame.js';
@@ -8,24 +8,27 @@ import type { SettledVerdict } from './verdicts.js';
 
 type Wording = Pick<FindingDraft, 'text' | 'phrases' | 'evidence'>;
 
-/** A verdict with what its sentences need. */
+/** A located network fault, with the names and phrases needed to word its finding. */
 interface Case {
   readonly verdict: SettledVerdict;
-  /** The id of the node, if the verdict is about one. */
+  /** The id of the blamed node; null if the fault lies between nodes or in a zone. */
   readonly node: string | null;
-  /** The name of the place, such as `host-4` or `zone-a and zone-b`. */
+  /** The name of the fault's location, such as `host-4` or `zone-a and zone-b`. */
   readonly name: string;
-  /** The place with its preposition, such as `to host-4`, `between zone-a and zone-b` or `in zone-a`. */
+  /** The fault's location with a preposition, such as `to host-4`, `between zone-a and zone-b` or `in zone-a`. */
   readonly where: string;
-  /** Whether `name` names two nodes or two zones. */
+  /** True if the fault lies between two nodes or two zones, so that its sentence needs a plural verb. */
   readonly isPlural: boolean;
-  /** For one node: the nodes at the other ends of its bad links. */
+  /** If one node is blamed, the names of the nodes at the other ends of its bad links. */
   readonly others: readonly string[];
-  /** A sentence ending such as `, as 4 peers see it`; may be empty. */
+  /**
+   * The end of the finding's sentence, which says how many peers confirm the fault: `, as 4 peers see it`. May be
+   * empty.
+   */
   readonly seenBy: string;
 }
 
-/** Loss is one-way if the better direction loses less than this share of what the worse direction loses. */
+/** Packet loss is called one-way if the loss in one direction is less than this fraction of the loss in the other. */
 const oneWayShare = 0.25;
 
 const wordings: Readonly<Record<Fault, (one: Case) => Wording>> = {
@@ -93,7 +96,10 @@ function sorted(names: readonly string[]): string[] {
   return [...names].sort((a, b) => compareNames({ name: a }, { name: b }));
 }
 
-/** Rounds to the precision of the measurement: tenths below 1 %, whole percents up to 7 %, then steps of 5 %. */
+/**
+ * Formats a loss ratio no more exactly than it was measured: in tenths below 1 %, whole percents up to 7 %, then steps
+ * of 5 %.
+ */
 function aboutPercent(ratio: number): string {
   const percent = 100 * ratio;
   if (percent < 1) return `about ${percent.toFixed(1)} %`;
@@ -103,7 +109,7 @@ function aboutPercent(ratio: number): string {
 function lossWording({ verdict, node, where, isPlural, seenBy }: Case): Wording {
   const { place, evidence } = verdict;
   const [first] = place.type === 'network' ? [] : place.names;
-  // Outbound is away from the first node or zone of the place.
+  // Orient all loss reports the same way: "outbound" means away from the first blamed node or zone.
   const directions = evidence.flatMap((one) => {
     if (one.fault !== 'loss') return [];
     const ratios = [one.sentLossRatio, one.receivedLossRatio];
@@ -156,7 +162,7 @@ function cutWording({ verdict, node, where, isPlural, others }: Case): Wording {
  */
 export function mergeMissingZones(findings: readonly Finding[], view: FinderView): readonly Finding[] {
   const missing = findings.filter(({ cause, isQuiet }) => cause === 'missing' && isQuiet !== true);
-  // A node without any connection knows nothing about zones.
+  // If this node has no peers at all, it cannot tell whether a zone is down.
   if (missing.length === 0 || view.asOf.cutOffSince !== undefined) return findings;
   const members = view.nodes.filter(({ state }) => state !== 'left');
   let merged = findings;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { LagWindow } from './lag-window.js';
 
-/** The lag after a calm minute and 15 s of ticks that are late by these times, in turn. */
+/** Returns the measured event loop lag after a calm minute and then 15 s of timers that are late by the given times. */
 function lagAfter(latenessMs: readonly number[], utilization: number): number {
   const window = new LagWindow(30_000);
   let [nowMs, activeMs] = [0, 0];

@@ -1,4 +1,7 @@
-/** How slow this process has been lately. A slow process makes the network look slow, to itself and to its peers. */
+/**
+ * Measures this process's recent event loop lag. A slow process makes the network look slow, to itself and to its
+ * peers.
+ */
 import { linkLimits } from './record.js';
 import { quantileOf } from './statistics.js';
 
@@ -10,15 +13,16 @@ export class LagWindow {
   #ticks: readonly { readonly lateMs: number; readonly activeMs: number; readonly atMs: number }[] = [];
 
   /**
-   * The lag covers only half a window, so that peers learn of a lag before they evaluate the round trips that it
-   * caused.
+   * Measure the lag over half the window of the link checks, so that peers learn of a lag before they blame the network
+   * for it.
    */
   constructor(windowMs: number) {
     this.#spanMs = windowMs / 2;
   }
 
   /**
-   * `lateMs`: how late a timer was. `activeMs`: the time that the event loop has been busy since the process started.
+   * Records a timer tick. `lateMs` is how late the timer fired, and `activeMs` is the event loop's total busy time so
+   * far.
    */
   add(lateMs: number, activeMs: number, nowMs: number): void {
     // Always keep the previous tick, however old, because computing the utilization needs two ticks.

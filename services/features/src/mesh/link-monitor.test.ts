@@ -3,7 +3,7 @@ import { LinkMonitor, monitorLimits, type Thresholds } from './link-monitor.js';
 import type { LinkReading, ProbeResult, ProbeType } from './links.js';
 import { linksKind, noLinks } from './record.js';
 
-/** A monitor with the peer `peer` at the address `there`, whose path the test changes. */
+/** Creates a link monitor with one peer, named `peer`, and a fake network path that the test can degrade. */
 function setUp(given: Partial<Thresholds> = {}) {
   const path = {
     results: {} as Partial<Record<ProbeType, ProbeResult>>,
@@ -28,7 +28,7 @@ function setUp(given: Partial<Thresholds> = {}) {
   const thresholds = { lossRatio: 0.02, delayMs: 50, findsCuts: true, findsMtu: true, ...given };
   const report = () => monitor.report('self', () => null, 0);
   let nowMs = 0;
-  /** Returns the faults afterwards. */
+  /** Advances virtual time by the given seconds, and returns the link's faults. */
   const run = (seconds: number) => {
     for (let i = 0; i < seconds; i++) {
       nowMs += 1_000;
@@ -153,11 +153,11 @@ it('a node keeps probing only its newest former peers, slowly', () => {
 describe('a limit of size', () => {
   it.each<[Partial<Record<ProbeType, ProbeResult>>, string[]]>([
     [{ 'large-packet': 'lost', 'large-frame': 'lost' }, ['mtu']],
-    // A long certificate chain does not pass either.
+    // With a real MTU fault, the large TLS handshake over TCP stalls too.
     [{ 'large-packet': 'lost', 'large-frame': 'stalled' }, ['mtu']],
-    // A router clamps the segments.
+    // If a router clamps the TCP segment size, only the large UDP packet is lost, which is no fault.
     [{ 'large-packet': 'lost' }, []],
-    // The process is suspended.
+    // If small packets are lost too, the peer is suspended, and the MTU is not to blame.
     [{ 'large-packet': 'lost', packet: 'lost', 'large-frame': 'stalled' }, []],
   ])('with %j gives %j', (results, faults) => {
     const { path, run } = setUp();

@@ -1,4 +1,4 @@
-/** Measures the paths to the present and former peers of this node. The caller passes the time and what happens. */
+/** Measures loss, delay, reachability and MTU on the network paths to this node's current and former peers. */
 import type { Address, ConnectionId, NodeId } from '@starling/gossip';
 import { DelayWindow } from './delay-window.js';
 import type { Links } from './links.js';
@@ -16,21 +16,25 @@ export interface Thresholds {
   readonly findsMtu: boolean;
 }
 
-/** Calls of `tick` and of `burst` in one window. */
+/** How often the link monitor's `tick` and `burst` methods are called during one evaluation window. */
 export const ticksPerWindow = 30;
 export const burstsPerWindow = 600;
 
 export const monitorLimits = {
-  /** Links that get an echo in one call of `burst`. */
+  /** Maximum number of links that get an echo request in one call of `burst`. */
   burstLinks: 3,
-  /** Maximum number of reachability probes, and of size probes, that begin in one tick. */
+  /** Maximum number of reachability probes, and separately of MTU probes, that start in one tick. */
   probesPerTick: 2,
-  /** Maximum number of unconnected paths: to addresses from discovery, and to other former peers. */
+  /**
+   * How many disconnected peers are still probed: peers whose address discovery still returns, and other former peers.
+   */
   discoveredPaths: 32,
   formerPaths: 8,
 } as const;
 
-/** A node reports for this many windows that a peer has moved, since a links record may get lost. */
+/**
+ * For how many evaluation windows a node keeps announcing that a peer has a new IP address, in case a message is lost.
+ */
 const movedWindows = 2;
 
 interface Path {
@@ -38,7 +42,8 @@ interface Path {
   readonly address: Address;
   connection: ConnectionId | null;
   /**
-   * Whether the present process of the node was connected from this address. After a restart it may have another one.
+   * True if the peer has connected from this address since its last restart. After a restart, it may have another
+   * address.
    */
   isAddressCurrent: boolean;
   isAlive: boolean;
@@ -52,19 +57,19 @@ interface Path {
 
 /** What the link monitor needs to know about the rest of the network. */
 export interface Surroundings {
-  /** True in idle mode, in which a healthy link gets one echo per window instead of three. */
+  /** True while the network is idle because nobody is looking. A healthy link is then pinged a third as often. */
   readonly isQuiet?: boolean;
   isAlive(node: NodeId): boolean;
-  /** Whether the reports of others suggest that large packets vanish on the way to this peer. */
+  /** Returns true if other nodes report an MTU problem on their paths to this peer. */
   isMtuReported(peer: NodeId): boolean;
 }
 
 export class LinkMonitor {
   readonly #links: Links;
   readonly #windowMs: number;
-  /** The path to each peer, in the order of their last connection. */
+  /** The network path to each peer, ordered by when the peer last connected. */
   readonly #paths = new Map<NodeId, Path>();
-  /** The peers that connected from a new IP address, with the time of the last tick before that connection. */
+  /** The peers that have reconnected from a new IP address, with the approximate time of the move. */
   readonly #moved = new Map<NodeId, number>();
   #tickedAtMs = 0;
   #bursting: readonly Path[] = [];
@@ -80,7 +85,7 @@ export class LinkMonitor {
     return this.#bursting.length > 0;
   }
 
-  /** Whether no link is being examined. */
+  /** True if no link is under suspicion, so that no extra probes are needed. */
   get isCalm(): boolean {
     return (
       !this.isBursting &&
@@ -88,13 +93,13 @@ export class LinkMonitor {
     );
   }
 
-  /** The peer must have announced the kind `links`. */
+  /** Starts measuring a new connection. Call this only for peers whose release supports link measurements. */
   onConnected(peer: NodeId, connection: ConnectionId, address: Address): void {
     const known = this.#paths.get(peer);
     const path = known?.address === address ? known : this.#newPath(peer, address);
     if (known !== undefined && hostOf(known.address) !== hostOf(address)) this.#moved.set(peer, this.#tickedAtMs);
-    // Forget the peer's old path, and unconnected paths to the same address. Two nodes share an address only if both
-    // are connected from behind one NAT.
+    // Forget the peer's old path, and disconnected peers that had the same address. Connected peers can share an
+    // address behind a NAT.
     for (const other of this.#paths.values())
       if (other.peer === peer || (other.address === address && other.connection === null)) this.forget(other.peer);
     path.connection = connection;
@@ -109,8 +114,8 @@ export class LinkMonitor {
   }
 
   /**
-   * After a peer's restart, its address must answer again before it can count as cut. An existing cut is kept as long
-   * as discovery returns the address.
+   * Handles a peer's restart. The peer may have a new address, so the old address must answer once before its silence
+   * counts as a fault. A fault that is already reported stays while discovery returns the address.
    */
   onRestarted(peer: NodeId): void {
     const path = this.#paths.get(peer);
@@ -120,8 +125,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Another node reports that the peer has a new IP address, so silence at the known address is no cut unless that
-   * address answers again first. A cut that is older than any report of the move stays.
+   * Handles another node's report that a peer has a new IP address. Silence at the old address is then no fault, unless
+   * the address answers again first, or was already unreachable before the move.
    */
   onMoved(peer: NodeId): void {
     const path = this.#paths.get(peer);
@@ -151,8 +156,8 @@ export class LinkMonitor {
     for (const path of paths) {
       const { reach, size } = path;
       path.isAlive = surroundings.isAlive(path.peer);
-      // Discard the failed probes of an absent node, but keep a fault that was confirmed earlier: it still applies when
-      // the node returns.
+      // Ignore failed probes to a node that is down. Keep a fault that was confirmed earlier, since it still applies
+      // when the node returns.
       if (!thresholds.findsCuts || (!path.isAlive && !reach.isCut)) reach.forgive();
       if (!thresholds.findsMtu || (!path.isAlive && !size.isBad)) size.forgive();
     }
@@ -161,7 +166,7 @@ export class LinkMonitor {
     if (thresholds.findsMtu) this.#probeSize(alive, surroundings, nowMs);
   }
 
-  /** Sends the next echoes of the bursts under way. The links take turns. */
+  /** Sends the next echo requests on the links whose packet loss is being measured closely. The links take turns. */
   burst(): void {
     const paths = this.#bursting;
     for (let i = 0; i < Math.min(paths.length, monitorLimits.burstLinks); i++) {
@@ -171,7 +176,10 @@ export class LinkMonitor {
     }
   }
 
-  /** A fingerprint that changes whenever a link appears, disappears, gets or loses a fault, and when a peer moves. */
+  /**
+   * A fingerprint of the links' states. It changes when a link appears, disappears, fails or recovers, and when a peer
+   * moves.
+   */
   get outline(): string {
     return this.#counted()
       .map((path) => [path.peer, path.isLossMeasured, ...faultsOf(path).map(({ fault }) => fault)].join())
@@ -180,8 +188,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Builds the links record. This node's zone and the bad links within that zone come first, since they distinguish a
-   * bad node from a bad path between zones.
+   * Builds this node's link report. Links within the node's own zone come first, to survive truncation: they are needed
+   * to tell a bad node from a bad path between zones.
    */
   report(self: NodeId, zoneOf: (node: NodeId) => string | null, lagMs: number): LinkReport {
     const paths = this.#counted();
@@ -224,8 +232,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Limits the unconnected paths, so that a node does not collect the network's addresses. Bad and recent paths are
-   * kept.
+   * Limits how many disconnected peers are remembered, so that no node collects the addresses of the whole network.
+   * Faulty and recent paths are kept.
    */
   #dropSurplus(): void {
     const idle = [...this.#paths.values()].filter(({ connection }) => connection === null).reverse();
@@ -248,8 +256,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Starts bursts on all good links if their combined loss is suspicious, which shows sooner than the loss of a single
-   * link.
+   * Starts a close loss measurement on all links if their combined loss is suspicious. The sum shows loss sooner than
+   * any one link.
    */
   #poolLoss(paths: readonly Path[], threshold: number | null, nowMs: number): void {
     const good = paths.filter(({ isLossMeasured, loss }) => isLossMeasured && !loss.isBad);
@@ -265,9 +273,12 @@ export class LinkMonitor {
       reach.probe(this.#links, address, nowMs);
   }
 
-  /** Probes the packet size on one path per window, and on all paths as soon as one path is suspect. */
+  /**
+   * Sends MTU probes: normally on one path in each evaluation window, and on all paths as soon as one path looks
+   * faulty.
+   */
   #probeSize(paths: readonly Path[], { isMtuReported }: Surroundings, nowMs: number): void {
-    // Skip lossy or cut paths, where size probes would fail for another reason.
+    // Skip paths with packet loss or no connectivity, where an MTU probe would fail for another reason.
     const isDisturbed = ({ loss, reach }: Path): boolean => loss.isBursting || loss.isBad || reach.isCut;
     for (const path of paths) if (isDisturbed(path) && !path.size.isBad) path.size.forgive();
     const candidates = paths

@@ -8,8 +8,8 @@ export interface PacketCount {
 }
 
 /**
- * `traffic` counts all packets that this node sent, although many of their losses go unnoticed. `sent` and `received`
- * count echoes.
+ * Packet loss on one connection. `sent` and `received` count echo packets, which give exact figures. `traffic` counts
+ * all packets sent, whose losses are only partly noticed.
  */
 export type LossReading = Readonly<Record<'traffic' | 'sent' | 'received', PacketCount>>;
 
@@ -17,22 +17,28 @@ export type LossReading = Readonly<Record<'traffic' | 'sent' | 'received', Packe
 export interface LinkReading {
   /** The shortest round trip; null if none was measured. */
   readonly roundTripMs: number | null;
-  /** Null for a TCP connection, on which loss is not measured. */
+  /** The packet loss on the connection. Null for TCP, where loss is not measured. */
   readonly loss: LossReading | null;
 }
 
 /** The types of path probes (PROTOCOL 2.8). */
 export type ProbeType = 'connect' | 'packet' | 'large-packet' | 'large-frame';
-/** `stalled`: TCP connected, but nothing followed. `unknown`: the probe says nothing about the path. */
+/**
+ * The result of a path probe. `stalled` means that TCP connected but no data followed, and `unknown` that the probe was
+ * inconclusive.
+ */
 export type ProbeResult = 'passed' | 'lost' | 'stalled' | 'unknown';
 
 export interface Links {
   /** Returns the measurements since the previous call, or null if the connection is not open. */
   read(connection: ConnectionId): LinkReading | null;
-  /** The peer must have announced the kind `links`: older nodes ban the sender. */
+  /**
+   * Asks a peer for an echo. Call this only for peers that support link measurements, because older releases ban the
+   * sender.
+   */
   requestEcho(connection: ConnectionId): void;
   /** Probes the address, which must belong to a present or former peer. Calls `onResult` once, within four seconds. */
   probe(address: Address, type: ProbeType, onResult: (result: ProbeResult) => void): void;
-  /** Whether the newest answer of discovery has this address. */
+  /** Returns true if the latest result of peer discovery contains this address. */
   isDiscovered(address: Address): boolean;
 }

@@ -1,13 +1,16 @@
 /**
- * Measures the loss of one link. Ordinary traffic is too sparse for a figure, so it only raises a suspicion. Bursts of
- * echoes then decide: two lossy bursts in a row make the link bad, and two clean bursts make it good again.
+ * Measures one link's packet loss. Ordinary traffic is too sparse for that, so it only raises a suspicion. Bursts of
+ * echo packets then decide: two lossy bursts in a row make the link bad, and two clean bursts make it good again.
  */
 import type { LossReading, PacketCount } from './links.js';
 import type { LinkFault } from './record.js';
 
-/** Echoes per burst in each direction. Two bursts almost always distinguish 5 % loss from 1 %. */
+/**
+ * The number of echo packets in each direction for one loss measurement. Two measurements reliably tell 5 % loss from 1
+ * %.
+ */
 export const burstEchoes = 200;
-/** The loss ratio is computed from at most this many recent lossy bursts. */
+/** The loss ratio is averaged over at most this many recent bursts of echo packets. */
 const maxBursts = 4;
 const noPackets: PacketCount = { packets: 0, lost: 0 };
 const noLoss: LossReading = { traffic: noPackets, sent: noPackets, received: noPackets };
@@ -47,7 +50,7 @@ function isSignificant({ packets, lost }: PacketCount, threshold: number): boole
 
 export class LossWindow {
   readonly #windowMs: number;
-  /** The summed readings of the present window and of the previous window. */
+  /** The packet and loss counts of the current and of the previous evaluation window. */
   #current = noLoss;
   #previous = noLoss;
   #currentUntilMs = Number.NEGATIVE_INFINITY;
@@ -55,9 +58,11 @@ export class LossWindow {
   #nextBurstAtMs = Number.NEGATIVE_INFINITY;
   #lossyBursts: LossReading[] = [];
   #wasBurstClean = false;
-  /** A verdict that no burst renews ends at this time. Null while the link is good. */
+  /**
+   * The link counts as lossy until this time, unless a new measurement confirms the loss. Null while the link is good.
+   */
   #badUntilMs: number | null = null;
-  /** The counts of the last one or two windows. */
+  /** The packet and loss counts of the current and the previous evaluation window, added up. */
   recent = noLoss;
 
   constructor(windowMs: number) {
@@ -78,7 +83,10 @@ export class LossWindow {
     return { fault: 'loss', sentLossRatio: ratioOf(sent), receivedLossRatio: ratioOf(received) };
   }
 
-  /** `reading` is null while loss cannot be measured. `threshold` is null while the loss rule is off. */
+  /**
+   * Adds new packet counts. `reading` is null while loss cannot be measured, and `threshold` is null while the loss
+   * rule is off.
+   */
   update(reading: LossReading | null, threshold: number | null, nowMs: number): void {
     if (nowMs >= this.#currentUntilMs) {
       [this.#previous, this.#current] = [this.#current, noLoss];
@@ -95,7 +103,7 @@ export class LossWindow {
     if (this.#lossyBursts.length > 0 || isSuspicious(this.recent, threshold)) this.suspect(nowMs);
   }
 
-  /** Starts a burst of echoes, unless a burst ran recently. */
+  /** Starts a burst of echo packets to measure the link's loss, unless a burst ran recently. */
   suspect(nowMs: number): void {
     if (nowMs >= this.#nextBurstAtMs) this.#burst ??= { counts: noLoss, untilMs: nowMs + 2 * this.#windowMs };
   }
