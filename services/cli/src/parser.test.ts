@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { defineCommand } from './command.js';
 import { runCommandLine } from './parser.js';
 
@@ -39,9 +39,18 @@ it.each([
   ['note ad', 'Unknown command: ad\n(Did you mean add?)'],
   ['note add', 'add needs the name of one node.'],
   ['note add a --text --json', '--text needs a value.'],
-  ['note add a --valid-for 2h --valid-for 3h', '--valid-for is given 2 times, but takes only one value.'],
   ['note add a --labels zone="a"', '--labels: the quotes in zone="a" would be part of the value. Remove them.'],
   ['note add a --webhook=https://example.com/secret', "Unknown option '--webhook'"],
 ])('rejects "%s"', async (line, message) => {
   await expect(run(line)).rejects.toMatchObject({ name: 'UsageError', message });
+});
+
+it('takes the last value of a repeated flag, and warns if another value is lost', async () => {
+  const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  await run('note add a --valid-for 2h --valid-for 2h --labels a=1 --labels b=2');
+  expect(write).not.toHaveBeenCalled();
+  expect(await run('note add a --valid-for 2h --valid-for 3h --valid-for 2h')).toBe(3);
+  expect(received.mock.lastCall?.[0]).toMatchObject({ 'valid-for': '2h' });
+  expect(write.mock.calls).toEqual([[expect.stringMatching(/^Warning: --valid-for takes only one value/)]]);
 });

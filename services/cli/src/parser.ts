@@ -117,9 +117,10 @@ function flagValue(name: string, flag: Flag, given: readonly string[], { args }:
   // Commander takes the next word as the value, even if it is a flag.
   if (given.some((value) => value.startsWith('--') && !args.includes(`--${name}=${value}`)))
     throw new UsageError(`--${name} needs a value.`);
-  const values = [...new Set(given)];
-  if (values.length > 1 && flag.list !== true)
-    throw new UsageError(`--${name} is given ${given.length} times, but takes only one value.`);
+  // The last value counts, because scripts override a default by appending the flag again.
+  const values = flag.list === true ? [...new Set(given)] : given.slice(-1);
+  if (given.some((value) => !values.includes(value)))
+    process.stderr.write(`Warning: --${name} takes only one value, so all values but the last are ignored.\n`);
   if (values.length === 0) return flag.default;
   if (flag.value !== 'text') return checked(`--${name}`, values.join(','));
   const text = values.join(',').trim();

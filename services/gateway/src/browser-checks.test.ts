@@ -47,6 +47,16 @@ describe.each(['page.example', '127.0.0.1:8080'])('behind a proxy that sends the
     expect(await openStream('', origin)).toBe(403);
   });
 
+  it('a page under a name that is not allowed works if the proxy removes Origin, and otherwise learns why not', async () => {
+    const unlisted = 'https://other.example';
+    const getGateway = () => rig.request(paths.gateway, { headers: { ...signedIn, [pageOriginHeader]: unlisted } });
+    const { status, headers } = await getGateway();
+    expect([status, (await post({ [pageOriginHeader]: unlisted })).status]).toEqual([200, 200]);
+    expect(await openStream(headers[streamKeyHeader], unlisted)).toBe(403);
+    expect(problemOf(await getGateway()).type).toMatch(/foreign-host$/);
+    expect((await getGateway()).status).toBe(200);
+  });
+
   it('a page without the token gets no key, and no status that makes the browser forget the login', async () => {
     const headers = { ...signedIn, [tokenHeader]: 'wrong', [pageOriginHeader]: origin };
     const answer = await rig.request(paths.gateway, { headers });

@@ -60,6 +60,8 @@ const writingPaths: ReadonlySet<string | undefined> = new Set([
 export function addBrowserChecks(app: FastifyInstance, hosts: readonly string[], secret: () => string): void {
   const allowedHosts = new Set(hosts);
   const streamKeyOf = (origin: string): string => sign(secret(), `stream ${origin}`);
+  /** The origin of the last stream that was refused for its host name. A browser hides that answer from the page. */
+  let refusedOrigin: string | undefined;
   app.addHook('onRequest', (request, reply, done) => {
     const { headers, routeOptions } = request;
     let isOriginProven = headers[pageOriginHeader] === headers.origin;
@@ -72,6 +74,16 @@ export function addBrowserChecks(app: FastifyInstance, hosts: readonly string[],
     if (isFromOtherOrigin(request)) isOriginProven = false;
     // Origin alone can mislead: a proxy may remove Origin, or remove the port from Host.
     const isForeignAction = isFromOtherOrigin(request) && request.method !== 'GET' && request.method !== 'HEAD';
+    // A proxy that replaces Host hides the name under which the page was opened, so a proven origin is checked too.
+    if (isOriginProven && headers.origin !== undefined && !isAllowedHost(hostOf(headers.origin), allowedHosts)) {
+      if (routeOptions.url === paths.stream) refusedOrigin = headers.origin;
+      return done(foreignHostProblem());
+    }
+    // After a refused stream, the page requests this path to learn the reason.
+    if (routeOptions.url === paths.gateway && refusedOrigin && refusedOrigin === headers[pageOriginHeader]) {
+      refusedOrigin = undefined;
+      return done(foreignHostProblem());
+    }
     const problem = browserProblem(request, reply, allowedHosts, isOriginProven);
     done(problem ?? (isForeignAction ? foreignOriginProblem() : undefined));
   });
@@ -96,14 +108,7 @@ function browserProblem(
   isOriginProven: boolean,
 ): ProblemError | undefined {
   const { host, origin } = headers;
-  const pageOrigin = headers[pageOriginHeader]?.toString() ?? (isOriginProven ? origin : undefined);
-  // A proxy that replaces Host hides the name under which the page was opened, so the page's origin is checked too.
-  for (const name of pageOrigin === undefined ? [hostName(host)] : [hostName(host), hostName(hostOf(pageOrigin))])
-    if (name === null || !(name === 'localhost' || isIP(name) !== 0 || isAllowed(name, allowedHosts)))
-      return new ProblemError(
-        'foreign-host',
-        'This host name is not allowed. Use an allowed one, or add it to STARLING_GATEWAY_ALLOWED_HOSTS.',
-      );
+  if (!isAllowedHost(host, allowedHosts)) return foreignHostProblem();
   // The scripts and styles of the page hold no data. They must load, so that the page can explain any other problem.
   const isPageFile = method === 'GET' && routeOptions.url === '/*' && headers.upgrade === undefined;
   // The scheme may differ if a proxy in front of the gateway terminates TLS.
@@ -118,6 +123,13 @@ function isFromOtherOrigin({ headers }: FastifyRequest): boolean {
   return /^(?:cross|same)-site$/.test(headers['sec-fetch-site']?.toString() ?? '');
 }
 
+function foreignHostProblem(): ProblemError {
+  return new ProblemError(
+    'foreign-host',
+    'This host name is not allowed. Use an allowed one, or add it to STARLING_GATEWAY_ALLOWED_HOSTS.',
+  );
+}
+
 function foreignOriginProblem(): ProblemError {
   return new ProblemError('foreign-origin', 'Only the page served by this gateway may send requests.');
 }
@@ -127,8 +139,10 @@ function hostOf(origin: string): string {
 }
 
 /** `*.example.com` allows every name below example.com. */
-function isAllowed(name: string, allowedHosts: ReadonlySet<string>): boolean {
-  if (allowedHosts.has(name)) return true;
+function isAllowedHost(host: string | undefined, allowedHosts: ReadonlySet<string>): boolean {
+  const name = hostName(host);
+  if (name === null) return false;
+  if (name === 'localhost' || isIP(name) !== 0 || allowedHosts.has(name)) return true;
   for (let dot = name.indexOf('.'); dot > 0; dot = name.indexOf('.', dot + 1))
     if (allowedHosts.has(`*${name.slice(dot)}`)) return true;
   return false;

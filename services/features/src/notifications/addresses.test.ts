@@ -29,6 +29,9 @@ it.each([
   ['https://a.webhook.office.com:443/webhookb2/1@2/IncomingWebhook/3', 'teams'],
   ['http://relay:8080/send?to=ops@example.org', 'webhook'],
   ['http://relay:8080/send/ops@example.org', 'webhook'],
+  ['http://relay:8080/ops@example.org', 'webhook'],
+  ['http://relay:8080/ops@example.org/send', 'webhook'],
+  ['http://relay:2525/ops@example.org?subject=alert', 'webhook'],
   ['https://matrix.example:8448/hooks/@bot:example.org/secret', 'webhook'],
 ])('%s is of the type %s', (address, type) => {
   expect(sinksOf(address)[0]?.receiver.type).toBe(type);
@@ -72,6 +75,8 @@ it.each([
   ['https://secret:2024/P/w#@a.example/x', '%23'],
   ['https://secret:/P/w@a.example/x', '%2F'],
   ['https://secret:2024/Pw=@a.example/x', '%2F'],
+  ['https://secret:2024/Pw@a.example/x', '%2F'],
+  ['alertmanager:http://secret:2024/Pw@a.example:9093', '%2F'],
   ['smtp://secret@example.org:12?Pw@a.example?to=a@b.example', '%3F'],
   ['telegram:https://api.telegram.org/botsecret/sendMessage', 'chat_id'],
   ['pushover:https://api.pushover.net/1/messages.json?token=secret', 'USER_KEY'],

@@ -79,17 +79,20 @@ function recognizeReceiver(url: URL): Receiver {
 
 const unescapedPasswordReason =
   'it has "@" after its host. Write "/", "?" and "#" in a password as %2F, %3F and %23, and "@" in a path as %40';
+const usualPort = /^(?:80|443|[3589]000|80[0-9]{2}|8443|9093)$/;
+const pathWithFolder = /^\/[^/?#@]+\/[^#]*$/;
+const pathOfMailbox = /^\/[\w.+-]*@[\w:-]+(?:\.[a-z][a-z\d-]*)+(?:\?[^#]*)?$/i;
 
 /**
  * In `https://user:2024#Pw@host/x`, a URL parser takes `user` for the host and 2024 for the port, and both would be
- * published as the receiver's name. An "@" in a query value, or after an IP address or a standard port, is ordinary.
- * An "@" after a port and a folder is ordinary too, as in `https://relay.example:8443/send/ops@example.org`.
+ * published as the receiver's name. An "@" in a query value, or after an IP address or a usual port, is ordinary. After
+ * any other port, an "@" is ordinary if it follows a folder or belongs to a mailbox that ends the path.
  */
 function hasUnescapedPassword(address: string): boolean {
   const [, host = '', port = '', rest = ''] =
     /^\w+:\/\/(?:[^/?#]*@)?([^/?#:[]*):([^/?#]*)([/?#].*)$/s.exec(address) ?? [];
-  if (port === '443' || port === '80' || host === 'localhost' || /^[\d.]+$/.test(host)) return false;
-  if (/^\d+$/.test(port) && /^\/[^/?#@]+\/[^#]*$/.test(rest)) return false;
+  if (usualPort.test(port) || host === 'localhost' || /^[\d.]+$/.test(host)) return false;
+  if (/^\d+$/.test(port) && (pathWithFolder.test(rest) || pathOfMailbox.test(rest))) return false;
   return rest.replace(/\?[\w.-]+=[^#]*/, '').includes('@');
 }
 
