@@ -6,7 +6,6 @@ import { createHash } from 'node:crypto';
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
 import { onTestFinished, vi } from 'vitest';
 import type { ServiceCheck } from '../../services/features/src/checks/definition.js';
-import { checkFindings } from '../../services/features/src/checks/findings.js';
 import { OwnChecks } from '../../services/features/src/checks/own-checks.js';
 import type { CheckResult } from '../../services/features/src/checks/record.js';
 import { reportCheck } from '../../services/features/src/checks/report.js';
@@ -32,6 +31,7 @@ export interface SimulatedHost {
 
 export const simulationStartMs = Date.UTC(2027, 0, 10, 12);
 const measurementMs = 5_000;
+const completeMeasurementMs = 15_000;
 
 export class CheckSimulation {
   readonly hosts: SimulatedHost[];
@@ -116,7 +116,9 @@ export class CheckSimulation {
   async advance(seconds: number): Promise<void> {
     for (let elapsedMs = 0; elapsedMs < 1_000 * seconds; elapsedMs += measurementMs) {
       this.#statuses = null;
-      for (const { checks } of this.hosts) checks?.update(false);
+      // A complete measurement makes every node read all members, which would take too long in a large network.
+      const isComplete = this.hosts.length < 10 && Date.now() % completeMeasurementMs === 0;
+      for (const { checks } of this.hosts) checks?.update(isComplete);
       await vi.advanceTimersByTimeAsync(measurementMs);
       for (const { key, sentence, isQuiet } of this.findings()) if (isQuiet !== true) this.alerts.set(key, sentence);
     }
@@ -128,7 +130,7 @@ export class CheckSimulation {
 
   findings(asOfChanges: Partial<AsOf> = {}): Finding[] {
     const { observer, view } = this.#observe(asOfChanges);
-    return runFinders([() => checkFindings(observer.verdicts(view), view)], view);
+    return runFinders([() => observer.findings(view)], view);
   }
 
   /** The sentences of the findings, with a mark after each non-alerting finding. */

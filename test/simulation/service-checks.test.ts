@@ -89,6 +89,42 @@ describe('a majority decides', () => {
     expect(simulation.sentences()).toEqual(['shop: down from 2 of 3 places: connection refused']);
   });
 
+  describe('with two zones of three nodes', () => {
+    async function startTwoZones() {
+      const simulation = await CheckSimulation.start(6, shop, ['zone-a', 'zone-b']);
+      const probers = simulation.probersOf('shop');
+      const isAlone = (host: SimulatedHost) =>
+        probers.filter(({ labels }) => labels['zone'] === host.labels['zone']).length === 1;
+      return { simulation, isAlone, loneProber: probers.find(isAlone) };
+    }
+
+    it.each([refused, timedOut])('a firewall of the zone with two votes (%j) alerts nobody', async (failure) => {
+      const { simulation, isAlone } = await startTwoZones();
+      simulation.answer = (host) => (isAlone(host) ? {} : failure);
+      await simulation.advance(1_200);
+      expect(simulation.findings()).toMatchObject([{ cause: 'check-partial', evidence: { failing: 2, places: 4 } }]);
+      simulation.answer = () => ({});
+      await simulation.advance(80);
+      expect(simulation.report()).toMatchObject([{ summary: 'up from 3 of 3 places' }]);
+      expect([simulation.probersOf('shop').length, simulation.alerts.size]).toEqual([3, 0]);
+    });
+
+    it('the one prober of the other zone cannot hide an outage by a lie', async () => {
+      const { simulation, loneProber } = await startTwoZones();
+      simulation.answer = (host) => (host === loneProber ? {} : timedOut);
+      await simulation.advance(105);
+      expect(simulation.sentences()).toEqual(['shop: down from 3 of 4 places: no connection within 5s']);
+    });
+
+    it('a dead service is found within 80 s, although the one prober of the other zone dies with it', async () => {
+      const { simulation, loneProber } = await startTwoZones();
+      simulation.answer = () => refused;
+      await simulation.kill(loneProber!, 'suspect');
+      await simulation.advance(80);
+      expect([...simulation.alerts.values()]).toEqual(['shop: down from 3 of 4 places: connection refused']);
+    });
+  });
+
   it('one lying prober, and any number of nodes that are no probers, decide nothing', async () => {
     const simulation = await CheckSimulation.start(30, shop);
     const [liar, ...honest] = simulation.probersOf('shop');
@@ -157,6 +193,19 @@ describe('missing votes', () => {
       'unknown, with results from 0 of 3 places',
       'unknown, because no running node with role=db can probe it',
     ]);
+  });
+
+  it('a check that stays unknown alerts after 15 minutes, unless its probers are reported as missing', async () => {
+    const simulation = await CheckSimulation.start(3, {
+      typo: { url: 'tcp://db:5432', on: { role: 'db' } },
+      local: { url: 'tcp://localhost:5432', each: true, on: { role: 'db' } },
+      orphan: { url: 'tcp://db:5432', on: { name: 'host-3' } },
+    });
+    await simulation.kill(simulation.hosts[2]!);
+    await simulation.advance(860);
+    expect([simulation.findings().length, simulation.alerts.size]).toEqual([3, 0]);
+    await simulation.advance(120);
+    expect([...simulation.alerts.keys()].sort()).toEqual(['network/check:local', 'network/check:typo']);
   });
 
   it('a node with checks turned off sends no probe, and another node takes its place', async () => {

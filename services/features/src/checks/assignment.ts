@@ -15,7 +15,16 @@ const hashedIdDigits = 16;
 
 type Candidate = Pick<NodeStatus, 'id' | 'name' | 'labels'> & { readonly zone: string | null };
 type ScoredNode = { readonly id: NodeId; readonly score: number };
-export type Assignment = ReadonlyMap<ServiceCheck, readonly NodeId[]>;
+export type Assignment = ReadonlyMap<ServiceCheck, Probers>;
+
+export interface Probers {
+  readonly regular: readonly NodeId[];
+  /**
+   * With two zones, one zone has two of the three probers. The standby is the second node of the other zone, and probes
+   * only while the zones disagree (verdicts.ts).
+   */
+  readonly standby?: NodeId | undefined;
+}
 
 /**
  * Assigns service checks to nodes. The result is cached, because computing it takes time for every pair of check and
@@ -60,8 +69,8 @@ export class Assigner {
  * Picks the nodes that probe a check by rendezvous hashing, so that few checks move when a node joins or leaves. Every
  * zone gets one prober before any zone gets a second.
  */
-function probersOf(check: ServiceCheck, selected: readonly Candidate[]): NodeId[] {
-  if (check.isOnEachNode) return selected.map(({ id }) => id);
+function probersOf(check: ServiceCheck, selected: readonly Candidate[]): Probers {
+  if (check.isOnEachNode) return { regular: selected.map(({ id }) => id) };
   const seed = hashText(check.name, check.name.length, 0x811c9dc5);
   const leadersByZone = new Map<string | null, ScoredNode[]>();
   for (const { id, zone } of selected) {
@@ -73,7 +82,9 @@ function probersOf(check: ServiceCheck, selected: readonly Candidate[]): NodeId[
   const zones = [...leadersByZone.values()];
   const bestOfZones = zones.flatMap((leaders) => leaders.slice(0, 1)).sort(compareScores);
   const others = zones.flatMap((leaders) => leaders.slice(1)).sort(compareScores);
-  return [...bestOfZones, ...others].slice(0, probersPerCheck).map(({ id }) => id);
+  const regular = [...bestOfZones, ...others].slice(0, probersPerCheck).map(({ id }) => id);
+  const seconds = zones.length === 2 ? zones.flatMap((leaders) => leaders.slice(1, 2)) : [];
+  return { regular, standby: seconds.find(({ id }) => !regular.includes(id))?.id };
 }
 
 function compareScores(a: ScoredNode, b: ScoredNode): number {

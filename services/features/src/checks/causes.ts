@@ -19,7 +19,7 @@ export const checkCauses: Causes = {
     isTransient: true,
     phrases: ['has an unknown state', 'have unknown states'],
     meaning:
-      'Too few probers of a check have a fresh result. This is usual for some seconds after a start or a new policy.',
+      'Too few probers of a check have a fresh result. This is usual for some seconds after a start or a new policy. A notification is sent after 15 minutes.',
     advice:
       'If the state lasts, compare `on` of the check with the labels of the nodes, and look at `STARLING_CHECKS` and `starling policy`.',
   },

@@ -4,10 +4,11 @@
  */
 import { formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
+import { isSelected } from '../policy/selector.js';
 import type { ServiceCheck } from './definition.js';
 import { isUnreached, outcomes } from './outcomes.js';
 import { type CertificateDates, hostedChecksKind, type Vote } from './record.js';
-import { majorityOf, type CheckPlace, type CheckVerdict } from './verdicts.js';
+import type { CheckPlace, CheckVerdict } from './verdicts.js';
 import { describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 
 /**
@@ -25,13 +26,19 @@ const noticeMs = 90_000;
  * A check failure that begins within this time of a node's start is assumed to come from the node's very first probe.
  */
 const firstProbeMs = 30_000;
+/** A check that is unknown for this long alerts. The time is longer than a reboot or the rollout of a policy. */
+const maxUnknownMs = 15 * 60_000;
 
-export function checkFindings(verdicts: readonly CheckVerdict[], view: FinderView): FindingDraft[] {
+export function checkFindings(
+  verdicts: readonly CheckVerdict[],
+  view: FinderView,
+  unknownForMs: (check: ServiceCheck) => number,
+): FindingDraft[] {
   return [
     ...verdicts.flatMap((verdict) =>
-      verdict.check.isOnEachNode
+      verdict.check.isOnEachNode && verdict.places.length > 0
         ? verdict.places.flatMap((place) => localFindings(verdict.check, place, view))
-        : sharedFindings(verdict, view),
+        : sharedFindings(verdict, view, unknownForMs(verdict.check)),
     ),
     ...proberFindings(verdicts, view),
   ];
@@ -41,7 +48,7 @@ export function isExpiring({ notBeforeMs, notAfterMs }: CertificateDates, nowMs:
   return notAfterMs - nowMs < Math.min(maxExpiringMs, expiringShare * (notAfterMs - notBeforeMs));
 }
 
-function sharedFindings(verdict: CheckVerdict, view: FinderView): FindingDraft[] {
+function sharedFindings(verdict: CheckVerdict, view: FinderView, unknownForMs: number): FindingDraft[] {
   const { check, state, sinceMs, certificate, isFaultOfProbers } = verdict;
   const isWell = state === 'up' && (certificate === null || !isExpiring(certificate, Date.parse(view.asOf.time)));
   if (isWell) return [];
@@ -59,8 +66,10 @@ function sharedFindings(verdict: CheckVerdict, view: FinderView): FindingDraft[]
     since: sinceMs === null ? null : new Date(sinceMs).toISOString(),
     evidence: { ...evidenceOf(check, failure), failing: verdict.failing.length, places: verdict.places.length },
   };
-  if (state === 'unknown')
-    return [...findings, { ...draft, cause: 'check-unknown', severity: 'warning', isQuiet: true }];
+  if (state === 'unknown') {
+    const isQuiet = unknownForMs < maxUnknownMs || areProbersAbsent(verdict, view);
+    return [...findings, { ...draft, cause: 'check-unknown', severity: 'warning', isQuiet }];
+  }
   if (isFaultOfProbers) return findings;
   if (state === 'partial') {
     const id = `check-partial:${check.name}`;
@@ -69,6 +78,14 @@ function sharedFindings(verdict: CheckVerdict, view: FinderView): FindingDraft[]
   const down = { ...draft, cause: 'check-down', severity: 'critical' } as const;
   const absence = machine && explainByMachine(verdict, machine, view);
   return [...findings, absence ? { ...down, text: `${down.text}; ${absence}`, isQuiet: true } : down];
+}
+
+/** Returns true if the votes are missing because of absent nodes, whose own findings send the message. */
+function areProbersAbsent({ check, places }: CheckVerdict, { asOf, nodes }: FinderView): boolean {
+  if (asOf.cutOffSince !== undefined) return true;
+  const probers =
+    places.length > 0 ? places.map(({ node }) => node) : nodes.filter((node) => isSelected(check.on, node));
+  return probers.some(({ state, stopReason }) => state !== 'alive' && stopReason !== 'retired');
 }
 
 /** Findings of a check that the node runs for its own machine. */
@@ -147,7 +164,7 @@ function certificateFindings(
 
 /**
  * Reports the nodes that cannot reach most of their check targets while other nodes can. The finding alerts only if
- * these nodes form the majority for some check.
+ * at least two of these nodes fail the same check.
  */
 function proberFindings(verdicts: readonly CheckVerdict[], { nameOf }: FinderView): FindingDraft[] {
   const affected = verdicts.filter(({ isFaultOfProbers }) => isFaultOfProbers);
@@ -164,7 +181,7 @@ function proberFindings(verdicts: readonly CheckVerdict[], { nameOf }: FinderVie
       text: `${name} cannot reach services that other nodes reach: ${checks}`,
       since: new Date(Math.min(...failing.map(({ sinceMs }) => sinceMs))).toISOString(),
       evidence: { checks: affected.length },
-      isQuiet: affected.every((verdict) => verdict.failing.length < majorityOf(verdict.places)),
+      isQuiet: affected.every((verdict) => verdict.failing.length === 1),
     },
   ];
 }

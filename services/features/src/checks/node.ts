@@ -21,7 +21,6 @@ import { readAuthorities } from '../notifications/http-client.js';
 import { trustedContext } from '../notifications/trusted-context.js';
 import { policyStatusKind } from '../policy/record.js';
 import { isAllowedAddress } from './address-guard.js';
-import { checkFindings } from './findings.js';
 import { OwnChecks } from './own-checks.js';
 import { probeCheck, type CheckProbeOptions } from './probe.js';
 import { addCheckMetrics, type OwnVerdict, reportCheck } from './report.js';
@@ -68,7 +67,7 @@ export const checksFeature: Feature<typeof settings> = {
       ),
     );
     return {
-      findings: (view) => checkFindings(checks.verdicts(view), view),
+      findings: (view) => checks.findings(view),
       onReadings: (_readings, isComplete) => checks.update(isComplete),
       onEvent: (event) => (event.type === 'member-changed' ? checks.onMembersChanged() : undefined),
       handlers: {

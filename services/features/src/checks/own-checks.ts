@@ -6,10 +6,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import { canonicalIp } from '@starling/runtime';
 import type { FeatureContext, StoredFile } from '../feature.js';
-import type { FinderView } from '../finder.js';
+import type { FinderView, FindingDraft } from '../finder.js';
 import type { PolicyInForce } from '../policy/policy.js';
 import { Assigner, type Assignment } from './assignment.js';
 import type { ServiceCheck } from './definition.js';
+import { checkFindings } from './findings.js';
 import { type EarlierVote, Prober, type CheckProberOptions } from './prober.js';
 import { hostedChecksKind, votesKind } from './record.js';
 import { formatSavedVotes, type SavedVotes } from './saved-votes.js';
@@ -43,6 +44,8 @@ export class OwnChecks {
   #policy: PolicyInForce | null = null;
   #nodes: readonly NodeStatus[] = [];
   #assignment: Assignment = new Map();
+  /** Since when each check has been unknown, on the monotonic clock, by the name of the check. */
+  #unknownSinceMs: ReadonlyMap<string, number> = new Map();
   #settledAtMs = 0;
   #isAssignmentStale = false;
   #hostedChecks: readonly number[] = [];
@@ -79,6 +82,15 @@ export class OwnChecks {
   verdicts(view: Pick<FinderView, 'asOf' | 'nodes' | 'record'>): CheckVerdict[] {
     const policy = this.#options.policy();
     return policy === null || policy.checks.length === 0 ? [] : verdictsOf(this.#assigner.assign(policy, view), view);
+  }
+
+  findings(view: FinderView): FindingDraft[] {
+    const verdicts = this.verdicts(view);
+    const { monotonicMs } = this.#options.clock.now();
+    const unknown = verdicts.filter(({ state }) => state === 'unknown').map(({ check }) => check.name);
+    const sinceMs = new Map(unknown.map((name) => [name, this.#unknownSinceMs.get(name) ?? monotonicMs]));
+    this.#unknownSinceMs = sinceMs;
+    return checkFindings(verdicts, view, ({ name }) => monotonicMs - (sinceMs.get(name) ?? monotonicMs));
   }
 
   onMembersChanged(): void {
@@ -120,7 +132,14 @@ export class OwnChecks {
     this.#nodes = network.statuses();
     const record: FinderView['record'] = (kind, node) => network.record(kind, node);
     this.#assignment = this.#policy ? this.#assigner.assign(this.#policy, { nodes: this.#nodes, record }) : new Map();
-    const own = [...this.#assignment].filter(([, probers]) => probers.includes(self.id)).map(([check]) => check);
+    // Only the votes tell whether this node is needed as a standby.
+    const reserves = new Map([...this.#assignment].filter(([, { standby }]) => standby === self.id));
+    const verdicts =
+      reserves.size === 0 ? [] : verdictsOf(reserves, { asOf: network.asOf(), nodes: this.#nodes, record });
+    const own = [
+      ...[...this.#assignment].flatMap(([check, { regular }]) => (regular.includes(self.id) ? check : [])),
+      ...verdicts.flatMap(({ check, places }) => (places.some(({ node }) => node.id === self.id) ? check : [])),
+    ];
     if (this.#prober.setChecks(own)) this.#publish(false);
     this.#publishHostedChecks();
   }
@@ -142,7 +161,7 @@ export class OwnChecks {
     const { saved, network, self } = this.#options;
     const savedVote = saved?.votes[saved.names.indexOf(check.name)];
     const earlier = saved && savedVote ? [{ vote: savedVote, atMs: saved.atMs }] : [];
-    const probers = this.#assignment.get(check) ?? [];
+    const probers = this.#assignment.get(check)?.regular ?? [];
     const ownZone = zoneOf(this.#nodes.find(({ id }) => id === self.id)?.labels ?? {});
     for (const { id, labels } of check.isOnEachNode ? [] : this.#nodes) {
       const record = zoneOf(labels) === ownZone && !probers.includes(id) ? network.record(votesKind, id) : undefined;

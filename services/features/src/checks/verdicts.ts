@@ -78,12 +78,13 @@ export function verdictsOf(
     const state = isUnknown ? 'unknown' : isFailure(vote.outcome) ? 'down' : 'up';
     return { node, state, vote, votedAtMs, sinceMs: Math.min(nowMs, (vote?.sinceMs ?? nowMs) - offsetMs) };
   };
-  const verdicts = [...assignment].map(([check, probers]) =>
-    decide(
-      check,
-      probers.flatMap((id) => nodes.get(id) ?? []).map((node) => placeOf(check, node)),
-    ),
-  );
+  const verdicts = [...assignment].map(([check, { regular, standby }]) => {
+    const places = regular.flatMap((id) => nodes.get(id) ?? []).map((node) => placeOf(check, node));
+    const failing = places.filter(({ state }) => state === 'down');
+    const needsStandby = failing.length > 1 && isOneZoneOnly(failing, places) && failing.every(hasNotReached);
+    const standbyNode = needsStandby && standby !== undefined ? nodes.get(standby) : undefined;
+    return decide(check, standbyNode === undefined ? places : [...places, placeOf(check, standbyNode)]);
+  });
   const blind = blindProbersOf(verdicts);
   return verdicts.map((verdict) =>
     isReachedElsewhere(verdict) && verdict.failing.every((place) => blind.has(place.node.id) && hasNotReached(place))
@@ -98,7 +99,7 @@ export function findVote(record: Votes, { id }: ServiceCheck): Vote | undefined 
   return index.get(id);
 }
 
-export function majorityOf(places: readonly CheckPlace[]): number {
+function majorityOf(places: readonly CheckPlace[]): number {
   return Math.floor(places.length / 2) + 1;
 }
 
@@ -129,17 +130,20 @@ function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdic
 }
 
 /**
- * Returns true if all failures of a check are unanswered connections from one zone. With two zones, one zone has two of
- * the three probing nodes, and its firewall alone must not make the service "down". Refusals and wrong answers still
- * count, so a lying node in the other zone cannot hide them.
+ * A zone that holds two of three votes must not decide by its firewall, even if the other zone has no standby. Only
+ * connections that get no answer are discounted, so that one lying prober cannot hide a service that refuses.
  */
 function isOneZoneBlocked(failing: readonly CheckPlace[], places: readonly CheckPlace[]): boolean {
-  const zones = new Set(failing.map(({ node }) => zoneOf(node.labels)));
-  if (zones.size > 1 || zones.has(null)) return false;
-  const hasOtherZone = places.some(({ node }) => zoneOf(node.labels) !== null && !zones.has(zoneOf(node.labels)));
   const isUnanswered = ({ vote }: CheckPlace): boolean =>
     vote?.outcome === 'connect-timeout' || vote?.outcome === 'unreachable';
-  return hasOtherZone && failing.every(isUnanswered);
+  return isOneZoneOnly(failing, places) && failing.every(isUnanswered);
+}
+
+/** Returns true if all failing places are in one zone, and another zone has a place too. */
+function isOneZoneOnly(failing: readonly CheckPlace[], places: readonly CheckPlace[]): boolean {
+  const zones = new Set(failing.map(({ node }) => zoneOf(node.labels)));
+  if (zones.size > 1 || zones.has(null)) return false;
+  return places.some(({ node }) => zoneOf(node.labels) !== null && !zones.has(zoneOf(node.labels)));
 }
 
 function hasNotReached({ vote }: CheckPlace): boolean {
