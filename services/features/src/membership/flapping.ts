@@ -3,7 +3,7 @@
  * counts how often it lost all peers and publishes the count. From the second outage on, one finding replaces the
  * absences.
  */
-import type { Finding, NodeStatus } from '@starling/contract';
+import { type Finding, listOf, type NodeStatus } from '@starling/contract';
 import { Reader, Writer } from '@starling/gossip/format';
 import { causeOf } from '../causes.js';
 import type { FinderView, FindingDraft } from '../finder.js';
@@ -45,7 +45,29 @@ export const outagesKind: RecordKind<Outages> = {
   },
 };
 
-export function flappingFindings({ asOf, nodes, record }: FinderView): FindingDraft[] {
+/** If only two nodes run, both lose their only peer, and nobody can tell whose fault it is. The finding names both. */
+export function flappingFindings(view: FinderView): FindingDraft[] {
+  const findings = findingsOfNodes(view);
+  const [first] = findings;
+  if (first === undefined) return [];
+  const running = view.nodes.filter(
+    (node) => node.state !== 'left' && (missingForMs(node) ?? 0) < flappingLimits.maxOutageMs,
+  );
+  if (running.length !== 2) return findings;
+  const cutOffMs = cutOffForMs(view.asOf);
+  if ((cutOffMs ?? 0) >= flappingLimits.maxOutageMs) return [];
+  const nodes = running.map(({ id }) => id).sort();
+  return [
+    {
+      ...(findings.find(({ subject }) => subject === view.asOf.node) ?? first),
+      subject: { type: 'pair', nodes, name: listOf(nodes.map(view.nameOf).sort()) },
+      text: 'their connection is flapping',
+      isQuiet: cutOffMs !== null,
+    },
+  ];
+}
+
+function findingsOfNodes({ asOf, nodes, record }: FinderView): FindingDraft[] {
   return nodes.flatMap((node) => {
     const { count: ended, sinceMs } = record(outagesKind, node.id) ?? noOutages;
     if (ended === 0 || node.state === 'left' || node.stopReason === 'certificate-expired') return [];
@@ -72,7 +94,9 @@ export function flappingFindings({ asOf, nodes, record }: FinderView): FindingDr
  * nodes, and this node's `cut-off`, during which the flapping finding is non-alerting.
  */
 export function withoutFlappingSymptoms(findings: readonly Finding[]): readonly Finding[] {
-  const flapping = new Set(findings.flatMap(({ cause, node }) => (cause === 'connection-flapping' ? node : [])));
+  const flapping = new Set(
+    findings.flatMap(({ cause, subject }) => (cause === 'connection-flapping' ? subject.nodes : [])),
+  );
   if (flapping.size === 0) return findings;
   const { replaces = [] } = causeOf('connection-flapping');
   return findings.filter(

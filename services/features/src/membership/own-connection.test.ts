@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { withoutReplaced } from '../causes.js';
 import type { RunningFeature } from '../feature.js';
 import { finderViewOf, runFinders } from '../finder.js';
-import { noOutages, type Outages } from './flapping.js';
+import { flappingFindings, noOutages, type Outages } from './flapping.js';
 import { membershipFeature } from './node.js';
 
 /** The membership feature of the node `host`, whose only peers are `a` and `b`, in virtual time. */
@@ -79,6 +79,22 @@ describe('a connection that comes and goes', () => {
     outage(15);
     outage(15);
     expect(causesAtPeer(missingFor(120))).toEqual(['missing']);
+  });
+
+  it('between the only two nodes is one finding about both, until the connection stays down', () => {
+    const findingsAt = (node: string, cutOffSince?: string) =>
+      runFinders(
+        [flappingFindings],
+        finderViewOf({
+          asOf: { node, name: node, time: '2027-01-01T00:10:00Z', ...(cutOffSince && { cutOffSince }) },
+          nodes: ['a', 'b'].map((id) => ({ id, name: id, state: 'alive' }) as NodeStatus),
+          record: <Value>() => ({ count: 2, sinceMs: 0 }) as Value,
+        }),
+      );
+    expect(findingsAt('a').map(({ sentence }) => sentence)).toEqual(['a and b: their connection is flapping']);
+    expect(findingsAt('b')).toEqual(findingsAt('a'));
+    expect(findingsAt('a', '2027-01-01T00:09:50Z')).toMatchObject([{ isQuiet: true }]);
+    expect(findingsAt('a', '2027-01-01T00:08:00Z')).toEqual([]);
   });
 
   it('is not reported when the peers restart, or when the node reconnects at once', () => {
