@@ -49,7 +49,8 @@ export const meanings: Readonly<Record<string, string>> = {
     'Used share of the swap space while less than a tenth of the memory is available; otherwise 0',
   'starling.swap.thrashed_pages':
     'Pages swapped in while as many were swapped out, on kernels without pressure figures',
-  'starling.cpu.steal_ratio': 'Share of the CPU time that the hypervisor gave to other machines',
+  'starling.cpu.steal_ratio':
+    'Share of the CPU time that the hypervisor gave to other machines; marked on a burstable instance',
   'starling.memory.uncorrected_errors': 'Errors that ECC memory could not correct since the boot, if there are any',
   'starling.memory.corrected_errors': 'Errors that ECC memory has corrected since the boot, if there are any',
   'starling.bond.links_down': 'Links of a bond that are down, if there are any',

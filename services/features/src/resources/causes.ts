@@ -72,6 +72,7 @@ export const resourceCauses: Causes = {
     replaces: ['cpu-busy', 'cpu-throttled'],
     rule: {
       metric: 'starling.cpu.steal_ratio',
+      except: { burstable: ['true'] },
       above: 0.5,
       overSeconds: 2 * minute,
       text: 'The hypervisor withheld {value} of the CPU time in the last {over} (CPU steal)',

@@ -21,6 +21,12 @@ const partSizes = [8, 6, 4, 3, 2];
 const maxPoints = parts * 8;
 const minWindowMs = 140_000;
 const maxHorizonMs = 12 * hourMs;
+/**
+ * Backups and warm-ups grow steadily for an hour or two, and then stop. Growth that is younger than `youngGrowthMs`
+ * therefore has a short horizon, which still leaves a person time to act.
+ */
+const youngGrowthMs = 2.75 * hourMs;
+const youngHorizonMs = 20 * 60_000;
 /** Each slope between two neighbouring parts must be at least this fraction of the mean slope. */
 const minSteadiness = 0.5;
 /** The slope at the end of the window must be at least this fraction of the slope at the window's start. */
@@ -97,7 +103,8 @@ export class Forecast {
         const slope =
           window.length === parts * size && windowMs >= minWindowMs ? steadySlope(window, size, newest) : null;
         const leftMs = slope === null ? Number.POSITIVE_INFINITY : Math.max(0, 1 - newest.share) / slope;
-        if (leftMs <= Math.min(2 * windowMs, maxHorizonMs) * (isForecasting ? 1.5 : 1)) return leftMs;
+        const horizonMs = Math.min(2 * windowMs, windowMs < youngGrowthMs ? youngHorizonMs : maxHorizonMs);
+        if (leftMs <= horizonMs * (isForecasting ? 1.5 : 1)) return leftMs;
       }
     return null;
   }

@@ -31,9 +31,9 @@ export const resourcesFeature: Feature<typeof consumerSettings> = {
         if (!isComplete) return;
         timeLeft.update(readings, clock.now().monotonicMs);
         interfaceErrors.update(readings);
-        if (peakStore.isWriteDue(clock.now())) void peakStore.write(timeLeft.peaks(false), clock.now());
+        if (peakStore.isWriteDue(clock.now())) void peakStore.write(timeLeft.peaks(), clock.now());
       },
-      stop: () => peakStore.write(timeLeft.peaks(true), clock.now()),
+      stop: () => peakStore.write(timeLeft.peaks(), clock.now()),
       readings: () => [...processLimits.readings(clock.now().monotonicMs), ...timeLeft.readings()],
       explainCondition: (_rule, { name, attributes }) =>
         name === 'system.network.errors'

@@ -40,6 +40,7 @@ export class PeakStore {
     const stored = (await this.#file.read(parseStoredPeaks)) ?? [];
     const peaks = stored.map((peak) => ({ ...peak, atMs: monotonicMs - Math.max(0, wallMs - peak.atMs) }));
     this.#savedKey = JSON.stringify(peaks);
+    this.#savedAtMs = monotonicMs;
     return peaks;
   }
 

@@ -61,6 +61,12 @@ describe.each([10, 15])('with a reading every %i s', (step) => {
     expect(messagesOf(memory, 12, growth, step, 30)).toHaveLength(1);
   });
 
+  it('a leak of two hours is one message about 20 minutes before its end', () => {
+    expect(messagesOf(memory, 118, (minute) => 0.4 + minute / 200, step)).toMatchObject([
+      { text: 'memory will run out in about 20 minutes' },
+    ]);
+  });
+
   it('a leak in steps is found, and resolves when its service is restarted', () => {
     const leak = (minute: number) => (minute < 25 ? 0.3 + 0.025 * Math.floor(minute) : 0.3);
     expect(messagesOf(memory, 60, leak, step).map(({ text }) => text)).toEqual([
@@ -95,6 +101,9 @@ describe.each([10, 15])('with a reading every %i s', (step) => {
     ['one large file', disk, (minute) => (minute < 30 ? 0.4 : 0.88)],
     ['one large file that takes 90 s', disk, (minute) => 0.4 + 0.48 * Math.min(1, Math.max(0, minute - 30) / 1.5)],
     ['a backup that takes a fifth of the free space', disk, (minute) => 0.7 + 0.06 * Math.min(1, minute / 20)],
+    ['a first backup that takes an hour', disk, (minute) => 0.5 + 0.35 * Math.min(1, minute / 60)],
+    ['a first backup that takes two hours', disk, (minute) => 0.4 + 0.49 * Math.min(1, minute / 120)],
+    ['a buffer pool that fills at a constant rate', memory, (minute) => Math.min(0.78, 0.2 + 0.01 * minute)],
     ['a cache that levels off in minutes', memory, (minute) => 0.9 - 0.7 * Math.exp(-minute / 5)],
     ['a cache that levels off in hours', memory, (minute) => 0.9 - 0.7 * Math.exp(-minute / 120)],
     ['hourly log rotation', disk, (minute) => 0.7 + 0.08 * ((minute % 60) / 60)],
@@ -138,7 +147,7 @@ it('network errors name the interface that has them now', () => {
 
 it('a weekly backup is reported only in its first week', () => {
   const week = 7 * 1_440;
-  const backup = (minute: number) => (minute % week < 120 ? 0.5 + (0.38 * (minute % week)) / 120 : 0.5);
+  const backup = (minute: number) => (minute % week < 40 ? 0.5 + (0.38 * (minute % week)) / 40 : 0.5);
   const messages = messagesOf(disk, week + 200, backup, 60);
   expect(messages.map(({ minute }) => minute < week)).toEqual([true, true]);
 });
@@ -154,7 +163,7 @@ it.each([
     read: async <T>(parse: (stored: string) => T) => parse(text),
     write: async (written: string) => void (text = written),
   };
-  await new PeakStore(file).write(before.peaks(true), { monotonicMs: 600_000, wallMs: 1.8e12 });
+  await new PeakStore(file).write(before.peaks(), { monotonicMs: 600_000, wallMs: 1.8e12 });
   const peaks = await new PeakStore(file).read({ monotonicMs: 0, wallMs: 1.8e12 + days * 86_400_000 });
   const warmUp = (minute: number) => Math.min(0.85, 0.1 + 0.02 * minute);
   expect(messagesOf(memory, 60, warmUp, 15, 30, new TimeLeft(peaks))).toHaveLength(count);

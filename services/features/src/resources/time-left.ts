@@ -74,10 +74,10 @@ export class TimeLeft {
     this.#restoredPeaks = new Map(peaks.map((peak) => [peak.resource, peak]));
   }
 
-  /** When the node stops, a level without a forecast counts as a peak, because services return to it after a reboot. */
-  peaks(isStopping: boolean): Peak[] {
+  /** Returns the peaks to store. A level without a forecast counts, because services return to it after a reboot. */
+  peaks(): Peak[] {
     const current = [...this.#tracked].flatMap(([resource, { forecast, estimate: last }]): Peak[] => {
-      const peak = forecast.peak(isStopping && last === null);
+      const peak = forecast.peak(last === null);
       return peak === null || peak.share < minStoredPeak ? [] : [{ resource, share: peak.share, atMs: peak.atMs }];
     });
     return [...current, ...this.#restoredPeaks.values()].slice(0, maxShares);

@@ -5,16 +5,19 @@ import type { MachineFiles } from '../machine-files.js';
 import { parseCpuSeconds, parseNumber, words } from '../proc.js';
 import { gauge, type Measurement, rounding } from '../reading.js';
 
-const steal = gauge('starling.cpu.steal_ratio', '1', rounding.thousandth);
 const uncorrected = gauge('starling.memory.uncorrected_errors', '{error}', rounding.whole);
 const corrected = gauge('starling.memory.corrected_errors', '{error}', rounding.whole);
 const controllerFolder = '/sys/devices/system/edac/mc';
+/** Amazon EC2 states the instance type as the product name. Types such as `t3.micro` are throttled by design. */
+const burstableProduct = /^t\d[a-z]?\.[a-z\d]+$/;
 
 export const hardware: Collector = {
   name: 'hardware',
   description: 'CPU time that the hypervisor withheld, errors of ECC memory, and bonds that have lost a link',
   speed: 'slow',
   open: (files) => {
+    const isBurstable = burstableProduct.test(files.read('/sys/class/dmi/id/product_name').trim());
+    const steal = gauge('starling.cpu.steal_ratio', '1', rounding.thousandth, isBurstable ? { burstable: 'true' } : {});
     const stolen = new Increase();
     const elapsed = new Increase();
     return async (): Promise<Measurement[]> => {

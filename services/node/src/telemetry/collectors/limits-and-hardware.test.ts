@@ -28,6 +28,7 @@ async function messagesOf(filesAt: (second: number) => Files): Promise<string[]>
   onTestFinished(() => machine.remove());
   const space = { blockBytes: 512, blocks: 500, free: 100, available: 100, inodes: 100, freeInodes: 99 };
   const mounts = { ask: async (paths: readonly string[]) => paths.map(() => space) };
+  for (const [path, text] of Object.entries(filesAt(0))) machine.write(path, text);
   const telemetry = openTelemetry(machine.root, undefined, machine.root, {
     collectors: [filesystem, hardware, kernelLimits, swap],
     mounts,
@@ -111,6 +112,13 @@ it.each<[string, (second: number) => Files]>([
   [
     'a burstable machine that is throttled by 40 %',
     (second) => ({ 'proc/stat': `cpu  ${60 * second} 0 0 0 0 0 0 ${40 * second} 0 0\n` }),
+  ],
+  [
+    'a burstable instance of Amazon EC2 that is throttled by 80 %',
+    (second) => ({
+      'sys/class/dmi/id/product_name': 't3a.micro\n',
+      'proc/stat': `cpu  ${20 * second} 0 0 0 0 0 0 ${80 * second} 0 0\n`,
+    }),
   ],
   ['corrected memory errors', () => ({ 'sys/devices/system/edac/mc/mc0/ce_count': '5\n' })],
   ['a link of a bond that renegotiates', (second) => bond(second === 90 || second === 105 ? 'down' : 'up')],
