@@ -113,6 +113,9 @@ export class MachineJournal {
     if (inLastHour.length + 1 >= routineTimesPerHour) return [...inLastHour, atMs];
     for (const secondMs of earlierMs) {
       const periodMs = atMs - secondMs;
+      // People rarely repeat a change to the minute after a day or a week, but cron does.
+      if (delayedTimers.periodsMs.some((timerMs) => Math.abs(periodMs - timerMs) <= periodToleranceMs))
+        return [secondMs, atMs];
       const toleranceMs = toleranceOfPeriod(periodMs);
       const firstMs = earlierMs.find(
         (timeMs) => timeMs < secondMs && Math.abs(secondMs - timeMs - periodMs) <= toleranceMs,

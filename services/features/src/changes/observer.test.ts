@@ -285,10 +285,10 @@ describe('routine', () => {
     expect(texts()).toEqual([]);
   });
 
-  it('a daily restart leaves the journal on its third day, and a restart at another time is listed', () => {
-    for (let day = 0; day < 4; day++) {
+  it('a daily restart leaves the journal on its second day, and a restart at another time is listed', () => {
+    for (let day = 0; day < 2; day++) {
       machine.startUnit('nginx.service');
-      pass(day < 3 ? 24 * hourMs : 7 * hourMs, hourMs);
+      pass(day < 1 ? 24 * hourMs : 7 * hourMs, hourMs);
       startNode(observer.state);
     }
     expect(texts()).toEqual([]);
