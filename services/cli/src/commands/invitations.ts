@@ -4,6 +4,7 @@ import { defineCommand } from '../command.js';
 import { gatewayFlags, gatewayUrl } from '../gateway-client.js';
 import { fetchKeyedNodes } from '../hosts/members.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
+import { invitedSenders } from '../hosts/receivers.js';
 import { commandName } from '../installation.js';
 import { formatTable } from '../table.js';
 import { commandExitCodes } from '../usage.js';
@@ -42,7 +43,14 @@ export const invitations = defineCommand({
     const advice = list.some(({ state }) => state === 'unused')
       ? `\nAn unused invitation still admits a host. To withdraw one: ${commandName()} revoke KEY\n`
       : '';
-    process.stdout.write(json ? `${printableJson({ invitations: list })}\n` : table + advice);
+    const absentSenders = invitedSenders(folder, Date.now()).filter(
+      (sender) => !list.some(({ name, state }) => name === sender && state === 'used'),
+    );
+    const warning =
+      absentSenders.length === 0
+        ? ''
+        : `These hosts count as senders of notifications, but have not joined: ${absentSenders.join(', ')}. After "revoke", the next hosts that you invite take their places.\n`;
+    process.stdout.write(json ? `${printableJson({ invitations: list })}\n` : table + advice + warning);
     return commandExitCodes.done;
   },
 });

@@ -48,7 +48,11 @@ export const invite = defineCommand({
     const order = { name, labels, notify: receivers, days: Number(days ?? Number.POSITIVE_INFINITY) };
     if (ssh === undefined) return printInvitation(folder, order, page);
     const [nodeKey = Buffer.alloc(0), pageKey = null] = await requestKeys(ssh, page);
-    return joinRemotely(ssh, formatInvitation(await folder.invite({ ...order, nodeKey, pageKey })));
+    const invitation = formatInvitation(await folder.invite({ ...order, nodeKey, pageKey }));
+    return joinRemotely(ssh, invitation).catch((failure: unknown) => {
+      folder.releaseSender(name);
+      throw failure;
+    });
   },
 });
 

@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { main } from '../main.js';
 import { listenAddressOf, seedsAsTargets } from './addresses.js';
 import { HostFolder } from './host-folder.js';
+import { makeLeafKey, publicKeyInfoOf } from './keys.js';
 import { describeRepeatedVariables } from './settings-file.js';
 
 async function run(...args: string[]): Promise<{ readonly stdout: string; readonly stderr: string }> {
@@ -87,8 +88,11 @@ describe('a host that joins', () => {
 
 describe('invite --ssh', () => {
   /** Runs the command with these shell scripts in place of the programs of both machines. */
-  async function inviteWith(scripts: Readonly<Record<string, string>>): Promise<string> {
-    const { scratch, operator } = await setUp();
+  async function inviteWith(
+    scripts: Readonly<Record<string, string>>,
+    prepared?: Awaited<ReturnType<typeof setUp>>,
+  ): Promise<string> {
+    const { scratch, operator } = prepared ?? (await setUp());
     for (const [path, script] of Object.entries({ 'bin/ssh': 'exec sh -c "$4"', 'bin/id': 'echo 1000', ...scripts })) {
       mkdirSync(join(scratch, path, '..'), { recursive: true });
       writeFileSync(join(scratch, path), `#!/bin/sh\n${script}\n`);
@@ -104,6 +108,15 @@ describe('invite --ssh', () => {
     expect(await inviteWith({ 'bin/ssh': `echo '${answer}'; exit 142` })).toBe(
       `${answer}\nroot@web-1 allows no such login. Use --ssh ubuntu@web-1\n`,
     );
+  });
+
+  it('does not count a host that failed to join among the senders', async () => {
+    const prepared = await setUp();
+    await prepared.operator('init', '--notify', 'https://ntfy.sh/topic');
+    const key = Buffer.from(publicKeyInfoOf(makeLeafKey())).toString('base64');
+    const ssh = `case "$4" in *--make-keys*) echo key ${key};; *) exit 1;; esac`;
+    expect(await inviteWith({ 'bin/ssh': ssh }, prepared)).toMatch(/will send notifications.*has not joined/s);
+    expect((await prepared.operator('init')).stdout).toContain('The next 3 hosts that you invite');
   });
 
   it('finds a program that the PATH of sudo lacks, and does not blame sudo for a failure of join', async () => {

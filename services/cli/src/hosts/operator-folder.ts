@@ -163,6 +163,16 @@ export class OperatorFolder {
     };
   }
 
+  /** Stops counting the newest invitation of this name as a sender, so that the next host gets the receivers. */
+  releaseSender(name: string): void {
+    const newest = this.invitations()
+      .filter((invitation) => invitation.name === name)
+      .at(-1);
+    if (newest?.isSender !== true) return;
+    const { isSender: _isSender, ...issued } = newest;
+    this.#writeJson(issued, 'invitations', `${name}.${issued.key}.json`);
+  }
+
   /** Oldest first. */
   invitations(): IssuedInvitation[] {
     const names = existsSync(this.file('invitations')) ? readdirSync(this.file('invitations')) : [];
