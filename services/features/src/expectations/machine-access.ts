@@ -1,6 +1,6 @@
 /** Access to the machine's files and programs. Files can vanish at any moment, so every error gives an empty result. */
 import { execFile } from 'node:child_process';
-import { closeSync, constants, openSync, readdirSync, readlinkSync, readSync, statSync } from 'node:fs';
+import { closeSync, constants, openSync, readdirSync, readlinkSync, readSync, statSync, watch } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { StringDecoder } from 'node:string_decoder';
 
@@ -18,6 +18,8 @@ export interface MachineAccess {
   list(path: string): readonly string[];
   readLink(path: string): string;
   modifiedMs(path: string): number | null;
+  /** Calls `onChange` with the name of each entry that appears in a directory or leaves it, if the kernel allows that. */
+  watch(path: string, onChange: (name: string) => void): void;
   /** Returns the error code of `stat`, or null if the call succeeds. */
   statError(path: string): Promise<string | null>;
   /**
@@ -50,6 +52,10 @@ export function openMachineAccess(root: string): MachineAccess {
     list: (path) => attempt(() => readdirSync(root + path), []),
     readLink: (path) => attempt(() => readlinkSync(root + path), ''),
     modifiedMs: (path) => attempt(() => statSync(root + path, { throwIfNoEntry: false })?.mtimeMs ?? null, null),
+    watch: (path, onChange) => {
+      const listener = (_event: string, name: string | null): void => onChange(name ?? '');
+      attempt(() => watch(root + path, { persistent: false }, listener).on('error', () => undefined), null);
+    },
     statError: (path) =>
       stat(root + path).then(
         () => null,

@@ -56,6 +56,7 @@ export class MadeUpMachine {
   #saved: StoredExpectations | null = null;
   #counter = 0;
   #unitsChangedAt = 0;
+  #onUnitLinkChange: (name: string) => void = () => undefined;
 
   listen(port: number, socket: Socket = {}): void {
     this.ports.set(port, { inode: this.ports.get(port)?.inode ?? ++this.#counter, ...socket });
@@ -74,6 +75,7 @@ export class MadeUpMachine {
     this.#unitsChangedAt = ++this.#counter;
     this.links.set(`/run/systemd/units/invocation:${unit}`, String(this.#counter));
     for (const port of ports) this.listen(port, { cgroup: `/system.slice/${unit}` });
+    this.#onUnitLinkChange(`invocation:${unit}`);
   }
 
   endUnit(unit: string, properties: UnitProperties = { ActiveState: 'inactive' }): void {
@@ -81,6 +83,7 @@ export class MadeUpMachine {
     this.#unitsChangedAt = ++this.#counter;
     this.links.delete(`/run/systemd/units/invocation:${unit}`);
     for (const [port, { cgroup }] of this.ports) if (cgroup === `/system.slice/${unit}`) this.ports.delete(port);
+    this.#onUnitLinkChange(`invocation:${unit}`);
   }
 
   /** Starts the node, or restarts it with its saved state. */
@@ -200,6 +203,7 @@ export class MadeUpMachine {
         [...this.links.keys()].flatMap((link) => (link.startsWith(`${path}/`) ? link.slice(path.length + 1) : [])),
       readLink: (path) => this.links.get(path) ?? '',
       modifiedMs: () => this.#unitsChangedAt,
+      watch: (_path, onChange) => void (this.#onUnitLinkChange = onChange),
       statError: async (path) => (this.brokenMounts.has(path) ? 'EIO' : null),
       run: async (program, args) => this.#run(program, args),
     };

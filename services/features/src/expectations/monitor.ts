@@ -6,6 +6,7 @@ import { listOf } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import type { DnsQuery, DnsResult } from '../probes/dns.js';
+import { ContainerLoops } from './container-loops.js';
 import type { MachineScan } from './latest-scan.js';
 import { type Entry, Ledger } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
@@ -82,11 +83,24 @@ export class ExpectationMonitor {
       },
     );
     const units = new UnitWatcher(systemd, saved?.loops ?? [], nowMs);
+    const containerLoops = new ContainerLoops();
+    if (kinds.includes('port'))
+      systemd.onRunChange((unit) => {
+        containerLoops.onRunChange(unit);
+        void units.onRunChange(unit);
+      });
     this.#options = options;
     this.#ledger = ledger;
     this.#units = units;
     this.#observers = [
-      new PortObserver({ ...options, systemd, units, bootId, isUnitReported: (unit) => this.#isUnitReported(unit) }),
+      new PortObserver({
+        ...options,
+        systemd,
+        units,
+        containerLoops,
+        bootId,
+        isUnitReported: (unit) => this.#isUnitReported(unit),
+      }),
       new MountObserver(machine, systemd),
       routeObserver(machine),
       linkObserver(machine),
@@ -194,7 +208,7 @@ export class ExpectationMonitor {
     const absent = state === 'stopped' ? (goneMetrics[kind] ?? missing) : missing;
     const metric = gauge(state === 'failing' ? failing : absent, attribute === '' ? {} : { [attribute]: name });
     const observer = this.#observers.find((each) => each.kind === kind);
-    const problem = state === 'failing' ? fault : (observer?.describeAbsence?.() ?? '');
+    const problem = state === 'failing' ? fault : (observer?.describeAbsence?.(name) ?? '');
     const owner = this.#shown(traits.owner);
     return { metric, value: 1, reason: owner === '' ? problem : `(${owner}) ${problem}` };
   }

@@ -13,7 +13,7 @@ export interface Observer {
   /** Says why each missing item is gone, such as a deliberate stop. An item without an answer counts as a fault. */
   explain?(absent: readonly Readonly<Entry>[]): Promise<ReadonlyMap<string, AbsenceVerdict>>;
   /** Returns the phrase for a finding about a missing item, such as "has stopped listening". */
-  describeAbsence?(): string;
+  describeAbsence?(name: string): string;
   /** Returns true if a possible fault is still unconfirmed, so that the next scan should come early. */
   isSuspicious?(): boolean;
 }

@@ -295,6 +295,22 @@ describe('a unit that systemd restarts', () => {
     expect(await machine.run(900, restart)).toEqual([expect.stringMatching(text)]);
   });
 
+  it.each([
+    ['success', 1, []],
+    ['exit-code', 6, [expect.stringMatching(/^worker.service keeps restarting .*last result: exit-code/)]],
+  ])(
+    'is asked for its result (%s, every %i steps), although no scan falls between two runs',
+    async (Result, steps, messages) => {
+      const machine = await startServer();
+      const restart = (step: number): void => {
+        if (step % steps !== 0) return;
+        machine.endUnit('worker.service', { ActiveState: 'activating', SubState: 'auto-restart', Result });
+        machine.startUnit('worker.service', [], { Restart: 'always', NRestarts: String(1 + step / steps) });
+      };
+      expect(await machine.run(900, restart)).toEqual(messages);
+    },
+  );
+
   it('does not alert after a scan has seen a clean exit, until a scan sees a failure', async () => {
     const machine = await startServer();
     machine.endUnit('nginx.service', { ActiveState: 'activating', SubState: 'auto-restart', Result: 'success' });
@@ -343,6 +359,32 @@ describe('a port of a container', () => {
     const machine = await startDocker();
     rebootWithoutContainer(machine);
     expect(await machine.run(600)).toEqual(['port 8080 (docker) has stopped listening']);
+  });
+
+  const scope = `docker-${'5d'.repeat(32)}.scope`;
+  const runOnce = (machine: MadeUpMachine): void => {
+    machine.startUnit(scope, []);
+    machine.endUnit(scope);
+  };
+
+  it('alerts within three minutes if the container keeps crashing, and resolves when the port returns', async () => {
+    const machine = await startDocker();
+    machine.ports.delete(8080);
+    for (let run = 0; run < 6; run++) runOnce(machine);
+    const runEachMinute = (step: number): void => (step % 6 === 5 ? runOnce(machine) : undefined);
+    expect(await machine.run(180, runEachMinute)).toEqual([
+      'port 8080 (docker) has stopped listening; a container keeps restarting',
+    ]);
+    expect(await machine.run(hour, runEachMinute)).toEqual([]);
+    machine.listen(8080, { cgroup: docker });
+    expect(await machine.run(600)).toEqual(['Resolved: port-closed:8080']);
+  });
+
+  it('does not alert for a stop while another container restarts by design', async () => {
+    const machine = await startDocker();
+    await machine.run(600, () => runOnce(machine));
+    machine.ports.delete(8080);
+    expect(await machine.run(600, () => runOnce(machine))).toEqual([gone8080]);
   });
 
   it('is not replaced by the port of another container', async () => {

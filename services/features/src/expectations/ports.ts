@@ -1,5 +1,6 @@
 /** Observes the listening ports. The observer reads what the kernel reports, and never connects to a port. */
 import { AcceptQueues } from './accept-queues.js';
+import type { ContainerLoops } from './container-loops.js';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
 import type { Observer } from './observer.js';
@@ -12,6 +13,7 @@ export interface PortOptions {
   readonly machine: MachineAccess;
   readonly systemd: Systemd;
   readonly units: UnitWatcher;
+  readonly containerLoops: ContainerLoops;
   readonly bootId: string;
   /** Returns true if this systemd unit already has a finding. That finding then names the unit's closed ports too. */
   readonly isUnitReported: (unit: string) => boolean;
@@ -51,8 +53,8 @@ export class PortObserver implements Observer {
     return this.#queues.hasOpenSuspicion;
   }
 
-  describeAbsence(): string {
-    return 'has stopped listening';
+  describeAbsence(name: string): string {
+    return `has stopped listening${this.#options.containerLoops.explains(name) ? '; a container keeps restarting' : ''}`;
   }
 
   async observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<Sighting[] | null> {
@@ -70,6 +72,8 @@ export class PortObserver implements Observer {
         .filter(({ inode }) => this.#owners.get(inode)?.isUnmanagedContainer === true)
         .map(({ name }) => name),
     ]);
+    const closedContainerPorts = [...this.#containerPorts].filter((name) => !names.has(name));
+    this.#options.containerLoops.update(closedContainerPorts, nowMs);
     return listeners.map((listener): Sighting => {
       const { name, inode } = listener;
       const owner = this.#owners.get(inode) ?? null;
@@ -86,7 +90,7 @@ export class PortObserver implements Observer {
   }
 
   async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, AbsenceVerdict>> {
-    const { systemd, units } = this.#options;
+    const { systemd, units, containerLoops } = this.#options;
     const onlyEnded = units.endedServices.length === 1 ? units.endedServices[0] : undefined;
     const guesses = this.#guessedUnits;
     this.#guessedUnits = new Map(absent.map(({ name }) => [name, guesses.has(name) ? guesses.get(name) : onlyEnded]));
@@ -98,6 +102,7 @@ export class PortObserver implements Observer {
       absent.map((entry): [string, AbsenceVerdict] => {
         const unit = unitOf(entry);
         const properties = answers?.get(unit ?? '');
+        if (containerLoops.explains(entry.name)) return [entry.name, 'unexplained'];
         if (this.#isAmbiguous(entry, properties, isInTransition)) return [entry.name, 'ambiguous'];
         if (unit !== undefined && properties !== undefined)
           return [entry.name, this.#verdictOf(entry, unit, properties)];

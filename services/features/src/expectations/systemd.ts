@@ -76,6 +76,13 @@ export class Systemd {
     );
   }
 
+  /** Calls `listener` whenever a unit starts or ends, however short its run is. */
+  onRunChange(listener: (unit: string) => void): void {
+    this.#machine.watch(invocationFolder, (name) => {
+      if (name.startsWith('invocation:')) listener(name.slice('invocation:'.length));
+    });
+  }
+
   async #run(...args: string[]): Promise<string | null> {
     return this.#machine.modifiedMs('/run/systemd/system') === null ? null : this.#machine.run('systemctl', args);
   }

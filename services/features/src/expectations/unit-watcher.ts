@@ -20,6 +20,8 @@ const restartsByDesign = /getty@|^console-getty\./;
  */
 const minWorkerRunMs = 20_000;
 const maxCleanUnits = 1_024;
+/** Between two updates, a restarting service is asked for its result this often. One of two changes in a row is an end. */
+const maxResultQueries = 2;
 
 /**
  * The result of a loop that may be a worker that ends by design. systemd forgets the result when the next run starts.
@@ -51,6 +53,8 @@ export class UnitWatcher {
   /** The services whose last known run ended without an error. */
   readonly #cleanUnits = new Set<string>();
   #runs: ReadonlyMap<string, { readonly invocation: string; readonly sinceMs: number }> | null = null;
+  /** How often each restarting service has been asked for its result since the last update. */
+  readonly #resultQueries = new Map<string, number>();
   #changedAtMs: number | null = null;
   #endedServices: readonly string[] = [];
 
@@ -77,6 +81,7 @@ export class UnitWatcher {
   async update(nowMs: number): Promise<void> {
     const changedAtMs = this.#systemd.changedAtMs();
     this.#endedServices = [];
+    this.#resultQueries.clear();
     if (changedAtMs !== this.#changedAtMs) {
       this.#changedAtMs = changedAtMs;
       const started = this.#compareRuns(nowMs);
@@ -97,6 +102,27 @@ export class UnitWatcher {
     }
   }
 
+  /**
+   * Asks for the result of a restarting service at the moment of its end. By default systemd starts the next run after
+   * 100 ms, so an update would rarely see whether a run has failed.
+   */
+  async onRunChange(unit: string): Promise<void> {
+    const queries = this.#resultQueries.get(unit) ?? 0;
+    if (!this.#restarts.has(unit) || queries >= maxResultQueries) return;
+    this.#resultQueries.set(unit, queries + 1);
+    const properties = (await this.#systemd.show([unit]))?.get(unit);
+    if (properties !== undefined && isWaiting(properties)) this.#noteResult(unit, properties.Result ?? '');
+  }
+
+  #noteResult(unit: string, result: string): void {
+    const restarts = this.#restarts.get(unit);
+    if (restarts !== undefined) restarts.result = result;
+    if (result !== 'success') return void this.#cleanUnits.delete(unit);
+    // A worker that ends without an error is meant to be restarted.
+    this.#restarts.delete(unit);
+    if (this.#cleanUnits.size < maxCleanUnits) this.#cleanUnits.add(unit);
+  }
+
   /** Returns the services that have started since the previous comparison. */
   #compareRuns(nowMs: number): string[] {
     const previous = this.#runs;
@@ -115,14 +141,9 @@ export class UnitWatcher {
   }
 
   #count(unit: string, properties: UnitProperties, nowMs: number): void {
-    const { NRestarts = '0', ActiveState, SubState, Result = '', Restart = '' } = properties;
+    const { NRestarts = '0', ActiveState, Result = '', Restart = '' } = properties;
     const count = Number(NRestarts);
-    const isWaiting = SubState?.startsWith('auto-restart') === true;
-    // A worker that ends without an error is meant to be restarted.
-    const isByDesign = isWaiting && Result === 'success';
-    if (isByDesign && this.#cleanUnits.size < maxCleanUnits) this.#cleanUnits.add(unit);
-    else if (isWaiting && !isByDesign) this.#cleanUnits.delete(unit);
-    if (ActiveState === 'inactive' || ActiveState === 'failed' || isByDesign || !(count > 0 || isWaiting)) {
+    if (ActiveState === 'inactive' || ActiveState === 'failed' || !(count > 0 || isWaiting(properties))) {
       this.#restarts.delete(unit);
       return;
     }
@@ -142,7 +163,12 @@ export class UnitWatcher {
       restarts.changedAtMs = nowMs;
     }
     restarts.count = count;
-    if (isWaiting) restarts.result = Result;
     this.#restarts.set(unit, restarts);
+    if (isWaiting(properties)) this.#noteResult(unit, Result);
   }
+}
+
+/** Returns true between two runs of a service, when `Result` tells how the last run ended. */
+function isWaiting({ SubState }: UnitProperties): boolean {
+  return SubState?.startsWith('auto-restart') === true;
 }
