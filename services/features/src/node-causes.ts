@@ -1,4 +1,4 @@
-/** The causes that the node process reports itself, outside of any feature. */
+/** The kinds of findings that the node process raises itself, outside of any feature. */
 import type { Causes } from './cause.js';
 
 export const nodeCauses: Causes = {

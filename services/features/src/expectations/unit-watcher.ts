@@ -4,19 +4,23 @@
  */
 import type { Systemd, UnitProperties } from './systemd.js';
 
-/** A unit is in a restart loop if so many updates within the window have found new automatic restarts. */
+/** A systemd unit is in a restart loop if this many scans within ten minutes have found new automatic restarts. */
 const loopUpdates = 3;
 const windowMs = 10 * 60_000;
-/** A unit that retries quickly while it waits for another service is not yet in a loop. */
+/**
+ * Restarts must go on for this long to count as a loop, since a unit may retry briefly while it waits for another
+ * service.
+ */
 const minLoopMs = 50_000;
-/** A loop has ended after three times its usual pause without a restart, but not before this time. */
+/** A restart loop is over after three of its usual intervals without a restart, and after this time at the earliest. */
 const minCalmMs = 120_000;
-/** A service that ran for less time is a job. */
+/** A service that ran for less than this time is taken for a one-off job, so its end explains no closed port. */
 const longRunningMs = 60_000;
-/** A getty restarts after every login. */
+/** Matches getty units, which restart after every login and so are never in a crash loop. */
 const restartsByDesign = /getty@|^console-getty\./;
 /**
- * A service whose runs are shorter on average counts as crashing, unless an update has seen the service end cleanly.
+ * A restarting service whose runs are shorter than this on average counts as crashing, unless it was seen to exit
+ * cleanly.
  */
 const minWorkerRunMs = 20_000;
 const maxCleanUnits = 1_024;
@@ -24,20 +28,21 @@ const maxCleanUnits = 1_024;
 const maxResultQueries = 2;
 
 /**
- * The result of a loop that may be a worker that ends by design. systemd forgets the result when the next run starts.
+ * Stands in for the exit result of a restarting service that may be a worker which exits by design. The real result is
+ * often unknown, because systemd clears it at the next start.
  */
 export const ambiguousResult = 'unknown';
 
 interface Restarts {
-  /** `NRestarts` in the last answer. systemd does not count the restarts that a person asks for. */
+  /** The unit's `NRestarts` at the last query. systemd does not count manual restarts. */
   count: number;
-  /** The times of the updates that found new restarts. */
+  /** The times of the scans that found new restarts of the unit. */
   timesMs: number[];
   changedAtMs: number;
   isLooping: boolean;
-  /** `Result` after the last run, such as `exit-code`; empty if no update fell between two runs. */
+  /** systemd's `Result` of the unit's last run, such as `exit-code`; empty if no scan happened between two runs. */
   result: string;
-  /** Whether the last restarts fit a worker that ends without an error. */
+  /** True if the unit may be a worker that exits cleanly and is restarted by design, instead of crashing. */
   mayBeWorker: boolean;
 }
 
@@ -58,7 +63,7 @@ export class UnitWatcher {
   #changedAtMs: number | null = null;
   #endedServices: readonly string[] = [];
 
-  /** `looping`: the loops that this node reported before its own restart. */
+  /** `looping` lists the units that were in a restart loop before this node itself restarted. */
   constructor(systemd: Systemd, looping: readonly RestartLoop[], nowMs: number) {
     this.#systemd = systemd;
     for (const { unit, count, result } of looping) {
@@ -73,7 +78,7 @@ export class UnitWatcher {
     );
   }
 
-  /** The long-running services that ended between the last two updates. */
+  /** The long-running services that ended between the last two scans. */
   get endedServices(): readonly string[] {
     return this.#endedServices;
   }
@@ -118,12 +123,12 @@ export class UnitWatcher {
     const restarts = this.#restarts.get(unit);
     if (restarts !== undefined) restarts.result = result;
     if (result !== 'success') return void this.#cleanUnits.delete(unit);
-    // A worker that ends without an error is meant to be restarted.
+    // A service that exits successfully and waits for its automatic restart is a worker, not a crash loop.
     this.#restarts.delete(unit);
     if (this.#cleanUnits.size < maxCleanUnits) this.#cleanUnits.add(unit);
   }
 
-  /** Returns the services that have started since the previous comparison. */
+  /** Returns the systemd services that have started or restarted since the previous call. */
   #compareRuns(nowMs: number): string[] {
     const previous = this.#runs;
     const runs = new Map(

@@ -1,7 +1,7 @@
 /**
- * A connection that comes and goes, as when another device takes the IP address of a host, is one problem. The node
- * counts how often it lost all peers and publishes the count. From the second outage on, one finding replaces the
- * absences.
+ * Reports a flapping connection, as when another device takes a host's IP address, as a single problem. Each node
+ * publishes how often it has lost all its peers. From the second outage on, one finding replaces the repeated
+ * "missing".
  */
 import { type Finding, listOf, type NodeStatus } from '@starling/contract';
 import { Reader, Writer } from '@starling/gossip/format';
@@ -9,7 +9,7 @@ import { causeOf } from '../causes.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { RecordKind } from '../record-kind.js';
 
-/** Outages in a row, each less than `flappingLimits.stableMs` after the previous outage. */
+/** A series of outages, in which a node lost all its peers again and again within minutes. */
 export interface Outages {
   readonly count: number;
   /** The start of the first outage: Unix time by the clock of the node. */
@@ -19,9 +19,9 @@ export interface Outages {
 export const noOutages: Outages = { count: 0, sinceMs: 0 };
 
 export const flappingLimits = {
-  /** A shorter time without peers is an ordinary reconnection. */
+  /** A node must be without peers for this long to count an outage. A shorter gap is an ordinary reconnection. */
   minOutageMs: 3_000,
-  /** A node that stays away for this time is reported as missing or cut off again. */
+  /** A flapping node that stays away for this long is reported as missing or cut off instead. */
   maxOutageMs: 120_000,
   /** A series of outages ends when the node has had peers for this time. */
   stableMs: 300_000,
@@ -83,15 +83,16 @@ function findingsOfNodes({ asOf, nodes, record }: FinderView): FindingDraft[] {
       text: `its connection is flapping: it was lost ${count} times${awayMs === null ? '' : ' and is down now'}`,
       since: new Date(Math.min(Math.max(0, startMs), maxTimeMs)).toISOString(),
       evidence: { outages: count },
-      // A node without peers cannot learn that another sender has already reported the flapping.
+      // Do not notify while this node has no peers: it cannot learn whether another node has already sent the
+      // notification.
       isQuiet: isSelf && awayMs !== null,
     };
   });
 }
 
 /**
- * Hides the symptoms of a flapping connection that `replaces` in the table of causes misses: findings about a pair of
- * nodes, and this node's `cut-off`, during which the flapping finding is non-alerting.
+ * Hides the side effects of a flapping connection that the general inhibition rules miss: findings about a pair of
+ * nodes, and this node's own "cut off" finding.
  */
 export function withoutFlappingSymptoms(findings: readonly Finding[]): readonly Finding[] {
   const flapping = new Set(

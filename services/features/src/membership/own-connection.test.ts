@@ -7,7 +7,7 @@ import { finderViewOf, runFinders } from '../finder.js';
 import { flappingFindings, noOutages, type Outages } from './flapping.js';
 import { membershipFeature } from './node.js';
 
-/** The membership feature of the node `host`, whose only peers are `a` and `b`, in virtual time. */
+/** Starts the membership feature of a node `host` in virtual time. Its only peers are `a` and `b`. */
 function startHost() {
   const state = { nowMs: 0, outages: noOutages, incarnation: 1, nameOfA: 'a', stateOfA: 'alive' };
   const now = () => ({ monotonicMs: state.nowMs, wallMs: state.nowMs });

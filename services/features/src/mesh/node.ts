@@ -4,7 +4,7 @@
  * One bad link does not show which end is at fault. So each node measures the links to its own peers with echoes and
  * probes (link-monitor.ts), and publishes totals and its few bad links in a record. Every node reads all these records
  * and finds the fewest places that explain them: a node, a pair of nodes, a zone, a pair of zones or the whole network
- * (blame.ts). A verdict becomes a finding once it has settled (verdicts.ts):
+ * (blame.ts). A located fault becomes a finding once it has been stable for a while (verdicts.ts):
  *
  *   host-4: loses about 10 % of its packets, as 4 peers see it
  */
@@ -40,7 +40,9 @@ const settings = {
 
 type Context = FeatureContext<{ readonly networkWindowMs: number }>;
 
-/** Ticks slow down in idle mode only if a window still has at least this many ticks. */
+/**
+ * While the network is idle, links are checked less often, but only if an evaluation window still has this many checks.
+ */
 const minQuietTicks = 8;
 
 export const meshFeature: Feature<typeof settings> = {
@@ -71,19 +73,17 @@ class Mesh {
   readonly #monitor: LinkMonitor;
   readonly #lag: LagWindow;
   readonly #windowMs: number;
-  /**
-   * Peers that have not yet shown that they understand echoes and probes. Peers of an older release stay in this map.
-   */
+  /** Connected peers that have not yet shown that they support link measurements. Peers of older releases stay here. */
   readonly #waiting = new Map<NodeId, { readonly connection: ConnectionId; readonly address: Address }>();
-  /** The last known incarnation of each node that has been a peer. */
+  /** The last known start counter (incarnation) of each current or former peer, for detecting its restarts. */
   readonly #incarnations = new Map<NodeId, number | null>();
   readonly #absent = new Set<NodeId>();
-  /** The links records that name bad links. If there are none, `blame` is not run. */
+  /** The link reports that list a bad link, by node. Fault localization is skipped while this map is empty. */
   readonly #complaints = new Map<NodeId, LinkReport>();
   #zones: ReadonlyMap<NodeId, string | null> = new Map();
   readonly #zoneOf = (node: NodeId): string | null => this.#zones.get(node) ?? null;
   #published = { outline: '', atMs: Number.NEGATIVE_INFINITY, repeats: 0 };
-  /** The bad links and the moved peers in the last record. */
+  /** The bad links and changed peer addresses in this node's last published report, for detecting a change. */
   #faults = '';
   #blameAtMs = Number.NEGATIVE_INFINITY;
   #tickTimer: NodeJS.Timeout | undefined;
@@ -170,7 +170,7 @@ class Mesh {
     if (monitor.isBursting) this.#burstTimer ??= setInterval(burst, this.#windowMs / burstsPerWindow);
     else this.#burstTimer = void clearInterval(this.#burstTimer);
     this.#publishIfDue(now.monotonicMs);
-    // Run `blame` at most ten times per window, because it visits every node.
+    // Locate faults at most ten times in each evaluation window, because that work visits every node.
     if (now.monotonicMs < this.#blameAtMs) return;
     this.#blameAtMs = now.monotonicMs + this.#windowMs / 10;
     this.verdicts.update(complaints.length > 0 ? blame(this.#members()) : [], now);
@@ -180,7 +180,8 @@ class Mesh {
     const { network, nodesWithout } = this.#context;
     const ready = [...this.#waiting].filter(([peer]) => network.record(linksKind, peer) !== undefined);
     if (ready.length === 0) return;
-    // Check the peer's present capabilities too, because its links record may come from before a downgrade.
+    // Check the peer's current capabilities too, because it may have been downgraded since it published its link
+    // report.
     const tooOld = new Set(nodesWithout(linksKind.number));
     for (const [peer, { connection, address }] of ready.filter(([peer]) => !tooOld.has(peer))) {
       this.#waiting.delete(peer);
@@ -188,9 +189,12 @@ class Mesh {
     }
   }
 
-  /** A volatile record is not repaired when it is lost, so a change is published twice. */
+  /**
+   * Publishes this node's link report if that is due. A change is published twice, because gossip does not retransmit
+   * this record.
+   */
   #publishIfDue(nowMs: number): void {
-    // A lag of a few milliseconds is irrelevant. Beyond that, each doubling of the lag counts as a change.
+    // Treat each doubling of the event loop lag as a change worth publishing. A lag of a few milliseconds is ignored.
     const outline = `${this.#monitor.outline} ${Math.floor(Math.log2(1 + this.#lag.lagMs / 8))}`;
     const { atMs, repeats } = this.#published;
     const isChanged = outline !== this.#published.outline;
@@ -199,7 +203,8 @@ class Mesh {
     this.#zones = new Map(this.#context.network.statuses().map(({ id, labels }) => [id, shortZoneOf(labels)]));
     const report = this.report();
     const faults = [...report.bad.map(({ peer, fault }) => `${peer} ${fault}`), ...(report.moved ?? [])].join();
-    // A new or ended fault ends idle mode, so that all nodes evaluate the fault and notify without delay.
+    // If a link fault begins or ends while the network is idle, publish at once, so that the notification is not
+    // delayed.
     this.#context.publish(linksKind, report, { isUrgent: faults !== this.#faults && this.#context.isQuiet() });
     this.#faults = faults;
   }

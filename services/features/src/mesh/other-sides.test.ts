@@ -9,7 +9,10 @@ import { withOtherSides } from './other-sides.js';
 const splitAt = '2026-12-22T14:00:00Z';
 const full = { id: 'filesystem-full:/', severity: 'critical', since: splitAt, text: '/ is 99.0 % full' };
 
-/** Hosts 1 to 3 are split from hosts 4 to 6. After the split, host-5 has died and host-6 has filled its disk. */
+/**
+ * Returns one side's view of a network split into hosts 1-3 and 4-6. After the split, host-5 died and host-6 filled its
+ * disk.
+ */
 function viewOf(viewer: 1 | 4, hasZones: boolean) {
   const nodes = [1, 2, 3, 4, 5, 6].map((number) => {
     const isNear = number < 4 === viewer < 4;

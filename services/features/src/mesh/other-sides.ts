@@ -1,7 +1,6 @@
 /**
- * In a partition, a node sees the nodes of the other side as missing and knows nothing of their problems. A gateway
- * that reaches both sides passes on what each side reports, and the web UI and `starling status` join the findings
- * here.
+ * Merges the findings from both sides of a network partition, for the web UI and `starling status`. A node knows
+ * nothing about the other side, but a gateway that reaches both sides can pass on what each side reports.
  */
 import { type Disagreement, type Finding, listOf, type NodeStatus } from '@starling/contract';
 import { causeOf, isAbsence } from '../causes.js';
@@ -9,15 +8,15 @@ import { finderViewOf, type NetworkSnapshot, withText } from '../finder.js';
 
 type Side = NonNullable<Disagreement['sides']>[number];
 
-/** Returns the ids of the nodes that do not report in this view, but on another side of the partition. */
+/** Returns the nodes that look missing from this side of a network partition, but are alive on another side. */
 export function runningElsewhere(view: NetworkSnapshot, disagreement: Disagreement | null): ReadonlySet<string> {
   const reporting = new Set(otherSidesOf(view, disagreement).flatMap((side) => side.reporting));
   return new Set(view.nodes.flatMap(({ id, state }) => (reporting.has(id) && isUnreached(state) ? id : [])));
 }
 
 /**
- * Adds the findings of the other sides, and rewords the absences of nodes that run on another side. The result is
- * unsorted.
+ * Adds the findings from the other sides of a network partition, and changes "missing" to "cut off" for nodes that run
+ * there. The result is unsorted.
  */
 export function withOtherSides(
   findings: readonly Finding[],
@@ -31,7 +30,8 @@ export function withOtherSides(
   const own = findings.flatMap((finding) => rewordIfRunning(finding, running, nameOf(view.asOf.node), nameOf));
   const byKey = new Map(own.map((finding) => [finding.key, finding]));
   const states = new Map(view.nodes.map(({ id, state }) => [id, state]));
-  // Ignore another side's `silent` findings: to a node without peers, every other node is silent.
+  // Take over another side's finding only if this side cannot see its nodes. Skip "silent" findings, since an isolated
+  // node considers every other node silent.
   const isNews = (finding: Finding): boolean =>
     finding.cause !== 'silent' &&
     finding.subject.nodes.every((id) =>
@@ -46,7 +46,7 @@ export function withOtherSides(
   return [...byKey.values()];
 }
 
-/** Returns the sides that do not contain the node whose view this is. The web UI may show a node on any side. */
+/** Returns the sides of a network partition other than the side of the node that the user is viewing. */
 function otherSidesOf({ asOf }: NetworkSnapshot, disagreement: Disagreement | null): readonly Side[] {
   return disagreement?.sides?.filter(({ reporting }) => !reporting.includes(asOf.node)) ?? [];
 }
@@ -55,7 +55,10 @@ function isUnreached(state: NodeStatus['state'] | undefined): boolean {
   return state === 'suspect' || state === 'failed';
 }
 
-/** The side that heard from an absent node last knows best when and why the node stopped. */
+/**
+ * Returns true if the first finding about a missing node is based on later news from that node, and so is more
+ * accurate.
+ */
 function hasNewerRecord({ evidence: a }: Finding, { evidence: b }: Finding): boolean {
   return (Number(a['incarnation']) - Number(b['incarnation']) || Number(a['sequence']) - Number(b['sequence'])) > 0;
 }

@@ -1,4 +1,4 @@
-/** Loss and round trip of the whole network, from the links records of its nodes. */
+/** Summarizes packet loss and round-trip times for the whole network, from the link reports of all nodes. */
 import type { NetworkResponse, NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { type FaultyLink, type LinkReport, shortZoneOf } from './record.js';
@@ -12,7 +12,7 @@ export function overviewOf(
   statuses: readonly NodeStatus[],
   reportOf: (node: NodeId) => LinkReport | undefined,
 ): Overview {
-  // Use only the records of live nodes, because the last record of any other node may be outdated.
+  // Use only the link reports of live nodes, because the last report of any other node may be outdated.
   const nodes = statuses
     .filter(({ state }) => state !== 'left')
     .map(({ id, name, labels, state }) => ({
@@ -22,7 +22,7 @@ export function overviewOf(
       report: state === 'alive' ? reportOf(id) : undefined,
     }));
   const alive = new Set(nodes.filter(({ report }) => report !== undefined).map(({ id }) => id));
-  // Refer to the totals instead of copying them, because there may be tens of thousands.
+  // Reference each node's per-zone totals instead of copying them, because there may be tens of thousands.
   const ends = nodes.flatMap(({ zone, report }) =>
     zone === null
       ? []

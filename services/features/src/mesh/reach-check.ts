@@ -1,13 +1,16 @@
 /**
- * Checks whether an address that once answered still answers. An address that never answered, as behind a NAT or a
- * firewall, does not count as cut.
+ * Checks whether a peer's address that once answered still answers. An address that never answered, as behind a NAT or
+ * a firewall, is not reported as unreachable.
  */
 import type { Address } from '@starling/gossip';
 import type { Links, ProbeResult } from './links.js';
 
-/** A path is cut after this many failed probes in a row. Each probe has six packets. */
+/** A peer counts as unreachable after this many failed probes in a row. Each probe sends six packets. */
 const minFailures = 3;
-/** A margin for the error in a record's age, which does not include the time on the wire. */
+/**
+ * A safety margin for the time at which a peer published a record. That time is an estimate, which ignores network
+ * delay.
+ */
 const ageErrorMs = 2_000;
 
 export class ReachCheck {
@@ -17,7 +20,7 @@ export class ReachCheck {
   #failingSinceMs = 0;
   #publishedAtMs = Number.NEGATIVE_INFINITY;
   #probedAtMs = Number.NEGATIVE_INFINITY;
-  /** Identifies the probe under way, so that its result can be ignored. */
+  /** A token for the probe in progress. Clearing the token makes the probe's result be ignored. */
   #pending: object | null = null;
 
   constructor(windowMs: number) {
@@ -25,7 +28,7 @@ export class ReachCheck {
   }
 
   get isCut(): boolean {
-    // A dead node may count as alive for a while, so require that the node has published since the probes began to
+    // A dead node also fails the probes. So blame the path only if the node has published something since they began to
     // fail.
     return (
       this.#hasAnswered && this.#failures >= minFailures && this.#publishedAtMs > this.#failingSinceMs + ageErrorMs
@@ -37,18 +40,21 @@ export class ReachCheck {
     return this.#failures > 0 && this.#failingSinceMs < atMs;
   }
 
-  /** A record of the node has arrived, by whatever route. */
+  /** Notes that the peer was alive at this time, because a record that it published has arrived by some route. */
   onPublished(atMs: number): void {
     this.#publishedAtMs = Math.max(this.#publishedAtMs, atMs);
   }
 
-  /** Discards the failures so far, which say nothing about the path if the node is connected or absent. */
+  /** Forgets the failed probes. They say nothing about the path if the peer is connected again, or is itself down. */
   forgive(): void {
     this.#failures = 0;
     this.#pending = null;
   }
 
-  /** `intervalMs` is the time between two probes of a good path without a connection. */
+  /**
+   * Returns true if the address should be probed now. `intervalMs` applies to a reachable peer without an open
+   * connection.
+   */
   isDue(isConnected: boolean, intervalMs: number, nowMs: number): boolean {
     if (this.#pending !== null || (isConnected && this.#hasAnswered)) return false;
     const retryMs = this.#windowMs / 6;
@@ -64,8 +70,8 @@ export class ReachCheck {
       if (this.#pending === pending) this.#onResult(result, nowMs);
     };
     links.probe(address, 'connect', (result) => {
-      // A NAT may pass UDP only while a connection exists, so try UDP only for an address that has answered or was
-      // discovered.
+      // Fall back to UDP only for an address that has answered before or comes from discovery. Other addresses may be a
+      // NAT, which passes UDP only while a connection exists.
       const canUseUdp = this.#hasAnswered || links.isDiscovered(address);
       if (result === 'lost' && canUseUdp) links.probe(address, 'packet', finish);
       else finish(result);

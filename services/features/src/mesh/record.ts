@@ -1,4 +1,7 @@
-/** Links records (kind 1,024): totals over the links of a node, and up to four bad links (PROTOCOL 4.18). */
+/**
+ * The wire format of a node's link report (record kind 1,024): its loss and round-trip totals, and up to four bad links
+ * (PROTOCOL 4.18).
+ */
 import { zoneOf } from '@starling/contract';
 import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
@@ -16,20 +19,20 @@ export type LinkFault =
 export type FaultyLink = LinkFault & { readonly peer: NodeId };
 
 export interface LinkTotals {
-  /** The number of connections, plus the bad links without a connection. */
+  /** The number of links: open connections, plus faulty paths to peers that are not connected. */
   readonly links: number;
   /** The number of links whose loss is measured. */
   readonly lossLinks: number;
   /** The mean loss ratio of the links, in the worse direction; null if not measured. */
   readonly lossRatio: number | null;
-  /** The median of the shortest round trips; null if not measured. */
+  /** The median round-trip time over the links, taking each link's shortest recent sample; null if not measured. */
   readonly roundTripMs: number | null;
 }
 
 export interface LinkReport extends LinkTotals {
-  /** How late the timers of the node usually are. Its round trips are too long by about as much. */
+  /** The reporting node's usual event loop lag. Its measured round trips are too long by about this much. */
   readonly lagMs: number;
-  /** The totals for each zone in which the node has peers. */
+  /** The link count, loss and round-trip time for each zone in which the reporting node has peers. */
   readonly zones: readonly (LinkTotals & { readonly zone: string })[];
   readonly bad: readonly FaultyLink[];
   /** The peers that have just connected from another IP address; absent if there are none. */
@@ -41,7 +44,7 @@ export const linkLimits = { badLinks: 4, moved: 4, zones: 8, zoneBytes: 63, link
 const perRatio = 10_000;
 const perMs = 100;
 
-/** The zone of a node as links records name it; null if it has none. */
+/** Returns a node's zone, truncated to the length that link reports allow, or null if the node has no zone. */
 export function shortZoneOf(labels: Readonly<Record<string, string>>): string | null {
   const zone = zoneOf(labels);
   return zone ? truncateText(zone, linkLimits.zoneBytes) : null;
@@ -72,7 +75,9 @@ function figuresOf(link: LinkFault): readonly [number, number] {
   return link.fault === 'delay' ? [durationSteps(link.roundTripMs), durationSteps(link.usualRoundTripMs)] : [0, 0];
 }
 
-/** Returns an empty list if the type of fault comes from a later release. */
+/**
+ * Decodes one bad link. Returns an empty list if the type of fault is unknown because it comes from a later release.
+ */
 function readBadLink(reader: Reader): FaultyLink[] {
   const peer = toHex(reader.bytes(nodeIdBytes));
   const fault = faults[reader.u8()];
@@ -83,7 +88,10 @@ function readBadLink(reader: Reader): FaultyLink[] {
   return fault === undefined ? [] : [{ peer, fault }];
 }
 
-/** Reads the optional list of moved peers. Trailing bytes that are not such a list belong to a later release. */
+/**
+ * Decodes the optional list of peers with a new IP address. Other trailing bytes come from a later release, and are
+ * ignored.
+ */
 function readMoved(reader: Reader): NodeId[] {
   const count = reader.remaining > 0 ? reader.u8() : 0;
   if (count > linkLimits.moved || reader.remaining < count * nodeIdBytes) return [];

@@ -1,13 +1,13 @@
 /**
- * Whether large packets reach an address. One large UDP packet is cheap, and raises the suspicion. TCP decides, because
- * a router may clamp its segments to the path, and then nothing is wrong for most programs.
+ * Detects MTU problems on the path to one address. A cheap, large UDP packet raises the suspicion, and a TCP probe
+ * decides, because MSS clamping may make the path work for most programs.
  */
 import type { Address, NodeId } from '@starling/gossip';
 import type { Links, ProbeResult } from './links.js';
 import type { LinkReport } from './record.js';
 
 const minFailures = 3;
-/** If large UDP packets fail but TCP passes, further UDP failures are ignored for this many windows. */
+/** If large UDP packets are lost but TCP works, further UDP losses are ignored for this many evaluation windows. */
 const pauseWindows = 20;
 
 export class SizeCheck {
@@ -38,14 +38,16 @@ export class SizeCheck {
     return this.#probedAtMs;
   }
 
-  /** `isWanted` is true if it is this path's turn, or if another path is suspect. */
+  /**
+   * Returns true if an MTU probe is due. `isWanted` is true if it is this path's turn, or if another path looks faulty.
+   */
   isDue(isWanted: boolean, nowMs: number): boolean {
     if (this.#isPending) return false;
     if (this.isSuspect) return !this.isBad || nowMs - this.#probedAtMs >= this.#windowMs;
     return isWanted && nowMs - this.#probedAtMs >= this.#windowMs / 2;
   }
 
-  /** Discards the failures so far, because they have another cause. */
+  /** Forgets the failed MTU probes, because they had another cause, such as packet loss. */
   forgive(): void {
     this.#failures = 0;
   }
@@ -55,8 +57,8 @@ export class SizeCheck {
     this.#probedAtMs = nowMs;
     this.#isUdpLimited = false;
     const probeTcp = (): void => links.probe(address, 'large-frame', (result) => this.#onResult(result, nowMs));
-    // Skip the UDP probes for a suspect path, except after a stall: a slow process also stalls, so UDP must confirm
-    // each stall.
+    // For a path that already looks faulty, probe only with TCP. But confirm a stalled TCP probe with UDP, since a slow
+    // peer also causes stalls.
     if (this.isSuspect && !this.#hasStalled) return probeTcp();
     links.probe(address, 'large-packet', (large) => {
       if (large === 'passed' || nowMs < this.#pausedUntilMs) {
@@ -78,15 +80,14 @@ export class SizeCheck {
       return;
     }
     if (result === 'passed' && !this.isSuspect) this.#pausedUntilMs = nowMs + pauseWindows * this.#windowMs;
-    // One probe without a result does not end a verdict.
+    // A single inconclusive probe does not clear a confirmed MTU fault.
     this.#failures = result !== 'passed' && this.#failures > minFailures ? minFailures : 0;
   }
 }
 
 /**
- * Returns a test for links that may share a reported MTU fault, because they end at the same node or join the same
- * zones. Such links are probed at once. Otherwise each link would wait for its turn, and the first reports would blame
- * pairs.
+ * Returns a predicate for the links that may share an MTU fault which another node has reported, because they end at
+ * the same node or join the same zones. Probing these links at once shows the fault's true extent sooner.
  */
 export function mtuSuspicion(
   reports: Iterable<readonly [NodeId, LinkReport]>,

@@ -1,4 +1,4 @@
-/** The value that this share of the values do not exceed; null if there are none. */
+/** Returns a quantile of the values, such as the median for 0.5, or null if there are no values. */
 export function quantileOf(values: readonly number[], share: number): number | null {
   return [...values].sort((a, b) => a - b)[Math.floor(share * (values.length - 1))] ?? null;
 }

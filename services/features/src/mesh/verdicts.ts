@@ -1,15 +1,15 @@
 /**
- * Debounces verdicts, so that one fault gives one finding. The reports of a fault's links arrive and end one by one,
- * and the first and last reports look like a bad pair. So a verdict must settle before it is shown, and outlasts its
- * evidence.
+ * Debounces located network faults, so that one fault gives one finding. The reports about a bad node's links arrive
+ * and end one by one, and the first and last alone would look like a fault between two nodes. So a fault is shown only
+ * once it is stable, and stays a little after its reports end.
  */
 import type { Now } from '@starling/gossip';
 import { isCauseOf, type Verdict } from './blame.js';
 
 export interface SettledVerdict extends Verdict {
-  /** Identifies the verdict. Every node computes the same id. */
+  /** Identifies the network fault by its type and location. Every node computes the same id. */
   readonly id: string;
-  /** When the verdict began, Unix time. */
+  /** Unix time at which the network fault was first located. */
   readonly sinceMs: number;
 }
 
@@ -24,14 +24,16 @@ function idOf({ fault, place }: Verdict): string {
   return [`network-${fault}`, ...(place.type === 'network' ? [] : [place.type, ...place.names])].join(':');
 }
 
-/** Returns true for a verdict about a pair, or with a single reporter. Further reports may then show a wider cause. */
+/**
+ * Returns true if a fault is blamed on a pair of nodes, or has only one reporter. More reports may still show a wider
+ * cause.
+ */
 function isNarrow({ place, evidence }: Verdict): boolean {
   return place.type === 'pair' || evidence.every(({ from }) => from === evidence[0]?.from);
 }
 
 /**
- * A narrow MTU verdict waits at least this long, however short the window is, so that other peers can finish their
- * probes.
+ * An MTU fault with little evidence is shown only after this time, so that other peers can finish their probes first.
  */
 const minNarrowMtuSettleMs = 30_000;
 
@@ -49,7 +51,7 @@ export class Verdicts {
     );
   }
 
-  /** `current` is the result of `blame`. */
+  /** Takes the network faults that were just located, and updates which faults are stable enough to show. */
   update(current: readonly Verdict[], now: Now): void {
     const nowMs = now.monotonicMs;
     const present = new Set(current.map(idOf));
@@ -57,8 +59,8 @@ export class Verdicts {
     for (const [id, entry] of this.#entries) {
       if (present.has(id)) continue;
       const { fault, place } = entry.verdict;
-      // The overlay replaces bad links by new links that are not evaluated yet, so two remaining bad links keep a
-      // verdict.
+      // Keep a fault while at least two of its links are still bad. Gossip replaces bad connections by new ones, which
+      // have not been measured yet, so the evidence shrinks although the fault remains.
       const remaining = narrow.filter((one) => one.fault === fault && isCauseOf(place, one));
       const links = new Set(remaining.map(({ from, to }) => [from.id, to.id].sort().join()));
       if (links.size > 1) entry.seenAtMs = nowMs;

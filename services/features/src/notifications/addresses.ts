@@ -1,7 +1,4 @@
-/**
- * Parses the receiver addresses in the settings. Addresses often contain secrets, so no error message repeats an
- * address.
- */
+/** Parses the configured notification addresses. They often contain secrets, so error messages never quote them. */
 import type { Result } from '@starling/gossip';
 import { isMailUrl } from './mail-address.js';
 import type { Receiver } from './receiver.js';
@@ -10,23 +7,27 @@ import * as listedReceivers from './receivers/index.js';
 export const receivers: readonly Receiver[] = Object.values(listedReceivers);
 
 export interface NamedAddress {
-  /** A unique name made of the receiver's type and host, without anything that may be secret. */
+  /**
+   * A unique display name for the notification address, made of its service type and host. The name contains no secret.
+   */
   readonly name: string;
   /** The URL is behind a function, so that it does not appear when the settings are logged. */
   readonly url: () => URL;
 }
 
-/** A receiver at one address. */
+/** A destination for notifications: an address, together with the type of service (such as Slack) behind it. */
 export interface Sink extends NamedAddress {
   readonly receiver: Receiver;
 }
 
-/** The type prefixes of addresses. Mail needs no prefix, since its URL scheme identifies it. */
+/**
+ * The prefixes, such as `slack:`, that select an address's service type. Mail is recognized by its URL scheme instead.
+ */
 const types = receivers.filter((receiver) => receiver !== listedReceivers.mail).map(({ type }) => type);
 const nextAddress = `(?:${types.join('|')}):|(?:[\\w-]+:)+/`;
 /**
- * Matches the separator between two addresses. A comma inside an address, as in `?tags=a,b`, does not match. A space or
- * `;` before a URL does match, because the first server would otherwise receive the second address with its secret.
+ * Matches the separator in a list of notification addresses. A comma inside an address, as in `?tags=a,b`, is no
+ * separator. A space or `;` before a URL is, so that the second URL and its secret are never sent to the first server.
  */
 const separator = new RegExp(`,(?=\\s|,|$|${nextAddress})|\\n|[\\s;](?=(?:[\\w-]+:)?(?:http|smtp)s?://)`);
 
@@ -72,8 +73,8 @@ function recognizeReceiver(url: URL): Receiver {
   const receiver = receivers.find(({ recognizes }) => recognizes?.(url)) ?? listedReceivers.webhook;
   const completed = new URL(url);
   receiver.completeUrl?.(completed);
-  // Release 0.1.0 took any such address for a webhook, and an upgrade must not stop the node. The service's refusal is
-  // a finding.
+  // If the URL is not valid for the recognized service, treat it as a plain webhook, as release 0.1.0 did. An upgrade
+  // must not keep the node from starting.
   return (receiver.addressError?.(completed) ?? null) === null ? receiver : listedReceivers.webhook;
 }
 
@@ -97,7 +98,7 @@ function hasUnescapedPassword(address: string): boolean {
 }
 
 export function readHeartbeatAddress(text: string): Result<NamedAddress> {
-  // A URL parser reads a list as one address, and the first server would get the secret of the second address.
+  // Reject a list of URLs. It would be parsed as one URL, and the first server would receive the second URL's secret.
   if (/[,;\s]https?:\/\//.test(text)) return { ok: false, reason: 'it takes one address, not a list' };
   if (hasUnescapedPassword(text)) return { ok: false, reason: unescapedPasswordReason };
   const url = parseUrl(text);

@@ -1,4 +1,4 @@
-/** The causes which mean that notifications do not arrive. */
+/** The kinds of findings which say that notifications cannot be delivered. */
 import type { Causes } from '../cause.js';
 
 export const notificationCauses: Causes = {

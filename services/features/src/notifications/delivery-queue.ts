@@ -1,6 +1,5 @@
 /**
- * The queue of notifications for one receiver, with pacing and retries. The caller passes the time and sends the
- * requests.
+ * The queue of notifications for one destination, with rate limiting and retries. The caller does the actual sending.
  */
 import { compareFindings } from '@starling/contract';
 import type { Notification, MessageItem } from './message.js';
@@ -10,7 +9,7 @@ import { keysOf, problemIdOf } from './told-counts.js';
 
 export class DeliveryError extends Error {
   override readonly name = 'DeliveryError';
-  /** Whether the same request will fail again until a person changes something. */
+  /** True for a permanent error, such as a wrong token, which will repeat until somebody fixes the configuration. */
   readonly isLasting: boolean;
   readonly retryAfterMs: number | undefined;
 
@@ -28,13 +27,16 @@ export interface QueuedItem {
   readonly announcement: Announcement;
   /** When the item was queued, as Unix time for display in messages. */
   readonly queuedAtMs: number;
-  /** Whether the problem ended before this receiver was notified of its start. */
+  /** True if the problem was already over before its alert could be delivered to this destination. */
   readonly isMissed: boolean;
 }
 
 export interface Delivery {
   readonly message: Notification;
-  /** The announcements that the message covers; empty for a reminder. */
+  /**
+   * The problems that this message announces as firing or resolved. Empty if the message only repeats alerts for
+   * Alertmanager.
+   */
   readonly announcements: readonly Announcement[];
 }
 
@@ -48,14 +50,14 @@ interface Failure {
 }
 
 export const queueLimits = {
-  /** Beyond this number of problems, the oldest are dropped. */
+  /** Maximum number of queued notifications for one destination. Beyond that, the oldest are dropped. */
   maxItems: 10_000,
   /** The first and the longest delay before a retry; it doubles each time. */
   retryMs: [30_000, 120_000],
   lastingRetryMs: [120_000, 900_000],
   maxRetryAfterMs: 3_600_000,
   /**
-   * A temporary failure is reported once it has repeated and lasted this long, or if the receiver asks for a longer
+   * A temporary delivery failure becomes a finding once it has lasted this long, or if the service asks for a longer
    * pause.
    */
   reportAfterMs: 60_000,
@@ -63,13 +65,16 @@ export const queueLimits = {
 
 export class DeliveryQueue {
   readonly #receiver: ReceiverLimits;
-  /** The items by `problemIdOf`, so that a later announcement of a problem replaces an earlier announcement. */
+  /**
+   * The queued notifications by problem id, so that newer news about a problem replaces older news that is still
+   * waiting.
+   */
   readonly #items = new Map<string, QueuedItem>();
   #reminder: Notification | null = null;
   #inFlight: Delivery | null = null;
   #pacedUntilMs = Number.NEGATIVE_INFINITY;
   #failure: Failure | null = null;
-  /** Number of items for which there was no room. */
+  /** The number of notifications that were dropped because the queue was full. */
   dropped = 0;
 
   constructor(receiver: ReceiverLimits, stored: readonly QueuedItem[] = []) {
@@ -90,15 +95,15 @@ export class DeliveryQueue {
     return this.#failure?.error.message ?? null;
   }
 
-  /**
-   * Whether deliveries make progress: a request is in flight, the last request succeeded, or the receiver only asked
-   * for a pause.
-   */
+  /** False if the last delivery failed and no new attempt is under way. Being rate-limited still counts as progress. */
   get isProgressing(): boolean {
     return this.#inFlight !== null || this.#failure === null || this.#failure.error.retryAfterMs !== undefined;
   }
 
-  /** Why the receiver counts as failing; null if it does not. */
+  /**
+   * Returns why deliveries to this destination fail, once the failure is serious enough to report. Otherwise returns
+   * null.
+   */
   failureReason(nowMs: number): string | null {
     if (this.#failure === null) return null;
     const { error, count, sinceMs } = this.#failure;
@@ -118,27 +123,29 @@ export class DeliveryQueue {
     this.dropped++;
   }
 
-  /** Replaces the pending reminder. */
+  /**
+   * Sets the next message that repeats the firing alerts for Alertmanager. An unsent earlier repetition is discarded.
+   */
   remind(reminder: Notification | null): void {
     this.#reminder = reminder;
   }
 
-  /** Removes the announcements that another sender has delivered or superseded. */
+  /** Removes the queued notifications that another node has already delivered, or that are out of date. */
   remove(isOvertaken: (announcement: Announcement) => boolean, wallMs: number): void {
     const overtaken = [...this.#items].filter(([, { announcement }]) => isOvertaken(announcement));
     for (const [id] of overtaken) this.#items.delete(id);
     if (overtaken.length === 0 || this.#items.size > 0 || this.#failure === null) return;
-    // If the other sender also needed long, the receiver was down for all senders and has recovered. Otherwise the
-    // fault may be on this node.
+    // If the other node also took long to deliver, the service was down for everybody and is back, so clear the
+    // failure. Otherwise this node's own connection may be at fault.
     const wasOutage = overtaken.some(([, { queuedAtMs }]) => wallMs - queuedAtMs >= queueLimits.retryMs[0]);
     if (wasOutage) this.#failure = null;
     else if (this.#failure.error.retryAfterMs === undefined) this.#failure = { ...this.#failure, retryAtMs: 0 };
   }
 
   /**
-   * The next request, if it is time for one. The caller must then call `onArrived` or `onFailed`.
-   * @param isReady whether an announcement may be sent now
-   * @param retryDelayMs how much longer than usual this node waits before it retries an announcement
+   * Returns the next message to send, or null if none is due. The caller must then call `onArrived` or `onFailed`.
+   * @param isReady whether a queued notification may be sent now
+   * @param retryDelayMs an extra delay before a retry, which keeps several nodes from retrying at once
    */
   next(
     nowMs: number,
@@ -170,7 +177,8 @@ export class DeliveryQueue {
     const [firstMs, maxMs] = error.isLasting ? queueLimits.lastingRetryMs : queueLimits.retryMs;
     const backOffMs = Math.min(firstMs * 2 ** count, maxMs);
     const askedMs = Math.min(error.retryAfterMs ?? backOffMs, queueLimits.maxRetryAfterMs);
-    // A receiver that asks for a short pause again and again gets the usual back-off.
+    // Obey Retry-After. From the third failure on, wait at least the exponential back-off, even if the service asks for
+    // less.
     const delayMs = count < 2 ? askedMs : Math.max(askedMs, backOffMs);
     this.#finish(nowMs, { error, count: count + 1, sinceMs, retryAtMs: nowMs + delayMs });
   }
@@ -187,8 +195,8 @@ export class DeliveryQueue {
   }
 
   /**
-   * Builds the next message: usually the worst problem plus the problems with the same cause and status. After a
-   * failure, the message sums up all ready problems.
+   * Builds the next message from the worst queued problem and all others with the same cause and status. After a failed
+   * delivery, one message sums up everything that is waiting.
    */
   #deliveryOf(ready: readonly QueuedItem[]): Delivery | null {
     const [first, ...others] = [...ready].sort(compareItems);
@@ -223,7 +231,8 @@ function compareItems({ announcement: a }: QueuedItem, { announcement: b }: Queu
 
 function messageItemOf({ announcement, isMissed }: QueuedItem): MessageItem {
   const { counts, ...item } = announcement;
-  // The count of a problem is odd once it has fired, and even once it has resolved.
+  // Work out which occurrence of the problem this is. Its message counter rises by one on firing and by one on
+  // resolving.
   const occurrence = Math.ceil((counts[keysOf(item.finding).begun] ?? 0) / 2);
   return { ...item, occurrence, note: isMissed ? 'missed' : item.note };
 }

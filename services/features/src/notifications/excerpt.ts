@@ -1,9 +1,12 @@
-/** Shortens a receiver's answer for a finding. Every node sees the finding, so the excerpt must contain no secret. */
+/**
+ * Shortens the error response of a notification service for a finding. Every node sees the finding, so secrets are
+ * removed.
+ */
 import { unescape } from 'node:querystring';
 import { printable } from '@starling/contract';
 
 const maxExcerptLength = 120;
-/** Hiding shorter values would garble ordinary words. */
+/** Secrets shorter than this are not redacted, because that would garble ordinary words. */
 const minSecretLength = 4;
 
 export function excerptWithout(text: string, secrets: readonly string[]): string {

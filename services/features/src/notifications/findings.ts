@@ -2,7 +2,7 @@ import { listOf } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { notificationsKind } from './record.js';
 
-/** Reports a network in which no sender is running. A network that never had a sender is not reported. */
+/** Reports that all nodes which send notifications are down. A network that never had such a node is not reported. */
 export function senderFindings({ nodes, record, nameOf }: FinderView): FindingDraft[] {
   const senders = nodes.filter(({ id }) => record(notificationsKind, id) !== undefined);
   if (senders.length === 0 || senders.some(({ state }) => state === 'alive' || state === 'suspect')) return [];

@@ -1,6 +1,6 @@
 /**
- * Parses the receivers' headers file, with lines such as `alerts.example.org Authorization: Bearer ...`. No error
- * message repeats a header value.
+ * Parses the file of extra HTTP headers for notifications, with lines such as `alerts.example.org Authorization: Bearer
+ * ...`. Error messages never quote a header value.
  */
 import { readVariable } from '@starling/runtime';
 import type { NamedAddress } from './addresses.js';
@@ -11,8 +11,9 @@ const reservedNames = new Set(['host', 'content-length', 'transfer-encoding', 'c
 export type HeadersByName = ReadonlyMap<string, Readonly<Record<string, string>>>;
 
 /**
- * Returns the headers by the name of an address. A line selects addresses by host, by host and port, or by type.
- * @throws Error
+ * Parses the headers file, and returns the extra headers for each notification address. A line applies to the addresses
+ * with its host, its host and port, or its service type.
+ * @throws Error for an invalid line
  */
 export function parseHeaders(text: string, addresses: readonly NamedAddress[]): HeadersByName {
   const headers = new Map<string, Record<string, string>>();

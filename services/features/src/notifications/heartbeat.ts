@@ -1,9 +1,12 @@
-/** Calls an outside service each minute, which raises the alarm when the calls stop. One node calls for all. */
+/**
+ * A dead man's switch: calls an outside service every minute, which raises an alarm when the calls stop. One node calls
+ * on behalf of the whole network.
+ */
 import type { NodeId } from '@starling/gossip';
 import type { SenderState } from './record.js';
 
 const intervalMs = 60_000;
-/** Delay before the first call, in which a new node learns whether another node already calls. */
+/** Delay before the first heartbeat call, in which a new node learns whether another node is already calling. */
 const startMs = 5_000;
 
 export class Heartbeat {
@@ -12,7 +15,7 @@ export class Heartbeat {
   #dueMs: number;
   #failuresInRow = 0;
   #lastError = '';
-  /** The number of failed calls since the start. */
+  /** The number of failed heartbeat calls since this node started. */
   failures = 0;
 
   constructor(self: NodeId, call: () => Promise<void>, nowMs: number) {
@@ -31,9 +34,9 @@ export class Heartbeat {
   }
 
   /**
-   * Calls the service if a call is due and no node with a lower id has working calls. At most three failing nodes keep
-   * trying, so that they notice their recovery.
-   * @param others the other nodes that are alive
+   * Calls the heartbeat URL if a call is due, unless a node with a lower id is calling it successfully. If calls fail,
+   * up to three nodes keep trying.
+   * @param others the published heartbeat states of the other live nodes
    */
   update(others: ReadonlyMap<NodeId, SenderState>, nowMs: number): void {
     if (nowMs < this.#dueMs) return;
@@ -42,7 +45,8 @@ export class Heartbeat {
       this.#failuresInRow = 0;
       return;
     }
-    // Count the next interval from the due time instead of from now, since a node in idle mode checks only every 15 s.
+    // Schedule the next call from the due time instead of from now, to avoid drift: an idle node checks only every 15
+    // s.
     this.#dueMs = (nowMs - this.#dueMs < intervalMs / 2 ? this.#dueMs : nowMs) + intervalMs;
     this.#call().then(
       () => (this.#failuresInRow = 0),

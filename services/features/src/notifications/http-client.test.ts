@@ -12,7 +12,7 @@ import { listenForTest, serveForTest } from '../../../../test/support/receiver-i
 import type { DeliveryError } from './delivery-queue.js';
 import { HttpClient, type HttpClientOptions } from './http-client.js';
 
-/** Null if the message arrived. */
+/** Sends a message to the address, and returns the error, or null if the message arrived. */
 async function send(address: string, options: Partial<HttpClientOptions> = {}, secretHeaders = {}) {
   const client = new HttpClient({ environment: {}, userAgent: 'test', ...options });
   onTestFinished(() => client.close());
@@ -122,7 +122,7 @@ describe('the route', async () => {
     const byName = (origin: string) => origin.replace('127.0.0.1', 'chat.test');
     const options = { lookup: memory.lookup, authorities: cert };
     expect(await send(byName(await serveForTest((_, response) => response.end())), options)).toBeNull();
-    // The certificate is valid for the address, but not for the name.
+    // The server's certificate is valid for its IP address, but not for the host name used here.
     expect((await send(byName(await serveTls()), options))?.message).toContain('ERR_TLS_CERT_ALTNAME_INVALID');
   });
 

@@ -1,7 +1,4 @@
-/**
- * Sends HTTP requests to receivers. These requests obey the proxy variables and trust the system's certificate
- * authorities.
- */
+/** The HTTP client for notifications. It obeys the proxy variables, and trusts the system's certificate authorities. */
 import type { LookupFunction } from 'node:net';
 import { unescape } from 'node:querystring';
 import { readTextFile } from '@starling/runtime';
@@ -16,7 +13,7 @@ type Headers = Readonly<Record<string, string>>;
 export interface HttpClientOptions extends TrustOptions {
   readonly userAgent: string;
   readonly timeoutMs?: number;
-  /** Resolves the host names of receivers and proxies. */
+  /** Resolves the host names of notification services and proxies. */
   readonly lookup?: LookupFunction;
 }
 
@@ -27,24 +24,25 @@ export interface HttpRequest {
   readonly secretHeaders?: Headers | undefined;
   /** Without a body, the method is GET. */
   readonly body?: string;
-  /** Whether an HTML page may count as a successful response. A login page never counts. */
+  /** True if this service may confirm a message with an HTML page. A login page is never accepted as a confirmation. */
   readonly mayAnswerWithPage?: boolean | undefined;
 }
 
 const defaultTimeoutMs = 10_000;
 const maxRedirects = 3;
 /**
- * How much of a response is read. The limit is generous because the form of a login page may follow a long `<head>`.
+ * Maximum number of bytes read from a response. The limit is generous, to recognize login pages with a long `<head>`.
  */
 const maxReadBytes = 65_536;
-/** The last path segments that services prescribe. They are no secret, and error texts use them as words. */
+/** Standard path endings of notification APIs. Unlike other path segments, they are not redacted from error texts. */
 const publicSegments = new Set(['alerts', 'enqueue', 'message', 'messages', 'messages.json', 'sendMessage']);
 
 export class HttpClient {
   readonly #options: HttpClientOptions;
   readonly #proxies: { readonly httpProxy: string; readonly httpsProxy: string; readonly noProxy: string };
   /**
-   * Created shortly before the first request, so that most nodes never load the HTTP library and the CA certificates.
+   * The undici connection pool. It is created on first use, so that most nodes never load undici and the CA
+   * certificates.
    */
   #dispatcher: Promise<Dispatcher> | null = null;
 
@@ -64,12 +62,15 @@ export class HttpClient {
     return [httpProxy, httpsProxy].filter((url) => url !== '').map((url) => new URL(url).hostname);
   }
 
-  /** @throws DeliveryError, which contains no more of the address than its host */
+  /**
+   * Sends a request.
+   * @throws DeliveryError, whose message names at most the host, since the rest of the URL may be secret
+   */
   async send(request: HttpRequest): Promise<void> {
     const { timeoutMs = defaultTimeoutMs } = this.#options;
     const dispatcher = await (this.#dispatcher ??= this.#createDispatcher());
     const signal = AbortSignal.timeout(timeoutMs);
-    // A request that waits for its connection does not obey the signal.
+    // Race against a timeout of our own, because undici ignores the abort signal while it is still connecting.
     const timeout = new Promise<never>((_, reject) =>
       signal.addEventListener('abort', () => reject(new DeliveryError('no answer in time'))),
     );
@@ -81,8 +82,8 @@ export class HttpClient {
   }
 
   /**
-   * Loads the library in advance, so that loading does not use up this sender's turn. A load error fails the first
-   * request.
+   * Loads the HTTP library in advance. Loading it at send time could delay a notification until another node sends it
+   * too.
    */
   prepare(): void {
     (this.#dispatcher ??= this.#createDispatcher()).catch(() => undefined);
@@ -116,7 +117,7 @@ export class HttpClient {
       if (status >= 400 || typeof given['location'] !== 'string')
         throw errorOfAnswer(status, String(given['retry-after'] ?? ''), excerptOf(text, request));
       const target = new URL(given['location'], url.origin + path);
-      // Do not send the secret of one server to another.
+      // Do not follow a redirect to another origin, which would receive this request's secrets.
       if (target.origin !== url.origin)
         throw new DeliveryError(`it redirects to ${target.origin}: set that address instead`, { isLasting: true });
       path = target.pathname + target.search;
@@ -144,7 +145,10 @@ export class HttpClient {
   }
 }
 
-/** @throws Error */
+/**
+ * Reads a file of CA certificates in PEM format.
+ * @throws Error if the file is unreadable or has no certificate
+ */
 export function readAuthorities(path: string): string {
   const text = readTextFile(path);
   if (!text.includes('-----BEGIN CERTIFICATE-----')) throw new Error('it holds no certificate in the PEM format');
@@ -160,7 +164,8 @@ function proxyOf(environment: Environment, variable: string): string {
 }
 
 /**
- * Detects an HTML page by its body. The content type is unreliable: Slack and others send a plain `ok` as text/html.
+ * Returns true if a response is a web page, such as a proxy's login, instead of a confirmation. The body decides,
+ * because Slack and others send a plain `ok` as text/html.
  */
 function isUnexpectedPage(text: string, { mayAnswerWithPage = false }: HttpRequest): boolean {
   if (!/^\s*</.test(text) || !/<(?:!doctype html|html|head|body|form|title)[\s>]/i.test(text)) return false;
@@ -195,8 +200,8 @@ function errorOfAnswer(status: number, retryAfter: string, excerpt: string): Del
 }
 
 /**
- * Returns an excerpt of an error response without secrets. Servers repeat parts of the request, and every node sees the
- * excerpt.
+ * Returns an excerpt of an error response with the request's secrets removed. Servers often echo parts of the request,
+ * and the excerpt is published to all nodes.
  */
 function excerptOf(text: string, { url, secretHeaders }: HttpRequest): string {
   const segments = url.pathname.split('/').filter((segment) => segment !== '');

@@ -1,16 +1,22 @@
-/** Reads an address such as `smtp://user:password@mail.example.org?to=ops@example.org`. No error repeats a value. */
+/**
+ * Parses a mail address such as `smtp://user:password@mail.example.org?to=ops@example.org`. Errors never quote its
+ * values.
+ */
 import { unescape } from 'node:querystring';
 import type { Result } from '@starling/gossip';
 
 export interface MailAddress {
   readonly host: string;
   readonly port: number;
-  /** `implicit`: TLS from the first byte. `required` and `offered`: STARTTLS, always or if the server offers it. */
+  /**
+   * How the connection is encrypted. `implicit`: TLS from the first byte. `required`: always STARTTLS. `offered`:
+   * STARTTLS if the server offers it.
+   */
   readonly tls: 'implicit' | 'required' | 'offered' | 'off';
   readonly login: { readonly user: string; readonly password: string } | null;
   readonly from: string;
   readonly to: readonly string[];
-  /** The host name in the greeting (EHLO). Null lets the library choose a name that is valid in a pod too. */
+  /** The host name to send in the SMTP greeting (EHLO). If null, nodemailer chooses a valid name. */
   readonly greeting: string | null;
 }
 
@@ -40,7 +46,7 @@ export function readMailAddress(url: URL): Result<MailAddress> {
 
   const login = url.username === '' ? null : { user: unescape(url.username), password: unescape(url.password) };
   if ((url.username === '') !== (url.password === '')) return fail('the login needs both a user and a password');
-  // Most providers accept only the mailbox of the login as the sender.
+  // Send from the login's own mailbox by default, since most providers accept no other sender address.
   const from =
     parameters.get('from')?.[0] ?? (login !== null && mailbox.test(login.user) ? login.user : firstRecipient);
   if (!mailbox.test(from)) return fail('from= takes one mailbox, such as starling@example.org');
@@ -59,7 +65,7 @@ export function readMailAddress(url: URL): Result<MailAddress> {
   return { ok: true, value: { host, port: Number(url.port || defaultPort), tls, login, from, to, greeting } };
 }
 
-/** Unlike URLSearchParams, this function keeps the plus sign of `ops+alerts@example.org`. */
+/** Parses a URL's query. Unlike URLSearchParams, this keeps the plus sign in `ops+alerts@example.org`. */
 function parametersOf({ search }: URL): ReadonlyMap<string, readonly string[]> {
   const parameters = new Map<string, string[]>();
   for (const pair of search.slice(1).split('&')) {

@@ -1,4 +1,4 @@
-/** Delivers a mail over SMTP. The library is loaded at the first mail, because it takes 13 MiB. */
+/** Delivers mail over SMTP. nodemailer is loaded only for the first mail, because it takes 13 MiB of memory. */
 import { connect, type LookupFunction, type Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
 import { DeliveryError } from './delivery-queue.js';
@@ -20,7 +20,9 @@ interface SmtpError extends Error {
   readonly responseCode?: number;
 }
 
-/** Mail servers may delay their greeting on purpose, and scan a mail before they accept it. */
+/**
+ * The timeout for one mail. It is long, because servers may delay their greeting, and scan a mail before accepting it.
+ */
 const defaultTimeoutMs = 30_000;
 
 export class MailClient {
@@ -32,20 +34,23 @@ export class MailClient {
     this.#options = options;
   }
 
-  /** Loads the library now, so that loading does not use up the turn of a sender. */
+  /**
+   * Loads nodemailer in advance. Loading it at send time could delay a notification until another node sends it too.
+   */
   prepare(): void {
     import('nodemailer').catch(() => undefined);
   }
 
   /**
-   * Returns null if all recipients were accepted, and otherwise why some were rejected. A mail that reached one
-   * recipient counts as delivered, since a retry would send that recipient a copy.
-   * @throws DeliveryError, which contains no password and no mailbox
+   * Sends a mail. Returns null if all recipients were accepted, and otherwise why some were rejected. Such a mail is
+   * not retried, since the other recipients would get it twice.
+   * @throws DeliveryError, whose message contains no password and no mailbox
    */
   async send(address: MailAddress, mail: ReceiverRequest): Promise<string | null> {
     const { createTransport } = await import('nodemailer');
     const { host, port, tls, login, from, to, greeting } = address;
-    // Our own socket resolves the name as every other program does, and can be destroyed at the deadline.
+    // Open the socket here instead of in nodemailer, so that it uses our DNS lookup and can be destroyed at the
+    // deadline.
     const { lookup } = this.#options;
     const socket = connect({
       host,
@@ -101,7 +106,7 @@ export class MailClient {
 }
 
 /**
- * Reply codes from 500 on are permanent, and codes from 400 on are temporary, as with greylisting (RFC 5321, 4.2.1).
+ * Converts an SMTP error to a readable error. Reply codes 5xx are permanent, and 4xx are temporary (RFC 5321, 4.2.1).
  */
 function toDeliveryError(error: SmtpError, address: MailAddress): DeliveryError {
   const { code = '', command, response, responseCode, message } = error;
@@ -126,7 +131,9 @@ function toDeliveryError(error: SmtpError, address: MailAddress): DeliveryError 
   return new DeliveryError('syscall' in error || message === '' ? code : excerptOf(message, address));
 }
 
-/** Returns an excerpt of a server's reply without mailboxes and passwords, because every node will see the excerpt. */
+/**
+ * Returns an excerpt of a mail server's reply without mailboxes and passwords, because it is published to all nodes.
+ */
 function excerptOf(text: string, { login, from, to }: MailAddress): string {
   return excerptWithout(text, [from, ...to, login?.user ?? '', login?.password ?? '']);
 }

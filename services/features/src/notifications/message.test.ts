@@ -6,7 +6,9 @@ import { SenderNetwork } from './notifier.fixture.js';
 
 const startMs = Date.UTC(2026, 11, 23);
 
-/** Reports these shares of memory for a minute each, and returns the sentence of the resolved message. */
+/**
+ * Reports each of these memory utilizations for a minute, and returns the text of the "resolved" message that follows.
+ */
 async function resolvedAfter(network: SenderNetwork, percents: readonly number[]): Promise<string> {
   const since = new Date(startMs + network.nowMs).toISOString();
   for (const percent of percents) {

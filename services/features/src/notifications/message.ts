@@ -1,34 +1,37 @@
-/** The content of a notification, and its wording for all receivers. */
+/** The content of a notification, and the wording that all notification services share. */
 import { describeGroup, type Finding, formatSpan, incidentIdOf, resolvedText, timeOf } from '@starling/contract';
 import { type WithdrawalReason, withdrawalTexts } from '../conditions/withdrawals.js';
 
 export interface MessageItem {
   readonly finding: Finding;
   readonly status: 'begun' | 'ended';
-  /** The `zone` label of the finding's subject. */
+  /** The availability zone of the affected machines. */
   readonly zone?: string | undefined;
-  /** Qualifies the status. `missed` means that the problem ended before this receiver was notified of its start. */
+  /**
+   * A remark on why the problem is announced as firing or ended. For example, `missed` means that the problem was over
+   * before its alert could be delivered.
+   */
   readonly note?:
     'flapping' | 'silence-ended' | 'silenced' | 'removed' | 'missed' | 'test' | WithdrawalReason | undefined;
-  /** Counts how often the problem has been announced as new. All senders agree on the number. */
+  /** Which occurrence of this problem the message is about, counted from 1. All nodes agree on the number. */
   readonly occurrence?: number | undefined;
-  /** Whether an earlier message has announced this occurrence, as when a warning becomes critical. */
+  /** True if an earlier message has already announced the problem, as when a warning becomes critical. */
   readonly isUpdate?: boolean | undefined;
-  /** How long a resolved problem lasted; absent if this sender did not see its end. */
+  /** How long a resolved problem lasted; absent if this node did not see the problem end. */
   readonly durationSeconds?: number | undefined;
-  /** Whether the finding of a resolved problem has its worst value instead of its last value. */
+  /** True if a "resolved" message shows the problem's worst value instead of its last value. */
   readonly isPeak?: boolean | undefined;
   /**
-   * Set only in a reminder: the alert's original labels, which may differ from the labels that the finding would get
-   * now.
+   * When an alert is repeated to Alertmanager, the labels with which it was first sent. Changed labels would make a new
+   * alert.
    */
   readonly labels?: Readonly<Record<string, string>>;
 }
 
 export interface Notification {
-  /** Ongoing problems come first, worst first, followed by ended problems. */
+  /** The problems in this message: ongoing problems first, worst first, followed by ended problems. */
   readonly items: readonly [MessageItem, ...MessageItem[]];
-  /** ISO 8601. Set if the message sums up what the receiver missed since then. */
+  /** Set if the message sums up notifications that could not be delivered: the ISO 8601 time of the oldest. */
   readonly missedSince?: string;
 }
 
@@ -37,7 +40,7 @@ export interface MessageContext {
   /** The name of this node. */
   readonly sender: string;
   readonly pageUrl: string | null;
-  /** Whether the network has a sender of a release without sender records (PROTOCOL 4.10). */
+  /** True if some notifying node runs an old release, whose Alertmanager alerts have fewer labels (PROTOCOL 4.10). */
   readonly hasOldSenders: boolean;
   readonly now: Date;
 }
@@ -45,18 +48,18 @@ export interface MessageContext {
 export interface TextFormat {
   /** Maximum size of all lines together, in bytes of UTF-8 after escaping. */
   readonly maxBytes: number;
-  /** A further limit, for services that count characters. */
+  /** Maximum length of the text in characters, for services that limit characters instead of bytes. */
   readonly maxCharacters?: number;
-  /** Escapes one line, so that the receiver shows it as plain text. */
+  /** Escapes one line, so that the chat service shows it as plain text. */
   readonly escape?: (line: string) => string;
   /** If true, the line of an ongoing problem does not begin with its severity. */
   readonly omitsSeverity?: boolean;
 }
 
 export const maxNamedProblems = 20;
-/** Maximum length of a line before escaping, so that the first problem fits in the smallest message. */
+/** Maximum length of one problem's line, so that at least one problem fits even in the smallest message. */
 const maxLineLength = 400;
-/** Room for the line that counts the rest. */
+/** Bytes reserved for a message's final line, "and N more". */
 const restBytes = 40;
 
 const endings: Readonly<Record<string, string>> = {
@@ -87,7 +90,7 @@ export function sentenceOf(item: MessageItem, now: Date): string {
   ].join('. ');
 }
 
-/** One escaped line for each problem, as many as fit, and then the number of the others. */
+/** Returns the lines of a notification: one escaped line for each problem that fits, followed by "and N more". */
 export function linesOf({ items, missedSince }: Notification, now: Date, format: TextFormat): string[] {
   const { maxBytes, maxCharacters = maxBytes, escape = (line: string): string => line, omitsSeverity = false } = format;
   const lines =
@@ -104,7 +107,7 @@ export function linesOf({ items, missedSince }: Notification, now: Date, format:
   return named === items.length ? lines : [...lines, `and ${items.length - named} more`];
 }
 
-/** The whole text for a chat: the cluster, the problems, and the link. */
+/** Returns the full text of a chat message: the problems, followed by the network's name and a link to the web UI. */
 export function chatTextOf(message: Notification, context: MessageContext, format: TextFormat): string {
   const link = linkOf(message, context);
   const footer = [`Cluster ${context.cluster}`, ...(link === null ? [] : [link])].join(': ');
@@ -113,9 +116,9 @@ export function chatTextOf(message: Notification, context: MessageContext, forma
 }
 
 /**
- * Returns the address of the incident if the message is about one problem, and otherwise of its node or of the
- * overview. The web UI of an earlier release ignores the incident and shows the node. Null if the address of the web UI
- * is not set.
+ * Returns a notification's link to the web UI, or null if no UI address is configured. The link leads to the incident
+ * for a single problem, and otherwise to the affected node or the overview. An older web UI shows the node instead of
+ * the incident.
  */
 export function linkOf({ items }: Pick<Notification, 'items'>, { pageUrl, now }: MessageContext): string | null {
   if (pageUrl === null) return null;
@@ -133,7 +136,7 @@ export function levelOf({ items: [first] }: Notification): Finding['severity'] |
   return first.status === 'ended' ? 'resolved' : first.finding.severity;
 }
 
-/** Slack and the chats that imitate it read mentions and links between `<` and `>`. */
+/** Escapes `&`, `<` and `>`, because Slack and similar chats read mentions and links between `<` and `>`. */
 export function escapeEntities(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }

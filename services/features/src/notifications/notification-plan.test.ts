@@ -1,4 +1,4 @@
-/** Tests when notifications are sent by senders whose receivers work. */
+/** These tests check when notifications are sent, assuming that every delivery succeeds. */
 import type { Finding, NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';

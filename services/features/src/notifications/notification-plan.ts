@@ -1,6 +1,6 @@
 /**
- * Decides when this node sends a notification about a problem, without a central server (PROTOCOL 8.11). The caller
- * passes the time and sends the messages.
+ * Decides when this node sends a notification about a problem. Several nodes do this without a coordinator, and each
+ * problem is still announced once (PROTOCOL 8.11).
  */
 import { type Finding, printable } from '@starling/contract';
 import type { MemberState, NodeId } from '@starling/gossip';
@@ -29,28 +29,34 @@ export interface NetworkProblems {
   readonly wallMs: number;
   /** Looks up a node. Returns undefined for an unknown node. */
   readonly nodeOf: (node: NodeId) => SubjectNode | undefined;
-  /** Adds the present silences to remembered findings. */
+  /** Applies the current silences to findings that were seen earlier and are no longer listed. */
   readonly withSilences: (findings: readonly Finding[]) => readonly Finding[];
-  /** Returns how many senders have their turn before this node. */
+  /** Notifying nodes take turns. Returns how many nodes come before this node for the given kind of finding. */
   readonly rankOf: (cause: string) => number;
   /** Returns how long the rule of this name must collect values before it has a result. */
   readonly ruleWindowMs: (rule: string) => number;
 }
 
-/** A notification about one problem. */
+/** The news that one problem has fired or ended, ready to be queued for delivery. */
 export interface Announcement extends MessageItem {
-  /** The counts of the problem after the delivery. */
+  /**
+   * The values that the problem's message counters will have once this news is delivered. Nodes share the counters to
+   * avoid duplicates.
+   */
   readonly counts: CountsByKey;
 }
 
-/** What a sender stores of a problem, to announce its end after a restart. */
+/** What a notifying node saves about a problem, so that it can still send the "resolved" message after a restart. */
 export interface KnownProblem {
   /** The newest finding of the problem. */
   readonly finding: Finding;
-  /** The finding with its worst value; absent while the newest value is the worst. */
+  /** The problem's finding at its worst value; absent while the newest value is the worst. */
   readonly worst?: Finding | undefined;
   readonly zone?: string | undefined;
-  /** The incarnation of its node when the finding was last seen. */
+  /**
+   * The affected node's start counter when the finding was last seen. A different value later means that the node has
+   * restarted.
+   */
   readonly incarnation?: number | undefined;
   /** True if the problem has been silenced at some time since its finding was last seen. */
   readonly wasSilenced?: boolean;
@@ -62,19 +68,24 @@ interface Problem {
   /** `unknown`: the finding is hidden or non-alerting, but the problem may still exist. */
   state: 'active' | 'unknown' | 'over';
   changedAtMs: number;
-  /** The keys that need a notification, each with the time since which it has been needed. */
+  /**
+   * The messages that are wanted for this problem (fired, became critical, silence ended), each with the time since
+   * when.
+   */
   readonly wanted: Map<string, number>;
-  /** When the problem's recent starts were notified. These times are used to detect flapping. */
+  /** The recent times at which this problem was announced as firing, for flap detection. */
   toldAtMs: readonly number[];
   wasTold: boolean;
-  /** Whether this process has seen the finding. Otherwise the problem may have ended long ago. */
+  /**
+   * True if this process has seen the problem itself. If it was only restored from disk, it may have ended long ago.
+   */
   wasSeen?: true;
 }
 
 export const notificationTimes = {
   /**
-   * A node that has just started delays messages by this time, to learn what other senders have sent and what is
-   * silenced. The delay is 3.5 turns, so that the node never sends at the same moment as a node that started earlier.
+   * A node that has just started delays its notifications by this time, to learn what other nodes have already sent and
+   * what is silenced. The delay is no multiple of the 5-second turns, so that two nodes never send at the same moment.
    */
   startMs: 17_500,
   /**
@@ -82,18 +93,21 @@ export const notificationTimes = {
    */
   settleMs: 3_000,
   /**
-   * A message about missing nodes waits up to this long for silent nodes, so that it names all nodes that failed
-   * together.
+   * A notification about missing nodes waits up to this long while other nodes are late, so that one message names all
+   * nodes that failed together.
    */
   maxSuspectWaitMs: 10_000,
-  /** After its node has restarted, a condition has this long, plus the window of its rule, to return. */
+  /**
+   * After a node restarts, its alerts are called resolved only after this time plus the rule's window, since they may
+   * fire again.
+   */
   restartMs: 15_000,
   maxRuleWindowMs: 600_000,
-  /** A problem flaps if it is announced for the third time within this time. */
+  /** A problem counts as flapping if it fires for the third time within this period. */
   flapWindowMs: 1_800_000,
-  /** A problem that flaps ends when it has stayed away for this time. */
+  /** A flapping problem is announced as resolved only after it has stayed away for this long. */
   stableMs: 600_000,
-  /** Another sender may have announced a problem at most this long before this sender sees the problem. */
+  /** The longest time by which another node may be ahead of this node in seeing and announcing a problem. */
   maxLagMs: 300_000,
 } as const;
 const flapCount = 3;
@@ -101,14 +115,14 @@ const flapCount = 3;
 export class NotificationPlan {
   readonly #counts: ToldCounts;
   readonly #startedAtMs: number;
-  /** The problems by `problemIdOf`. */
+  /** The problems that are being tracked for notifications, by problem id. */
   readonly #problems = new Map<string, Problem>();
-  /** When a `silent` finding about any node was last seen. */
+  /** When some node was last seen to be late with its reports, but not yet missing. */
   #lastSuspectAtMs = Number.NEGATIVE_INFINITY;
-  /** When the next announcement is due if nothing changes. */
+  /** When the next notification is due if nothing changes, on the monotonic clock. */
   nextDueMs = Number.POSITIVE_INFINITY;
 
-  /** `stored` is what `announced` returned before a restart. */
+  /** `stored` lists the problems that were announced as firing before this node restarted. */
   constructor(counts: ToldCounts, nowMs: number, stored: readonly KnownProblem[] = []) {
     this.#counts = counts;
     this.#startedAtMs = nowMs;
@@ -124,7 +138,9 @@ export class NotificationPlan {
     return this.#problems.get(problemIdOf(finding))?.known.finding.silence !== undefined;
   }
 
-  /** Returns what this node has to send now. Each announcement is returned once. */
+  /**
+   * Takes the current findings, and returns the notifications that this node must send now. Each is returned only once.
+   */
   update(network: NetworkProblems, nowMs: number): Announcement[] {
     if (network.findings.some(({ cause }) => cause === 'silent')) this.#lastSuspectAtMs = nowMs;
     const findings = new Map(network.findings.map((finding) => [problemIdOf(finding), finding]));
@@ -148,7 +164,7 @@ export class NotificationPlan {
       } else if (isObsolete(problem, nowMs)) this.#problems.delete(id);
     }
     this.#updateSilences(network, nowMs);
-    // The problems of one cause share a message, although they are not all found in the same moment.
+    // When one problem is due, send all waiting problems of the same cause with it, so that they share one message.
     const dueGroups = new Set(waiting.filter(({ dueMs }) => dueMs <= nowMs).map(({ group }) => group));
     const later = waiting.filter(({ group }) => !dueGroups.has(group));
     this.nextDueMs = later.reduce((soonest, { dueMs }) => Math.min(soonest, dueMs), Number.POSITIVE_INFINITY);
@@ -173,8 +189,8 @@ export class NotificationPlan {
     const known = { finding, zone: zoneOf(finding, network), incarnation: network.nodeOf(finding.node)?.incarnation };
     const problem = existing ?? this.#add(known, nowMs);
     const { keys, wanted } = problem;
-    // Reset stale counts. If all senders left before the last occurrence ended, the counts would suppress the new
-    // occurrence.
+    // For a new problem, clear any old "already notified" mark. Such a mark remains if no node was running to announce
+    // the last recovery, and would suppress the new alert.
     if (existing === undefined)
       for (const key of [keys.begun, keys.critical]) this.#counts.reset(key, nowMs, nowMs - notificationTimes.maxLagMs);
     const before = existing?.known.finding;
@@ -191,14 +207,15 @@ export class NotificationPlan {
     }
     want(keys.begun);
     if (wasSilenced) want(keys.unsilenced);
-    // Senders of earlier releases count the `critical` key only for conditions.
+    // Announce a rise to critical. Earlier releases track this only for rule alerts, so other findings need an
+    // announced warning first.
     const hasWorsened = finding.isCondition || (before?.severity === 'warning' && problem.wasTold);
     if (finding.severity === 'critical' && hasWorsened) want(keys.critical);
   }
 
   /**
-   * Applies the present silences to problems in the state `unknown`. A host may be silenced after it has gone, when it
-   * has no finding that could show the silence.
+   * Applies the current silences to problems that cannot be observed at present. A user may silence a host after it has
+   * gone down, when its earlier findings are no longer listed.
    */
   #updateSilences({ withSilences }: NetworkProblems, nowMs: number): void {
     const hidden = [...this.#problems.values()].filter(({ state }) => state === 'unknown');
@@ -228,11 +245,15 @@ export class NotificationPlan {
     problem.wanted.clear();
   }
 
-  /** Records each notified start, whichever sender sent it, so that all senders agree on whether the problem flaps. */
+  /**
+   * Records each time that the problem was announced as firing, by any node, so that all nodes agree on whether it
+   * flaps.
+   */
   #noteTold(problem: Problem, nowMs: number): void {
     const isTold = this.#counts.isTold(problem.keys.begun);
     if (isTold && !problem.wasTold) problem.toldAtMs = [...problem.toldAtMs, nowMs];
-    // Expire old starts only after the end has been notified, so that a problem stays flapping however long that takes.
+    // Forget old firings only after the "resolved" message was sent, so that a problem stays marked as flapping until
+    // then.
     if (!isTold)
       problem.toldAtMs = isFlapping(problem)
         ? []
@@ -240,7 +261,7 @@ export class NotificationPlan {
     problem.wasTold = isTold;
   }
 
-  /** When the turn of the first sender begins; null if no notification is pending. */
+  /** Returns the time from which a notification about this problem may be sent, or null if none is pending. */
   #readyAt(problem: Problem, network: NetworkProblems, nowMs: number): number | null {
     const { state, changedAtMs, known } = problem;
     if (state === 'over') return problem.wasTold ? changedAtMs + endDelayMs(problem, network) : null;
@@ -271,8 +292,8 @@ export class NotificationPlan {
 /** Returns the worst value and the duration of a problem that ended at this Unix time. */
 function summaryOf({ known: { finding, worst = finding }, wasSeen }: Problem, endMs: number): Partial<MessageItem> {
   const durationMs = endMs - Date.parse(finding.since ?? '');
-  // Take only the text and evidence from the worst finding. Receivers match an alert's end to its start by the last
-  // severity.
+  // Take the text and values from the worst moment, but keep the last severity: services match "resolved" to the alert
+  // by it.
   const { text, sentence, evidence } = worst;
   const isPeak = measuredValueOf(worst) !== measuredValueOf(finding);
   return {
@@ -281,24 +302,27 @@ function summaryOf({ known: { finding, worst = finding }, wasSeen }: Problem, en
   };
 }
 
-/** A finding about a zone or the network does not depend on the state of single nodes. */
+/**
+ * Returns the states of the nodes that a problem is about. The list is empty for a zone or the whole network, whose
+ * problems do not depend on single nodes.
+ */
 function nodesOf({ finding: { subject } }: KnownProblem, { nodeOf }: NetworkProblems): (SubjectNode | undefined)[] {
   return subject.type === 'node' || subject.type === 'pair' ? subject.nodes.map(nodeOf) : [];
 }
 
-/**
- * Returns true if the problem's state is unknown because a node of its subject is absent. A node that left may be
- * restarting.
- */
+/** Returns true if nobody can tell whether a problem persists, because the affected node is down or restarting. */
 function isUnknown(known: KnownProblem, network: NetworkProblems): boolean {
   const isAbsent = (node: SubjectNode | undefined): boolean => node !== undefined && node.state !== 'alive';
   return !isRemoved(known, network) && nodesOf(known, network).some(isAbsent);
 }
 
-/** A finding about the whole network replaces the findings of the same cause on every node. */
+/** A wildcard node id. It is used when a network-wide finding replaces the findings of the same cause on every node. */
 const everyNode = '*';
 
-/** Returns the keys of the causes that present findings replace, in the form of `problemIdOf`. */
+/**
+ * Returns the ids of the problems that the current findings inhibit, such as "missing" for the nodes of an unreachable
+ * zone.
+ */
 function replacedCausesOf(findings: readonly Finding[]): ReadonlySet<string> {
   return new Set(
     findings.flatMap(({ cause, subject }) => [
@@ -308,7 +332,10 @@ function replacedCausesOf(findings: readonly Finding[]): ReadonlySet<string> {
   );
 }
 
-/** Whether `more-conditions`, or a finding that replaces the cause, hides the finding, so that it is not resolved. */
+/**
+ * Returns true if a finding has vanished only because another finding hides it, so that it must not be announced as
+ * resolved.
+ */
 function isCovered(finding: Finding, present: ReadonlyMap<string, Finding>, replaced: ReadonlySet<string>): boolean {
   if (finding.isCondition && present.has(problemIdOf({ node: finding.node, id: 'more-conditions' }))) return true;
   const nodes = finding.subject.type === 'pair' ? finding.subject.nodes : [finding.node];
@@ -330,7 +357,7 @@ function endDelayMs(problem: Problem, network: NetworkProblems): number {
   const { finding, incarnation } = problem.known;
   if (isRemoved(problem.known, network)) return 0;
   const hasRestarted = finding.isCondition && network.nodeOf(finding.node)?.incarnation !== incarnation;
-  // Do not wait for a rule with a very long window. Such a rule looks for a change, which does not reappear after a
+  // Do not wait for a rule with a very long window. Such a rule looks for a past event, and will not fire again after a
   // restart.
   const ruleMs = network.ruleWindowMs(finding.cause);
   const windowMs = ruleMs <= notificationTimes.maxRuleWindowMs ? ruleMs : 0;
@@ -341,14 +368,14 @@ function endDelayMs(problem: Problem, network: NetworkProblems): number {
 }
 
 /**
- * Returns true if an inactive problem can be forgotten. It is kept for `maxLagMs` first, since another sender may still
- * announce it, and this sender may then have to resolve it.
+ * Returns true if an ended problem can be forgotten. It is kept for a few minutes first, in case another node still
+ * announces it and this node has to send the "resolved" message.
  */
 function isObsolete({ state, wasTold, toldAtMs, changedAtMs }: Problem, nowMs: number): boolean {
   return state !== 'active' && !wasTold && toldAtMs.length === 0 && nowMs - changedAtMs > notificationTimes.maxLagMs;
 }
 
-/** The zone that all nodes of the subject share. */
+/** Returns the zone of the nodes that a finding is about, or undefined unless they are all in one zone. */
 function zoneOf({ subject }: Finding, { nodeOf }: NetworkProblems): string | undefined {
   const [zone, ...others] = new Set(subject.nodes.map((node) => nodeOf(node)?.zone));
   return zone === undefined || others.length > 0 ? undefined : printable(zone);

@@ -1,4 +1,7 @@
-/** Senders that share one view of a network, in virtual time. What one publishes reaches the others a step later. */
+/**
+ * Simulates several notifying nodes in virtual time. They see the same findings, and their records reach each other
+ * with a delay.
+ */
 import type { Finding, NodeStatus } from '@starling/contract';
 import type { RecordKind } from '../record-kind.js';
 import { readSinks } from './addresses.js';
@@ -16,7 +19,7 @@ export class FakeReceiver {
   readonly messages: Notification[] = [];
   /** All requests, including failed requests. */
   readonly requests: { readonly sender: string; readonly second: number }[] = [];
-  /** The error that a sender gets; null if its message arrives. */
+  /** Returns the error with which a node's deliveries fail, or null if they succeed. */
   errorFor: (sender: string) => DeliveryError | null = () => null;
   answerMs = 0;
 
@@ -32,16 +35,16 @@ export class FakeReceiver {
 export class SenderNetwork {
   nowMs = 0;
   findings: Finding[] = [];
-  /** The silence of findings that are gone. */
+  /** The silence that applies to findings which are no longer listed. */
   silence: Finding['silence'];
   isCatchingUp = false;
-  /** How long a record takes to reach the other senders. */
+  /** How long a published record takes to reach the other notifying nodes. */
   recordDelayMs = stepMs;
-  /** The senders that do not see the findings yet. */
+  /** The notifying nodes that do not see the findings yet. */
   readonly lagging = new Set<string>();
   readonly nodes = new Map<string, Partial<NodeStatus>>();
   readonly senders = new Map<string, Notifier>();
-  /** The fake receivers, by host name. */
+  /** The fake notification services, by host name. */
   readonly receivers = { chat: new FakeReceiver(), other: new FakeReceiver(), heartbeat: new FakeReceiver() };
   readonly #addresses: string;
   readonly #records = new Map<string, unknown>();
@@ -56,7 +59,9 @@ export class SenderNetwork {
     this.#addresses = addresses;
   }
 
-  /** The nodes `a` to `d` and the senders are alive, and past their start. */
+  /**
+   * Starts a network of the monitored nodes `a` to `d` and some notifying nodes, and runs it past the start-up delay.
+   */
   static async start(senders: number, addresses = 'http://chat'): Promise<SenderNetwork> {
     const network = new SenderNetwork(addresses);
     for (const node of 'abcd') network.set(node, {});
@@ -73,7 +78,7 @@ export class SenderNetwork {
     this.nodes.set(node, { id: node, state: 'alive', incarnation: 1, labels: {}, ...this.nodes.get(node), ...status });
   }
 
-  /** Starts a sender, or restarts it with what it has stored. */
+  /** Starts a notifying node, or restarts it with its saved state. */
   start(id: string): void {
     const sinks = readSinks(this.#addresses);
     const file = this.#files.get(id);
@@ -110,7 +115,7 @@ export class SenderNetwork {
     this.set(id, { state: 'failed' });
   }
 
-  /** Every record is gone, as after a power cut of all nodes. */
+  /** Deletes all published records, as happens in a power cut of all nodes. */
   loseRecords(): void {
     this.#records.clear();
   }

@@ -1,4 +1,4 @@
-/** How messages reach receivers that are slow, fail or limit their rate. */
+/** These tests check how notifications reach services that are slow, fail or limit their rate. */
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
 import { DeliveryError } from './delivery-queue.js';
@@ -229,7 +229,7 @@ describe('a queue', () => {
 
 describe('Alertmanager', () => {
   const disk = (severity: 'warning' | 'critical') => findingOf('a', 'disk', { isCondition: true, severity });
-  /** What it got since the last call. */
+  /** Returns the notifications that a fake service has received since the last call. */
   const take = ({ messages }: FakeReceiver) =>
     messages.splice(0).flatMap(({ items }) => items.map(({ status, finding }) => `${status} ${finding.severity}`));
 

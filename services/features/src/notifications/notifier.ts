@@ -1,6 +1,4 @@
-/**
- * Passes the plan's announcements through a queue for each receiver, and publishes which notifications were delivered.
- */
+/** Delivers due notifications through one queue for each destination, and tells the other nodes what was delivered. */
 import type { Finding } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
 import { isOfRemovedCheck } from '../checks/removed.js';
@@ -34,7 +32,10 @@ export interface NotifierOptions extends Pick<
   readonly heartbeat: Heartbeat | null;
   readonly pageUrl: string | null;
   readonly ruleWindowMs: (rule: string) => number;
-  /** @throws DeliveryError */
+  /**
+   * Delivers one message to one destination.
+   * @throws DeliveryError
+   */
   readonly send: (sink: Sink, message: Notification, context: MessageContext) => Promise<void>;
   readonly stored: StoredState;
   readonly store: (state: StoredState) => void;
@@ -42,7 +43,7 @@ export interface NotifierOptions extends Pick<
 
 export interface SinkStatus {
   readonly name: string;
-  /** Why the receiver counts as failing; null while it does not. */
+  /** Why deliveries to this destination fail; null while they work. */
   readonly failureReason: string | null;
   readonly failures: number;
   readonly dropped: number;
@@ -50,7 +51,7 @@ export interface SinkStatus {
 
 interface TestResult {
   readonly name: string;
-  /** Null if the message arrived. */
+  /** Why the test message failed; null if it arrived. */
   readonly error: string | null;
 }
 
@@ -60,7 +61,7 @@ interface Outlet {
   failures: number;
 }
 
-/** The default rule that reports a failing receiver. */
+/** The name of the built-in rule that fires when notifications cannot be delivered. */
 const failureRule = 'notifications-failing';
 const testIntervalMs = 10_000;
 
@@ -71,7 +72,10 @@ export class Notifier {
   readonly #turns: Turns;
   readonly #reminders = new Reminders();
   readonly #outlets: readonly Outlet[];
-  /** The announcements that this node has delivered to at least one receiver. No other sender will send them. */
+  /**
+   * The notifications that this node has delivered to at least one destination. Other nodes will not send them any
+   * more.
+   */
   readonly #delivered = new WeakSet<Announcement>();
   readonly #wakeUp: WakeUp;
   readonly #senderDelay = new SenderDelay();
@@ -102,14 +106,14 @@ export class Notifier {
   }
 
   /**
-   * Whether a message is due or queued. The caller must then update every second, since samples can be rarer than
-   * turns.
+   * True if a notification is due or queued. The caller must then call `update` every second, not just with each
+   * measurement.
    */
   get isWaiting(): boolean {
     return this.#plan.nextDueMs <= this.#nowMs || this.#outlets.some(({ queue }) => !queue.isEmpty);
   }
 
-  /** Whether a message will be due unless another sender is first. */
+  /** True if a notification will soon be due, unless another node sends it first. */
   get expectsMessage(): boolean {
     return Number.isFinite(this.#plan.nextDueMs);
   }
@@ -121,17 +125,22 @@ export class Notifier {
     }));
   }
 
-  /** Call this method every second, so that the notifier can tell a suspend from a long interval between samples. */
+  /** Call this method every second. A longer gap between calls tells the notifier that the machine was suspended. */
   onTick(): void {
     this.#wakeUp.onRunning(this.#options.clock.now());
   }
 
-  /** Call this method for each bundle that a peer has pushed. `createdAtMs` is by the clock of the bundle's origin. */
+  /**
+   * Measures how long gossip from other notifying nodes takes. Call this for each pushed message, with its author and
+   * the author's timestamp.
+   */
   onPushed(origin: NodeId, createdAtMs: number): void {
     if (this.#otherSenders.has(origin)) this.#senderDelay.onRecord(origin, createdAtMs, this.#options.clock.now());
   }
 
-  /** Call this method with each sample, and every second while `isWaiting` is true. */
+  /**
+   * Sends the notifications that are due. Call this with each measurement, and every second while `isWaiting` is true.
+   */
   update(): void {
     const { self, network, heartbeat } = this.#options;
     const view = senderViewOf(self.id, network);
@@ -140,11 +149,12 @@ export class Notifier {
     this.#senderDelay.keepOnly(view.senders);
     this.onTick();
     const isStale = this.#wakeUp.isViewStale(self.id, () => network.statuses(), this.#nowMs);
-    // As after a start, the sender needs time to learn what the other senders have reported.
+    // After a suspend, wait as after a start, in order to learn which notifications other nodes have sent meanwhile.
     if (isStale) this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
     this.#turns.update(view.otherSenders, view.states, this.#nowMs);
     heartbeat?.update(view.states, this.#nowMs);
-    // Send nothing while the view is incomplete: it may lack problems, and the records of what other senders have sent.
+    // Send nothing while this node's knowledge of the network is incomplete: it may not know what other nodes have
+    // already sent.
     if (this.#outlets.length > 0 && !isStale && network.asOf().catchingUpSince === undefined) {
       this.#enqueue(view);
       this.#remind();
@@ -155,7 +165,7 @@ export class Notifier {
   }
 
   /**
-   * Sends a test message to every receiver, bypassing the queues. A call within ten seconds returns the previous
+   * Sends a test message to every destination, bypassing the queues. A call within ten seconds returns the previous
    * results.
    */
   test(): Promise<TestResult[]> {
@@ -184,8 +194,8 @@ export class Notifier {
   }
 
   /**
-   * Restores a queued item. Equal announcements must be one object in all queues, since the first delivery counts for
-   * all queues. `restored` holds these objects by their JSON text.
+   * Restores a queued notification from disk. Equal notifications in different queues must become one object, because
+   * delivery is tracked by identity. `restored` maps their JSON text to that object.
    */
   #restore({ isUndelivered, ...item }: StoredItem, restored: Map<string, Announcement>): QueuedItem {
     const text = JSON.stringify(item.announcement);
@@ -212,8 +222,8 @@ export class Notifier {
   }
 
   /**
-   * Adds to an end announcement whether the absent machine rebooted, or why a condition or check ended without a good
-   * value.
+   * Adds details to the message that a problem has ended: whether a missing machine was rebooted, or that the alert
+   * ended without a recovery, as when its rule was edited.
    */
   #explain(announcement: Announcement, nodeOf: SenderView['nodeOf']): Announcement {
     const { finding, status, note } = announcement;
@@ -226,8 +236,8 @@ export class Notifier {
   }
 
   /**
-   * Returns true if another sender has delivered this announcement or a later one. If this node has already delivered
-   * the announcement to some receiver, only a later announcement counts.
+   * Returns true if a queued notification is obsolete, because another node has delivered it or later news about the
+   * problem. Once this node has delivered it to one destination, only later news makes it obsolete for the others.
    */
   #isOvertaken(announcement: Announcement): boolean {
     const leads = Object.entries(announcement.counts).map(([key, count]) => this.#counts.deliveredCount(key) - count);
@@ -250,15 +260,16 @@ export class Notifier {
   }
 
   /**
-   * Returns true if no other sender will send the announcement, because this node has delivered it or holds the claim.
+   * Returns true if sending this notification is up to this node: it has begun delivering it, or has told the others
+   * that it will.
    */
   #isOwn(announcement: Announcement): boolean {
     return this.#delivered.has(announcement) || this.#turns.holdsClaim(turnCauseOf(announcement.finding));
   }
 
   /**
-   * Returns true while this node's claim is still spreading. A queue with a failing receiver claims nothing and does
-   * not wait, because its retries have their own time slots.
+   * Before sending, a node tells the others that it is about to send. Returns true while that notice is still
+   * spreading. A failing destination does not wait, because its retries use separate time slots.
    */
   #waitsForClaim({ queue }: Outlet, announcement: Announcement): boolean {
     const needsClaim = queue.isProgressing && !this.#delivered.has(announcement);
@@ -294,8 +305,8 @@ export class Notifier {
         log.warn({ sink: sink.name }, `Notification failed, will retry: ${error.message}`);
       queue.onFailed(error, this.#nowMs);
     }
-    // Publish the delivery as soon as one receiver has accepted it, so that a hanging receiver does not make the next
-    // sender repeat it.
+    // Tell the other nodes as soon as one destination has accepted the message, so that a hanging second destination
+    // does not make them send it again.
     const fresh = error === null ? announcements.filter((announcement) => !this.#delivered.has(announcement)) : [];
     for (const announcement of fresh) {
       this.#delivered.add(announcement);
@@ -317,7 +328,10 @@ export class Notifier {
     }
   }
 
-  /** Publishes which causes this node is sending, so that the other senders keep waiting while a receiver is slow. */
+  /**
+   * Publishes which kinds of findings this node is sending, so that other nodes keep waiting while a slow service
+   * answers.
+   */
   #publishState(): void {
     const { heartbeat, publish } = this.#options;
     const causes = this.#outlets
@@ -341,7 +355,8 @@ export class Notifier {
         items.map((item) => ({ ...item, isUndelivered: !this.#delivered.has(item.announcement) })),
       ] as const;
     });
-    // The values in the findings change all the time, and are not worth a write.
+    // Write the file only if a state has changed. The measured values in the findings change all the time, and are
+    // ignored.
     const states = announced.map(({ finding, incarnation }) => [finding.severity, finding.silence?.id, incarnation]);
     const summary = JSON.stringify([this.#counts.version, states, queues.map(([, items]) => items.length)]);
     if (summary === this.#storedSummary) return;
@@ -351,7 +366,10 @@ export class Notifier {
   }
 }
 
-/** A receiver is not notified of its own failure, since that message could only arrive after the failure has ended. */
+/**
+ * Returns false for the finding that this very destination is failing, since that message could only arrive after the
+ * failure.
+ */
 function isFor({ name }: Sink, { id }: Finding): boolean {
   return id !== `${failureRule}:${name}`;
 }

@@ -1,4 +1,4 @@
-/** Senders on machines that are overloaded or suspended, in virtual time. */
+/** These tests simulate notifying nodes on machines that are overloaded or suspended, in virtual time. */
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
 import { SenderNetwork } from './notifier.fixture.js';
@@ -24,7 +24,9 @@ it('the next sender takes over within a minute although records are late', async
   }
 });
 
-/** The only sender sees a full disk on `a`, and is suspended for an hour before its message is due. */
+/**
+ * The only notifying node sees a full disk on the node `a`, and is suspended for an hour before it can send the alert.
+ */
 async function wakeWithStaleView(): Promise<SenderNetwork> {
   const network = await SenderNetwork.start(1);
   network.findings = [findingOf('a', 'disk')];

@@ -1,4 +1,4 @@
-/** Keeps the IP addresses of the receivers, so that a notification about a DNS outage can be delivered. */
+/** Caches the IP addresses of the notification services, so that an alert about a DNS outage can still be delivered. */
 import { isIP } from 'node:net';
 import { AddressMemory, addressMemoryLimits, isUnknownHostError } from '@starling/runtime';
 import type { FeatureContext, StoredFileOptions } from '../feature.js';
@@ -9,7 +9,7 @@ const addressesFile: StoredFileOptions = {
   content: 'addresses of the receivers',
 };
 const refreshMs = 900_000;
-/** A host without a known address is looked up sooner, because DNS may have been starting together with this node. */
+/** How soon a failed lookup is retried. At boot, DNS may start later than this node. */
 const retryMs = 60_000;
 
 export function openReceiverAddresses({ storage }: Pick<FeatureContext, 'storage'>): AddressMemory {
@@ -17,8 +17,8 @@ export function openReceiverAddresses({ storage }: Pick<FeatureContext, 'storage
 }
 
 /**
- * Resolves the hosts periodically, because messages are rare and the first message may be about a DNS outage. Returns a
- * function that stops the lookups.
+ * Resolves the notification services' host names periodically, so that their addresses are cached before DNS fails.
+ * Returns a function that stops the lookups.
  */
 export function keepAddressesFresh(memory: AddressMemory, hosts: readonly string[]): () => void {
   const names = [...new Set(hosts)].filter((host) => host !== '' && !host.startsWith('[') && isIP(host) === 0);

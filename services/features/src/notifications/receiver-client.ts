@@ -1,4 +1,4 @@
-/** Delivers a request to a receiver over HTTP or SMTP, with the headers and authorities of the settings. */
+/** Delivers a notification over HTTP or SMTP, with the configured extra headers and CA certificates. */
 import { readTextFile } from '@starling/runtime';
 import { type FeatureContext, FeatureStartError } from '../feature.js';
 import type { NamedAddress, Sink } from './addresses.js';
@@ -29,7 +29,7 @@ export class ReceiverClient {
   readonly #stopLookups: () => void;
   #headers: HeadersByName;
 
-  /** @throws FeatureStartError */
+  /** @throws FeatureStartError if the headers file, the CA file or a proxy variable is invalid */
   constructor(context: Context) {
     const { notify, notifyHeartbeat, notifyCaFile, notifyHeadersFile } = context.settings;
     this.#context = context;
@@ -48,7 +48,10 @@ export class ReceiverClient {
     this.#stopLookups = keepAddressesFresh(memory, context.settings.probes ? hosts : []);
   }
 
-  /** @throws DeliveryError */
+  /**
+   * Sends a prepared notification to its destination.
+   * @throws DeliveryError
+   */
   async send(sink: Sink, request: ReceiverRequest): Promise<void> {
     const url = sink.url();
     const secretHeaders = this.#headersOf(sink);
@@ -63,17 +66,23 @@ export class ReceiverClient {
     if (request.next !== undefined) await this.send(sink, request.next);
   }
 
-  /** Requests the address with GET. @throws DeliveryError */
+  /**
+   * Requests the heartbeat address with GET.
+   * @throws DeliveryError
+   */
   call(address: NamedAddress): Promise<void> {
     return this.#http.send({ url: address.url(), secretHeaders: this.#headersOf(address), mayAnswerWithPage: true });
   }
 
-  /** Returns why the last mail to this receiver reached only some of its recipients, or null. */
+  /**
+   * If the last mail to this destination reached only some of its recipients, returns the reason. Otherwise returns
+   * null.
+   */
   partialFailure(name: string): string | null {
     return this.#partialFailures.get(name) ?? null;
   }
 
-  /** Loads the libraries that the addresses need. */
+  /** Loads the HTTP and mail libraries in advance, as far as the configured addresses need them. */
   prepare(): void {
     for (const { url } of this.#addresses) (isMailUrl(url()) ? this.#mail : this.#http).prepare();
   }

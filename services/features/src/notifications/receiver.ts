@@ -1,19 +1,19 @@
-/** A kind of service that takes notifications. Each has a file in `receivers/`, and a line in its `index.ts`. */
+/** The interface for a type of notification service, such as Slack. Each type has a file in `receivers/`. */
 import type { Notification, MessageContext } from './message.js';
 
 export interface ReceiverRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
-  /** A further request that belongs to the same message. */
+  /** A second request to send after this request, for a message that needs two. */
   readonly next?: ReceiverRequest;
 }
 
 export interface Receiver {
-  /** The prefix of an address, as in `slack:https://...`. */
+  /** The name of the service type, which users write as an address prefix, as in `slack:https://...`. */
   readonly type: string;
-  /** Whether an address without a prefix belongs to this service. */
+  /** Returns true if a URL without a type prefix belongs to this notification service. */
   readonly recognizes?: (url: URL) => boolean;
-  /** The least time between two requests. */
+  /** The minimum time between two requests to the service, to respect its rate limit. */
   readonly paceMs: number;
   /** Whether the service resolves an alert by itself unless the alert is sent again regularly. */
   readonly needsReminders?: boolean;
@@ -22,14 +22,20 @@ export interface Receiver {
   /** Whether a message can hold only one problem. */
   readonly hasOneProblem?: boolean;
   /**
-   * Whether the service may confirm a message with a page of HTML. Otherwise such a page comes from a proxy's login.
+   * True if the service may confirm a message with an HTML page. Otherwise such a page is taken for a proxy's login.
    */
   readonly mayAnswerWithPage?: boolean;
-  /** Completes the address that the user gave. */
+  /** Adds the API path or parameters that the user may have left out of the service's URL. */
   readonly completeUrl?: (url: URL) => void;
-  /** Returns what the completed address lacks, or null. The text must not repeat any part of the address. */
+  /**
+   * Validates the service's URL, and returns an error message or null. The message must not quote the URL, which may be
+   * secret.
+   */
   readonly addressError?: (url: URL) => string | null;
-  /** A pure function. It escapes all text, and stays within the size that the service takes. */
+  /**
+   * Builds the request for a notification. This pure function must escape all text and respect the service's size
+   * limit.
+   */
   readonly request: (message: Notification, context: MessageContext, url?: URL) => ReceiverRequest;
 }
 

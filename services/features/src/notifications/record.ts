@@ -1,20 +1,23 @@
-/** Notification records (kind 8): which notifications were sent, so that senders do not repeat them (PROTOCOL 4.10). */
+/**
+ * The wire format in which nodes tell each other which notifications were sent, to avoid duplicates (record kind 8,
+ * PROTOCOL 4.10).
+ */
 import { compareBytes, encodeUtf8, kinds, limits, Reader, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
 export interface Notified {
-  /** Identifies a node and what was wrong with it: 8 bytes. */
+  /** An 8-byte hash that identifies a problem on a node. */
   readonly key: Uint8Array;
   /**
-   * Increases with every message. An odd count means that the problem was notified as firing, an even count as
-   * resolved.
+   * The number of messages sent about the problem. An odd count means that the last said "firing", an even count
+   * "resolved".
    */
   readonly count: number;
 }
 
 const keyBytes = 8;
 
-/** Encodes the last `maxNotified` entries in the order of their keys. The keys must be unique. */
+/** Encodes the newest message counters, sorted by key. The keys must be unique. */
 export function encodeNotifications(notified: readonly Notified[]): Uint8Array {
   const kept = notified.slice(-limits.maxNotified).sort((a, b) => compareBytes(a.key, b.key));
   const writer = new Writer().varint(kept.length);
@@ -22,7 +25,7 @@ export function encodeNotifications(notified: readonly Notified[]): Uint8Array {
   return writer.finish();
 }
 
-/** Returns null for an invalid payload. */
+/** Decodes a node's message counters. Returns null for an invalid payload. */
 export function decodeNotifications(payload: Uint8Array): readonly Notified[] | null {
   const reader = new Reader(payload);
   const length = reader.varintUpTo(limits.maxNotified);
@@ -54,11 +57,11 @@ export const notificationsKind: RecordKind<readonly Notified[]> = {
   toJson: (notified) => notified.map(({ key, count }) => ({ key: toHex(key), count })),
 };
 
-/** What a sender is doing. A sender of an earlier release publishes no such record. */
+/** What a notifying node publishes about its work in progress. Nodes of earlier releases do not publish this record. */
 export interface SenderState {
-  /** `none`: the node has no heartbeat address. */
+  /** Whether this node's calls to the dead man's switch succeed; `none` if it has no heartbeat address. */
   readonly heartbeat: (typeof heartbeatStates)[number];
-  /** The causes for which the sender has a message that no receiver has confirmed yet. */
+  /** The kinds of findings about which this node is sending a notification right now, so that other nodes wait. */
   readonly sending: readonly string[];
 }
 

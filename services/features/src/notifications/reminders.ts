@@ -8,7 +8,7 @@ import type { KnownProblem } from './notification-plan.js';
 import { labelsOf } from './receivers/alertmanager.js';
 
 const intervalMs = 60_000;
-/** Alertmanager expects its clients to repeat an end for this long. */
+/** A resolved alert is sent to Alertmanager repeatedly for this long, as Alertmanager expects of its clients. */
 const repeatEndMs = 300_000;
 
 export class Reminders {
@@ -18,7 +18,8 @@ export class Reminders {
   #remindedAtMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * Returns whether a reminder is due. A silenced alert ends, since Alertmanager would otherwise repeat its messages.
+   * Returns true if the alerts should be sent to Alertmanager again now. A silenced alert is sent as resolved, since
+   * Alertmanager would otherwise keep notifying.
    */
   update(
     announced: readonly KnownProblem[],
@@ -45,7 +46,7 @@ export class Reminders {
     return true;
   }
 
-  /** Returns the reminder for the selected findings, or null if there is nothing to repeat. */
+  /** Returns the message that repeats the selected alerts for Alertmanager, or null if there is nothing to repeat. */
   message(isSelected: (finding: Finding) => boolean): Notification | null {
     const items = [...this.#firing.values(), ...[...this.#ended.values()].map(({ item }) => item)];
     const [first, ...others] = items.filter(({ finding }) => isSelected(finding));

@@ -1,19 +1,25 @@
 /**
- * Measures how late the records of other senders arrive. On overloaded machines a claim can take seconds to spread, and
- * a sender that waited the usual second would repeat the message of another sender (PROTOCOL 8.11).
+ * Measures how long gossip from the other notifying nodes takes. On overloaded machines, "I am sending this" can take
+ * seconds to arrive, and a node that waited only the usual second would send a duplicate (PROTOCOL 8.11).
  */
 import type { NodeId, Now } from '@starling/gossip';
 
 export const senderDelayLimits = {
-  /** The longest delay counts for one to two periods of this length. */
+  /** The longest measured gossip delay is remembered for one to two periods of this length. */
   periodMs: 60_000,
-  /** The shortest transit time is the reference for one to two periods of this length, since clocks may be set. */
+  /**
+   * Delays are measured against the fastest recent message. That baseline expires after one to two such periods, since
+   * clocks may be set.
+   */
   referencePeriodMs: 600_000,
-  /** A clock that is set back looks like a delay, and must not hold a message back for long. */
+  /**
+   * The cap on the measured gossip delay. A clock that is set back looks like a delay, and must not hold notifications
+   * back for long.
+   */
   maxDelayMs: 15_000,
 } as const;
 
-/** The largest value of the present and the previous period. */
+/** Tracks the largest value seen in the current and the previous period. */
 class RecentMaximum {
   readonly #periodMs: number;
   #period = 0;
@@ -39,13 +45,13 @@ class RecentMaximum {
 
 export class SenderDelay {
   /**
-   * For each sender, how far the timestamp of its fastest record was ahead of the arrival time, including the clock
-   * offset.
+   * For each notifying node, the largest recent value of (its timestamp - our arrival time). This is the baseline for
+   * delays, and includes the clock offset.
    */
   readonly #leads = new Map<NodeId, RecentMaximum>();
   readonly #delays = new RecentMaximum(senderDelayLimits.periodMs);
 
-  /** @param createdAtMs the timestamp of the record, by the clock of the sender */
+  /** Measures the delay of one record from another notifying node. `createdAtMs` is by that node's clock. */
   onRecord(sender: NodeId, createdAtMs: number, { wallMs, monotonicMs }: Now): void {
     const leads = this.#leads.get(sender) ?? new RecentMaximum(senderDelayLimits.referencePeriodMs);
     this.#leads.set(sender, leads);
@@ -57,7 +63,7 @@ export class SenderDelay {
     for (const sender of this.#leads.keys()) if (!senders.has(sender)) this.#leads.delete(sender);
   }
 
-  /** Returns how much longer than usual the slowest recent record took. */
+  /** Returns how much longer than usual the slowest recent record from another notifying node took to arrive. */
   delayMs(nowMs: number): number {
     return Math.min(senderDelayLimits.maxDelayMs, this.#delays.add(0, nowMs));
   }

@@ -1,4 +1,4 @@
-/** What a sender needs to know of the network, besides its findings. */
+/** What a node needs to know about the other nodes in order to send notifications without duplicates. */
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { KnownNetwork } from '../feature.js';
@@ -7,11 +7,11 @@ import { notificationsKind, senderKind, type SenderState } from './record.js';
 
 export interface SenderView {
   readonly nodeOf: (node: NodeId) => SubjectNode | undefined;
-  /** The other senders, in any state. */
+  /** The other nodes that are configured to send notifications, whether alive or not. */
   readonly senders: ReadonlySet<NodeId>;
-  /** The other senders that are alive. */
+  /** The other live nodes that are configured to send notifications. */
   readonly otherSenders: readonly NodeId[];
-  /** The sender records of the other nodes that are alive. */
+  /** What each other live node has published about its notifications in progress and its heartbeat calls. */
   readonly states: ReadonlyMap<NodeId, SenderState>;
   readonly hasOldSenders: boolean;
 }
@@ -38,7 +38,7 @@ export function senderViewOf(self: NodeId, network: Pick<KnownNetwork, 'statuses
   };
 }
 
-/** Treats a node with unreadable conditions as suspect, so that its conditions count as unknown instead of resolved. */
+/** Treats a node whose alerts cannot be decoded as not reporting, so that its alerts are not announced as resolved. */
 function subjectNodeOf({ state, unreadable, incarnation, labels }: NodeStatus): SubjectNode {
   const isUnreadable = state === 'alive' && unreadable?.includes('conditions') === true;
   return { state: isUnreadable ? 'suspect' : state, incarnation, zone: zoneOf(labels) ?? undefined };

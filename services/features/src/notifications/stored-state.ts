@@ -1,4 +1,7 @@
-/** The file `notifications.json`: what a sender needs after a restart to repeat nothing and to leave nothing open. */
+/**
+ * The file `notifications.json`, which lets a restarted node avoid repeating alerts and still send their "resolved"
+ * messages.
+ */
 import type { QueuedItem } from './delivery-queue.js';
 import type { KnownProblem } from './notification-plan.js';
 import type { CountsByKey } from './told-counts.js';
@@ -6,12 +9,12 @@ import type { CountsByKey } from './told-counts.js';
 export interface StoredState {
   readonly counts: CountsByKey;
   readonly announced: readonly KnownProblem[];
-  /** The pending notifications, keyed by receiver name. */
+  /** The notifications that are still queued, by the name of their destination. */
   readonly queues: Readonly<Record<string, readonly StoredItem[]>>;
 }
 
 export interface StoredItem extends QueuedItem {
-  /** True if no receiver has the notification yet, so that another sender may still send it. */
+  /** True if the notification has reached no destination yet, so that another node may still send it. */
   readonly isUndelivered?: boolean;
 }
 

@@ -1,20 +1,29 @@
-/** Counts the notifications about each problem (PROTOCOL 4.10). An odd count means that the problem is firing. */
+/**
+ * Counts the messages sent about each problem, across all nodes (PROTOCOL 4.10). An odd count means that the last
+ * message said "firing".
+ */
 import { createHash } from 'node:crypto';
 import type { Finding } from '@starling/contract';
 import { fromHex, limits, toHex } from '@starling/gossip';
 import type { Notified } from './record.js';
 
-/** Notification counts, by hexadecimal key. */
+/** The number of messages sent about each problem, keyed by the problem's hash in hexadecimal. */
 export type CountsByKey = Readonly<Record<string, number>>;
 
-/** A problem has three keys, so that it is notified again when it becomes critical, and when its silence ends. */
+/**
+ * The keys of a problem's three message counters: for its start, for becoming critical, and for the end of its silence.
+ * Each event is announced once.
+ */
 export interface ProblemKeys {
   readonly begun: string;
   readonly critical: string;
   readonly unsilenced: string;
 }
 
-/** Above this number, new problems are ignored, and the oldest counts are dropped. */
+/**
+ * Maximum number of problems tracked for notifications. Beyond that, new problems are ignored and the oldest counters
+ * dropped.
+ */
 export const maxProblems = 2 * limits.maxOrigins;
 
 /** Returns an id for the problem that is unique in the network. */
@@ -32,19 +41,21 @@ export function keysOf(finding: Finding): ProblemKeys {
 }
 
 export class ToldCounts {
-  /** The counts of delivered messages, from any sender, in the order of their last change. */
+  /**
+   * For each problem, the number of messages that any node has delivered. The most recently changed entry comes last.
+   */
   readonly #delivered = new Map<string, { readonly count: number; readonly atMs: number }>();
-  /** What the counts will be when the messages in the queues of this node have arrived. */
+  /** The values that the message counters will have once this node's queued messages are delivered. */
   readonly #queued = new Map<string, number>();
-  /** Increases whenever a delivered count changes. */
+  /** A version number that increases whenever a message counter changes, for detecting changes cheaply. */
   version = 0;
 
-  /** The delivered counts, in the form of this node's notifications record. */
+  /** The counters of delivered messages, in the form in which this node publishes them. */
   get notified(): readonly Notified[] {
     return [...this.#delivered].map(([key, { count }]) => ({ key: fromHex(key) ?? new Uint8Array(8), count }));
   }
 
-  /** Merges the counts from another sender's record. */
+  /** Merges the message counters that another node has published. The higher count wins. */
   learn(notified: readonly Notified[], nowMs: number): void {
     for (const { key, count } of notified) this.#raise(toHex(key), count, nowMs);
   }
@@ -53,12 +64,15 @@ export class ToldCounts {
     return this.#delivered.get(key)?.count ?? 0;
   }
 
-  /** Returns true if the key has been notified as firing, counting queued messages as sent. */
+  /** Returns true if the last message about this problem, whether delivered or still queued, said "firing". */
   isTold(key: string): boolean {
     return this.#count(key) % 2 === 1;
   }
 
-  /** Returns the counts that the keys have once a message with this status has arrived. */
+  /**
+   * Notes that a "firing" or "resolved" message is queued, and returns the values that its counters will have after
+   * delivery.
+   */
   queue(keys: readonly string[], status: 'begun' | 'ended'): CountsByKey {
     const counts = keys.map(
       (key) => [key, this.#count(key) + Number(this.isTold(key) !== (status === 'begun'))] as const,
@@ -76,7 +90,7 @@ export class ToldCounts {
     for (const [key, count] of Object.entries(counts)) this.#raise(key, count, nowMs);
   }
 
-  /** Marks a key as not firing without sending a message, unless its count has changed after `beforeMs`. */
+  /** Marks a problem as not firing without sending a message, unless its counter has changed after `beforeMs`. */
   reset(key: string, nowMs: number, beforeMs = nowMs): void {
     if (this.isTold(key) && (this.#delivered.get(key)?.atMs ?? beforeMs) <= beforeMs)
       this.#raise(key, this.#count(key) + 1, nowMs);

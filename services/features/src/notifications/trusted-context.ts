@@ -1,4 +1,4 @@
-/** What connections to receivers have in common, over HTTP and over SMTP. */
+/** The TLS and connection settings that notifications over HTTP and over SMTP share. */
 import { createSecureContext, rootCertificates, type SecureContext } from 'node:tls';
 import { readTextFile } from '@starling/runtime';
 
@@ -8,13 +8,13 @@ export interface TrustOptions {
   readonly authorities?: string | undefined;
 }
 
-/** By default, Node.js gives each address of a name 250 ms, which is too short for a distant host. */
+/** The connect timeout for each IP address of a host. Node.js's default of 250 ms is too short for a distant host. */
 export const addressTimeoutMs = 3_000;
 export const untrustedAdvice = 'add the authority of its certificate to the system, or to STARLING_NOTIFY_CA_FILE';
 
-/** A system's bundle has about 250 kB. */
+/** Maximum size of a CA bundle file. A typical system bundle has about 250 kB. */
 const maxBundleBytes = 8 * 2 ** 20;
-/** The system's bundle on Debian and Alpine, Red Hat, SUSE and macOS. */
+/** The paths of the system's CA bundle on Debian and Alpine, Red Hat, SUSE and macOS. */
 const systemBundles = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
@@ -22,7 +22,7 @@ const systemBundles = [
   '/etc/ssl/cert.pem',
 ];
 
-/** Returns a TLS context that trusts the authorities of Node.js, of the system and of the options. */
+/** Returns a TLS context that trusts the CAs built into Node.js, the system's CAs, and any CAs given in the options. */
 export function trustedContext({ environment, authorities }: TrustOptions): SecureContext {
   const system = firstReadable([environment['SSL_CERT_FILE'], ...systemBundles]);
   const extra = firstReadable([environment['NODE_EXTRA_CA_CERTS']]);

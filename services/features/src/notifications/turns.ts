@@ -1,25 +1,40 @@
-/** The order in which senders take turns for each cause, and how long a sender waits for another (PROTOCOL 8.11). */
+/**
+ * Several nodes can send the same notification, so they take turns. This file decides their order for each kind of
+ * finding, and how long a node waits for another (PROTOCOL 8.11).
+ */
 import { createHash } from 'node:crypto';
 import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { SenderState } from './record.js';
 
-/** How long the next sender waits for the previous one. */
+/** The time that a node gets to send a notification, before the next node in line sends it instead. */
 export const turnMs = 5_000;
-/** How many senders retry a message and send reminders for a problem, in case one sender cannot reach the receiver. */
+/**
+ * How many nodes retry a failed notification and repeat alerts to Alertmanager, in case one node cannot reach the
+ * service.
+ */
 export const activeSenders = 3;
-/** A sender claims a cause one tick before it sends, so that it notices a simultaneous claim of another sender. */
+/**
+ * A node tells the others this long in advance that it will send a notification, so that two nodes do not both send it.
+ */
 const claimAheadMs = 900;
-/** A claim expires after this time, so that a sender that never finishes cannot block the other senders. */
+/**
+ * Other nodes wait at most this long for a node that says it is sending, so that a stuck node cannot block
+ * notifications.
+ */
 const maxClaimMs = 90_000;
-/** A sender ranked after the active senders delays a retry by this time for each sender ahead of it. */
+/** A node that is not among the first three in line delays its retries by this time for each node ahead of it. */
 const retryStepMs = 60_000;
 /**
- * Senders that failed in the same moment retry in different slots of the clock, with a gap for their records to spread.
+ * Each node retries failed notifications in its own time slot, so that nodes which failed together do not all succeed
+ * together. The gap between slots lets news of a delivery spread.
  */
 const retrySlots = { count: 4, lengthMs: 3_000, openMs: 2_000 } as const;
 
-/** The cause that decides whose turn it is. Old senders call every absence `missing`, even if its cause is known. */
+/**
+ * Returns the key that decides which node notifies first about a finding. All kinds of absence map to `missing`, as in
+ * older releases.
+ */
 export function turnCauseOf({ id, cause }: Finding): string {
   return id === 'missing' ? id : cause;
 }
@@ -33,13 +48,13 @@ interface Claim {
 export class Turns {
   readonly #self: NodeId;
   #others: readonly NodeId[] = [];
-  /** All senders in the order of their turns, by cause. */
+  /** For each kind of finding, the order in which the notifying nodes take their turns. */
   readonly #orders = new Map<string, readonly NodeId[]>();
-  /** The causes about which other senders are sending, or were a short time ago. */
+  /** The kinds of findings about which another node is sending a notification, or was a moment ago. */
   readonly #claims = new Map<string, Claim>();
-  /** For each cause that other senders claim now, the claimant whose turn comes first. */
+  /** For each kind of finding that other nodes say they are sending right now, the first of these nodes in line. */
   #claimants: ReadonlyMap<string, NodeId> = new Map();
-  /** Since when this node has claimed each cause. */
+  /** The kinds of findings that this node has said it is sending, each with the time since when. */
   #ownClaims: ReadonlyMap<string, number> = new Map();
 
   constructor(self: NodeId) {
@@ -50,7 +65,9 @@ export class Turns {
     return this.#others.length > 0;
   }
 
-  /** `others` are the other senders that are alive, and `states` their sender records. */
+  /**
+   * Updates who is sending what. `others` are the other live notifying nodes, and `states` is what they have published.
+   */
   update(others: readonly NodeId[], states: ReadonlyMap<NodeId, SenderState>, nowMs: number): void {
     if (others.length !== this.#others.length || others.some((id, i) => id !== this.#others[i])) this.#orders.clear();
     this.#others = others;
@@ -69,27 +86,33 @@ export class Turns {
       if (!claimants.has(cause) && !this.isWaiting(cause, nowMs)) this.#claims.delete(cause);
   }
 
-  /** Replaces the causes that this node claims. */
+  /** Sets the kinds of findings about which this node is sending notifications now. */
   claim(causes: readonly string[], nowMs: number): void {
     this.#ownClaims = new Map(causes.map((cause) => [cause, this.#ownClaims.get(cause) ?? nowMs]));
   }
 
-  /** Whether this node claims the cause, and no sender before it does. */
+  /**
+   * Returns true if this node has said that it is sending this kind of finding, and no node earlier in line has said so
+   * too.
+   */
   holdsClaim(cause: string): boolean {
     const rival = this.#claimants.get(cause);
     return this.#ownClaims.has(cause) && (rival === undefined || this.rank(cause) <= this.rank(cause, rival));
   }
 
   /**
-   * Returns true while a simultaneous claim of another sender may still be on its way. An earlier sender may claim the
-   * cause until this node's claim reaches it, so a later sender also waits for `recordDelayMs` in both directions.
+   * After saying that it will send a notification, a node waits in case another node has said so at the same moment.
+   * Returns true during that wait. All nodes but the first in line also wait for a gossip round trip.
    */
   isClaimPending(cause: string, nowMs: number, recordDelayMs: number): boolean {
     const waitMs = claimAheadMs + (this.rank(cause) === 0 ? 0 : 2 * recordDelayMs);
     return this.hasOtherSenders && !isLocal(cause) && nowMs < (this.#ownClaims.get(cause) ?? nowMs) + waitMs;
   }
 
-  /** Returns how many senders have their turn before `sender`, which defaults to this node. */
+  /**
+   * Returns a node's position in the line for notifying about this kind of finding; 0 is first. The default is this
+   * node.
+   */
   rank(cause: string, sender = this.#self): number {
     if (isLocal(cause)) return 0;
     const order = this.#orders.get(cause) ?? orderOf([this.#self, ...this.#others], cause);
@@ -97,7 +120,9 @@ export class Turns {
     return Math.max(0, order.indexOf(sender));
   }
 
-  /** How much longer than usual this node waits before it retries a message that others may also retry. */
+  /**
+   * Returns the extra delay before this node retries a failed notification, so that several nodes do not retry at once.
+   */
   retryDelayMs(cause: string, wallMs: number): number {
     const { count, lengthMs, openMs } = retrySlots;
     const isOwnSlot = (wallMs + this.rank('') * lengthMs) % (count * lengthMs) < openMs;
@@ -106,8 +131,8 @@ export class Turns {
   }
 
   /**
-   * Returns true if this node must wait for another sender's claim. Half a turn after that claim ends, the turns
-   * continue with the sender after the claimant.
+   * Returns true if this node must wait because another node is sending this kind of finding. If that node gives up,
+   * the nodes after it in line take over one by one.
    */
   isWaiting(cause: string, nowMs: number): boolean {
     const claim = this.#claims.get(cause);
@@ -124,7 +149,9 @@ function orderOf(senders: readonly NodeId[], cause: string): NodeId[] {
   return hashed.sort((a, b) => (a.hash < b.hash ? -1 : 1)).map(({ node }) => node);
 }
 
-/** Whether only the node itself knows of this cause. */
+/**
+ * Returns true for a finding that only this node can know, so that it need not wait for other nodes before notifying.
+ */
 function isLocal(cause: string): boolean {
   return cause === 'cut-off';
 }

@@ -1,13 +1,14 @@
-/**
- * After a suspend, the view of a sender shows the network as it was. This file decides when the view is current again.
- */
+/** Holds notifications back after a suspend, until this node's outdated picture of the network has been refreshed. */
 import type { AsOf, NodeStatus } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 
 export const wakeUpLimits = {
   /** A process that did not run for this time was suspended or stalled. */
   minPauseMs: 10_000,
-  /** After this time the sender works with the view that it has, so that it can report that it is cut off. */
+  /**
+   * The longest wait for fresh news after a suspend. The node then notifies anyway, so that it can report being cut
+   * off.
+   */
   maxWaitMs: 120_000,
 } as const;
 
@@ -15,7 +16,10 @@ type Member = Pick<NodeStatus, 'id' | 'state' | 'ageSeconds'>;
 
 export class WakeUp {
   #lastRun: Now;
-  /** The end of the last pause, and the end of the wait, on the monotonic clock. Null while the view is current. */
+  /**
+   * When the process woke up from its last suspend, and when the wait for fresh news ends, both monotonic. Null if not
+   * waiting.
+   */
   #waiting: { readonly wokeAtMs: number; readonly untilMs: number } | null = null;
 
   constructor(now: Now) {
@@ -31,12 +35,13 @@ export class WakeUp {
     const pauseMs = Math.max(monotonicMs - this.#lastRun.monotonicMs, wallMs - this.#lastRun.wallMs);
     this.#lastRun = now;
     if (pauseMs < wakeUpLimits.minPauseMs) return;
-    // A machine that stalls again and again must not postpone its messages forever.
+    // Do not extend the wait for another short stall, so that a machine that keeps stalling still sends its
+    // notifications.
     const untilMs = pauseMs < wakeUpLimits.maxWaitMs ? this.#waiting?.untilMs : undefined;
     this.#waiting = { wokeAtMs: monotonicMs, untilMs: untilMs ?? monotonicMs + wakeUpLimits.maxWaitMs };
   }
 
-  /** Returns true until every node that counts as alive or suspect has published since the last pause. */
+  /** Returns true after a suspend, until fresh news has arrived from every node that is believed to be running. */
   isViewStale(self: AsOf['node'], members: () => readonly Member[], nowMs: number): boolean {
     if (this.#waiting === null) return false;
     const { wokeAtMs, untilMs } = this.#waiting;

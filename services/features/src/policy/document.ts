@@ -6,14 +6,16 @@ import type { Result } from '@starling/gossip/format';
 import type { Node as JsonNode } from 'jsonc-parser';
 import { lineFinderOf, parseJsonTree } from '../conditions/rules-file.js';
 
-/** `source` is a YAML scalar as it was typed. A label such as `1.10` must not become the number 1.1. */
+/**
+ * A value in a parsed policy file. `source` keeps a YAML scalar as typed, so that the label `1.10` does not become 1.1.
+ */
 export type DocumentNode = JsonNode & { readonly source?: string };
 
 /** Maximum number of values after YAML aliases are expanded. Aliases can otherwise multiply without end. */
 const maxValues = 20_000;
 const maxDepth = 16;
 
-/** The value is undefined for a text that has only comments. */
+/** Parses a policy file, in JSON or YAML. The value is undefined if the file is empty or has only comments. */
 export async function parseDocument(text: string): Promise<Result<DocumentNode | undefined>> {
   if (!/^[\s\u200b]*(?:[{[]|\/[/*])/.test(text)) return parseYaml(text);
   try {
@@ -24,9 +26,9 @@ export async function parseDocument(text: string): Promise<Result<DocumentNode |
 }
 
 async function parseYaml(original: string): Promise<Result<DocumentNode | undefined>> {
-  // The library is loaded only for a policy in YAML.
+  // Load the YAML library only when a policy needs it.
   const yaml = await import('yaml');
-  // Text that was copied from a web page is indented with no-break spaces.
+  // Replace no-break spaces, with which YAML copied from a web page is often indented.
   const text = original.replaceAll(/^[ \u00a0]+|(?<=^[^"'\n]*?:)\u00a0/gm, (spaces) => ' '.repeat(spaces.length));
   const lineAt = lineFinderOf(text);
   const document = yaml.parseDocument(text, { prettyErrors: false, uniqueKeys: false, logLevel: 'error' });
@@ -85,7 +87,7 @@ function withMergedKeys(properties: readonly DocumentNode[]): DocumentNode[] {
   return result;
 }
 
-/** Returns a text, a number or a truth value as it was typed, and undefined for any other value. */
+/** Returns a string, number or boolean of the policy as the user typed it. Returns undefined for any other value. */
 export function textOf(node: DocumentNode): string | undefined {
   if (node.type === 'string') return String(node.value);
   return node.type === 'number' || node.type === 'boolean' ? (node.source ?? String(node.value)) : undefined;
@@ -96,7 +98,7 @@ export function itemsOf(node: DocumentNode): readonly DocumentNode[] {
   return node.type === 'array' ? (node.children ?? []) : [node];
 }
 
-/** A value of the policy is invalid. The reader of the policy adds the name of the item and the line. */
+/** The error for an invalid value in the policy. The caller adds the item's name and the line number to the message. */
 export class InvalidValue extends Error {
   override readonly name = 'InvalidValue';
   readonly offset: number;
@@ -108,7 +110,7 @@ export class InvalidValue extends Error {
 }
 
 /**
- * Returns the fields of an object. Helm reads the YAML key `on` as `true`, so `true` counts as `on`.
+ * Returns the fields of an object in the policy. The key `true` is read as `on`, because Helm converts `on` to `true`.
  * @throws InvalidValue
  */
 export function fieldsOf(object: DocumentNode): Map<string, DocumentNode> {

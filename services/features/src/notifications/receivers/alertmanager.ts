@@ -1,12 +1,15 @@
-/** The API v2 of Alertmanager. Labels identify an alert, so all senders must set the same labels. */
+/** Sends alerts to Alertmanager's API v2. Labels identify an alert there, so all nodes must set the same labels. */
 import { alertNameOf } from '../../alert-name.js';
 import { linkOf, type MessageContext, type MessageItem, sentenceOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
 const alertsPath = '/api/v2/alerts';
-/** Without a reminder, Alertmanager considers an alert over after this time. */
+/** Alertmanager resolves an alert after this time, unless Starling sends the alert again. */
 const openEndMs = 15 * 60_000;
-/** Longer than the 30 s that Alertmanager waits by default before it passes an alert on. */
+/**
+ * The lifetime of a test alert. It must exceed the 30 s that Alertmanager waits by default before it passes an alert
+ * on.
+ */
 const testEndMs = 60_000;
 
 export const alertmanager: Receiver = {
@@ -23,8 +26,8 @@ export const alertmanager: Receiver = {
 };
 
 /**
- * Returns an alert's labels. While the network has old senders, which do not set `id`, `subject` and `zone`, these
- * labels are left out. Otherwise one problem would become two alerts.
+ * Returns an alert's labels for Alertmanager. `id`, `subject` and `zone` are left out while a notifying node runs an
+ * old release without these labels, since one problem would otherwise become two alerts.
  */
 export function labelsOf(
   { finding, zone }: MessageItem,

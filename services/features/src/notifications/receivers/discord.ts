@@ -1,4 +1,6 @@
-/** A webhook of Discord. It takes 2,000 characters of Markdown, and about 30 messages a minute. */
+/**
+ * Sends notifications to a Discord webhook, which accepts 2,000 characters of Markdown and about 30 messages a minute.
+ */
 import { chatTextOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
@@ -6,7 +8,7 @@ const suppressEmbeds = 4;
 
 export const discord: Receiver = {
   type: 'discord',
-  // An address that ends with `/slack` is not recognized, because it accepts the `text` field of the plain webhook.
+  // Leave a Discord URL that ends with `/slack` to the generic webhook, whose `text` field that endpoint accepts.
   recognizes: ({ hostname, pathname }) =>
     /(^|\.)discord(app)?\.com$/.test(hostname) && /^\/api\/(v\d+\/)?webhooks\/[^/]+\/[^/]+\/?$/.test(pathname),
   paceMs: 2_000,

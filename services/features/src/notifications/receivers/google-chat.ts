@@ -1,4 +1,4 @@
-/** An incoming webhook of Google Chat. It rejects unknown fields, and takes one message a second. */
+/** Sends notifications to a Google Chat webhook, which rejects unknown fields and accepts one message a second. */
 import { chatTextOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 

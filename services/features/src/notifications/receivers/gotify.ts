@@ -1,4 +1,4 @@
-/** An application of a Gotify server. Its clients show plain text unless a message asks for Markdown. */
+/** Sends notifications to a Gotify server. No escaping is needed, since its clients show plain text by default. */
 import { levelOf, linesOf, linkOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
@@ -7,7 +7,7 @@ const priorities = { critical: 8, warning: 5, resolved: 2 } as const;
 
 export const gotify: Receiver = {
   type: 'gotify',
-  // Gotify has no host of its own, but its application tokens have a fixed form.
+  // Gotify is self-hosted, so recognize its URLs by the fixed form of the application token.
   recognizes: ({ pathname, searchParams }) =>
     pathname.endsWith('/message') && /^A[\w.-]{14}([\w.-]{8})?$/.test(searchParams.get('token') ?? ''),
   paceMs: 1_000,

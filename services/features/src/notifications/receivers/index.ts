@@ -1,4 +1,4 @@
-/** The list of receivers, one line each. */
+/** The list of supported notification services, one line each. */
 export { alertmanager } from './alertmanager.js';
 export { discord } from './discord.js';
 export { googleChat } from './google-chat.js';

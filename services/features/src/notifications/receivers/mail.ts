@@ -1,6 +1,6 @@
 /**
- * A plain-text mail. Any sender may send the resolved message, so every sender derives the same Message-ID from the
- * problem, and the resolved message joins the thread of the first message without shared state.
+ * Sends notifications as plain-text mail. Every node derives the same Message-ID from a problem, so the "resolved" mail
+ * joins the first mail's thread even if another node sends it.
  */
 import { createHash } from 'node:crypto';
 import { readMailAddress } from '../mail-address.js';
@@ -41,7 +41,10 @@ export const mail: Receiver = {
   },
 };
 
-/** The subject has no measured value, since some mail programs start a new thread when more than its tag changes. */
+/**
+ * Returns a mail's subject. It has no measured values, since some mail programs start a new thread when the subject
+ * changes.
+ */
 function subjectOf(message: Notification, { cluster }: MessageContext): string {
   const [first, ...others] = message.items;
   const { name, phrase } = first.finding;
@@ -53,8 +56,8 @@ function subjectOf(message: Notification, { cluster }: MessageContext): string {
 }
 
 /**
- * The first mail has the id of its first problem, and refers to the ids of its other problems, so that each of them can
- * be resolved in the same thread.
+ * Returns the headers that thread mails by problem. A mail about several problems references an id for each, so that
+ * every "resolved" mail joins its thread.
  */
 function threadHeadersOf({ items }: Notification, context: MessageContext): Record<string, string> {
   const [first] = items;
@@ -66,9 +69,8 @@ function threadHeadersOf({ items }: Notification, context: MessageContext): Reco
 }
 
 /**
- * Mail servers drop a second mail with a known Message-ID, and occurrences are counted anew if all senders lose their
- * state, so the id of the first mail includes the day. Senders may disagree on the day around midnight; the root id,
- * which belongs to no mail, then holds the thread together.
+ * Returns two Message-IDs for a problem. The first mail's id includes the date, because mail servers drop a mail whose
+ * id they have seen before. The root id has no date, and keeps the thread together if nodes disagree on the date.
  */
 function threadIdsOf(
   { finding, occurrence = 0 }: MessageItem,

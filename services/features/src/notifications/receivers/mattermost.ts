@@ -1,4 +1,4 @@
-/** An incoming webhook of Mattermost. Its text is Markdown; servers from before version 5 take 4,000 characters. */
+/** Sends notifications to a Mattermost webhook, as Markdown. Servers before version 5 accept only 4,000 characters. */
 import { chatTextOf, escapeEntities } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 

@@ -1,10 +1,12 @@
-/** A topic of ntfy. It turns more than 4,096 bytes into an attachment, and after a burst takes one request in 5 s. */
+/**
+ * Sends notifications to an ntfy topic. ntfy turns over 4,096 bytes into an attachment, and allows one request in 5 s.
+ */
 import { levelOf, linesOf, linkOf } from '../message.js';
 import type { Receiver } from '../receiver.js';
 
 /**
- * For each header, the query parameters with the same effect. The header is omitted if the address has such a
- * parameter.
+ * For each ntfy header, the query parameters with the same effect. If the user's URL has such a parameter, the header
+ * is omitted.
  */
 const parametersByHeader: Readonly<Record<string, readonly string[]>> = {
   title: ['x-title', 'title', 't'],

@@ -1,7 +1,6 @@
 /**
- * The Events API v2 of PagerDuty. An event describes one alert, which its `dedup_key` identifies. PagerDuty does not
- * notify again when an open alert gets a higher severity, so a warning that becomes critical is replaced by a new
- * alert.
+ * Sends alerts to PagerDuty's Events API v2, one event for each alert. PagerDuty does not page again when an open
+ * alert's severity rises, so a warning that becomes critical is replaced by a new alert.
  */
 import { linkOf, type MessageContext, type MessageItem, sentenceOf } from '../message.js';
 import { jsonRequest, type Receiver, type ReceiverRequest } from '../receiver.js';

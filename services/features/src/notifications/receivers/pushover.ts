@@ -1,8 +1,8 @@
-/** The Message API of Pushover. It takes 1,024 characters, and asks its clients to wait 5 s before a retry. */
+/** Sends notifications to Pushover, which accepts 1,024 characters and asks clients to wait 5 s before a retry. */
 import { levelOf, linesOf, linkOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
-/** Priority 1 passes the user's quiet hours, and -1 makes no sound. */
+/** Pushover's priority 1 bypasses the user's quiet hours, and -1 makes no sound. */
 const priorities = { critical: 1, warning: 0, resolved: -1 } as const;
 
 export const pushover: Receiver = {
@@ -19,7 +19,8 @@ export const pushover: Receiver = {
   request: (message, context, url) => {
     const link = linkOf(message, context);
     const level = levelOf(message);
-    // The emergency priority repeats its alarm until somebody acknowledges the message, so good news never gets it.
+    // Never send a "resolved" message with the emergency priority, which repeats its alarm until somebody acknowledges
+    // it.
     const isResolvedEmergency = level === 'resolved' && url?.searchParams.get('priority') === '2';
     return jsonRequest({
       title: `Starling: ${context.cluster}`,

@@ -1,10 +1,12 @@
-/** An incoming webhook of Slack. It takes one message a second, and splits a text of more than 4,000 characters. */
+/**
+ * Sends notifications to a Slack webhook, which accepts one message a second and splits texts over 4,000 characters.
+ */
 import { chatTextOf, escapeEntities } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
 export const slack: Receiver = {
   type: 'slack',
-  // Workflow triggers on the same hosts are not recognized, because they accept the JSON of the plain webhook.
+  // Leave Slack's workflow triggers, which share these hosts, to the generic webhook, whose JSON they accept.
   recognizes: ({ hostname, pathname }) =>
     /^hooks\.slack(-gov)?\.com$/.test(hostname) && pathname.startsWith('/services/'),
   paceMs: 1_000,

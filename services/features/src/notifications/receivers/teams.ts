@@ -1,4 +1,7 @@
-/** A workflow of Microsoft Teams. It answers 202 to any JSON, but shows only an Adaptive Card of up to 28 KB. */
+/**
+ * Sends notifications to a Microsoft Teams workflow. Teams answers 202 to any JSON, but shows only Adaptive Cards of up
+ * to 28 KB.
+ */
 import { levelOf, linesOf, linkOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
@@ -31,7 +34,7 @@ export const teams: Receiver = {
   },
 };
 
-/** Breaks up `{{`, because a card evaluates `{{DATE(...)}}` in any text. */
+/** Breaks up `{{` with a zero-width space, because an Adaptive Card evaluates `{{DATE(...)}}` in any text. */
 function escape(line: string): string {
   return line.replaceAll(/\{(?=\{)/g, '{\u200b');
 }

@@ -1,10 +1,12 @@
-/** The method `sendMessage` of Telegram's Bot API. It takes 4,096 characters, and 20 messages a minute in a group. */
+/**
+ * Sends notifications through Telegram's Bot API, which accepts 4,096 characters, and 20 messages a minute in a group.
+ */
 import { chatTextOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
 export const telegram: Receiver = {
   type: 'telegram',
-  // An address with `parse_mode` stays a plain webhook, whose text is escaped as HTML.
+  // Leave a Telegram URL with `parse_mode` to the generic webhook, which escapes its text as HTML.
   recognizes: ({ hostname, searchParams }) => hostname === 'api.telegram.org' && !searchParams.has('parse_mode'),
   paceMs: 3_000,
   completeUrl: (url) => {

@@ -1,4 +1,7 @@
-/** A generic JSON webhook. The field `text` is escaped, because many chat services interpret it as Slack does. */
+/**
+ * Sends notifications to a generic JSON webhook. The field `text` is escaped, because many chats interpret it as Slack
+ * does.
+ */
 import { escapeEntities, linesOf, linkOf, type MessageItem } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
@@ -33,7 +36,7 @@ export const webhook: Receiver = {
   },
 };
 
-/** A zero-width space keeps a word from addressing a whole channel. */
+/** Escapes a line for chats, and breaks up mentions such as `@channel` with a zero-width space. */
 function escape(line: string): string {
   return escapeEntities(line).replaceAll(/@(?=all|channel|here|everyone)/gi, '@\u200b');
 }
