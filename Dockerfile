@@ -15,9 +15,10 @@ FROM packages AS build
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
 RUN npx tsc -b services/* && npm run build -w ui
-# Node, gateway and command are one bundle each, which takes less memory.
+# Node, gateway and command are one bundle each, which takes less memory. `starling node` runs the bundle under its own
+# name, and the entry points run it as main.js.
 RUN rm -r services/node/dist services/gateway/dist services/cli/dist && node services/cli/bundle.mjs node gateway cli && \
-    for service in node gateway; do mv services/$service/dist/bundle.js services/$service/dist/main.js; done
+    for service in node gateway; do cp services/$service/dist/bundle.js services/$service/dist/main.js; done
 
 # The binary of the QUIC library, the only package outside the bundles. On arm64 the folder stays empty.
 FROM packages AS node-packages

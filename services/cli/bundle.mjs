@@ -1,17 +1,60 @@
 /**
- * Bundles each named service and its packages into its `dist/bundle.js`: `node services/cli/bundle.mjs node gateway`.
- * The npm package and the images consist of these bundles. A bundled node starts in half the CPU time of `dist/main.js`,
- * because Node.js spends most of a start on finding and reading 500 files.
+ * Bundles each named service and its packages into its `dist` folder: `node services/cli/bundle.mjs node gateway`.
+ * The npm package and the images consist of these bundles. Without a bundle, Node.js spends most of a start on finding
+ * and reading 500 files.
+ *
+ * `dist/bundle.js` starts the service. The code is in the chunks `dist/bundle-*.js`, which `bundle-loader.cjs` loads on
+ * first use. The chunks are CommonJS, because Node.js 20 cannot use V8's code cache for an ES module.
  *
  * The binary of the QUIC library stays outside, as the only dependency of the npm package. Its loader, `@matrixai/quic`, must
  * not be one: it names binaries for other platforms that cannot be installed, and `npm ci` then rejects the lock file.
  */
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'vite';
 import { root } from './setup.mjs';
 
+/**
+ * Fastify requires these packages for `inject` and for its default schema compilers, which Starling replaces. The bundle
+ * leaves these calls unresolved, because the source of the packages would stay in the memory of every server.
+ */
+const unusedByFastify = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'];
+
+/** A code cache fits one set of flags. Services start without flags, or with the flag of the image and the packages. */
+const cachedFlagSets = [[], ['--max-semi-space-size=4']];
+
+const entrySource = `import { createRequire } from 'node:module';
+
+export const { main } = createRequire(import.meta.url)('./bundle.cjs').load();
+`;
+
 for (const service of process.argv.slice(2)) {
   const folder = join(root, 'services', service);
+  const dist = join(folder, 'dist');
+  removeBundle(dist);
+  await buildChunks(join(folder, 'src', 'main.ts'), dist);
+  copyFileSync(join(import.meta.dirname, 'bundle-loader.cjs'), join(dist, 'bundle.cjs'));
+  for (const flags of cachedFlagSets) {
+    const args = [...flags, join(import.meta.dirname, 'write-code-cache.cjs'), join(dist, 'bundle.cjs')];
+    execFileSync(process.execPath, args, { env: {}, stdio: ['ignore', 'ignore', 'inherit'] });
+  }
+  // The entry is written last, because its time marks the bundle as current.
+  writeFileSync(join(dist, 'bundle.js'), entrySource);
+}
+
+/** @param {string} dist */
+function removeBundle(dist) {
+  mkdirSync(dist, { recursive: true });
+  for (const name of readdirSync(dist))
+    if (name.startsWith('bundle') || name === 'code-cache') rmSync(join(dist, name), { recursive: true });
+}
+
+/**
+ * @param {string} main
+ * @param {string} dist
+ */
+async function buildChunks(main, dist) {
   await build({
     configFile: false,
     root,
@@ -25,16 +68,22 @@ for (const service of process.argv.slice(2)) {
     build: {
       target: 'node20',
       minify: false,
-      outDir: join(folder, 'dist'),
+      outDir: dist,
       emptyOutDir: false,
       ssr: true,
       license: { fileName: 'bundle-licenses.md' },
       rollupOptions: {
-        input: { bundle: join(folder, 'src', 'main.ts') },
+        input: { main },
+        external: (id, importer = '') => unusedByFastify.includes(id) && importer.includes('/node_modules/fastify/'),
         // The Kubernetes client has 970 modules. Without this, the bundle would load all of them.
-        treeshake: { moduleSideEffects: (id) => !id.includes('/@kubernetes/client-node/') },
+        treeshake: { moduleSideEffects: (id) => (id.includes('/@kubernetes/client-node/') ? false : undefined) },
         output: {
-          entryFileNames: '[name].js',
+          format: 'cjs',
+          strict: true,
+          dynamicImportInCjs: false,
+          postBanner: '(function (exports, require, module, __filename, __dirname) {',
+          postFooter: '})',
+          entryFileNames: 'bundle-[name].js',
           chunkFileNames: 'bundle-[name].js',
           // Node.js keeps the source in memory, with two bytes for each character if a single one is not ASCII. Names and lines
           // stay, for stack traces.

@@ -52,7 +52,7 @@ export function requireBuild() {
 export function requireBundles() {
   const script = 'services/cli/bundle.mjs';
   const stale = ['node', 'gateway', 'cli'].filter((name) => {
-    const sources = [...sourcesOf(`services/${name}`), script, 'package-lock.json'];
+    const sources = [...sourcesOf(`services/${name}`), script, 'services/cli/bundle-loader.cjs', 'package-lock.json'];
     return !isNewerThan(join(root, 'services', name, 'dist', 'bundle.js'), sources);
   });
   if (stale.length > 0) step(`Bundling ${stale.join(', ')}`, process.execPath, [join(root, script), ...stale]);

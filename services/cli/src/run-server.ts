@@ -1,10 +1,12 @@
 /** Runs the node or the gateway in this process, so that signals and exit codes need no forwarding. */
-import { pathToFileURL } from 'node:url';
+import { createRequire } from 'node:module';
 import { commandExitCodes } from './usage.js';
 
-/** Resolves when the program is loaded. It keeps the process alive, and sets the exit code if it fails. */
-export async function runServer(program: string, args: readonly string[]): Promise<number> {
+/** `program` is a `bundle.js`. The program keeps the process alive, and sets the exit code if it fails. */
+export function runServer(program: string, args: readonly string[]): Promise<number> {
   process.argv = [process.execPath, program, ...args];
-  await import(pathToFileURL(program).href);
-  return Number(process.exitCode ?? commandExitCodes.done);
+  // The bundle of the command cannot import an ES module, so this calls the loader as `bundle.js` does.
+  const loader = createRequire(program)('./bundle.cjs') as { load(): unknown };
+  loader.load();
+  return Promise.resolve(commandExitCodes.done);
 }

@@ -11,7 +11,12 @@ export interface VersionGroup {
 
 /** The number of versions that a sentence names. Each node states its own version, so there could be thousands. */
 const maxNamedVersions = 4;
-const collator = new Intl.Collator('en', { numeric: true });
+let collator: Intl.Collator | undefined;
+
+/** The collator is created on first use, because its tables take memory that a network with one version never needs. */
+function compareNumerically(a: string, b: string): number {
+  return (collator ??= new Intl.Collator('en', { numeric: true })).compare(a, b);
+}
 
 /**
  * Groups the running nodes by version, newest version first. Absent nodes do not count, since nobody knows with which
@@ -27,7 +32,7 @@ export function groupByVersion(nodes: readonly Pick<NodeSummary, 'name' | 'state
   }
   return [...namesByVersion]
     .map(([version, names]) => ({ version, names }))
-    .sort((a, b) => collator.compare(b.version, a.version));
+    .sort((a, b) => compareNumerically(b.version, a.version));
 }
 
 /** Returns `Versions are mixed: 0.2.0 on 8 nodes; 0.1.0 on web-1 and web-2.`, or null unless the versions differ. */
@@ -36,7 +41,7 @@ export function describeMixedVersions(groups: readonly VersionGroup[]): string |
   const parts = groups.slice(0, maxNamedVersions).map(({ version, names }, position) => {
     // The nodes with an older version are named, since they need the upgrade.
     const isCounted = position === 0 && names.length > 1;
-    return `${version} on ${isCounted ? `${names.length.toLocaleString('en')} nodes` : listOf([...names].sort(collator.compare))}`;
+    return `${version} on ${isCounted ? `${names.length.toLocaleString('en')} nodes` : listOf([...names].sort(compareNumerically))}`;
   });
   const omitted = groups.length - parts.length;
   if (omitted > 0) parts.push(`and ${omitted} more`);

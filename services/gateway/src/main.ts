@@ -6,4 +6,4 @@ import { requireOpenFiles } from '@starling/runtime/open-files';
 const minOpenFiles = 256;
 
 requireOpenFiles(minOpenFiles, 78);
-await import('./run.js');
+void import('./run.js');

@@ -1,5 +1,6 @@
 /** Runs one node until a signal or a fatal error stops it. */
 import { setTimeout } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
 import { createLog, ignoreSignals, LogOutput, settingsHelp, skippedSignals } from '@starling/runtime';
 import closeWithGrace from 'close-with-grace';
 import { composeNode } from './compose.js';
@@ -19,6 +20,9 @@ const output = new LogOutput(process.stdout);
 async function main(): Promise<void> {
   const help = settingsHelp(settingDefinitions, process.argv.slice(2));
   if (help !== null) return void process.stdout.write(help);
+  // By default, V8 lets the heap grow to four times its live size before it collects. This is no limit: a heap that needs more gets
+  // it. It is set here so that it holds however the node is started.
+  setFlagsFromString('--heap-growing-percent=20');
   const settings = readSettings(process.env, process.argv.slice(2));
   const log = createLog(settings.log, output);
   log.info(withoutSecrets(settings), 'Settings');

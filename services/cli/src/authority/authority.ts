@@ -2,11 +2,10 @@
  * A certificate authority for development and for hosts without cert-manager: a P-256 root in a folder, which issues leaves.
  * Its key is a file, and anybody who can read it can admit nodes.
  */
-import 'reflect-metadata';
 import { createPrivateKey, KeyObject, randomBytes, webcrypto, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import * as x509 from '@peculiar/x509';
+import type * as X509 from '@peculiar/x509';
 import { writeFileAtomically } from '../files.js';
 import { CommandError } from '../usage.js';
 
@@ -20,7 +19,7 @@ export interface CertificateAuthority {
 }
 
 export interface Root {
-  readonly certificate: x509.X509Certificate;
+  readonly certificate: X509.X509Certificate;
   readonly key: webcrypto.CryptoKey;
 }
 
@@ -58,12 +57,19 @@ export async function openAuthority(folder: string, cluster: string): Promise<Ce
   };
 }
 
+/** Few commands need the library, and loading it would slow down the start of all others. */
+async function loadX509(): Promise<typeof X509> {
+  await import('reflect-metadata');
+  return import('@peculiar/x509');
+}
+
 function commonName(cluster: string): string {
   return `${cluster} development authority`;
 }
 
 /** Writes ca.key and ca.crt. `name` is the common name. */
 export async function makeRoot(folder: string, name: string): Promise<Root> {
+  const x509 = await loadX509();
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify']);
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
@@ -85,6 +91,7 @@ export async function makeRoot(folder: string, name: string): Promise<Root> {
 
 /** `name` is the common name that the root must have; null for any. @throws CommandError */
 export async function readRoot(folder: string, name: string | null): Promise<Root> {
+  const x509 = await loadX509();
   const [keyFile, certificateFile] = [join(folder, 'ca.key'), join(folder, 'ca.crt')];
   const advice = `Restore it, or remove ${keyFile} and ${certificateFile} to create a new authority (certificates of the old one are then refused).`;
   try {
@@ -114,7 +121,8 @@ export async function makeLeaf(
   publicKey: webcrypto.CryptoKey | Uint8Array<ArrayBuffer>,
   uri: string,
   days: number,
-): Promise<x509.X509Certificate> {
+): Promise<X509.X509Certificate> {
+  const x509 = await loadX509();
   return x509.X509CertificateGenerator.create({
     serialNumber: serialNumber(),
     issuer: root.certificate.subject,

@@ -16,7 +16,7 @@ import { metricId } from '@starling/gossip/format';
 import { recapSteps } from '@starling/features';
 import { readTextFile } from '@starling/runtime';
 import { parseRoots, readRoots } from '@starling/runtime/certificates';
-import { checkRecord, type Verification } from '@starling/verification';
+import type { Verification } from '@starling/verification';
 import { localClusterName } from '../cluster/local-cluster.js';
 import { clusterPaths } from '../cluster/cluster-paths.js';
 import { defineCommand } from '../command.js';
@@ -64,6 +64,8 @@ export const verify = defineCommand({
     const record = await fetchFrom<RecordResponse>(base, paths.record(only.id) + query, schemas.recordResponse);
     const trust = roots?.trust ?? (await fetchFrom<TrustResponse>(base, paths.trust + query, schemas.trustResponse));
     const cluster = clusterOf(record, given.cluster ?? host['STARLING_CLUSTER'], roots);
+    // The certificate library is loaded only now, because it would slow down the start of every command.
+    const { checkRecord } = await import('@starling/verification');
     const verification = await checkRecord({
       nodeId: only.id,
       cluster,

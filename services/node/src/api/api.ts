@@ -2,7 +2,6 @@
 import https from 'node:https';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import fastifySwagger from '@fastify/swagger';
 import {
   catchingUpHeader,
   healthCheckHeader,
@@ -24,6 +23,7 @@ import { apiLimits } from './api-limits.js';
 import { historyHandlers } from './history-handlers.js';
 import { incidentHandlers } from './incident-handlers.js';
 import { type NodeHandlerOptions, nodeHandlers } from './node-handlers.js';
+import { addOpenApiRoute } from './openapi-route.js';
 import { addRoutes, type Audience } from './routes.js';
 import { Streams } from './streams.js';
 
@@ -111,7 +111,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     if (options.view.asOf().catchingUpSince !== undefined) void reply.header(catchingUpHeader, 'true');
     done();
   });
-  await app.register(fastifySwagger, { openapi: { openapi: '3.1.0', info: { title: 'Starling node', version } } });
+  addOpenApiRoute(app, version);
   const streams: Streams[] = [];
   const audienceFor = (view: NetworkReader): Audience => {
     let own: Streams | undefined;

@@ -13,7 +13,6 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { clientOf } from './client-identity.js';
 import { declinesDeprecated, type DeprecatedFields } from './deprecated-fields.js';
 import { jsonBody } from './json-body.js';
-import { describeApi } from './openapi.js';
 import type { Streams } from './streams.js';
 
 type Handler = (request: FastifyRequest) => object | Promise<object>;
@@ -48,7 +47,6 @@ export function addRoutes(
     accept: (socket, resume, request) =>
       audienceOf(request).streams().accept(socket, resume, declinesDeprecated(request)),
   });
-  app.get(paths.openapi, { schema: { hide: true } }, () => describeApi(app.swagger()));
   const writable = new Set(routes.flatMap(([, { method, path }]) => (method === 'POST' ? path : [])));
   for (const url of [...routes.map(([, { path }]) => path), paths.stream, paths.openapi])
     if (!writable.has(url)) rejectWrites(app, url);

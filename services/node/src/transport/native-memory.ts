@@ -5,8 +5,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-setFlagsFromString('--expose-gc');
-
 /** After a collection, the next one waits for this many times its duration. */
 const pausePerDuration = 4;
 
@@ -32,8 +30,17 @@ export function limitCollections(collect: () => void): () => void {
   };
 }
 
+let collectGarbage: (() => void) | undefined;
+
 /** Requests a major collection, which blocks the process for some 20 ms. */
-export const requestCollection = limitCollections(runInNewContext('gc') as () => void);
+export const requestCollection = limitCollections(() => {
+  // Most nodes never get here, and so save the memory of a second V8 context.
+  if (collectGarbage === undefined) {
+    setFlagsFromString('--expose-gc');
+    collectGarbage = runInNewContext('gc') as () => void;
+  }
+  collectGarbage();
+});
 
 /** Resident size of this process, bytes; 0 on a Linux without /proc, where it is unknown. */
 export function residentBytes(): number {

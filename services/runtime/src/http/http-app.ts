@@ -9,6 +9,7 @@ import type { HostPort } from '../host-port.js';
 import { ConnectionLimiter } from './connection-limiter.js';
 import { guardHandshakes } from './handshake-guard.js';
 import { checkRepeatedHeaders } from './host-check.js';
+import { schemaController, validateParametersLazily } from './lazy-validation.js';
 import { streamUpgrades } from './stream-upgrades.js';
 
 /** Of a client, with the rest of its TLS handshake. */
@@ -39,8 +40,7 @@ export function serverOptions(limits: ServerLimits, tls: https.ServerOptions | n
     logger: false,
     bodyLimit: limits.maxBodyBytes,
     forceCloseConnections: true,
-    // By default, Fastify generates code from the response schemas, which slows down each start. Tests check the responses.
-    schemaController: { compilersFactory: { buildSerializer: () => () => (body: unknown) => JSON.stringify(body) } },
+    schemaController,
     serverFactory: (listener: http.RequestListener): http.Server => {
       if (tls === null) return http.createServer(options, listener).setTimeout(limits.idleTimeoutMs);
       const server = https.createServer({ ...options, ...tls }, listener);
@@ -93,8 +93,6 @@ export async function createHttpApp({ limits, tls, log, ...options }: HttpAppOpt
       else socket.end(clientErrorResponse(error.code), () => socket.destroy());
     },
     frameworkErrors: (error, request, reply) => void answerError(error, request, reply),
-    // Reject malformed requests instead of correcting them. The schemas are constants: do not validate them at each start.
-    ajv: { customOptions: { coerceTypes: false, removeAdditional: false, validateSchema: false } },
   });
   app.setErrorHandler(answerError);
   app.setNotFoundHandler(() => {
@@ -122,6 +120,7 @@ export async function createHttpApp({ limits, tls, log, ...options }: HttpAppOpt
     done(checkRepeatedHeaders(request.raw) ?? undefined);
   });
   app.addHook('preValidation', (request, _reply, done) => done(checkQueryParameters(request) ?? undefined));
+  validateParametersLazily(app);
   return { app, connections };
 }
 

@@ -4,6 +4,7 @@ export { type Handshake, HandshakeGuard } from './handshake-guard.js';
 export { checkLoopbackHost } from './host-check.js';
 export { addStreamRoute, createHttpApp, type HttpApp, listen, webSocketCloseCodes } from './http-app.js';
 export { ipPrefixesOf, ipPrefixOf } from './ip-prefix.js';
+export { schemaController } from './lazy-validation.js';
 export { type MetricsPort, openMetricsPort } from './metrics-port.js';
 export { addScrapedMetric, createRegistry, type ProcessMetricsSources } from './process-metrics.js';
 export type { WebSocket } from '@fastify/websocket';
