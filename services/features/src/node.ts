@@ -2,7 +2,10 @@
 import type { Feature } from './feature.js';
 import * as listedFeatures from './node-features.js';
 
-/** The features by name, such as `conditions`. The policy comes first, since other features read it when they start. */
+/**
+ * All features by name, such as `conditions`. The policy feature comes first, since others read the policy when they
+ * start.
+ */
 export const nodeFeatures: ReadonlyMap<string, Feature> = new Map(
   Object.entries<Feature>(listedFeatures)
     .sort(([a], [b]) => Number(b === 'policyFeature') - Number(a === 'policyFeature'))

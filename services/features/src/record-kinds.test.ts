@@ -1,4 +1,4 @@
-/** The rules that every listed kind of record keeps. */
+/** These tests check the rules that every type of record must follow. */
 import { kinds, limits } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
 import { type Condition, conditionsKind, notificationsKind, recapKind, recordKinds } from './index.js';

@@ -1,4 +1,4 @@
-/** The list of record kinds, one line each. */
+/** The list of all types of records that features publish, one line each. */
 export { clusterHealthKind } from './cluster-health/record.js';
 export { conditionsKind } from './conditions/record.js';
 export { rulesKind } from './conditions/rules-record.js';

@@ -29,7 +29,7 @@ it.each([1, 2, 3, 4, 5, 6])('an origin whose reports fill their room keeps every
   const currentKinds = rig.engine.bundlesOf(rig.key.id).flatMap((bundle) => bundle.currentKinds);
   const expectedKinds = [kinds.credential, kinds.descriptor, ...records.map(({ kind }) => kind)];
   expect(expectedKinds.filter((kind) => !currentKinds.includes(kind))).toEqual([]);
-  // The origin has come to rest: it publishes nothing but samples.
+  // From now on, the node should publish only its regular measurements, and no other records.
   rig.clear();
   sample(3);
   expect(rig.all('bundle-merged').map((merged) => merged.kinds)).toEqual(Array(3).fill([kinds.sample]));

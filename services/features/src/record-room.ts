@@ -1,20 +1,23 @@
 /**
- * Computes the room for optional records, which shrink when a node's records near their total size limit (PROTOCOL
- * 4.2).
+ * A node's published records have a total size limit (PROTOCOL 4.2). This file computes the space left for the optional
+ * records.
  */
 import { limits } from '@starling/gossip/format';
 import type { FeatureContext } from './feature.js';
 import type { RecordKind } from './record-kind.js';
 import * as listedKinds from './record-kinds.js';
 
-/** These kinds only refine or extend the history, so a node shortens or omits them when it has no room. */
+/** These record types only refine or extend the history, so a node shortens or omits them when it is short of space. */
 const historyKinds: readonly string[] = ['recap-detail', 'month', 'year'];
-/** The list of expectations is shortened too, but it gets its room before the history. */
+/**
+ * The record types that shrink when space is short. The list of expected ports and mounts has priority over the
+ * history.
+ */
 export const yieldingKinds: readonly string[] = [...historyKinds, 'expectations'];
 
 /**
- * Returns the bytes that this node's other records leave free. This function encodes all these records, so call it
- * rarely.
+ * Returns how many bytes this node may still publish for its optional history. Call this rarely, since it encodes all
+ * other records.
  */
 export function roomForYieldingRecords({ network, self }: Pick<FeatureContext, 'network' | 'self'>): number {
   let bytes = limits.maxOriginBytes - 2 * limits.maxBundleBytes;

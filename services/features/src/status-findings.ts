@@ -1,4 +1,7 @@
-/** The findings that follow from the status of the nodes alone, without any other record. */
+/**
+ * The functions that derive findings from node statuses alone, such as missing nodes and their alerts, without other
+ * records.
+ */
 import type { Finding } from '@starling/contract';
 import { causeOf } from './causes.js';
 import { conditionFindings } from './conditions/findings.js';
@@ -7,12 +10,15 @@ import { membershipFindings } from './membership/findings.js';
 
 export const statusFinders: readonly Finder[] = [membershipFindings, conditionFindings];
 
-/** Computes findings from node statuses alone: for a past moment, or for a node that is too old to compute findings. */
+/**
+ * Computes findings from node statuses alone. This serves past moments, and nodes whose release does not compute
+ * findings.
+ */
 export function findingsOf(snapshot: NetworkSnapshot): Finding[] {
   return runFinders(statusFinders, finderViewOf(snapshot));
 }
 
-/** The wording of a cause that is known only from an event of the timeline. */
+/** Returns the singular and plural headline wording for a kind of finding, for callers that have only its name. */
 export function phrasesOfCause(cause: string): Phrases {
   return causeOf(cause).phrases;
 }

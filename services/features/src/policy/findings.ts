@@ -1,4 +1,4 @@
-/** Reports the nodes that cannot apply their policy. All nodes share one policy, so they share one finding. */
+/** Reports the nodes that cannot apply the network-wide policy, in a single finding for all of them. */
 import { listOf } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { policyStatusKind } from './record.js';

@@ -31,7 +31,7 @@ function temporaryFile(text: string): string {
   return join(folder, 'file');
 }
 
-/** One node. The nodes `old` and `other` are members too. */
+/** Starts the policy feature of one node, in a network that also has the nodes `old` and `other`. */
 async function start(path: string | null = null) {
   const now = { monotonicMs: 0, wallMs: 1_000 };
   const statuses = new Map<string, PolicyStatus>();

@@ -66,7 +66,7 @@ export const policyFeature: Feature<typeof settings> = {
       return (applying = own.receive('signed', text === null ? { ok: false, reason } : { ok: true, value: text }));
     };
     await pollFile();
-    // A node without operator keys accepts no entry, so it needs no replica and no timer.
+    // Without operator keys, no signed policy can be accepted, so do not spend a file and a timer on storing one.
     const replica =
       operatorKeys.length === 0
         ? null
@@ -97,7 +97,10 @@ function policyEntryIn(entries: readonly ReplicatedEntry[] = []): ReplicatedEntr
   return entries.find(({ key }) => key === policyEntryKey);
 }
 
-/** @throws ProblemError */
+/**
+ * Validates a signed policy from `starling apply`, stores it and publishes it.
+ * @throws ProblemError if the policy is rejected
+ */
 async function addEntry(
   { self }: Context,
   own: OwnPolicy,

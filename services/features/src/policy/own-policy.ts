@@ -12,9 +12,11 @@ import { type PolicyStatus, policyStatusKind } from './record.js';
 type Source = PolicyInForce['source'];
 
 interface Received {
-  /** Version of the newest text from this source. */
+  /**
+   * The version of the newest policy text from this source (the file or `starling apply`), even if the text is invalid.
+   */
   readonly version: string;
-  /** The newest usable policy from this source. */
+  /** The newest usable policy from this source (the file or `starling apply`). */
   readonly policy: Policy | null;
   readonly error: string;
 }
@@ -37,7 +39,9 @@ export class OwnPolicy {
     this.#abilities = abilities;
   }
 
-  /** Returns the same object until the policy or the labels of this node change. */
+  /**
+   * Returns the policy in force, or null. The result is the same object until the policy or this node's labels change.
+   */
   current(): PolicyInForce | null {
     const source = this.#source;
     const { policy } = this.#received[source];
@@ -61,14 +65,17 @@ export class OwnPolicy {
     };
   }
 
-  /** Takes a new text, or the reason why there is no text. Texts are applied in the order of the calls. */
+  /** Takes a new policy text, or the error from reading it. Texts are applied in the order of the calls. */
   receive(source: Source, content: Result<string>): Promise<void> {
     const applied = this.#reading.then(() => this.#apply(source, content));
     this.#reading = applied.catch(() => undefined);
     return applied;
   }
 
-  /** The chart always mounts a policy file. An empty policy in that file leaves room for a signed policy. */
+  /**
+   * The policy file wins only if it defines something. The Helm chart always mounts a file, and an empty file must not
+   * override a signed policy.
+   */
   get #source(): Source {
     const { policy } = this.#received.file;
     const hasContent = policy !== null && policy.rules.length + policy.checks.length + policy.history.length > 0;
@@ -79,9 +86,9 @@ export class OwnPolicy {
     const read = content.ok ? await readPolicy(content.value) : content;
     const error = read.ok ? read.value.errors.join('; ') : read.reason;
     const previous = this.#received[source].policy;
-    // A file has not been validated, so an error in the file keeps the previous policy. An unreadable item of a signed
-    // policy comes from a later release, so the node skips only that item. At startup, a file's readable items are
-    // used, since there is no previous policy.
+    // Decide whether to use a policy with errors. A file with errors is not used, unless there is no previous policy. A
+    // signed policy was validated before signing, so its unreadable items come from a later release, and only these
+    // items are skipped.
     const isUsable = read.ok && (error === '' || source === 'signed' || previous === null);
     this.#received[source] = {
       version: policyVersionOf(content.ok ? content.value : content.reason),

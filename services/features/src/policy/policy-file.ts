@@ -1,4 +1,4 @@
-/** Follows the changes of a policy file. Polling also notices a replaced link, as in a volume of Kubernetes. */
+/** Watches a policy file for changes by polling, which also notices when Kubernetes swaps a volume's symlink. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Result } from '@starling/gossip/format';
 import { loadTextFile } from '@starling/runtime';
@@ -17,7 +17,7 @@ export class PolicyFile {
     this.#path = path;
   }
 
-  /** Resolves to the content if it has changed since the last call, and otherwise to null. */
+  /** Resolves to the policy file's content if it has changed since the last call, and otherwise to null. */
   async poll(monotonicMs: number): Promise<Result<string> | null> {
     if (monotonicMs < this.#nextPollAtMs) return null;
     // Block further polls until this read ends, so that reads do not pile up on a hanging file system.

@@ -1,4 +1,7 @@
-/** Reads the text of a policy. `starling apply` and the nodes share this reader. */
+/**
+ * Parses and validates the policy, the network-wide configuration of rules and checks. `starling apply` and the nodes
+ * both use this parser.
+ */
 import type { NodeStatus } from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
 import { formatSize, suggestName } from '@starling/runtime';
@@ -10,46 +13,51 @@ import { maxPolicyBytes, policyVersionOf } from './packing.js';
 import type { PolicySource } from './record.js';
 import { isSelected, type NodeSelector, readSelector } from './selector.js';
 
-/** One change of a rule, for the nodes that `on` selects. A rule may have several changes, which apply in order. */
+/**
+ * One override of a rule in the policy, for the nodes that `on` selects. Several overrides of a rule apply in order.
+ */
 export interface RuleChange {
   readonly name: string;
   readonly on: NodeSelector;
-  /** The value as a rules file would have it. */
+  /** The overriding fields of the rule, in the same form as in a node's own rules file. */
   readonly change: DocumentNode;
 }
 
 export interface Policy {
-  /** The text with its comments. */
+  /** The policy's source text, including its comments. */
   readonly text: string;
-  /** Eight hexadecimal digits that change with the text. */
+  /** The policy's version: a hash of its text, as eight hexadecimal digits. */
   readonly version: string;
   readonly rules: readonly RuleChange[];
   readonly checks: readonly ServiceCheck[];
-  /** Names of the custom metrics that get a long history. */
+  /** The names of the custom metrics that get a month and a year of history. */
   readonly history: readonly string[];
-  /** The items that were skipped, each with its reason and its line. */
+  /** An error message with a line number for each rule or check that was invalid and was skipped. */
   readonly errors: readonly string[];
-  /** Items that are valid, but may not do what their author meant. */
+  /** Warnings about rules and checks that are valid, but may not do what their author meant. */
   readonly doubts: readonly string[];
 }
 
-/** The policy of one node. */
+/** The network-wide policy as it applies to one node. */
 export interface PolicyInForce extends Policy {
   readonly source: Exclude<PolicySource, 'none'>;
-  /** The default rules after the changes that select this node. */
+  /** The rules of this node: the default rules with the policy's matching overrides applied. */
   readonly ruleSet: RuleSet;
 }
 
 export const policySections = ['rules', 'checks', 'history'] as const;
 export const maxHistoryMetrics = 16;
 
-/** Fails only if the text as a whole is unreadable. An unreadable item is skipped, and listed in `errors`. */
+/**
+ * Parses a policy. Fails only if the text as a whole is unreadable; an invalid rule or check is skipped and listed in
+ * `errors`.
+ */
 export async function readPolicy(text: string): Promise<Result<Policy>> {
   if (Buffer.byteLength(text) > maxPolicyBytes)
     return { ok: false, reason: `it is larger than ${formatSize(maxPolicyBytes)}` };
   const document = await parseDocument(text);
   if (!document.ok) return document;
-  // An editor or a failed script can leave an empty file, which must not remove all checks.
+  // Reject an empty file. An editor or a failed script can leave one behind, and that must not remove all checks.
   if (document.value === undefined) return { ok: false, reason: 'it is empty. For a policy without content, write {}' };
   if (document.value.type !== 'object')
     return { ok: false, reason: `line 1: it must be an object with the sections ${policySections.join(', ')}` };
@@ -59,7 +67,7 @@ export async function readPolicy(text: string): Promise<Result<Policy>> {
   return { ok: true, value: { text, version: policyVersionOf(text), rules, checks, history, errors, doubts } };
 }
 
-/** Returns the default rules after the changes that select the node. */
+/** Returns a node's rules: the default rules, with the policy's overrides for this node applied. */
 export function ruleSetFor({ text, rules }: Policy, node: Pick<NodeStatus, 'name' | 'labels'>): RuleSet {
   const lineAt = lineFinderOf(text);
   return rules.reduce((ruleSet, { name, on, change }) => {
@@ -96,7 +104,10 @@ class PolicyReader {
     });
   }
 
-  /** Calls `read` for each property, and turns an `InvalidValue` into an error of that property alone. */
+  /**
+   * Calls `read` for each property of an object. An invalid property is recorded as an error, and the others are still
+   * read.
+   */
   #forEachProperty(noun: string, object: DocumentNode, read: (name: string, value: DocumentNode) => void): void {
     const names = new Set<string>();
     for (const { children: [key, value] = [] } of object.children ?? []) {
@@ -105,7 +116,7 @@ class PolicyReader {
       try {
         if (names.has(name)) throw new InvalidValue('it is given twice', key);
         names.add(name);
-        // An error about the whole item names the line of the item's name.
+        // Pass the position of the property's name, so that an error about the whole item points to that line.
         read(name, { ...value, offset: key.offset });
       } catch (error) {
         if (!(error instanceof InvalidValue)) throw error;
@@ -117,7 +128,8 @@ class PolicyReader {
   #readRule(name: string, node: DocumentNode): void {
     if (itemsOf(node).length === 0) throw new InvalidValue('the list is empty', node);
     const changes = itemsOf(node).map((item) => ({ name, ...splitRuleChange(item) }));
-    // A change may rely only on earlier changes that apply to all nodes, since no node may be left with half a rule.
+    // Validate each override only on top of the earlier overrides that apply to all nodes, so that no node ends up with
+    // an incomplete rule.
     let common = defaultRuleSet;
     for (const { on, change } of changes) {
       const changed = changeRule(common, name, change, this.#lineAt);
@@ -149,7 +161,10 @@ class PolicyReader {
   }
 }
 
-/** Separates the fields that only a policy has, `on` and `enabled`, from the fields of a rules file. */
+/**
+ * Splits a rule in the policy into its node selector (`on`) and its ordinary fields. `enabled: false` switches the rule
+ * off.
+ */
 function splitRuleChange(node: DocumentNode): Omit<RuleChange, 'name'> {
   if (node.type !== 'object') return { on: {}, change: node };
   const fields = fieldsOf(node);

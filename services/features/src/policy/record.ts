@@ -1,10 +1,10 @@
-/** The signed policy as a replicated entry, and the record in which each node states its policy (PROTOCOL 4.21). */
+/** Wire formats (PROTOCOL 4.21): the signed policy, and each node's report of which policy version it runs. */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { replicatedKind } from '../replicated/entries.js';
 
 export const policyEntryKey = 'policy';
-/** Maximum size of the compressed text. The signed entry must fit in a URL of 8 kB, as base64url. */
+/** Maximum size of a compressed policy. With its signature and in base64url, the policy must fit in a URL of 8 kB. */
 export const maxPackedPolicyBytes = 5_400;
 
 export const policyKind = replicatedKind({
@@ -22,15 +22,15 @@ export type PolicySource = (typeof policySources)[number];
 export interface PolicyStatus {
   /** Where the policy in force comes from. */
   readonly source: PolicySource;
-  /** True if the node watches a policy file, even an empty one. */
+  /** True if the node is configured with a policy file, even if that file is empty. */
   readonly watchesFile: boolean;
-  /** False if the operator of the machine has turned checks off. */
+  /** False if the node is configured not to run service checks. */
   readonly runsChecks: boolean;
   /** Version of the newest policy that the node has received; empty if there is none. */
   readonly received: string;
   /** Version of the policy in force; empty if there is none. */
   readonly applied: string;
-  /** What the node cannot read in the received policy; empty if the node applies all of it. */
+  /** The errors that the node found in the received policy; empty if the node applies all of it. */
   readonly error: string;
 }
 

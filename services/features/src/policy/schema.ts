@@ -1,4 +1,7 @@
-/** The JSON Schema of a policy, for editors. The reader in policy.ts decides what is valid; a test compares the two. */
+/**
+ * The JSON Schema of a policy file, for editors. Validation itself is done by policy.ts, and a test keeps the two in
+ * line.
+ */
 import type { checkFields } from '../checks/definition.js';
 import { maxChecks } from '../checks/record.js';
 import { defaultRules, measures } from '../conditions/rules.js';

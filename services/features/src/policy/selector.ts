@@ -4,10 +4,16 @@ import type { AttributeFilter } from '../conditions/rules.js';
 import { fits } from '../conditions/selection.js';
 import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from './document.js';
 
-/** A node must fit one pattern of each label. An empty selector selects all nodes. */
+/**
+ * Selects nodes by label. A node must match one of the patterns for each listed label. An empty selector selects all
+ * nodes.
+ */
 export type NodeSelector = AttributeFilter;
 
-/** The key `name` selects by the name of the node, unless the node has a label `name`. */
+/**
+ * Returns true if a selector matches a node. The key `name` matches the node's name, unless the node has a label
+ * `name`.
+ */
 export function isSelected(selector: NodeSelector, { name, labels }: Pick<NodeStatus, 'name' | 'labels'>): boolean {
   return Object.keys(selector).length === 0 || fits(selector, { name, ...labels, ...withPlainZoneLabel(labels) });
 }
@@ -19,7 +25,10 @@ export function describeSelector(selector: NodeSelector): string {
     .join(', ');
 }
 
-/** @throws InvalidValue */
+/**
+ * Parses the `on` field of a rule or check, which selects nodes by label.
+ * @throws InvalidValue
+ */
 export function readSelector(node: DocumentNode | undefined): NodeSelector {
   if (node === undefined) return {};
   const message = '"on" must give a text or a list of texts for each label, such as { "role": "db" }';

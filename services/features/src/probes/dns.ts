@@ -1,13 +1,19 @@
 import { Resolver } from 'node:dns/promises';
 
 export interface DnsQuery {
-  /** A full name. No search domain is appended, and the hosts file is not read. */
+  /** The fully qualified name to resolve. No search domain is appended, and the hosts file is not read. */
   readonly name: string;
-  /** Addresses, each with an optional port. By default, the name servers that /etc/resolv.conf lists at this moment. */
+  /**
+   * The DNS servers to ask, each with an optional port. The default is the servers that /etc/resolv.conf lists at this
+   * moment.
+   */
   readonly servers?: readonly string[];
 }
 
-/** `isAnswered` is true if a server has stated that the name has no address: such a server works. */
+/**
+ * The result of a DNS query. `isAnswered` is true if the server replied "no such name", which shows that the server
+ * works.
+ */
 export type DnsResult =
   { readonly ok: true } | { readonly ok: false; readonly isAnswered: boolean; readonly reason: string };
 

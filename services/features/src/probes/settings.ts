@@ -1,7 +1,7 @@
 import { readBoolean, setting } from '@starling/runtime';
 
 /**
- * The switch for probes. A feature that sends requests which nobody configured must add this table to its settings and
+ * The setting that turns off automatic probes. Every feature that sends requests which the user did not configure must
  * obey it.
  */
 export const probeSettings = {

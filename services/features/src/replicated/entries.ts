@@ -1,6 +1,6 @@
 /**
- * Entries that outlive their author, and the records that carry them (PROTOCOL 4.15). Each entry has its own signature,
- * so any node can repeat it.
+ * The format of replicated entries, such as silences or the policy (PROTOCOL 4.15). Each entry has its own signature,
+ * so any node can pass it on after its author has gone.
  */
 import { encodeUtf8, fromHex, nodeIdBytes, Reader, signingInput, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
@@ -8,13 +8,19 @@ import type { RecordKind } from '../record-kind.js';
 export interface ReplicatedEntry {
   /** Among entries with the same key, only the highest version counts. */
   readonly key: string;
-  /** The time of signing in Unix milliseconds, raised if necessary to exceed the version that this entry replaces. */
+  /**
+   * The entry's version: its signing time in Unix milliseconds, raised if necessary to exceed the version that it
+   * replaces.
+   */
   readonly version: number;
   /** The expiry in Unix milliseconds; null if the entry never expires. */
   readonly expiresAtMs: number | null;
-  /** The feature defines the format. To cancel an entry, sign a value that says so. */
+  /**
+   * The entry's content, in a format that its feature defines. Entries cannot be deleted; a newer version must say
+   * "cancelled".
+   */
   readonly value: Uint8Array;
-  /** An Ed25519 public key in hexadecimal, such as a node id. */
+  /** Who signed the entry: an Ed25519 public key in hexadecimal, such as a node id. */
   readonly signer: string;
   readonly signature: Uint8Array;
 }
@@ -27,23 +33,24 @@ export interface EntrySigner {
 }
 
 export interface ReplicatedKind extends RecordKind<readonly ReplicatedEntry[]> {
-  /** Maximum time from an entry's version to its expiry; null if entries may last forever. */
+  /** Maximum time from an entry's signing to its expiry; null if entries may last forever. */
   readonly maxLifetimeMs: number | null;
   /**
-   * If set, the signer with the most bytes loses entries first when the record is full. Set this if every member may
-   * sign.
+   * If set, a full list drops entries from the signer that uses the most space. Set this if every node may add entries.
    */
   readonly isSharedFairly?: true;
 }
 
 export const maxEntryKeyBytes = 128;
-/** A record of this size fits in a bundle beside a sample. */
+/**
+ * Maximum size of a list of entries, so that the list fits in one gossip message together with the node's measurements.
+ */
 const maxRecordBytes = 14_000;
 const maxEntries = 255;
 const signatureBytes = 64;
 
 /**
- * Defines a kind for the list in record-kinds.ts. All its entries together have at most `maxBytes`, by default 14,000.
+ * Defines a record type that holds replicated entries. All its entries together may take `maxBytes`, by default 14,000.
  */
 export function replicatedKind(
   definition: Pick<ReplicatedKind, 'name' | 'number' | 'summary' | 'maxLifetimeMs' | 'isSharedFairly'> & {
@@ -61,7 +68,7 @@ export function replicatedKind(
   };
 }
 
-/** Where a signature is valid. */
+/** The network and the record type for which an entry is signed. The signature is invalid anywhere else. */
 export interface EntryScope {
   readonly cluster: string;
   readonly kind: ReplicatedKind;
@@ -78,8 +85,8 @@ export function signingInputOfEntry(
 }
 
 /**
- * Signs the entry that replaces `previous`. The new entry lasts at least as long as `previous`, because a node that was
- * away could otherwise bring `previous` back.
+ * Signs a new version of an entry. The new version expires no earlier than `previous`, because a returning node could
+ * otherwise bring the old version back.
  */
 export function signEntry(
   scope: EntryScope,
@@ -108,7 +115,8 @@ export function fittingEntries(kind: ReplicatedKind, entries: readonly Replicate
     bytesBySigner.set(entry.signer, signerBytes);
     return { entry, bytes, signerBytes };
   });
-  // In this order the signers take turns, so each signer keeps at least an equal share.
+  // Order the entries so that the signers take turns. When the list is cut, each signer then keeps at least an equal
+  // share.
   if (kind.isSharedFairly === true) ranked.sort((a, b) => a.signerBytes - b.signerBytes);
   let totalBytes = 1;
   const fitting = ranked.slice(0, maxEntries).filter(({ bytes }) => (totalBytes += bytes) <= kind.maxBytes);
@@ -132,7 +140,10 @@ function encodeEntries(entries: readonly ReplicatedEntry[]): Uint8Array {
   return entries.reduce(writeEntry, new Writer().u8(entries.length)).finish();
 }
 
-/** Copies the bytes, since an entry outlasts the bundle that brought it. */
+/**
+ * Decodes a list of entries. Their bytes are copied, so that a long-lived entry does not keep the whole message in
+ * memory.
+ */
 function decodeEntries(payload: Uint8Array): ReplicatedEntry[] | null {
   const reader = new Reader(payload);
   const entries = Array.from({ length: reader.u8() }, () => ({

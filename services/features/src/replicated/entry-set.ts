@@ -1,4 +1,7 @@
-/** The entries of one kind that a node stores: which it accepts, and which version wins (PROTOCOL 4.15). */
+/**
+ * A node's store of replicated entries, such as silences: which entries it accepts, and which version wins (PROTOCOL
+ * 4.15).
+ */
 import { compareBytes } from '@starling/gossip/format';
 import { type EntryScope, fittingEntries, hasValidKey, type ReplicatedEntry, signingInputOfEntry } from './entries.js';
 
@@ -11,7 +14,7 @@ export interface EntryRules extends EntryScope {
 export type EntryRejection =
   'invalid-key' | 'signer-not-allowed' | 'expired' | 'lasts-too-long' | 'superseded' | 'bad-signature' | 'full';
 
-/** How far the clock of a signer may be ahead. */
+/** How far in the future an entry's signing time may be, to allow for a wrong clock. */
 const clockToleranceMs = 300_000;
 
 /**
@@ -31,7 +34,10 @@ export class EntrySet {
     this.#rules = rules;
   }
 
-  /** The entries that count now. Returns the same array until they change. */
+  /**
+   * Returns the entries that have not expired and whose signer is still allowed. The array stays the same until they
+   * change.
+   */
   current(nowMs: number): readonly ReplicatedEntry[] {
     const kept = this.#entries.filter((entry) => this.#rules.maySign(entry.signer) && !isExpired(entry, nowMs));
     if (kept.length < this.#entries.length) this.#entries = kept;
@@ -39,8 +45,8 @@ export class EntrySet {
   }
 
   /**
-   * Adds a new entry, unless that would displace another entry. In a fairly shared kind, the entry may displace entries
-   * of a signer with a larger share. Returns null if the entry was added or is already stored.
+   * Adds a new entry, and returns null or the reason for rejecting it. A full store rejects the entry, unless the store
+   * is shared fairly and another signer uses more space.
    */
   add(entry: ReplicatedEntry, nowMs: number): EntryRejection | null {
     return this.#insert(entry, nowMs, false);
@@ -69,7 +75,7 @@ export class EntrySet {
       all.every((one) => one.signer !== entry.signer || fitting.includes(one));
     const isStored = !isFull || isWithinShare || (mayDisplace && fitting.includes(entry));
     if (isStored) this.#entries = fitting;
-    // A merge reports every dropped entry, so that the node logs the loss.
+    // During a merge, also report when another entry was pushed out, so that the node logs the loss.
     return isFull && (mayDisplace || !isStored) ? 'full' : null;
   }
 
@@ -79,7 +85,8 @@ export class EntrySet {
     if (!maySign(entry.signer)) return 'signer-not-allowed';
     if (isExpired(entry, nowMs)) return 'expired';
     if (kind.maxLifetimeMs !== null) {
-      // A version in the far future would lengthen the lifetime, and nobody could supersede it.
+      // Also reject a signing time in the future. Such an entry would outlast the limit, and no newer version could
+      // replace it.
       const lifetimeMs = (entry.expiresAtMs ?? Number.POSITIVE_INFINITY) - entry.version;
       if (lifetimeMs > kind.maxLifetimeMs || entry.version > nowMs + clockToleranceMs) return 'lasts-too-long';
     }

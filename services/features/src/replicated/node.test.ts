@@ -1,4 +1,4 @@
-/** Replicas on a network that delivers each record at once, in virtual time. */
+/** These tests replicate entries between nodes on a fake network without delay, in virtual time. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { ReplicatedEntry } from './entries.js';
 import { type Replica, type ReplicaContext, replicate } from './node.js';

@@ -15,11 +15,14 @@ import { type EntryRejection, type EntryRules, EntrySet } from './entry-set.js';
 import { repeatRoundMs, roundsBeforeRepeating } from './repeaters.js';
 
 export interface ReplicaOptions extends Pick<EntryRules, 'kind' | 'maySign'> {
-  /** Called when an entry was added, replaced or removed, but not for the entries that the node loads at its start. */
+  /**
+   * Called when an entry was added, replaced or removed. Not called for the entries that are loaded from disk at
+   * startup.
+   */
   readonly onChange?: (entries: readonly ReplicatedEntry[]) => void;
 }
 
-/** The part of the context of a feature that a replica uses. */
+/** The node services that the replication of entries needs: a subset of `FeatureContext`. */
 export interface ReplicaContext {
   readonly self: { readonly id: NodeId; readonly cluster: string };
   readonly network: {
@@ -37,7 +40,10 @@ export interface ReplicaContext {
   readonly log: { warn(fields: object, message: string): void };
 }
 
-/** Resolves when the stored entries are loaded. Call `stop` when the feature stops. */
+/**
+ * Starts replicating one type of entries, and resolves once the saved entries are loaded. Call `stop` on the result at
+ * shutdown.
+ */
 export async function replicate(context: ReplicaContext, options: ReplicaOptions): Promise<Replica> {
   const replica = new Replica(context, options);
   await replica.start();
@@ -79,12 +85,12 @@ export class Replica {
     await this.#writing;
   }
 
-  /** The entries that count now, in the order of their keys. */
+  /** Returns the valid, unexpired entries, sorted by key. */
   entries(): readonly ReplicatedEntry[] {
     return this.#set.current(this.#nowMs);
   }
 
-  /** Signs the next version of a key, and adds it. */
+  /** Signs and publishes a new entry, which replaces any entry with the same key. */
   put(draft: EntryDraft, signer: EntrySigner): Promise<EntryRejection | null> {
     const previous = this.entries().find(({ key }) => key === draft.key);
     const scope = { cluster: this.#context.self.cluster, kind: this.#options.kind };
@@ -120,7 +126,8 @@ export class Replica {
     const { network, self } = this.#context;
     const { kind } = this.#options;
     const alive = network.statuses().filter(({ state }) => state === 'alive');
-    // An entry that was rejected when it arrived may count by now: clocks and allowed signers change.
+    // Merge the published entries again. An entry that was rejected on arrival may be valid now, since clocks and
+    // allowed signers change.
     const publishers = alive.filter(({ id }) => network.record(kind, id) !== undefined);
     this.#merge(publishers.flatMap(({ id }) => network.record(kind, id) ?? []));
     const entries = this.entries();
@@ -148,7 +155,10 @@ export class Replica {
   }
 }
 
-/** The file holds the payload of a record, so that it grows by the same rules. @throws Error if it is damaged */
+/**
+ * Parses the saved entries, which are stored in their wire format.
+ * @throws Error if the file is damaged
+ */
 function parseFile(kind: ReplicatedKind, text: string): readonly ReplicatedEntry[] {
   const { entries } = JSON.parse(text) as { readonly entries?: unknown };
   const payload = typeof entries === 'string' ? fromHex(entries) : null;
@@ -157,7 +167,7 @@ function parseFile(kind: ReplicatedKind, text: string): readonly ReplicatedEntry
   return decoded;
 }
 
-/** Verifies an entry's Ed25519 signature, as strictly as the signatures of bundles are verified (PROTOCOL 4.4). */
+/** Verifies an entry's Ed25519 signature, with the same strict rules as for gossip messages (PROTOCOL 4.4). */
 export function isEntrySignature(signer: string, message: Uint8Array, signature: Uint8Array): boolean {
   const publicKey = fromHex(signer);
   if (publicKey === null || !isSignatureWellFormed(publicKey, signature)) return false;

@@ -1,4 +1,7 @@
-/** Decides which few nodes publish the entries that every node stores (PROTOCOL 4.15). */
+/**
+ * Every node stores all replicated entries, such as silences, but only a few publish them. This file picks these few
+ * (PROTOCOL 4.15).
+ */
 import type { NodeId } from '@starling/gossip/format';
 import type { ReplicatedEntry } from './entries.js';
 import { compareEntries } from './entry-set.js';
@@ -6,20 +9,20 @@ import { compareEntries } from './entry-set.js';
 /** How many nodes should publish each entry. */
 const copies = 3;
 /**
- * How often a node decides whether to publish. In each round, twice as many nodes step in for an entry that lacks
- * copies.
+ * How often a node decides whether to publish the replicated entries. While too few nodes do, twice as many join in
+ * each time.
  */
 export const repeatRoundMs = 5_000;
 
 export interface AliveNode {
   readonly id: NodeId;
-  /** The entries that the node publishes; undefined if the node has no record of this kind. */
+  /** The replicated entries that this node publishes; undefined if it has never published any. */
   readonly published: readonly ReplicatedEntry[] | undefined;
 }
 
 /**
- * Returns how many rounds this node waits before it publishes its entries, or null if each entry has enough publishers.
- * Only nodes with lower ids count, so two nodes never rely on each other.
+ * Returns how many rounds this node should wait before it publishes the replicated entries, or null if enough other
+ * nodes do. Only nodes with lower ids count, so that two nodes never rely on each other.
  */
 export function roundsBeforeRepeating(
   self: NodeId,

@@ -13,10 +13,13 @@ export interface TimedShare {
 }
 
 const hourMs = 3_600_000;
-/** The shortest time that one point stands for, in each of the four resolutions. */
+/** Forecasts keep their data at four resolutions. These are the milliseconds for each data point. */
 const stepsMs = [9_000, 60_000, 300_000, 1_200_000];
 const parts = 6;
-/** The numbers of points in a part. The longest window comes first, because its slope has the least noise. */
+/**
+ * A forecast splits its window into six parts. These are the numbers of data points per part to try, longest (least
+ * noisy) first.
+ */
 const partSizes = [8, 6, 4, 3, 2];
 const maxPoints = parts * 8;
 const minWindowMs = 140_000;
@@ -27,17 +30,26 @@ const maxHorizonMs = 12 * hourMs;
  */
 const youngGrowthMs = 2.75 * hourMs;
 const youngHorizonMs = 20 * 60_000;
-/** Each slope between two neighbouring parts must be at least this fraction of the mean slope. */
+/** Growth counts as steady only if each part of the window grows by at least this fraction of the average rate. */
 const minSteadiness = 0.5;
-/** The slope at the end of the window must be at least this fraction of the slope at the window's start. */
+/**
+ * Growth must not be levelling off: its rate at the end of the window must be at least this fraction of its rate at the
+ * start.
+ */
 const minMomentum = 0.8;
-/** A fall by this much marks a peak. A peak is remembered a little longer than a week, for weekly backups. */
+/**
+ * A fall in utilization by this much marks a harmless peak, below which no forecast is made. A peak is remembered for
+ * just over a week, to cover weekly backups.
+ */
 const peakDrop = 0.05;
 const peakMemoryMs = 8 * 24 * hourMs;
 const peakMargin = 0.02;
-/** A fall from above this share was a crash or an emergency, and says nothing about the next rise. */
+/**
+ * A fall from above this utilization was probably a crash or an emergency cleanup, so that level is not remembered as
+ * harmless.
+ */
 const exhaustedShare = 0.95;
-/** A longer pause between two values begins a new history. */
+/** After a longer gap between two measurements, the forecast discards its data and starts again. */
 const maxPauseMs = 150_000;
 
 class Resolution {
@@ -50,7 +62,10 @@ class Resolution {
     this.#stepMs = stepMs;
   }
 
-  /** Returns the mean of the open points if the given point completes a step. */
+  /**
+   * Collects a measurement. When a full interval has passed, stores and returns the interval's mean; otherwise returns
+   * null.
+   */
   add(point: TimedShare): TimedShare | null {
     this.#open.push(point);
     if (point.atMs - this.#closedAtMs < this.#stepMs) return null;
@@ -65,16 +80,19 @@ class Resolution {
 export class Forecast {
   #resolutions: readonly Resolution[] = [];
   #newest: TimedShare | null = null;
-  /** The highest share since the last fall. */
+  /** The highest utilization since the value last fell noticeably. */
   #rise = 0;
   #peak: TimedShare | null;
 
-  /** `peak` is the peak that the node remembered before its restart. */
+  /** `peak` is the highest harmless utilization that the node saved before its restart. */
   constructor(peak: TimedShare | null = null) {
     this.#peak = peak;
   }
 
-  /** Returns the remembered peak. With `isRiseOver`, the present rise counts as a peak too. */
+  /**
+   * Returns the highest utilization known to be harmless. If `isRiseOver` is true, the current rise counts as harmless
+   * too.
+   */
   peak(isRiseOver: boolean): TimedShare | null {
     const isNewPeak = isRiseOver && this.#rise < exhaustedShare && this.#rise > (this.#peak?.share ?? 0);
     return isNewPeak && this.#newest !== null ? { atMs: this.#newest.atMs, share: this.#rise } : this.#peak;
@@ -90,8 +108,9 @@ export class Forecast {
   }
 
   /**
-   * Returns the time until the share reaches 1, or null if the share does not grow steadily.
-   * @param isForecasting true while a forecast is reported, which relaxes the horizon so that the finding does not flap
+   * Returns the time until the utilization reaches 100 %, or null if it does not grow steadily.
+   * @param isForecasting true while a forecast is already reported; the limits are then looser, so that the finding
+   * does not flap
    */
   timeLeftMs(isForecasting: boolean): number | null {
     const newest = this.#newest;
@@ -114,8 +133,8 @@ export class Forecast {
     this.#rise = Math.max(this.#rise, share);
     if (this.#rise - share < peakDrop) return;
     if (this.#rise >= exhaustedShare) {
-      // Keep the high value in `#rise` until the share has fallen far, so that the rest of this fall is not taken for a
-      // peak.
+      // After near exhaustion, wait until the utilization has fallen far, so that the rest of this fall is not taken
+      // for a harmless peak.
       if (share < exhaustedShare - 4 * peakDrop) this.#rise = share;
       return;
     }

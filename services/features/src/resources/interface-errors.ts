@@ -1,20 +1,25 @@
-/** Names the interface behind `system.network.errors`, which is the sum of all interfaces. */
+/** Finds which network interface causes the errors in `system.network.errors`, a metric that sums all interfaces. */
 import type { Reading } from '../feature.js';
 
 /** The columns of /proc/net/dev that count errors, by direction. */
 const errorColumns: Readonly<Record<string, number>> = { receive: 2, transmit: 10 };
-/** Earlier errors count half after each reading that has new errors. */
+/**
+ * An interface's earlier errors are multiplied by this factor whenever new errors occur, so that recent errors weigh
+ * most.
+ */
 const decay = 0.5;
 
 export class InterfaceErrors {
   readonly #readTable: () => string;
-  /** By direction: the sum of all interfaces, and the count and the recent errors of each interface. */
+  /** For received and for sent packets: the total error count, and each interface's count and recent errors. */
   readonly #seen = new Map<
     string,
     { total: number; interfaces: ReadonlyMap<string, { count: number; recent: number }> }
   >();
 
-  /** `readTable` returns the text of /proc/net/dev. It is called only when the sum has changed. */
+  /**
+   * `readTable` returns the text of /proc/net/dev. It is called only when the machine's total error count has changed.
+   */
   constructor(readTable: () => string) {
     this.#readTable = readTable;
   }
@@ -36,8 +41,8 @@ export class InterfaceErrors {
   }
 
   /**
-   * Returns words such as `on eth1`. A bond repeats its links' errors, so up to three interfaces near the highest count
-   * are named.
+   * Returns a phrase such as `on eth1` for the interface with the most errors. Up to three are named, since a bond
+   * repeats its links' errors.
    */
   describe(direction: string): string | undefined {
     const interfaces = [...(this.#seen.get(direction)?.interfaces ?? [])];

@@ -17,7 +17,9 @@ interface Usage {
 /** Measures one process or workload again. Returns null if it has ended. */
 type Gauge = () => Usage | null;
 
-/** All processes are examined this often. In between, only the processes above `notableShare` are measured. */
+/**
+ * All processes are examined this often. In between, only the processes that use over half of their limit are measured.
+ */
 const scanIntervalMs = 60_000;
 const notableShare = 0.5;
 /**
@@ -25,7 +27,10 @@ const notableShare = 0.5;
  * file.
  */
 const minLimit = 32;
-/** PostgreSQL keeps a cache of open files that ends ten files below its limit, for example during a `pg_dump`. */
+/**
+ * Programs that are never reported for open files. PostgreSQL's file cache grows by design until it is ten below the
+ * limit.
+ */
 const fillsLimitByDesign = /^(?:postgres|postmaster)$/;
 const maxSeries = 8;
 const maxProcesses = 8_192;
@@ -41,7 +46,8 @@ export function openFileCounter(root: string): (pid: string) => number {
     }
   };
   const sizeOf = (pid: string): number => statSync(`${root}/proc/${pid}/fd`, { throwIfNoEntry: false })?.size ?? 0;
-  // Since Linux 6.2, the size of the directory is the count, which every user may see. Only the owner may list it.
+  // Since Linux 6.2, the size of /proc/<pid>/fd is the number of open files, and every user can read it. On older
+  // kernels the directory must be listed, which only its owner may do.
   const tellsSize =
     attempt(() => statfsSync(`${root}/proc`).type) === procFileSystemType && attempt(() => sizeOf('self')) > 0;
   return (pid) => attempt(() => (tellsSize ? sizeOf(pid) : readdirSync(`${root}/proc/${pid}/fd`).length));
@@ -56,7 +62,10 @@ export class ProcessLimits {
    * them.
    */
   #skipped: ReadonlySet<string> = new Set();
-  /** By process id: the count at the last scan, for the processes that were far from their limit. */
+  /**
+   * The number of open files at the last scan, by process id, for processes far from their limit. An unchanged count
+   * needs no new check.
+   */
   #harmlessCounts: ReadonlyMap<string, number> = new Map();
   #gauges: readonly Gauge[] = [];
   #scannedAtMs = Number.NEGATIVE_INFINITY;
@@ -67,7 +76,10 @@ export class ProcessLimits {
     this.#showsNames = showsNames;
   }
 
-  /** Processes of one name share a series, which has the highest of their shares. */
+  /**
+   * Returns how close processes are to their limits. Processes with the same name share a series, which shows the worst
+   * value.
+   */
   readings(nowMs: number): Reading[] {
     if (nowMs - this.#scannedAtMs >= scanIntervalMs) {
       this.#scannedAtMs = nowMs;
@@ -90,7 +102,8 @@ export class ProcessLimits {
       } as const;
       readings.set(key, { metric, value: shareOf(usage), reason: `${formatCount(usage.max)} ${usage.limit}` });
     }
-    // A stable order keeps the descriptor of the node unchanged.
+    // Sort the series, so that the node does not have to publish a new list of its metrics when only their order
+    // changes.
     return [...readings].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, reading]) => reading);
   }
 

@@ -1,11 +1,14 @@
-/** The file in which the peaks of the forecasts survive a restart of the node. */
+/**
+ * The file that preserves each resource's highest harmless utilization across a restart. Forecasts ignore growth below
+ * that level.
+ */
 import type { Now } from '@starling/gossip';
 import type { StoredFile, StoredFileOptions } from '../feature.js';
 
 export interface Peak {
   readonly resource: string;
   readonly share: number;
-  /** Unix time in the file, and monotonic time everywhere else. */
+  /** When the peak occurred: Unix time in the file, and monotonic time in memory. */
   readonly atMs: number;
 }
 

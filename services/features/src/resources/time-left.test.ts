@@ -17,7 +17,7 @@ const gauge = (name: string, attributes = {}): Reading['metric'] => ({
 const memory = gauge('system.memory.utilization');
 const disk = gauge('system.filesystem.utilization', { 'system.filesystem.mountpoint': '/var' });
 const conntrack = gauge('starling.kernel.limit.utilization', { limit: 'conntrack entries' });
-/** Between -1 and 1, without a trend. */
+/** Returns repeatable noise between -1 and 1, without a trend. */
 const noise = (minute: number): number => (Math.sin(minute * 12_989.8) * 43_758.5) % 1;
 
 /** Returns the messages of the rule `running-out`, each with its minute. */

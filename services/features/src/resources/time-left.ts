@@ -1,19 +1,22 @@
-/** Keeps a forecast for every share of the machine, and turns the forecasts into the series `starling.time_left`. */
+/**
+ * Forecasts when memory, disks and limits will be exhausted, and publishes the result as the metric
+ * `starling.time_left`.
+ */
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { Forecast } from './forecast.js';
 import type { Peak } from './stored-peaks.js';
 
 interface ShareKind {
-  /** The subject of "will run out". */
+  /** Returns the resource's name for the sentence "... will run out", such as `space on /data`. */
   readonly resource: (attributes: MetricDefinition['attributes']) => string;
   /**
-   * A forecast can begin only between `from` and `until`. Below, growth is normal; above, the utilization rule itself
-   * fires.
+   * A forecast can begin only while the utilization is between `from` and `until`. Below, growth is normal; above, the
+   * ordinary threshold alert fires.
    */
   readonly from: number;
   readonly until: number;
-  /** Replaces `from` shortly after a boot. */
+  /** A higher starting threshold for forecasts shortly after a boot, while services are still filling their memory. */
   readonly fromAfterBoot?: number;
 }
 
@@ -45,16 +48,18 @@ const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
   }),
 );
 
-/** A share below this value has no history, so that a machine with many empty file systems needs no memory for them. */
+/** A resource below this utilization gets no forecast, so that many nearly empty file systems cost no memory. */
 const minTrackedShare = 0.05;
 const maxShares = 128;
-/** No forecast begins near a lower peak, so a lower peak is not worth a write to the disk. */
+/**
+ * Only utilization peaks above this level are saved to disk. Lower peaks are below the range in which forecasts begin.
+ */
 const minStoredPeak = 0.55;
 /**
  * A forecast ends when the growth has not been steady for this long, or for a tenth of the time left if that is longer.
  */
 const minHoldMs = 120_000;
-/** A forecast that has been reported also ends when its share falls this far below its value at the last estimate. */
+/** A reported forecast also ends when the utilization has fallen by this much since the last estimate. */
 const reliefShare = 0.05;
 /** For this long after a boot, databases and JVMs fill their memory at a steady rate, which looks like a leak. */
 const warmUpSeconds = 15 * 60;
@@ -67,7 +72,10 @@ interface Tracked {
 export class TimeLeft {
   /** The forecasts by resource name. */
   #tracked: ReadonlyMap<string, Tracked> = new Map();
-  /** By resource: the peaks from before the restart of the node that no forecast has taken over yet. */
+  /**
+   * The saved utilization peaks from before the restart, by resource, for resources that have not been measured again
+   * yet.
+   */
   readonly #restoredPeaks: Map<string, Peak>;
 
   constructor(peaks: readonly Peak[] = []) {
@@ -103,7 +111,7 @@ export class TimeLeft {
     this.#tracked = tracked;
   }
 
-  /** Only a share with a forecast has a series. */
+  /** Returns a `starling.time_left` value for each resource that is forecast to run out. */
   readings(): Reading[] {
     return [...this.#tracked].flatMap(([resource, { estimate: last }]): Reading[] => {
       if (last === null) return [];

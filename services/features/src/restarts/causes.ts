@@ -1,4 +1,4 @@
-/** The cause that follows from the restarts of a node. */
+/** The kind of finding that reports a node in a crash loop. */
 import type { Causes } from '../cause.js';
 
 export const restartCauses: Causes = {

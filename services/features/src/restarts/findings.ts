@@ -5,13 +5,13 @@ import { type FinderView, type FindingDraft, withText } from '../finder.js';
 import { type Restart, restartsKind } from './record.js';
 
 const minuteMs = 60_000;
-/** Three crashes within this time are a loop. */
+/** Three crashes of a node within this time count as a crash loop. */
 const loopWindowMs = 15 * minuteMs;
-/** Two crashes within this time are a loop too, if the machine did not reboot. */
+/** Two crashes of the process within this time already count as a crash loop, if the machine did not reboot. */
 const quickLoopMs = minuteMs;
 /**
- * A loop stays reported for this many times the last interval between crashes, and at least `minHoldMs`, because
- * service managers double their restart delay.
+ * A crash loop stays reported for this many times the last interval between crashes, because service managers lengthen
+ * their restart delay.
  */
 const holdPeriods = 3;
 const minHoldMs = 2 * minuteMs;
@@ -31,7 +31,10 @@ export function crashLoopFindings({ asOf, nodes, record }: FinderView): FindingD
   });
 }
 
-/** Appends to a resolved absence what had happened, such as a reboot, if the node's records show that. */
+/**
+ * When a missing node is back, appends the reason for its absence to the finding, such as "the machine rebooted", if it
+ * is known.
+ */
 export function withReasonOfReturn(
   finding: Finding,
   node: Pick<NodeStatus, 'incarnation'> | undefined,
@@ -45,7 +48,7 @@ export function withReasonOfReturn(
   return withText(finding, `${finding.text} (${reason})`);
 }
 
-/** Returns the crashes of a loop that is still going on, or null. `nowMs` is by the clock of the crashing node. */
+/** Returns the crashes of a crash loop that is still going on, or null. `nowMs` is by the crashing node's clock. */
 function findLoop(restarts: readonly Restart[], nowMs: number): readonly Restart[] | null {
   if (restarts.length < 2) return null;
   const all = restarts.filter(({ isAfterCrash }) => isAfterCrash);

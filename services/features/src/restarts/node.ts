@@ -31,12 +31,13 @@ export const restartsFeature: Feature = {
       findings: crashLoopFindings,
       onReadings: (_readings, isComplete) => {
         if (!isComplete || run.hasStopped) return;
-        // Save the boot time again after a clock step. Otherwise the next start would take the moved boot time for a
-        // reboot.
+        // Save the boot time again if the system clock has jumped. Otherwise the next start would mistake the shift for
+        // a reboot.
         const boot = readBoot();
         if (Math.abs(boot.atMs - run.boot.atMs) > bootToleranceMs / 2) void save({ boot });
       },
-      // A fatal error also leads to this hook, but with a nonzero exit code, and must count as a crash.
+      // Record a clean stop only if the exit code is zero. This hook also runs after a fatal error, which must count as
+      // a crash.
       stop: () => save({ hasStopped: !process.exitCode }),
     };
   },

@@ -1,13 +1,13 @@
-/** The record of a node's last starts, and of how the run before each start ended. */
+/** The wire format in which a node lists its recent restarts, and whether a crash or a reboot preceded each. */
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
 export interface Restart {
-  /** Unix time, by the clock of the node. */
+  /** When the node restarted, as Unix time by its own clock. */
   readonly atMs: number;
-  /** The previous process did not stop on request. */
+  /** True if the previous process crashed or was killed, instead of stopping cleanly. */
   readonly isAfterCrash: boolean;
-  /** The machine has booted since the previous start. */
+  /** True if the machine was rebooted since the node's previous start. */
   readonly isAfterBoot: boolean;
 }
 
@@ -17,8 +17,8 @@ const flags = { crash: 1, boot: 2 } as const;
 const maxTimeMs = 8e15;
 
 /**
- * The restarts are listed oldest first, ending with the start of the present process. The list is empty in a node's
- * first run.
+ * The record of a node's restarts, oldest first and including the current start. The list is empty in the node's first
+ * run.
  */
 export const restartsKind: RecordKind<readonly Restart[]> = {
   name: 'restarts',

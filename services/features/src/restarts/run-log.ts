@@ -8,7 +8,7 @@ export interface Boot {
   readonly atMs: number;
 }
 
-/** The content of the file. */
+/** The content of `restarts.json`: the current boot, whether the node stopped cleanly, and its recent restarts. */
 export interface RunLog {
   readonly boot: Boot;
   readonly hasStopped: boolean;
@@ -18,16 +18,19 @@ export interface RunLog {
 /** Tolerance for comparing boot times, which are inexact because they are computed from the clock and the uptime. */
 export const bootToleranceMs = 5_000;
 
-/** `previous` is null at the first start. */
+/**
+ * Records a new start of the node, and works out how the previous run ended. `previous` is null at the very first
+ * start.
+ */
 export function beginRun(previous: RunLog | null, boot: Boot, nowMs: number): RunLog {
   if (previous === null) return { boot, hasStopped: false, restarts: [] };
-  // Some systems and containers have no boot id of their own.
+  // Detect a reboot by the boot time too, because some systems and containers have no boot id of their own.
   const isAfterBoot = boot.id !== previous.boot.id || boot.atMs > previous.boot.atMs + bootToleranceMs;
   const restart = { atMs: Math.max(0, Math.round(nowMs)), isAfterCrash: !previous.hasStopped, isAfterBoot };
   return { boot, hasStopped: false, restarts: [...previous.restarts, restart].slice(-maxRestarts) };
 }
 
-/** @throws Error with a message for people */
+/** @throws Error if the file is damaged */
 export function parseRunLog(text: string): RunLog {
   const { boot, hasStopped, restarts } = JSON.parse(text) as Partial<RunLog>;
   const isValid =

@@ -1,4 +1,4 @@
-/** The cause that a revoked node reports about itself. */
+/** The kind of finding that a node raises when an operator has revoked it. */
 import type { Causes } from '../cause.js';
 
 export const revocationCauses: Causes = {

@@ -87,7 +87,7 @@ export const revocationsFeature: Feature<typeof settings> = {
 function readOperatorKeys(text: string): Result<readonly string[]> {
   const list = readList(text.toLowerCase());
   const invalid = list.ok ? list.value.findIndex((key) => !isNodeId(key)) : -1;
-  // The error does not repeat the value, which might be the private key.
+  // Do not quote the invalid value in the error, since the user may have pasted the private key by mistake.
   return invalid === -1 ? list : { ok: false, reason: `item ${invalid + 1} is not a key of 64 hexadecimal digits` };
 }
 
@@ -122,7 +122,10 @@ function describe({ self, network, nodesWithout }: Context, entries: readonly Re
   };
 }
 
-/** The finding is non-alerting, since the operator who revoked the node already knows. */
+/**
+ * Returns the finding that this node is revoked. It sends no notification, since the operator who revoked the node
+ * already knows.
+ */
 function revokedFinding(self: string): FindingDraft {
   return {
     subject: self,

@@ -1,4 +1,7 @@
-/** Revocations as the values of replicated entries, and the record by which a node confirms them (PROTOCOL 5.14). */
+/**
+ * Wire formats (PROTOCOL 5.14): the list of revoked nodes and keys, and each node's confirmation that it applies the
+ * list.
+ */
 import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { type ReplicatedEntry, replicatedKind } from '../replicated/entries.js';
@@ -8,7 +11,7 @@ export interface Revocation {
   /** The node's name, used only for display. */
   readonly name: string;
   readonly node: NodeId | null;
-  /** The id of the public key of a leaf certificate. */
+  /** The id of the revoked public key of a node or client certificate; null if only a node id is revoked. */
   readonly key: string | null;
   /** When the revocation was made, Unix time rounded down to a whole second. */
   readonly atMs: number;
@@ -27,7 +30,10 @@ export const revocationsKind = replicatedKind({
   maxLifetimeMs: null,
 });
 
-/** The value is a digest in hexadecimal. */
+/**
+ * The record with which a node confirms the revocations that it applies. Its value is a hash of their list, in
+ * hexadecimal.
+ */
 export const revocationsAppliedKind: RecordKind<string> = {
   name: 'revocations-applied',
   number: 27,
@@ -38,7 +44,7 @@ export const revocationsAppliedKind: RecordKind<string> = {
   decode: (payload) => (payload.length < digestBytes ? null : toHex(payload.subarray(0, digestBytes))),
 };
 
-/** Each revocation has its own length, so that a later release can append fields. */
+/** Encodes a list of revocations. Each has a length prefix, so that a later release can append fields. */
 export function encodeRevocations(revocations: readonly Revocation[]): Uint8Array {
   const list = new Writer();
   for (const { name, node, key, atMs } of revocations) {
@@ -50,7 +56,7 @@ export function encodeRevocations(revocations: readonly Revocation[]): Uint8Arra
   return list.finish();
 }
 
-/** Returns null for an invalid value. */
+/** Decodes a list of revocations. Returns null if the bytes are invalid. */
 export function decodeRevocations(value: Uint8Array): Revocation[] | null {
   const list = new Reader(value);
   const revocations: Revocation[] = [];

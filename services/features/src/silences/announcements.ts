@@ -1,19 +1,22 @@
-/** Announces silences that cover all nodes, because any member can add one. */
+/**
+ * Raises a finding when somebody silences a rule on all nodes, since any node can do that and it should not go
+ * unnoticed.
+ */
 import { type Silence, timeOf } from '@starling/contract';
 import type { FindingDraft } from '../finder.js';
 
-/** No silence mutes the findings of this cause. */
+/** The cause of the finding that announces a network-wide silence. This finding cannot be silenced itself. */
 export const announcementCause = 'silenced-everywhere';
-/** The finding alerts long enough for one message. After that it stays visible as a non-alerting finding. */
+/**
+ * The notice about a network-wide silence alerts for this long, enough for one message. Afterwards it is only shown.
+ */
 const alertingMs = 120_000;
 
 export class SilenceAnnouncements {
-  /**
-   * When this node first saw each silence, on the monotonic clock. The signer could backdate the silence's own time.
-   */
+  /** When this node first saw each silence, on the monotonic clock. The silence's own start time could be backdated. */
   #seenAtMs: ReadonlyMap<string, number>;
 
-  /** The `stored` silences were announced before this process started. */
+  /** `stored` lists the silences from before this node's restart, which are not announced again. */
   constructor(stored: readonly Silence[]) {
     this.#seenAtMs = new Map(stored.map((silence) => [keyOf(silence), Number.NEGATIVE_INFINITY]));
   }
@@ -36,7 +39,7 @@ export class SilenceAnnouncements {
   }
 }
 
-/** The key includes the start time, because a member can sign a new silence under a known id. */
+/** Identifies a silence by its id and its start time, because a node could sign a new silence under an old id. */
 function keyOf({ id, since }: Silence): string {
   return `${id} ${since}`;
 }

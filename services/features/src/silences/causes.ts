@@ -1,4 +1,4 @@
-/** The cause that announces a silence of the whole network. */
+/** The kind of finding that announces a silence for all nodes. */
 import type { Causes } from '../cause.js';
 
 export const silenceCauses: Causes = {

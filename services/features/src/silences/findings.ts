@@ -9,8 +9,8 @@ type Selector = Pick<Silence, 'node' | 'label' | 'rule'>;
 type NamedNode = Pick<NodeStatus, 'id' | 'name' | 'labels'>;
 
 /**
- * Returns the silences that are neither cancelled nor requested with a revoked key. The silence that ends last comes
- * first.
+ * Decodes the active silences, skipping silences that were cancelled or requested with a revoked key. The
+ * longest-lasting comes first.
  */
 export function silencesOf(entries: readonly ReplicatedEntry[], isRevoked: (keyId: string) => boolean): Silence[] {
   return entries
@@ -56,7 +56,10 @@ export function selectsNode({ node, label }: Selector, { id, name, labels }: Nam
   return hasLabel && (node === null || node === name || node === id);
 }
 
-/** If every node of a zone finding has its own silence, returns the silence that ends first. */
+/**
+ * A finding about a zone counts as silenced if each of its nodes is silenced. Returns the silence that ends first in
+ * that case.
+ */
 function jointSilenceOf(
   finding: Finding,
   silences: readonly Silence[],
@@ -76,12 +79,12 @@ function jointSilenceOf(
 }
 
 /**
- * Returns true if the silence covers the finding. For a pair, one matching node is enough, since work on a machine
- * disturbs its links. For a zone or the network, all nodes must match.
+ * Returns true if a silence applies to a finding. For a finding about two nodes, one silenced node is enough, since
+ * work on a machine disturbs its links. For a zone or the network, all nodes must be silenced.
  */
 function mutes(selector: Selector, { cause, id, subject }: Finding, nodes: ReadonlyMap<string, NamedNode>): boolean {
-  // A silence of `missing` covers every kind of absence, since the kind is not known in advance. A crash loop is never
-  // planned, so it is not covered.
+  // Silencing `missing` also silences related causes such as `shut-down`, since the user cannot know in advance which
+  // will occur. Crash loops still alert.
   const rules = isAbsence({ cause }) && cause !== 'crash-loop' ? [cause, id, 'missing'] : [cause, id];
   if (selector.rule !== null && !rules.includes(selector.rule)) return false;
   if (selector.node === null && selector.label === null) return true;

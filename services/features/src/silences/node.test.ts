@@ -22,7 +22,10 @@ const findings = [
   findingOf('', 'no-sender', { subject: { type: 'network', nodes: [], name: '' } }),
 ];
 
-/** One node. `members` are the others that it knows, with the silences that they publish. */
+/**
+ * Starts the silences feature of one node. `members` are the other nodes that it knows, with the silences that they
+ * publish.
+ */
 async function start(file = { text: '' }) {
   const self = { ...createSigner(), name: 'self', cluster: 'starling' };
   const now = { monotonicMs: 0, wallMs: Date.UTC(2026, 11, 23) };

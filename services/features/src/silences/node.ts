@@ -53,12 +53,16 @@ export const silencesFeature: Feature<typeof settings> = {
 
 async function openReplica(context: FeatureContext): Promise<Replica> {
   const { self, network, clock } = context;
-  /** The signers of the stored entries, which were checked when they arrived. Null while the file is loaded. */
+  /**
+   * The signers of the stored silences. They stay trusted, because they were checked on arrival. Null while the file is
+   * loading.
+   */
   let accepted: ReadonlySet<string> | null = null;
   let admitted = { signers: new Set<string>() as ReadonlySet<string>, atMs: Number.NEGATIVE_INFINITY };
   const isAdmitted = (signer: string): boolean => {
     const { monotonicMs } = clock.now();
-    // Cache the admitted signers for a second. An entry that the stale cache rejects is tried again within seconds.
+    // Cache the list of trusted signers for a second. A silence that the stale list rejects is tried again within
+    // seconds.
     if (monotonicMs - admitted.atMs >= 1_000) {
       const members = network.statuses().map(({ id }) => ({ id, entries: network.record(silencesKind, id) ?? [] }));
       admitted = { signers: admittedSigners(members), atMs: monotonicMs };

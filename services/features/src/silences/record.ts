@@ -1,4 +1,4 @@
-/** Silences: replicated entries that mute the notifications about some findings for a time (PROTOCOL 4.15). */
+/** The wire format of silences, which mute the notifications about some findings for a time (PROTOCOL 4.15). */
 import type { ApiClient } from '@starling/contract';
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import { replicatedKind } from '../replicated/entries.js';
@@ -15,18 +15,20 @@ export const silencesKind = replicatedKind({
   isSharedFairly: true,
 });
 
-/** The value of an entry. A finding must match all of `node`, `label` and `rule` that are not empty. */
+/** The content of a silence. A finding is muted if it matches each of `node`, `label` and `rule` that is not empty. */
 export interface SilenceValue {
-  /** A name or an id. A name also matches the node that replaces a machine. */
+  /** The name or id of the node to silence. A name still matches after the machine is reinstalled with a new id. */
   readonly node: string;
-  /** A node label, as `key=value`. */
+  /** Silences the nodes with this label, written as `key=value`. */
   readonly label: string;
-  /** The cause or the id of a finding. */
+  /** Silences only the findings with this rule name or finding id. */
   readonly rule: string;
   readonly reason: string;
-  /** The name of the signing node. The name is stored because other nodes may have forgotten that node. */
+  /**
+   * The name of the node that signed the silence. The name is stored because other nodes may have forgotten that node.
+   */
   readonly by: string;
-  /** The client that asked the signer for the silence. The silence ends when the client's key is revoked. */
+  /** The API client that requested the silence. The silence ends if this client's key is revoked. */
   readonly client?: ApiClient | undefined;
 }
 
@@ -45,14 +47,17 @@ export function encodeSilence(value: SilenceValue | null): Uint8Array {
   return writer.finish();
 }
 
-/** Null for a cancellation, and for what this release cannot read: such an entry mutes nothing. */
+/**
+ * Decodes a silence. Returns null for a cancelled silence and for a format that this release cannot read; neither mutes
+ * anything.
+ */
 export function decodeSilence(bytes: Uint8Array): SilenceValue | null {
   const reader = new Reader(bytes);
   if (reader.u8() !== states.active) return null;
   const text = (): string => reader.text(maxSilenceTextBytes);
   const value = { node: text(), label: text(), rule: text(), reason: text(), by: text() };
   if (reader.failed || value.node + value.label + value.rule === '') return null;
-  // A silence from an older release has no client fields.
+  // Read the requesting client if present. Silences from older releases lack these fields.
   const client = { name: text(), key: toHex(reader.bytes(keyIdBytes)) };
   return reader.failed ? value : { ...value, client };
 }

@@ -1,4 +1,4 @@
-/** Checks what a person asks to silence. */
+/** Validates a user's request for a new silence. */
 import { findNodes, type NodeStatus, printable, ProblemError } from '@starling/contract';
 import { readDuration } from '@starling/runtime';
 import { selectsNode } from './findings.js';
@@ -11,8 +11,8 @@ export interface SilenceRequest extends Omit<SilenceValue, 'by' | 'client'> {
 }
 
 /**
- * Parses a request. A node or label that matches nothing is rejected, since a typo would otherwise show only when
- * people are paged.
+ * Parses a request for a silence. A node or label that matches nothing is rejected, since a typo would otherwise show
+ * only when people are paged.
  */
 export function readSilenceRequest(query: Query, nodes: readonly NodeStatus[]): SilenceRequest {
   const { node = '', label = '', rule = '', reason = '' } = query;

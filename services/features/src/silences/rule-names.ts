@@ -1,14 +1,14 @@
-/** Checks the rule of a new silence against the rules and causes that the network knows. */
+/** Checks that the rule named in a new silence exists somewhere in the network. */
 import { ProblemError } from '@starling/contract';
 import { suggestName } from '@starling/runtime';
 
 /**
- * Rejects a likely typing error, which would otherwise show only when people are paged. Any other unknown name may
- * belong to a rule that is about to be added, so the result is a doubt for the user. Returns null for a known name.
- * @throws ProblemError
+ * Checks the rule name of a new silence. Returns null for a known name, and a warning for an unknown name, since the
+ * rule may be added soon.
+ * @throws ProblemError if the name looks like a typo, which would otherwise show only when people are paged
  */
 export function checkRuleName(rule: string, knownNames: ReadonlySet<string>): string | null {
-  // The id of a finding is its cause, a colon and its subject.
+  // The user may give a finding id such as `filesystem-full:/data`, whose first part is the rule name.
   const [name = ''] = rule.split(':');
   if (rule === '' || knownNames.has(rule) || knownNames.has(name)) return null;
   const problem = `No rule or cause is named "${name}"`;

@@ -7,17 +7,20 @@ import type { ReplicatedEntry } from '../replicated/entries.js';
 
 export interface Member {
   readonly id: NodeId;
-  /** The silences that the member publishes. */
+  /** The silences that this node publishes. */
   readonly entries: readonly ReplicatedEntry[];
 }
 
 /**
- * How many members must repeat an unknown signer's silences, so that one member alone cannot introduce a key that was
- * never admitted.
+ * A silence from an unknown signer is accepted only if this many known nodes publish it, so that one node cannot invent
+ * a signer.
  */
 const witnesses = 2;
 
-/** The members, and the signers whose silences enough members publish. */
+/**
+ * Returns the keys whose silences are accepted: all known nodes, plus unknown signers for whom enough known nodes
+ * vouch.
+ */
 export function admittedSigners(members: readonly Member[]): ReadonlySet<string> {
   const counts = new Map<string, number>();
   for (const { entries } of members)

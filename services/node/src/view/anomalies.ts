@@ -14,7 +14,9 @@ export class Anomalies {
     this.#table = table;
   }
 
-  /** `offsetMs`: how far the time in a record of this node is ahead of the local clock. */
+  /**
+   * Records a clock measurement: `offsetMs` is how far the given node's clock appears to be ahead of the local clock.
+   */
   measureClock(id: NodeId, offsetMs: number): void {
     this.#clocks.measure(id, offsetMs);
   }
@@ -23,7 +25,10 @@ export class Anomalies {
     return this.#sharedKeys.isShared(id);
   }
 
-  /** Compares the clocks and expires key conflicts. Call this method with each measurement of this node. */
+  /**
+   * Checks for wrong clocks, and clears old warnings about shared keys. Call this method with each measurement of this
+   * node.
+   */
   update(now: Now): void {
     this.#compareClocks(now);
     for (const id of this.#sharedKeys.expire(now.monotonicMs)) this.#reportKeyUse(id, 'single', now);
@@ -34,11 +39,11 @@ export class Anomalies {
     this.#sharedKeys.forget(id);
   }
 
-  /** `isProof`: one such conflict is enough to show that two processes use the key. */
+  /** Notes a sign that two processes use the same node key. `isProof` is true if this one sign is conclusive. */
   onKeyConflict(id: NodeId, now: Now, isProof = false): void {
     const use = this.#sharedKeys.report(id, now.monotonicMs, isProof);
-    // Report a single conflict only for this node's own key. For another node, a single conflict may be just a delayed
-    // record.
+    // Report a first, inconclusive sign of a shared key only for this node's own key. For other nodes, it may be just a
+    // delayed record.
     if (use === 'shared' || (use === 'unclear' && id === this.#table.options.self)) this.#reportKeyUse(id, use, now);
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { ClockOffsets, clockLimits } from './clock-offsets.js';
 
-/** Reports after enough comparisons of these offsets, rounded. */
+/** Feeds these clock offsets to the detector until it can decide, and returns the wrong clocks that it reports. */
 function reportsOf(offsets: readonly number[], clocks = new ClockOffsets(), nowMs = 0) {
   return Array.from({ length: clockLimits.comparisons }, () => {
     offsets.forEach((offsetMs, i) => clocks.measure(String(i), offsetMs));
@@ -34,8 +34,8 @@ describe('ClockOffsets', () => {
   });
 
   /**
-   * Compares once a second. `offsetOf` returns null if no record of the clock arrives. Returns the reports with their
-   * second.
+   * Simulates one clock comparison per second, and returns each report with its time. `offsetOf` returns null if a node
+   * is not heard in that second.
    */
   function simulate(count: number, seconds: number, offsetOf: (clock: number, second: number) => number | null) {
     const clocks = new ClockOffsets();
@@ -49,7 +49,8 @@ describe('ClockOffsets', () => {
   }
 
   it('does not take the delays of overloaded machines for clock skew', () => {
-    // The backlog of each node rises and falls between 5 and 11 s, for an hour.
+    // For an hour, the delay of each node's records rises and falls between 5 and 11 s, which must not look like a
+    // wrong clock.
     const delayMs = (clock: number, second: number) => 8_000 + 3_000 * Math.sin(clock + second / (5 + clock));
     expect(simulate(24, 3_600, (clock, second) => -delayMs(clock, second))).toEqual([]);
     expect(simulate(24, 3_600, (clock, second) => (clock < 6 ? -delayMs(clock, second) : 0))).toEqual([]);

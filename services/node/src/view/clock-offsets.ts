@@ -3,27 +3,30 @@ import type { NodeId } from '@starling/gossip';
 export const clockLimits = {
   /** A clock offset of at least this size is reported, and is reported again when it has changed by this much. */
   reportedOffsetMs: 5_000,
-  /** Below this, a reported clock is correct again. */
+  /** A clock that was reported as wrong counts as correct again once its offset is below this. */
   rightOffsetMs: 3_000,
   /**
-   * How many comparisons in a row, each with new records, must agree. A delayed record looks like a clock that is
-   * behind.
+   * A clock is reported as wrong only after this many consistent comparisons, because a delayed record looks like a
+   * slow clock.
    */
   comparisons: 3,
   /**
-   * An overloaded machine can delay records by up to this time, so a smaller change of an offset must last `steadyMs`.
+   * An overloaded machine can delay records by up to this time. A smaller clock offset is therefore reported only after
+   * it has lasted `steadyMs`.
    */
   maxDelayMs: 60_000,
   steadyMs: 60_000,
   /**
-   * Delays vary and the offset of a clock does not. Comparisons agree if they differ by at most this time plus
-   * `driftShare`.
+   * Repeated measurements of a clock offset must agree within this time, plus the fraction `driftShare` of the offset.
+   * Network delays vary more than that; a wrong clock does not.
    */
   jitterMs: 500,
   driftShare: 0.05,
   /** Minimum time between two reports about one node, so that nobody can flood the log by changing timestamps. */
   reportIntervalMs: 60_000,
-  /** A comparison sorts all clocks, so it runs only after one new measurement for every this many clocks. */
+  /**
+   * Comparing clocks means sorting all of them, so it is repeated only after new measurements of a tenth of the clocks.
+   */
   clocksPerMeasurement: 10,
 } as const;
 
@@ -34,29 +37,29 @@ interface Clock {
   /** How far this clock is ahead of the median of the other clocks, as last reported; 0 for a correct clock. */
   reportedMs: number;
   reportedAtMs: number;
-  /** The number of the last measurement of this clock, among the measurements of all clocks. */
+  /** The serial number of this clock's latest measurement, counted across all clocks. */
   measurement: number;
   doubt: Doubt | null;
 }
 
-/** Comparisons in a row that contradict the reported offset and agree with each other. */
+/** A suspected change of a clock's offset, which is reported once enough consistent measurements confirm it. */
 interface Doubt {
   /**
-   * The clock that was the median when the doubt began. The moving median would smooth out the jitter that reveals
-   * delays.
+   * The clock against which a suspected offset is confirmed: the median clock when the suspicion arose. A fixed
+   * reference keeps the jitter of delayed records visible.
    */
   readonly reference: Clock;
-  /** How far the clock was ahead of the reference at the start. */
+  /** How far the suspect clock was ahead of the reference clock when the suspicion arose. */
   readonly offsetMs: number;
   readonly sinceMs: number;
   comparisons: number;
-  /** The newest measurement that the last counted comparison used. */
+  /** The serial number of the newest measurement that has already been counted as a confirmation. */
   measurement: number;
 }
 
 export interface ClockChange {
   readonly id: NodeId;
-  /** Positive for a clock that is ahead; 0 when it is correct again. */
+  /** How far the node's clock is ahead of the others (negative if behind); 0 when it is correct again. */
   readonly offsetMs: number;
 }
 
@@ -89,7 +92,7 @@ export class ClockOffsets {
     this.#clocks.delete(id);
   }
 
-  /** How far the clock is ahead of the others, as last reported; 0 for a right clock. */
+  /** Returns how far a node's clock is ahead of the others, as last reported; 0 for a correct clock. */
   reportedMs(id: NodeId): number {
     return this.#clocks.get(id)?.reportedMs ?? 0;
   }
@@ -109,8 +112,8 @@ export class ClockOffsets {
 }
 
 /**
- * Returns the median of the other clocks. With an even count, any value between the two middle clocks is a median, and
- * the value closest to this clock is chosen.
+ * Returns the clock with the median offset among all clocks but the given clock. If there are two middle clocks, the
+ * result is the value between them that is closest to the given clock.
  */
 function medianOfOthers(sorted: readonly Clock[], self: number): Clock {
   const own = sorted[self] as Clock;
@@ -130,7 +133,8 @@ function update(clock: Clock, median: Clock, nowMs: number): boolean {
   const isContradicted = changeMs >= clockLimits.reportedOffsetMs || (isRight && clock.reportedMs !== 0);
   const doubt = (clock.doubt = isContradicted ? continuedDoubt(clock, median, changeMs, nowMs) : null);
   if (doubt === null) return false;
-  // One late record must not count several times, whether it is a record of this clock or of the reference.
+  // Count a confirmation only if both clocks have new measurements, so that one late record is not counted several
+  // times.
   if (Math.min(clock.measurement, doubt.reference.measurement) <= doubt.measurement) return false;
   doubt.measurement = Math.max(clock.measurement, doubt.reference.measurement);
   doubt.comparisons += 1;
@@ -143,7 +147,10 @@ function update(clock: Clock, median: Clock, nowMs: number): boolean {
   return true;
 }
 
-/** Returns the doubt of the clock if the offset agrees with it, and otherwise a new doubt. */
+/**
+ * Continues the suspicion that a clock is wrong if the new measurement confirms it, and otherwise starts a new
+ * suspicion.
+ */
 function continuedDoubt({ doubt, measuredMs }: Clock, median: Clock, changeMs: number, nowMs: number): Doubt {
   const toleranceMs = clockLimits.jitterMs + clockLimits.driftShare * changeMs;
   if (doubt !== null && Math.abs(measuredMs - doubt.reference.measuredMs - doubt.offsetMs) <= toleranceMs) return doubt;

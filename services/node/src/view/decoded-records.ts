@@ -1,12 +1,15 @@
-/** The feature records of all nodes, decoded on first read and cached, because finders read them every second. */
+/** Decodes the records that nodes publish for features, and caches the results, because they are read every second. */
 import type { RecordKind } from '@starling/features';
 import type { NodeId } from '@starling/gossip';
 
-/** Maximum number of decoded payloads that are cached per kind, for reuse by nodes that publish identical bytes. */
+/**
+ * Maximum number of distinct payloads per record type whose decoded value is shared among nodes that publish identical
+ * bytes.
+ */
 const maxSharedValues = 64;
 
 interface RecordsOfKind {
-  /** The decoded value by node: null if the record has not been read yet, and undefined if it is unreadable. */
+  /** Each node's decoded record: null if it has not been decoded yet, and undefined if it is unreadable. */
   readonly byNode: Map<NodeId, unknown>;
   readonly byPayload: Map<string, unknown>;
 }
@@ -15,7 +18,7 @@ export class DecodedRecords {
   readonly #payloadOf: (node: NodeId, kind: number) => Uint8Array | null;
   readonly #kinds = new Map<number, RecordsOfKind>();
 
-  /** `payloadOf` returns the current record of a kind. */
+  /** `payloadOf` returns the raw bytes of a node's current record of the given type. */
   constructor(payloadOf: (node: NodeId, kind: number) => Uint8Array | null) {
     this.#payloadOf = payloadOf;
   }
@@ -32,7 +35,7 @@ export class DecodedRecords {
     for (const { byNode } of this.#kinds.values()) byNode.delete(node);
   }
 
-  /** Undefined if there is no such record, or if it is unreadable. */
+  /** Returns a node's decoded record of the given type; undefined if there is none, or if it is unreadable. */
   read<Value>(kind: RecordKind<Value>, node: NodeId): Value | undefined {
     const records = this.#kinds.get(kind.number);
     const known = records?.byNode.get(node);
@@ -50,7 +53,7 @@ function decodeOnce<Value>(
   known: Map<string, unknown>,
 ): Value | undefined {
   const key = Buffer.from(payload).toString('latin1');
-  // The copy keeps a value from holding the whole bundle in memory.
+  // Decode a copy of the bytes, so that the cached value does not keep the whole gossip message in memory.
   const value = (known.get(key) as Value | undefined) ?? kind.decode(payload.slice()) ?? undefined;
   if (known.size >= maxSharedValues && !known.has(key)) known.clear();
   known.set(key, value);

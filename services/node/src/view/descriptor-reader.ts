@@ -1,6 +1,6 @@
 /**
- * Decodes descriptors. Similar machines have the same metric lists, and decoding a list takes a millisecond, so equal
- * lists are decoded once and shared.
+ * Decodes descriptors, the records in which a node states its name, labels and list of metrics. Similar machines have
+ * identical metric lists, so each list is decoded once and shared.
  */
 import { createHash } from 'node:crypto';
 import { decodeDescriptor, type Descriptor, limits, Reader } from '@starling/gossip';
@@ -28,7 +28,10 @@ export class DescriptorReader {
     this.#registry = registry;
   }
 
-  /** Returns null for an invalid payload. The descriptor's metrics stay registered until `release` is called. */
+  /**
+   * Decodes a node's name, labels and metric lists, or returns null for an invalid payload. The metrics stay registered
+   * until `release` is called.
+   */
   read(payload: Uint8Array): ReadDescriptor | null {
     if (payload.length > limits.maxDescriptorBytes) return null;
     const offset = offsetOfMetrics(payload);
@@ -58,15 +61,18 @@ export class DescriptorReader {
   #register(key: string, { metrics, slowMetrics }: Descriptor): MetricLists {
     const registry = this.#registry;
     const lists = { metrics: registry.addList(metrics, false), slowMetrics: registry.addList(slowMetrics, true) };
-    // Do not share lists with a qualified id. Such an id lasts only as long as its conflict, so each descriptor must be
-    // registered anew.
+    // Do not cache a list if one of its metrics was renamed because nodes disagree on its unit or type. The renaming
+    // must end with the disagreement.
     if (![...lists.metrics, ...lists.slowMetrics].some(({ id }) => registry.isQualified(id)))
       this.#shared.set(key, lists);
     return lists;
   }
 }
 
-/** Skips name, version and labels (PROTOCOL 4.6). */
+/**
+ * Returns where the metric lists begin in a node's encoded description, after its name, version and labels (PROTOCOL
+ * 4.6).
+ */
 function offsetOfMetrics(payload: Uint8Array): number {
   const reader = new Reader(payload);
   const skipTexts = (count: number): void => {

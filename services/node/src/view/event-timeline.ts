@@ -5,13 +5,18 @@ import type { EngineEvent, MemberState, NodeId, Now, RejectionReason } from '@st
 export const timelineLimits = {
   /** Beyond this number, the oldest events are dropped, starting with the events about connections. */
   maxEvents: 500,
-  /** Minimum time between two events about rejections of one kind, so that a flood cannot push out all others. */
+  /**
+   * Minimum time between two timeline events about rejections for the same reason, so that a flood cannot push out
+   * other events.
+   */
   rejectionIntervalMs: 10_000,
-  /** Maximum length of a reason whose text the remote side chooses. */
+  /** Maximum length of a disconnect reason in the timeline. The remote side chooses that text. */
   maxReasonCharacters: 120,
 } as const;
 
-/** Rejections of one kind are throttled together. Peers must not be able to choose new kinds. */
+/**
+ * The categories by which rejection events are rate-limited. The set is fixed, so that a peer cannot evade the limit.
+ */
 type RejectionKind = RejectionReason | 'connection' | 'certificate';
 
 /** The recent events of the network as sentences for people. */
@@ -28,7 +33,7 @@ export class EventTimeline {
     this.#onEvent = onEvent;
   }
 
-  /** Oldest first. */
+  /** The timeline's events, oldest first. */
   get events(): TimelineEvent[] {
     return [...this.#events];
   }
@@ -45,7 +50,7 @@ export class EventTimeline {
     this.addEvent({ type, node, name, time: new Date(now.wallMs).toISOString(), text, ...details });
   }
 
-  /** Moves the events after the clock of this machine was set, so that they keep their age. */
+  /** If this machine's clock has jumped, shifts the timestamps of all events, so that they keep their age. */
   followClock(now: Now): void {
     const stepMs = (this.#clockSteps ??= new ClockSteps(now)).take(now);
     if (stepMs === 0) return;
@@ -56,14 +61,17 @@ export class EventTimeline {
   addEvent(event: TimelineEvent): void {
     this.#events.push(event);
     if (this.#events.length > timelineLimits.maxEvents) {
-      // Connections are opened and closed all the time, and must not push out a failure.
+      // Drop the oldest connection event first. Connections come and go all the time, and must not push out a failure.
       const dropped = this.#events.findIndex(({ type }) => type === 'peer-up' || type === 'peer-down');
       this.#events.splice(Math.max(0, dropped), 1);
     }
     this.#onEvent(event);
   }
 
-  /** Adds the event for a node's new state. `restart` is the restart with which the node has returned, if any. */
+  /**
+   * Adds a timeline event for a node's new state, such as missing or back. `restart` is given if the node returned by
+   * restarting.
+   */
   addStateChange(
     event: Extract<EngineEvent, { type: 'member-changed' }>,
     { absence, missingSince, stopReason }: Pick<NodeStatus, 'absence' | 'missingSince' | 'stopReason'>,
@@ -88,12 +96,17 @@ export class EventTimeline {
     this.add('joined', node, `${this.displayName(node)} started again: ${describeRestart(restart)}.`, now);
   }
 
-  /** Adds the event for a reason that became known, or changed, after the node had become absent. */
+  /**
+   * Adds a timeline event when Kubernetes gives a new reason, such as an eviction, for a node that is already absent.
+   */
   addAbsence(node: NodeId, absence: Absence, now: Now): void {
     this.add('absence', node, `${this.displayName(node)} is absent. ${describeAbsence(absence)}`, now);
   }
 
-  /** Throttled: the next event of the same kind reports how many were suppressed. `text` has no final period. */
+  /**
+   * Adds a timeline event about a rejected record or connection. Such events are rate-limited, and the next event says
+   * how many were suppressed. `text` has no final period.
+   */
   addRejection(kind: RejectionKind, node: NodeId | null, text: string, now: Now): void {
     const last = this.#rejections.get(kind);
     if (last !== undefined && now.monotonicMs - last.reportedAtMs < timelineLimits.rejectionIntervalMs) {
@@ -116,7 +129,7 @@ const stopReasonTexts: Readonly<Partial<Record<string, string>>> = {
   'certificate-expired': 'its certificate expired',
 };
 
-/** The sentence has no final period. */
+/** Returns the event type and the sentence, without a final period, for a node's change of state. */
 function stateSentence(
   name: string,
   state: MemberState,
@@ -140,7 +153,7 @@ function describeAbsence({ reason }: Absence): string {
   return `Reason from Kubernetes: ${reason.replaceAll('-', ' ')}.`;
 }
 
-/** Makes a reason chosen by the remote side safe to show: printable ASCII of limited length. */
+/** Makes a disconnect reason from the remote side safe to show: printable ASCII of limited length. */
 export function printableReason(reason: string): string {
   return reason.slice(0, timelineLimits.maxReasonCharacters).replace(/[^\x20-\x7e]/g, '?');
 }

@@ -1,4 +1,7 @@
-/** The records of one node that belong to features, decoded on demand. */
+/**
+ * Gives access to the records that one node has published for features, such as its history, and decodes them on
+ * demand.
+ */
 import { type RecordKind, recordKinds } from '@starling/features';
 import type { DecodedBundle, NodeId } from '@starling/gossip';
 import type { DecodedRecords } from './decoded-records.js';
@@ -17,7 +20,7 @@ export class FeatureRecords {
     this.#decoded = decoded;
   }
 
-  /** The names of the kinds whose current record cannot be decoded. */
+  /** The names of the record types whose latest record from this node cannot be decoded. */
   get unreadable(): readonly string[] {
     return this.#unreadable;
   }
@@ -32,13 +35,13 @@ export class FeatureRecords {
     this.#decoded.forget(this.#id);
   }
 
-  /** Undefined if there is no such record, or if it is unreadable. */
+  /** Returns this node's decoded record of the given type; undefined if there is none, or if it is unreadable. */
   read<Value>(kind: RecordKind<Value>): Value | undefined {
     return this.#decoded.read(kind, this.#id);
   }
 }
 
-/** Null if the bundle has no readable record of this kind. */
+/** Decodes the record of the given type from a signed gossip message. Returns null if it is absent or unreadable. */
 export function decodeFrom<Value>(bundle: DecodedBundle, kind: RecordKind<Value>): Value | null {
   const payload = bundle.payload(kind.number);
   return payload === null ? null : kind.decode(payload);

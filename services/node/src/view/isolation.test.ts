@@ -2,7 +2,9 @@ import type { EngineEvent } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { Isolation } from './isolation.js';
 
-/** Whether a node that knows no other node is cut off after one of its connections ended every three seconds. */
+/**
+ * Ends a new connection every three seconds with the given reason, and returns whether the node then counts as cut off.
+ */
 function isCutOffAfter(reason: string): boolean {
   const at = (second: number) => ({ monotonicMs: 1_000 * second, wallMs: 1_000 * second });
   const isolation = new Isolation(at(0));

@@ -1,9 +1,14 @@
 import { describeRefusal } from '@starling/features';
 import type { EngineEvent, Now } from '@starling/gossip';
 
-/** How long a node may be without peers: it may have just started, or be about to reconnect. */
+/**
+ * A node counts as cut off only after this long without peers, since it may have just started or be about to reconnect.
+ */
 export const isolationGraceMs = 10_000;
-/** The name of a new Kubernetes Service may take this long to appear in DNS. */
+/**
+ * How long seed names may fail to resolve before the node counts as cut off. A new Kubernetes Service needs time to
+ * appear in DNS.
+ */
 const resolutionGraceMs = 90_000;
 
 /**
@@ -32,7 +37,7 @@ export class Isolation {
     if (event.type === 'peer-up') this.#openedAtMs.set(event.connection, now.monotonicMs);
     if (event.type !== 'dial-failed' && event.type !== 'peer-down') return;
     if (event.type === 'peer-down') {
-      // A connection that has lasted was a real one, even if a rejection ends it, as after a revocation.
+      // If a connection lasted a while, the node was not alone until now, even if the connection ends with a rejection.
       const openedAtMs = this.#openedAtMs.get(event.connection) ?? now.monotonicMs;
       this.#openedAtMs.delete(event.connection);
       if (now.monotonicMs - openedAtMs >= isolationGraceMs) this.#aloneSince = now;
@@ -48,14 +53,15 @@ export class Isolation {
   }
 
   /**
-   * Returns whether `cutOffSince` changed.
-   * @param isOtherPresent whether this node has another node as alive or suspect
-   * @param areSeedsUnresolved whether this node has seeds, but no address of any seed
+   * Re-evaluates whether this node is cut off from the network, and returns true if that has changed.
+   * @param isOtherPresent true if some other node is still believed to be running
+   * @param areSeedsUnresolved true if seed nodes are configured, but none of their names resolves
    */
   update(peers: number, isOtherPresent: boolean, now: Now, areSeedsUnresolved = false): boolean {
     const aloneMs = now.monotonicMs - this.#aloneSince.monotonicMs;
     const hasFailedToJoin = this.#hasDialFailed || (areSeedsUnresolved && aloneMs >= resolutionGraceMs);
-    // Before its first connection, a node knows others only by the addresses that it dials.
+    // A node without peers is cut off only if it expects some: it knows running nodes, or its attempts to join have
+    // failed.
     const expectsPeers = isOtherPresent || (!this.#hasHadPeers && hasFailedToJoin);
     const isCutOff = peers === 0 && expectsPeers && aloneMs >= isolationGraceMs;
     if (isCutOff === (this.#cutOffSince !== null)) return false;

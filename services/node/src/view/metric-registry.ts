@@ -7,22 +7,22 @@ interface RegisteredMetric {
   readonly id: string;
   readonly info: MetricInfo;
   readonly isQualified: boolean;
-  /** The list entry, shared by all lists that have this metric with the same exponent. */
+  /** The object that represents this metric in nodes' metric lists. It is shared among the lists to save memory. */
   readonly entry: MetricList[number];
-  /** How many descriptors contain the metric. */
+  /** A reference count: how many of the nodes' metric lists contain this metric. */
   uses: number;
 }
 
-/** The metrics of a sample, in the order of its values. */
+/** The metrics that a node publishes, in the order of the values in its measurements. */
 export type MetricList = readonly { readonly id: string; readonly exponent: number }[];
 
 /** The definitions of all metrics, by id. Each is stored once, however many nodes report the metric. */
 export class MetricRegistry {
   readonly #metrics = new Map<string, RegisteredMetric>();
-  /** The metric lists by `keyOf`. Similar machines report the same metrics, so they share one list. */
+  /** The distinct metric lists, by hash. Similar machines report the same metrics, so they share one list. */
   readonly #lists = new Map<string, { readonly list: MetricList; uses: number }>();
 
-  /** Returns the same array for equal lists. */
+  /** Registers a node's list of metrics. Equal lists yield the same array, which saves memory. */
   addList(metrics: readonly MetricDefinition[], isSlow: boolean): MetricList {
     const list = metrics.map((metric) => this.#add(metric, isSlow));
     const key = keyOf(list);
@@ -32,7 +32,7 @@ export class MetricRegistry {
     return shared.list;
   }
 
-  /** Releases a list. Call this method once for each call of `addList`. */
+  /** Releases a node's list of metrics. Call this method once for each call of `addList`. */
   removeList(list: MetricList): void {
     for (const { id } of list) this.#remove(id);
     const key = keyOf(list);
@@ -41,8 +41,8 @@ export class MetricRegistry {
   }
 
   /**
-   * The entry has the id under which to report the values: `metricId`, or `qualifiedMetricId` while other nodes define
-   * the metric with another unit or type. Otherwise one node could change how the values of all others are read.
+   * Registers a metric, and returns the id under which its values appear. If other nodes define the metric with another
+   * unit or type, it gets a distinct id, so that one node cannot change how the values of all others are read.
    */
   #add(metric: MetricDefinition, isSlow: boolean): MetricList[number] {
     const { name, attributes, unit, type, exponent } = metric;
@@ -73,7 +73,7 @@ export class MetricRegistry {
     return this.#metrics.get(id)?.info;
   }
 
-  /** Returns the definitions with these ids; by default all definitions. */
+  /** Returns the metric definitions with these ids; by default all of them. */
   definitions(ids: Iterable<string> = this.#metrics.keys()): Record<string, MetricInfo> {
     return Object.fromEntries(
       [...ids].flatMap((id) => {
@@ -84,7 +84,7 @@ export class MetricRegistry {
   }
 }
 
-/** Returns a hash of the list as its key, since the list's ids may take 32 kB. */
+/** Returns a hash of a metric list for use as a map key, since the list itself may take 32 kB. */
 function keyOf(list: MetricList): string {
   return createHash('sha256').update(JSON.stringify(list)).digest('base64');
 }

@@ -17,7 +17,7 @@ const cpu: MetricDefinition = {
 };
 const time: MetricDefinition = { name: 'process.cpu.time', attributes: {}, unit: 's', type: 'counter', exponent: -2 };
 const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [cpu, time], slowMetrics: [] };
-/** The clock of the node is an hour behind. */
+/** The other node's clock is an hour behind. */
 const behindMs = 3_600_000;
 
 let { now, core, view, apply }: ViewFixture = createView();
@@ -139,8 +139,8 @@ describe('the network at a past moment', () => {
   });
 
   /**
-   * Publishes a recap with an absence between these numbers of seconds ago. Returns the node at a number of seconds
-   * ago.
+   * Publishes a history with a downtime, whose start and end are given in seconds ago. Returns a function that reads
+   * the node's state at a past moment.
    */
   function withAbsence(type: Incident['type'], [since, until]: [number, number], values: Partial<RecapSeries>) {
     const endMs = now.wallMs - behindMs;

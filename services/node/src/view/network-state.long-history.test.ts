@@ -13,7 +13,7 @@ const peakMs = startMs + 200 * dayMs;
 /** The machine was switched off for 8 hours, ten days before its death. */
 const outage = { fromMs: deathMs - 10 * dayMs - 8 * hourMs, toMs: deathMs - 10 * dayMs };
 
-/** Bytes per second in the two hours that end at this time: a weekly and a yearly wave, and one peak. */
+/** Returns a simulated traffic rate in bytes per second: a weekly and a yearly wave, and a single peak. */
 function rateAt(atMs: number): number {
   const days = (atMs - startMs) / dayMs;
   return atMs === peakMs ? 150e6 : 150_000 + 30_000 * Math.sin(days) + 20_000 * Math.sin(days / 58);
@@ -42,7 +42,7 @@ describe('a node that joins after a host with 400 days of history has died', () 
       );
       host.run(endMs - host.wallMs, 2 * hourMs, read);
       if (endMs === deathMs) break;
-      // Every second restart follows a power cut.
+      // Save the history before only every second restart. The other restarts simulate a power cut.
       if (restarts % 2 === 0) await history.save();
       if (endMs === outage.fromMs) host.wallMs = outage.toMs;
       history = await host.start();

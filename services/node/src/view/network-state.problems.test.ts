@@ -26,7 +26,10 @@ const viewsCompared: EngineEvent = { type: 'views-compared', agreeing: 1, total:
 const timelineTexts = () => view.timeline().map(({ text }) => text);
 
 describe('the key of a node', () => {
-  /** The first bundle of an incarnation, after `seconds` more. */
+  /**
+   * Simulates a restart of the other node: after `seconds`, its first message arrives with a new start counter and this
+   * uptime.
+   */
   const rise = (incarnation: number, uptimeSeconds: number, seconds = 5) => {
     now.monotonicMs += seconds * 1_000;
     const sample = { descriptorSequence: 1, multiples: [uptimeSeconds] };
@@ -49,7 +52,7 @@ describe('the key of a node', () => {
     apply(viewsCompared, viewsCompared);
     expect(view.node(other)).not.toHaveProperty('isKeyShared');
     expect(timelineTexts().slice(2)).toEqual(['The key of plover is no longer used by two processes.']);
-    // So that the page does not consider other problems of the node as over.
+    // The event must name the problem that ended, or the web UI would show all of the node's problems as over.
     expect(view.timeline().at(-1)?.conditions).toEqual(['key-shared']);
     expect(keyUses).toEqual(['bb shared', 'bb single']);
   });
@@ -99,7 +102,7 @@ describe('a node without peers', () => {
   const dialFailed = { type: 'dial-failed', address: '127.0.0.1:1', reason: 'no answer' } as const;
   const member = (state: 'alive' | 'left') =>
     ({ type: 'member-changed', origin: other, state, previous: null, incarnation: 1 }) as const;
-  /** What `asOf` tells after the grace period. */
+  /** Lets the grace period pass, and returns since when the node reports itself as cut off. */
   const cutOffSince = () => {
     now.monotonicMs += isolationGraceMs;
     now.wallMs += isolationGraceMs;

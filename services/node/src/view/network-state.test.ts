@@ -29,7 +29,7 @@ const facts: CredentialFacts = {
   rootFingerprint: new Uint8Array(32).fill(2),
 };
 
-/** A bundle of the node `other`, delivered by `third`, unless stated otherwise. */
+/** Simulates the arrival of a gossip message. By default, the node `other` wrote it and the node `third` relayed it. */
 const merged = (records: Omit<MergedRecords, 'origin' | 'via'> & { readonly origin?: NodeId }) => {
   const origin = records.origin ?? other;
   return core.merge({ ...records, origin, via: origin === self ? null : third }, now.monotonicMs);
@@ -51,7 +51,8 @@ beforeEach(() => {
 });
 
 it('names a wrong clock, in the timeline and at the node (PROTOCOL 5.12)', () => {
-  // Bundles of this core are dated one millisecond after the start of 1970.
+  // This test's gossip messages carry a timestamp of 1 ms after 1970, so a local time of 90 s makes the other clock
+  // seem slow.
   now.wallMs = 90_000;
   let sequence = 0;
   const compareClocks = (time: { timeMs?: number }) => {
@@ -442,7 +443,7 @@ describe('a node whose pod is absent', () => {
       node: other,
       text: 'plover is absent. Reason from Kubernetes: scaled down.',
     });
-    // This node is alive.
+    // The node in this pod is alive, so Kubernetes' reason for an absence is ignored.
     expect(view.onAbsence('two')).toEqual([]);
     absences = {};
     expect(view.onAbsence('one')).toEqual([]);
@@ -470,7 +471,7 @@ describe('a failed node', () => {
     expect(view.replacedOrRemoved()).toEqual([]);
     now.monotonicMs += 60_000;
     apply(merged({ origin: third, sequence: 2, descriptor }), failed(other), failed(third));
-    // Until then, this node can continue its past.
+    // The replaced node is kept for a few seconds, so that this node can take over its history.
     expect(view.replacedOrRemoved()).toEqual([]);
     now.monotonicMs += 4_500;
     expect(view.replacedOrRemoved()).toEqual([other]);

@@ -41,20 +41,23 @@ export class NetworkState implements NetworkReader {
     this.#updater = new ViewUpdater(this.#table, this.#past.recent);
   }
 
-  /** Updates the view. Call this method for every event of the engine, in order. */
+  /** Updates this node's picture of the network. Call this method for every event of the gossip engine, in order. */
   onEvent(event: EngineEvent, now: Now): void {
     this.#updater.onEvent(event, now);
   }
 
   /**
-   * Call this method when the result of `absenceOf` changes for a pod. Returns the pod's absent nodes that have a
+   * Call this method when Kubernetes gives a new reason why a pod is gone. Returns the pod's absent nodes with that
    * reason.
    */
   onAbsence(podUid: string): { readonly node: NodeId; readonly reason: Absence['reason'] }[] {
     return this.#updater.onAbsence(podUid);
   }
 
-  /** Returns the other nodes that are not retired: failed and stopped nodes first, then the rest in random order. */
+  /**
+   * Returns the other nodes to remember across a restart: failed and stopped nodes first, then the rest in random
+   * order. Retired nodes are left out.
+   */
   remembered(random: Random): Pick<NodeStatus, 'id' | 'state'>[] {
     const others = [...this.#table.nodes.values()].filter(
       ({ id, isRetired }) => id !== this.#table.options.self && !isRetired,
@@ -144,7 +147,7 @@ export class NetworkState implements NetworkReader {
     return statuses;
   }
 
-  /** Several features ask each second, so the status of a node that is alive is built only after it has changed. */
+  /** Returns a node's status. Several features ask every second, so a live node's status is cached until it changes. */
   #statusOf(node: NodeRecord, now: Now): NodeStatus {
     const cached = node.cachedStatus;
     if (cached !== null) {
@@ -186,7 +189,7 @@ export class NetworkState implements NetworkReader {
     return this.#past.recordedIncidents(logged, node);
   }
 
-  /** The start of a node's condition by the clock of this node; undefined if the node has no such condition. */
+  /** Returns when a node's alert began, by this node's clock; undefined if that alert is not firing. */
   conditionStartMs(node: NodeId, id: string): number | undefined {
     return this.#past.conditionStartMs(node, id);
   }
@@ -251,12 +254,12 @@ export class NetworkState implements NetworkReader {
     return this.#table.sources.records.read(kind, id);
   }
 
-  /** Calls `listener` with each new readable record of this kind. */
+  /** Calls `listener` whenever any node publishes a new record of this kind. */
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void {
     this.#updater.onRecord(kind, listener);
   }
 
-  /** Records that could not be decoded since the start, by kind. */
+  /** Returns how many records could not be decoded since the start, by record type. */
   unreadable(): Readonly<Record<string, number>> {
     return { ...this.#updater.unreadable };
   }

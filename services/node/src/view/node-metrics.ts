@@ -1,4 +1,7 @@
-/** The descriptor of one node, and the values of its samples. */
+/**
+ * Holds one node's descriptor (its name, labels and list of metrics), and uses it to decode the node's published
+ * values.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { MetricResponse, NodeDetail, NodeSummary } from '@starling/contract';
 import {
@@ -21,15 +24,15 @@ import type { MetricList } from './metric-registry.js';
 import type { NodeSources } from './node-sources.js';
 
 /**
- * How many descriptors are kept. A sample can be read only with the descriptor that it refers to, and may arrive just
- * after a newer descriptor.
+ * How many versions of a node's metric list are kept. Values can be decoded only with the version that they refer to,
+ * and may arrive just after a newer version.
  */
 const maxDescriptors = 2;
 
 interface KnownDescriptor extends ReadDescriptor {
   /**
-   * The sequence number of the descriptor's bundle; 0 for a descriptor of an earlier incarnation, to which no sample
-   * refers.
+   * The sequence number by which published values refer to this metric list; 0 for a list from before the node's
+   * restart.
    */
   readonly sequence: number;
 }
@@ -39,7 +42,7 @@ type Values = Pick<NodeSummary, 'values' | 'view' | 'sampleTime' | 'slowSampleTi
 export class NodeMetrics {
   readonly #id: NodeId;
   readonly #sources: NodeSources;
-  /** The descriptors, newest first. */
+  /** The latest versions of the node's name, labels and metric list, newest first. */
   #descriptors: readonly KnownDescriptor[] = [];
 
   constructor(id: NodeId, sources: NodeSources) {
@@ -47,20 +50,23 @@ export class NodeMetrics {
     this.#sources = sources;
   }
 
-  /** The name, version and labels from the newest descriptor; undefined until the first descriptor arrives. */
+  /** The node's latest name, version and labels; undefined until the node has announced them. */
   get description(): Pick<Descriptor, 'name' | 'version' | 'labels'> | undefined {
     return this.#descriptors[0];
   }
 
-  /** The old descriptor provides name and labels until the new one arrives, but must not decode new samples. */
+  /**
+   * After the node restarts, keep its old name and labels until new ones arrive, but do not decode new values with its
+   * old metric list.
+   */
   onRestart(): void {
     this.#keepDescriptors(1);
     this.#descriptors = this.#descriptors.map((descriptor) => ({ ...descriptor, sequence: 0 }));
   }
 
   /**
-   * Returns the values of a sample or slow sample, with their metrics. Returns null for other records, or if the
-   * descriptor is unknown.
+   * If a record holds measured values, returns them together with their metric list. Returns null for other records, or
+   * if that list is unknown.
    */
   sampleOf(kind: number, payload: Uint8Array): { readonly metrics: MetricList; readonly values: Uint8Array } | null {
     if (kind !== kinds.sample && kind !== kinds.slowSample) return null;
@@ -72,8 +78,8 @@ export class NodeMetrics {
   }
 
   /**
-   * Returns whether the new descriptor differs from the previous one, apart from its sequence; null if it is
-   * unreadable.
+   * Stores a node's newly published name, labels and metric list. Returns whether they have changed, or null if they
+   * are unreadable.
    */
   describe(bundle: Bundle): boolean | null {
     const record = bundle.records.find(({ kind }) => kind === kinds.descriptor);
@@ -84,24 +90,24 @@ export class NodeMetrics {
     const descriptor = { sequence, name, version, labels, lists };
     const previous = this.#descriptors[0];
     const isSame = previous !== undefined && isDeepStrictEqual({ ...previous, sequence }, descriptor);
-    // If nothing has changed, reuse the previous descriptor's strings, so that they are in memory only once.
+    // If the node's description is unchanged, reuse the previous strings, so that they are in memory only once.
     this.#descriptors = [isSame ? { ...previous, sequence, lists } : descriptor, ...this.#descriptors];
     this.#keepDescriptors(maxDescriptors);
     return !isSame;
   }
 
-  /** Keeps the newest `count` descriptors, and releases the metrics of the older descriptors. */
+  /** Keeps the newest `count` versions of the node's metric list, and releases the older versions. */
   #keepDescriptors(count: number): void {
     for (const { lists } of this.#descriptors.slice(count)) this.#sources.descriptors.release(lists);
     this.#descriptors = this.#descriptors.slice(0, count);
   }
 
-  /** Releases all descriptors. Call this method when the node is forgotten. */
+  /** Releases the node's metric lists. Call this method when the node is forgotten. */
   release(): void {
     this.#keepDescriptors(0);
   }
 
-  /** Ids of the metrics that can occur in `values`. */
+  /** Returns the ids of all metrics that this node publishes. */
   metricIds(): string[] {
     return this.#descriptors.flatMap(({ lists }) => [...lists.metrics, ...lists.slowMetrics].map(({ id }) => id));
   }
@@ -122,7 +128,10 @@ export class NodeMetrics {
     return { value, time: isSlow ? slowSampleTime : sampleTime };
   }
 
-  /** The measured values of some metrics, at a fraction of the cost of `values`. Null if the node has no sample. */
+  /**
+   * Returns the node's latest values of the given metrics, each with its time. This is much cheaper than decoding all
+   * values. Returns null if the node has published no values.
+   */
   timedValues(only: ReadonlySet<string>): TimedValue[] | null {
     const found: TimedValue[] = [];
     for (const kind of [kinds.sample, kinds.slowSample]) {
@@ -141,8 +150,8 @@ export class NodeMetrics {
   }
 
   /**
-   * Returns the newest values of all metrics, or of the metrics in `only`. Each call decodes them again, because the
-   * decoded values of 10,000 nodes would take more memory than their bundles.
+   * Returns the node's latest values, for all metrics or for the metrics in `only`. Each call decodes them again,
+   * because keeping the decoded values of 10,000 nodes would take too much memory.
    */
   values(only?: ReadonlySet<string>): Values {
     const bundle = this.#sources.storedWith(this.#id, kinds.sample)?.bundle;
@@ -161,7 +170,8 @@ export class NodeMetrics {
   }
 
   /**
-   * Adds no values until the sample's own descriptor has arrived, because another descriptor would give wrong values.
+   * Decodes a measurement into `values`. Adds nothing until the matching metric list has arrived, since another list
+   * would give wrong values.
    */
   #addValues(
     values: Record<string, number | null>,
@@ -178,7 +188,7 @@ export class NodeMetrics {
   }
 }
 
-/** Returns the bundle's time as ISO 8601, or null if the origin has stated a time that is not a valid date. */
+/** Returns the timestamp of a gossip message as ISO 8601, or null if its author has stated an invalid time. */
 function timeOf(bundle: DecodedBundle | undefined): string | null {
   const time = new Date(bundle?.timeMs ?? Number.NaN);
   return Number.isNaN(time.getTime()) ? null : time.toISOString();

@@ -1,4 +1,4 @@
-/** What lets a third party verify the records of a node. */
+/** Returns a node's signed messages and its credential, with which a third party can verify its data. */
 import type { NodeProof } from '../network-reader.js';
 import type { NodeRecord } from './node-record.js';
 

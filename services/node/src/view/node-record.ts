@@ -18,16 +18,22 @@ import { featureKinds, FeatureRecords } from './feature-records.js';
 import { NodeMetrics } from './node-metrics.js';
 import type { NodeSources } from './node-sources.js';
 
-/** How long the process of the node has been running. */
+/** The metric that says how long a node's process has been running. */
 const uptimeMetric = 'process.uptime';
-/** Tolerance for the whole seconds in which a node publishes its uptime, and for delays of its records. */
+/**
+ * Tolerance when calculating a process's start from its uptime, which is published in whole seconds and arrives with a
+ * delay.
+ */
 const startToleranceMs = 2_000;
-/** How far the clock of a peer that ends a connection with an expired certificate may be ahead. */
+/** Tolerance for clock differences when deciding whether a node vanished because its certificate expired. */
 const expiryToleranceMs = 5_000;
-/** Length of the prefix of the node id that serves as its name until a descriptor arrives. */
+/** A node whose name is not known yet is shown by this many digits of its id. */
 const shortIdDigits = 8;
 
-/** A node as this node sees it. The signed bundles stay in the engine; this class adds what they do not contain. */
+/**
+ * What this node knows about one node of the network. The raw signed messages stay in the gossip engine; this class
+ * adds derived state.
+ */
 export class NodeRecord {
   readonly id: NodeId;
   state: MemberState = 'alive';
@@ -36,21 +42,22 @@ export class NodeRecord {
   facts: CredentialFacts | null = null;
   credential: Uint8Array | null = null;
   equivocation: { readonly first: Uint8Array; readonly second: Uint8Array } | null = null;
-  /** The conditions of the node's present incarnation; empty while the conditions record is unreadable. */
+  /** The node's firing alerts. The list is empty after the node restarts, and while its alerts cannot be decoded. */
   conditions: readonly Condition[] = [];
-  /** The result of `status` while nothing but the time has changed; kept by `NetworkState`. */
+  /** The cached result of `status`, which `NetworkState` reuses as long as only the time has changed. */
   cachedStatus: NodeStatus | null = null;
   readonly metrics: NodeMetrics;
   readonly records: FeatureRecords;
   readonly #sources: NodeSources;
-  /** Position of the newest bundle, and the peer that delivered it. */
+  /**
+   * The start counter (incarnation) and sequence number of the node's newest message, and the peer that delivered it.
+   */
   #incarnation = 0;
   #sequence = 0;
   #via: NodeId | null = null;
   #createdAtMs = 0;
   /**
-   * When the previous incarnation's last bundle was created, on the monotonic clock; null once `isTakeover` has used
-   * it.
+   * When the node last published before its latest restart, on the monotonic clock. Null once checked for a shared key.
    */
   #previousCreatedAtMs: number | null = null;
   #hasUntoldRestart = false;
@@ -63,12 +70,12 @@ export class NodeRecord {
     this.records = new FeatureRecords(id, sources.records);
   }
 
-  /** The current bundles of the node in the engine, newest first. */
+  /** Returns the node's current signed messages (bundles) from the gossip engine, newest first. */
   bundles(): readonly StoredBundle[] {
     return this.#sources.bundlesOf(this.id);
   }
 
-  /** When the newest bundle was created, monotonic clock. */
+  /** When the node's newest message was created, on this node's monotonic clock. */
   get createdAtMs(): number {
     return this.#createdAtMs;
   }
@@ -77,7 +84,7 @@ export class NodeRecord {
     return this.#incarnation;
   }
 
-  /** Whether the node left with a farewell which says that it will not return. */
+  /** True if the node announced at its shutdown that it will not return. */
   get isRetired(): boolean {
     const newest = this.state === 'left' ? this.bundles()[0] : undefined;
     return newest !== undefined && isRetirement(newest.bundle);
@@ -95,12 +102,14 @@ export class NodeRecord {
     return this.metrics.description?.labels ?? {};
   }
 
-  /** Applies a merged bundle. Returns whether version, labels or metrics changed. */
+  /**
+   * Applies a new gossip message from this node. Returns true if its version, labels or list of metrics have changed.
+   */
   merge(event: Extract<EngineEvent, { type: 'bundle-merged' }>, nowMs: number): boolean {
     const { bundle, kinds: superseding, via, ageMs, path } = event;
     const { incarnation, sequence } = bundle;
-    // Choose the initial state here, because the engine reports a state only later for a node of which it has only old
-    // records.
+    // If the first message from a node is already old, show the node as failed at once. The gossip engine would say so
+    // only later.
     const isOld = path !== 'own' && ageMs > aliveForMs(bundle, limits.maxProtocolPeriodMs);
     if (this.#incarnation === 0 && isOld) this.state = 'failed';
     if (this.#incarnation === 0 && path === 'restored') this.state = 'suspect';
@@ -122,8 +131,8 @@ export class NodeRecord {
   }
 
   /**
-   * Returns true if the newest incarnation's process was already running while the previous incarnation still
-   * published. That is no restart, but two processes with one key. Returns true at most once per incarnation.
+   * Returns true if an apparent restart is really a second process with the same key: by its uptime, the "new" process
+   * was already running while the old process still published. Returns true only once for each restart.
    */
   isTakeover(): boolean {
     if (this.#previousCreatedAtMs === null) return false;
@@ -136,7 +145,8 @@ export class NodeRecord {
   }
 
   /**
-   * The restart that began the present incarnation. Returns it once, and only if this node knew an earlier incarnation.
+   * Returns the details of the node's latest restart, once, for the timeline. Returns undefined if this node did not
+   * see the restart.
    */
   takeRestart(): Restart | undefined {
     const restart = this.#hasUntoldRestart ? this.records.read(restartsKind)?.at(-1) : undefined;
@@ -144,12 +154,14 @@ export class NodeRecord {
     return restart;
   }
 
-  /** `absence`: why the node is absent, if that is known. */
+  /**
+   * Returns the node's status and its latest values. `absence` is Kubernetes' reason why the node is gone, if known.
+   */
   summary(now: Now, absence: Absence | null): NodeSummary {
     return { ...this.status(now, absence), ...this.metrics.values() };
   }
 
-  /** The summary without the values, which would have to be decoded. */
+  /** Returns the node's status without its metric values, which would be expensive to decode. */
   status(now: Now, absence: Absence | null): NodeStatus {
     const [newest] = this.bundles();
     return {
@@ -181,7 +193,7 @@ export class NodeRecord {
     if (this.state !== 'failed' && this.state !== 'left') return {};
     const since = dateOf(now, this.#createdAtMs);
     if (this.state === 'left') return { stopReason: this.isRetired ? 'retired' : 'shut-down', leftSince: since };
-    // A certificate that expired after the node fell silent is not the reason.
+    // Blame an expired certificate only if it had expired when the node fell silent.
     const overdueMs = Date.parse(since) + (newest?.bundle.lifetimeMs ?? 0) + expiryToleranceMs;
     const isExpired = this.facts !== null && this.facts.notAfterMs <= Math.min(overdueMs, now.wallMs);
     return { stopReason: isExpired ? 'certificate-expired' : 'stopped-answering', missingSince: since };
@@ -199,7 +211,7 @@ export class NodeRecord {
     };
   }
 
-  /** The bundle whose record of this kind is current. */
+  /** Returns the signed message that holds the node's current record of the given type. */
   storedWith(kind: number): StoredBundle | undefined {
     return this.#sources.storedWith(this.id, kind);
   }
@@ -209,7 +221,7 @@ function infoOf({ sinceMs, ...condition }: Condition): ConditionInfo {
   return { ...condition, since: new Date(sinceMs).toISOString() };
 }
 
-/** `atMs` on the monotonic clock, as ISO 8601 in whole seconds. */
+/** Converts a monotonic time to an ISO 8601 date, rounded to whole seconds. */
 function dateOf({ monotonicMs, wallMs }: Now, atMs: number): string {
   return new Date(Math.round((wallMs - monotonicMs + atMs) / 1_000) * 1_000).toISOString();
 }
@@ -225,7 +237,7 @@ function certificateOf(facts: CredentialFacts): CertificateInfo {
   };
 }
 
-/** Rounded to milliseconds, never negative. */
+/** Converts milliseconds to seconds, rounded to three decimals and never negative. */
 export function seconds(milliseconds: number): number {
   return Math.max(0, Math.round(milliseconds)) / 1_000;
 }

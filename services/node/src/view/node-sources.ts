@@ -10,14 +10,14 @@ export class NodeSources {
   readonly metrics = new MetricRegistry();
   readonly descriptors = new DescriptorReader(this.metrics);
   readonly records = new DecodedRecords((id, kind) => this.storedWith(id, kind)?.bundle.payload(kind) ?? null);
-  /** The current bundles of a node in the engine, newest first. */
+  /** Returns a node's current signed messages (bundles) from the gossip engine, newest first. */
   readonly bundlesOf: (id: NodeId) => readonly StoredBundle[];
 
   constructor(bundlesOf: NodeSources['bundlesOf']) {
     this.bundlesOf = bundlesOf;
   }
 
-  /** The bundle whose record of this kind is current. */
+  /** Returns the signed message that holds a node's current record of the given type. */
   storedWith(id: NodeId, kind: number): StoredBundle | undefined {
     return this.bundlesOf(id).find(({ currentKinds }) => currentKinds.includes(kind));
   }

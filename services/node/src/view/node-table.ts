@@ -8,7 +8,10 @@ import { NodeRecord } from './node-record.js';
 import { NodeSources } from './node-sources.js';
 import type { NetworkStateOptions } from './view-options.js';
 
-/** Set by the chart. The name of a pod would not identify it, since its successor may have the same name. */
+/**
+ * The label with a node's pod uid, which the Helm chart sets. The pod's name would not do, since its successor may have
+ * the same name.
+ */
 export const podUidLabel = 'k8s.pod.uid';
 
 export class NodeTable {
@@ -28,14 +31,14 @@ export class NodeTable {
     this.metrics = this.sources.metrics;
   }
 
-  /** Returns a record that is not in the table. */
+  /** Creates the state object for a node, without adding it to the table of known nodes. */
   create(id: NodeId, now: Now): NodeRecord {
     return new NodeRecord(id, now.monotonicMs, this.sources);
   }
 
   /**
-   * Returns undefined if the table is full. The engine enforces the same limit, so this check only guards against
-   * engine bugs.
+   * Returns a node's state, adding the node if it is new. Returns undefined if the table is full, which the gossip
+   * engine's own limit should prevent.
    */
   getOrCreate(id: NodeId, now: Now): NodeRecord | undefined {
     const known = this.nodes.get(id);

@@ -20,7 +20,7 @@ interface Connection {
   push: 'eager' | 'lazy';
 }
 
-/** The authenticated connections that carry gossip. */
+/** The list of this node's authenticated gossip connections, for the API. */
 export class PeerList {
   readonly #connections = new Map<ConnectionId, Connection>();
 
@@ -28,12 +28,13 @@ export class PeerList {
     return this.#connections.size;
   }
 
-  /** Returns whether the list changed. */
+  /** Applies a connection event, and returns true if the list of connections has changed. */
   onEvent(event: Extract<EngineEvent, { type: 'peer-up' | 'peer-down' | 'peer-push-changed' }>, now: Now): boolean {
     if (event.type === 'peer-down') return this.#connections.delete(event.connection);
     if (event.type === 'peer-up') {
       const { peer, direction } = event;
-      // A link starts lazy (PROTOCOL 7.5).
+      // A new connection starts as lazy: the peer gets only announcements of new records, not the records themselves
+      // (PROTOCOL 7.5).
       this.#connections.set(event.connection, { peer, direction, sinceMs: now.monotonicMs, push: 'lazy' });
       return true;
     }
@@ -42,7 +43,10 @@ export class PeerList {
     return connection !== undefined;
   }
 
-  /** `statisticsOf` returns null for a connection that the transport has closed. */
+  /**
+   * Lists the connections for the API. `statisticsOf` returns null for a connection that the transport has already
+   * closed.
+   */
   list(
     now: Now,
     nameOf: (id: NodeId) => string | null,

@@ -6,18 +6,21 @@ import type { NodeRecord } from './node-record.js';
 import type { NodeTable } from './node-table.js';
 import { NodeHistory } from './past/node-history.js';
 
-/** Reasons for which a pod does not return under its uid. */
+/** Kubernetes' reasons for a pod's absence which mean that this pod will never return. */
 const removalReasons: ReadonlySet<Absence['reason'] | undefined> = new Set(['scaled-down', 'updated', 'deleted']);
 
 /**
- * Replaced nodes stay known for this many sample intervals after they stopped, so that this node can continue their
+ * A replaced node is kept for this many publishing intervals after it stopped, so that its successor can take over its
  * history.
  */
 const takeoverIntervals = 3;
 
 export class ReplacedNodes {
   readonly #table: NodeTable;
-  /** The first start with this key, on the monotonic clock. A namesake that published later is another machine. */
+  /**
+   * When this node first started, on the monotonic clock. A node of the same name that published after that is another
+   * machine.
+   */
   readonly #startedAtMs: number;
 
   constructor(table: NodeTable) {
@@ -36,7 +39,8 @@ export class ReplacedNodes {
     const replaced = new Set(this.#list().filter(({ stateSinceMs }) => stateSinceMs <= untilMs));
     const isObsolete = (node: NodeRecord): boolean => {
       if (node.state === 'failed') return replaced.has(node) || removalReasons.has(absenceOf(node)?.reason);
-      // Keep expecting a pod that left because it was deleted or updated, since its successor may never start.
+      // Keep expecting a pod that was deleted or updated until its successor appears, since the successor may never
+      // start.
       return (
         node.state === 'left' && !node.isRetired && (replaced.has(node) || absenceOf(node)?.reason === 'scaled-down')
       );

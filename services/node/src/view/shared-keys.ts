@@ -1,24 +1,27 @@
 import type { NodeId } from '@starling/gossip';
 
 /**
- * Two conflicts within this time show that two processes use a key. A key without a conflict for this long is not
- * shared.
+ * Two conflicting uses of a node key within this time show that two processes have the key. The warning ends after this
+ * long without a conflict.
  */
 export const keyConflictWindowMs = 60_000;
 
-/** `unclear`: another process uses the key, or the data directory of the node was restored from a backup. */
+/**
+ * How many processes use a node's key. `unclear` means one conflict so far, which a restore from a backup would also
+ * cause.
+ */
 export type KeyUse = 'single' | 'unclear' | 'shared';
 
 /**
- * Detects that two processes use the same node key. Each process then keeps raising its incarnation above the other's
- * (PROTOCOL 8.5), so a conflict occurs every few seconds. A restore from a backup causes only one conflict.
+ * Detects that two processes use the same node key. They then keep overriding each other's records (PROTOCOL 8.5), so a
+ * conflict occurs every few seconds. A restore from a backup causes only one conflict.
  */
 export class SharedKeys {
   readonly #conflicts = new Map<NodeId, { lastAtMs: number; use: KeyUse }>();
 
   /**
-   * Returns the new state of the key, or null if it is unchanged. `isProof`: this conflict alone shows that the key is
-   * shared.
+   * Records a conflicting use of a node's key, and returns the key's new state, or null if unchanged. `isProof` is true
+   * if this conflict alone is conclusive.
    */
   report(id: NodeId, nowMs: number, isProof: boolean): KeyUse | null {
     const before = this.#conflicts.get(id);

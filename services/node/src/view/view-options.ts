@@ -5,24 +5,27 @@ import type { KeyUse } from './shared-keys.js';
 
 export interface NetworkStateOptions {
   readonly self: NodeId;
-  /** Name of this node until its first record. */
+  /** The name to show for this node until it has published its own name. */
   readonly name: string;
   /** Unix time at which this node first started; by default the start of this process. */
   readonly firstStartedAtMs?: number | null;
   readonly clock: { now(): Now };
-  /** The current interval, which grows with the network. */
+  /** Returns the current time between two published measurements. The interval grows with the size of the network. */
   readonly sampleIntervalMs: () => number;
-  /** The current bundles of a node in the engine, newest first. */
+  /** Returns a node's current signed messages (bundles) from the gossip engine, newest first. */
   readonly bundlesOf: (id: NodeId) => readonly StoredBundle[];
   /** Returns a connection's statistics, or null if the transport has closed the connection. */
   readonly peerStatistics: (connection: ConnectionId) => PeerStatistics | null;
-  /** Whether this node has seeds, but discovery has found no address. */
+  /** Returns true if seed nodes are configured, but none of their names resolves to an address. */
   readonly areSeedsUnresolved?: () => boolean;
-  /** Why the pod with this uid is absent; null if that is unknown. */
+  /** Returns Kubernetes' reason why the pod with this uid is gone, or null if that is unknown. */
   readonly absenceOf?: (podUid: string) => KnownAbsence | null;
-  /** Called when a clock is found wrong, by this many seconds ahead of the others, or correct again (0). */
+  /**
+   * Called when a node's clock is found to be wrong, with the seconds that it is ahead, or with 0 when it is correct
+   * again.
+   */
   readonly onClockChanged?: (node: NodeId, offsetSeconds: number) => void;
-  /** Called when the number of processes with the key of a node changes. */
+  /** Called when two processes begin or stop using the same node key. */
   readonly onKeyUseChanged?: (node: NodeId, use: KeyUse) => void;
 }
 

@@ -1,4 +1,4 @@
-/** Applies the events of the engine to the view. */
+/** Updates this node's picture of the network from the events of the gossip engine. */
 import { type Absence, type Agreement, printable, resolvedText } from '@starling/contract';
 import {
   type Condition,
@@ -20,8 +20,8 @@ import type { RecentSamples } from './past/recent-samples.js';
 import { PeerList } from './peer-list.js';
 
 /**
- * Rejections that are normal in a gossip network (PROTOCOL 5), or reported as a shared key. All others appear in the
- * timeline.
+ * Reasons for rejecting a record that get no timeline event: they are normal in gossip (PROTOCOL 5), or reported as a
+ * shared key.
  */
 const routineRejections: ReadonlySet<RejectionReason> = new Set<RejectionReason>([
   'superseded',
@@ -42,10 +42,10 @@ export class ViewUpdater {
   readonly peers = new PeerList();
   /** Records rejected since the start, by reason. */
   readonly rejected: Record<string, number> = {};
-  /** Records that could not be decoded since the start, by kind. */
+  /** How many records could not be decoded since the start, by record type. */
   readonly unreadable: Record<string, number> = Object.fromEntries(recordKinds.map(({ name }) => [name, 0]));
   agreement: Agreement = { agreeing: 0, total: 0, views: 0 };
-  /** When this node began to fetch a large network; null unless it is still fetching. */
+  /** When this node began to download the state of a large network after its start; null once it has caught up. */
   catchingUpSince: Now | null = null;
   readonly #table: NodeTable;
   readonly #recent: RecentSamples;
@@ -59,7 +59,7 @@ export class ViewUpdater {
     this.isolation = new Isolation(table.options.clock.now());
   }
 
-  /** Updates the view. Call this method for every event of the engine, in order. */
+  /** Applies one event of the gossip engine. Call this method for every event, in order. */
   onEvent(event: EngineEvent, now: Now): void {
     const timeline = this.#table.timeline;
     this.isolation.onEvent(event, now);
@@ -111,7 +111,7 @@ export class ViewUpdater {
   }
 
   /**
-   * Call this method when the result of `absenceOf` changes for a pod. Returns the pod's absent nodes that have a
+   * Call this method when Kubernetes gives a new reason why a pod is gone. Returns the pod's absent nodes with that
    * reason.
    */
   onAbsence(podUid: string): { readonly node: NodeId; readonly reason: Absence['reason'] }[] {
@@ -127,7 +127,7 @@ export class ViewUpdater {
     });
   }
 
-  /** Calls `listener` with each new readable record of this kind. */
+  /** Calls `listener` whenever any node publishes a new record of this kind. */
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void {
     this.#recordListeners.push({ kind: kind.number, listener: (node, value) => listener(node, value as Value) });
   }
@@ -147,11 +147,13 @@ export class ViewUpdater {
       const featureKind = featureKinds.get(kind);
       if (featureKind !== undefined) this.#onFeatureRecord(node, featureKind, payload, now);
     }
-    // This node learns about a second use of its own key from `own-identity-conflict`.
+    // Check only other nodes for a shared key here. The gossip engine reports a second use of this node's own key as an
+    // event.
     if (node.isTakeover() && !isSelf) this.anomalies.onKeyConflict(origin, now);
-    // The age of a restored bundle was not measured.
+    // Do not measure a clock from a message that was loaded from disk, whose age is only an estimate.
     if (event.path !== 'restored') this.anomalies.measureClock(origin, isSelf ? 0 : bundle.timeMs + ageMs - now.wallMs);
-    // Report the restart here only if the node still counts as alive. Otherwise its state change reports the restart.
+    // Add the restart to the timeline here only if the node never appeared to be down. Otherwise the event for its
+    // return says so.
     const restart = node.state === 'alive' && !this.anomalies.isKeyShared(origin) ? node.takeRestart() : undefined;
     if (restart !== undefined) this.#table.timeline.addRestart(origin, restart, now);
     const hasNewState = event.kinds.includes(conditionsKind.number) || node.records.unreadable !== unreadableBefore;
@@ -163,7 +165,7 @@ export class ViewUpdater {
     node.records.setReadable(kind.name, value !== null);
     if (value === null) {
       this.unreadable[kind.name] = (this.unreadable[kind.name] ?? 0) + 1;
-      // Clear the conditions without a "resolved" event, because they are now unknown.
+      // If a node's alerts cannot be decoded, clear them without a "resolved" event, because their state is unknown.
       if (kind === conditionsKind) node.conditions = [];
       return;
     }
@@ -227,7 +229,7 @@ export class ViewUpdater {
   #onCredential({ origin, facts, credential }: EventOf<'credential-admitted'>, now: Now): void {
     const node = this.#table.getOrCreate(origin, now);
     if (node === undefined) return;
-    // A node that restarts publishes a new credential for the same certificate.
+    // Compare fingerprints, because a restarted node announces its unchanged certificate again.
     const isNewCertificate = node.facts !== null && !equalBytes(node.facts.leafFingerprint, facts.leafFingerprint);
     node.facts = facts;
     node.credential = credential;
@@ -274,7 +276,7 @@ export class ViewUpdater {
   #onPeer(event: EventOf<'peer-up' | 'peer-down' | 'peer-push-changed'>, now: Now): void {
     if (!this.peers.onEvent(event, now)) return;
     this.#table.notify((listener) => listener.onPeersChanged());
-    // Add no events while a key is shared, because the two processes keep taking over each other's connections.
+    // Add no connection events while two processes share a key, because they keep taking over each other's connections.
     if (this.anomalies.isKeyShared(event.peer) || this.anomalies.isKeyShared(this.#table.options.self)) return;
     const name = this.#table.timeline.displayName(event.peer);
     if (event.type === 'peer-up') {

@@ -1,15 +1,21 @@
 /**
- * When a node stopped and started, as events. They come from the signed history of the node, so every node has them.
+ * Derives the timeline events for a node's stops and starts from its published history, so that every node shows the
+ * same events.
  */
 import { printable, type TimelineEvent } from '@starling/contract';
 import { describeRestart, type Incident, type Restart } from '@starling/features';
 
-/** A node's own outage times are exact to about a minute, and other nodes notice the outage some time later. */
+/**
+ * Tolerance when matching an observed outage with the node's own record of it. That record is exact only to about a
+ * minute.
+ */
 const toleranceMs = 120_000;
-/** The times that two records give for the same start differ by at most this much. */
+/** Tolerance when matching a node's start in its history with the same start in its list of restarts. */
 const startToleranceMs = 10_000;
 
-/** @param outages the times in which the node did not run */
+/**
+ * Returns the timeline events for a node's stops and starts. `outages` are the periods in which the node did not run.
+ */
 export function lifecycleEvents(
   { id, name }: { readonly id: string; readonly name: string },
   outages: readonly Incident[],
@@ -34,9 +40,7 @@ export function lifecycleEvents(
   return events;
 }
 
-/**
- * Returns true if `atMs` lies in one of the outages. `atMs` is the time of the node's last record before an absence.
- */
+/** Returns true if a node was last heard at a time (`atMs`) that falls in one of its own recorded downtimes. */
 export function isDuringOutage(outages: readonly Incident[], atMs: number): boolean {
   return outages.some(
     ({ sinceMs, untilMs }) =>
@@ -46,7 +50,7 @@ export function isDuringOutage(outages: readonly Incident[], atMs: number): bool
   );
 }
 
-/** Returns true if one of the outages explains what another node saw at this time. */
+/** Returns true if this time is within or close to one of a node's recorded downtimes. */
 export function isNearOutage(outages: readonly Incident[], atMs: number): boolean {
   return outages.some(
     ({ sinceMs, untilMs }) =>

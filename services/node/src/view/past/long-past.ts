@@ -1,24 +1,26 @@
-/** The past of a node beyond the last day, from its month and year records (PROTOCOL 4.20). */
+/** Reads a node's values from before the last day, out of its published month and year of history (PROTOCOL 4.20). */
 import { type LongRecap, type LongSpan, longSpans } from '@starling/features/node';
 import type { TimeRange } from '../../network-reader.js';
 import type { PastValues } from './resample.js';
 
-/** Returns a record whose time is by the clock of this node, or null if there is none. */
+/** Returns a node's month or year of history, converted to this node's clock, or null if there is none. */
 export type LongRecapReader = (span: LongSpan) => LongRecap | null;
 
 const dayMs = 86_400_000;
 
 /**
- * Whether a range begins before the last day. A range begins up to one step early, and the client's clock may be ahead.
+ * Returns true if a requested time range begins more than a day ago. A margin allows for rounding and for a client's
+ * fast clock.
  */
 export function isLongRange({ fromMs, stepMs }: TimeRange, nowMs: number): boolean {
   return nowMs - fromMs > dayMs + stepMs + 60_000;
 }
 
-/** Returns the values of these metrics by metric, finest first. */
+/** Returns each given metric's long-term history: first the month, which is finer, and then the year. */
 export function longValuesOf(read: LongRecapReader, metrics: ReadonlySet<string>): Map<string, PastValues[]> {
   const values = new Map<string, PastValues[]>();
-  // Use the year only before the month begins, because a daily mean would hide an outage that the month shows as a gap.
+  // Use the year's daily means only for the time before the last month, because they would hide outages that the month
+  // shows as gaps.
   const monthStartsMs = new Map<string, number>();
   for (const span of ['month', 'year'] as const) {
     const { endMs = 0, stepMs = 0, series = [] } = read(span) ?? {};

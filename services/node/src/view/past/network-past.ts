@@ -1,4 +1,4 @@
-/** The past of the network, from what each node published about itself. */
+/** Answers queries about the past of the network, from the history that each node has published about itself. */
 import {
   type HistorySeries,
   mainMetrics,
@@ -18,7 +18,10 @@ import { NodeHistory } from './node-history.js';
 import { RecentSamples } from './recent-samples.js';
 import { maxQuietGapMs } from './resample.js';
 
-/** A node publishes each metric at least once within this many sample intervals. */
+/**
+ * Look back this many publishing intervals for a node's last value. A node publishes each metric at least once in that
+ * time.
+ */
 const sampleMargin = 12;
 
 /** Maximum number of events in one response. The newest events are kept. */
@@ -28,7 +31,7 @@ const outageTypes: ReadonlySet<TimelineEvent['type']> = new Set(['suspect', 'fai
 
 export class NetworkPast {
   readonly recent = new RecentSamples();
-  /** Reads the long history of this machine; undefined until its feature has started. */
+  /** Reads this machine's own month and year of history; undefined until the history feature has started. */
   ownLongRecap: LongRecapReader | undefined;
   readonly #table: NodeTable;
 
@@ -42,19 +45,20 @@ export class NetworkPast {
   }
 
   /**
-   * Returns the same series as `history`, grouped by node. Each node's history is read only when the iterator reaches
-   * it.
+   * Returns the history of metrics, grouped by node. Each node's history is decoded only when the iterator reaches that
+   * node.
    */
   async historyByNode(range: TimeRange, { node, metric }: HistorySelection = {}): Promise<Iterable<HistorySeries[]>> {
     const now = this.#table.options.clock.now();
     const longIds = (): string[] => (isLongRange(range, now.wallMs) ? this.#longIdsOf(node, now) : []);
-    // Without `metric`, the long history of one node is shown whole, since it has few series.
+    // If no metric is named, return the main metrics. For a single node, also return all series of its long-term
+    // history, which are few.
     const metrics = new Set<string>(
       metric === undefined
         ? [...mainMetrics, ...(node === undefined ? [] : longIds())]
         : selectMetrics(metric, [...new Set([...this.#idsOf(node, now), ...longIds()])]),
     );
-    // When all nodes are read, about four samples per step are enough to compare them.
+    // For a query over all nodes, decode only about four values for each point of the chart, to save CPU.
     const intervalMs = node === undefined ? range.stepMs / 4 : 0;
     const recent = await this.recent.read(range.fromMs - now.wallMs + now.monotonicMs, metrics, { node, intervalMs });
     const nodes = node === undefined ? [...this.#table.nodes.values()] : [this.#table.nodes.get(node)];
@@ -84,7 +88,7 @@ export class NetworkPast {
     return node && this.#historyOf(node).conditionStartMs(conditionId, this.#table.options.clock.now());
   }
 
-  /** The incidents in the signed histories of the nodes, or of one node, that are not among `logged`. */
+  /** Returns the incidents from the nodes' published histories that this node's own incident log (`logged`) lacks. */
   recordedIncidents(logged: readonly LoggedIncident[], only?: NodeId): Promise<LoggedIncident[]> {
     const now = this.#table.options.clock.now();
     const loggedByNode = groupByNode(logged);
@@ -107,10 +111,12 @@ export class NetworkPast {
       const records = history.incidents(now);
       const outages = records.filter(({ type }) => type === 'lost' || type === 'stopped');
       const observed = loggedByNode.get(node.id) ?? [];
-      // The node's own account of an outage also says why the node was away, so that account replaces the incident.
+      // If a node's own history has this outage, show that entry instead of the observed incident, since it also gives
+      // the reason.
       for (const incident of observed)
         if (outageTypes.has(startTypeOf(incident)) && isDuringOutage(outages, incident.startMs)) told.add(incident);
-      // At startup, every other node appears to join. Drop that event if the node's recap has its real start time.
+      // At startup, every other node appears to join. Drop that event if the node's published history has its real
+      // start time.
       const seenTypes = history.recap(now) === null ? ['left', 'joined'] : ['left'];
       return [
         ...recordedIncidents(node, records, observed)
@@ -132,7 +138,7 @@ export class NetworkPast {
       .map(({ event }) => event);
   }
 
-  /** The metrics that may have a past: of one node, or of all. */
+  /** Returns the ids of the metrics that may have past values, for one node or for all nodes. */
   #idsOf(id: NodeId | undefined, now: Now): string[] {
     const node = id === undefined ? undefined : this.#table.nodes.get(id);
     if (node === undefined) return [...new Set([...mainMetrics, ...Object.keys(this.#table.metrics.definitions())])];
@@ -140,7 +146,7 @@ export class NetworkPast {
     return [...new Set([...Object.keys(node.metrics.values().values), ...published.map(({ metric }) => metric)])];
   }
 
-  /** The metrics that have a long history: on one node, or on any node. */
+  /** Returns the ids of the metrics that have a month or a year of history, on one node or on any node. */
   #longIdsOf(id: NodeId | undefined, now: Now): string[] {
     const nodes = [...this.#table.nodes.values()].filter((node) => id === undefined || node.id === id);
     return nodes.flatMap((node) => longMetricsOf((span) => this.#historyOf(node).longRecap(span, now)));

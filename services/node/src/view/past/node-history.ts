@@ -24,22 +24,27 @@ import { type PastValues, resample, valueAt } from './resample.js';
 /** The recent samples of one node, by metric id. */
 type Samples = ReadonlyMap<string, SampledValues>;
 
-/** A time in which a node did not run; `untilMs` is null while it lasts. */
+/** A period in which a node did not run; `untilMs` is null while the node is still down. */
 type Outage = Pick<Incident, 'type' | 'sinceMs' | 'untilMs'>;
 
-/** Values are means of 30 seconds, and a restart shifts them, so their gap can be this much wider than its incident. */
+/** A gap in a node's history can be this much wider than the recorded downtime, because values are 30-second means. */
 const gapToleranceMs = 60_000;
-/** The first sample after a start can seem this much older than the start. */
+/** The first value after a node's start can appear to be this much older than the start itself. */
 const startToleranceMs = 1_000;
 
 export class NodeHistory {
   readonly #node: NodeRecord;
   readonly #registry: MetricRegistry;
   readonly #ownLongRecap: LongRecapReader | undefined;
-  /** Caches the decoded recap. An instance serves a single request, so the cache cannot become stale. */
+  /**
+   * Caches the node's decoded 24-hour history. An instance serves a single request, so the cache cannot become stale.
+   */
   #recap: Recap | null | undefined;
 
-  /** `ownLongRecap` is given for this node itself, which has its long history even if it does not publish it. */
+  /**
+   * `ownLongRecap` is given only for this node itself. It reads the local month and year of history, which may be
+   * unpublished.
+   */
   constructor(node: NodeRecord, registry: MetricRegistry, ownLongRecap?: LongRecapReader) {
     this.#ownLongRecap = ownLongRecap;
     this.#node = node;
@@ -75,7 +80,7 @@ export class NodeHistory {
     return past;
   }
 
-  /** The node at a past moment (Unix time); null if it was not in the network yet. */
+  /** Returns the node's state and values at a past Unix time, or null if it was not in the network yet. */
   at(atMs: number, now: Now, metrics: ReadonlySet<string>, recent: Samples | undefined): NodeSummary | null {
     const incidents = this.incidents(now);
     const outages = incidents.filter(({ type }) => type === 'stopped' || type === 'lost');
@@ -88,14 +93,16 @@ export class NodeHistory {
     const newestMs = now.wallMs - now.monotonicMs + this.#node.createdAtMs;
     const periods = recap === null ? [] : measuredPeriods(recap);
     const { fromMs = newestMs } = periods.pop() ?? {};
-    // The last period extends to the node's newest record, because the node has been alive since its last recap.
+    // Extend the last measured period up to the node's newest message, because the node has been alive since it
+    // published its history.
     const period = [...periods, { fromMs, toMs: newestMs }].filter((one) => one.fromMs <= atMs).at(-1);
     if (period === undefined) return null;
     const values = [...this.#past(now, metrics, recent)].map(
       ([id, past]) => [id, valueAt(past, atMs) ?? null] as const,
     );
     const isInGap = atMs > period.toMs && period.toMs < newestMs && values.every(([, value]) => value === null);
-    // Treat a gap in the values as an outage even without an incident, because a recap keeps only the newest incidents.
+    // Treat a gap in the values as an outage even if none is recorded, because a published history keeps only the
+    // newest incidents.
     if (isInGap && !outages.some((one) => covers(one, atMs, gapToleranceMs)))
       return this.#absentAt(atMs, { type: 'lost', sinceMs: period.toMs, untilMs: atMs }, now);
     const conditions = incidents.flatMap((incident) => conditionAt(incident, atMs) ?? []);
@@ -106,7 +113,7 @@ export class NodeHistory {
     };
   }
 
-  /** Returns the node as alive at a past time, without metric values. */
+  /** Builds the status of a node that was alive at a past time, without metric values. */
   #aliveAt(atMs: number, sinceMs: number): NodeSummary {
     const { id, name, version, labels, incarnation } = this.#node;
     const time = new Date(atMs).toISOString();
@@ -119,7 +126,8 @@ export class NodeHistory {
 
   #absentAt(atMs: number, { type, sinceMs, untilMs }: Outage, now: Now): NodeSummary {
     const since = new Date(sinceMs).toISOString();
-    // A retirement or an expired certificate is known as the reason only for an outage that still lasts.
+    // The current reason for the node's absence, such as an expired certificate, applies only if this outage still
+    // lasts.
     const reason = untilMs === null ? this.#node.status(now, null).stopReason : undefined;
     return {
       ...this.#aliveAt(atMs, sinceMs),
@@ -137,7 +145,8 @@ export class NodeHistory {
     const changedMs = (stored?.bundle.timeMs ?? 0) + differenceMs;
     const open = new Map(this.#node.conditions.map((condition) => [condition.id, condition]));
     const incidents = (this.recap(now)?.incidents ?? []).map((incident) => {
-      // Close an incident that is open in the recap if the newer conditions record no longer has its condition.
+      // If the published history shows an alert as firing but the node's newer list of alerts lacks it, the alert has
+      // ended.
       if (incident.untilMs !== null || stored === undefined || open.delete(incident.id)) return incident;
       return { ...incident, untilMs: Math.max(incident.sinceMs, changedMs) };
     });
@@ -153,12 +162,12 @@ export class NodeHistory {
         text: '',
       });
     }
-    // A time in the future was dated before the clock of the origin was set back.
+    // Drop incidents dated in the future. They were recorded before their node's clock was set back.
     const isPast = (atMs: number): boolean => isTime(atMs) && atMs <= now.wallMs + gapToleranceMs;
     return incidents.filter(({ sinceMs, untilMs }) => isPast(sinceMs) && isPast(untilMs ?? 0));
   }
 
-  /** The start of a present condition by the clock of this node, whatever the clock of the origin says. */
+  /** Returns when one of the node's firing alerts began, by the local clock, even if that node's clock is wrong. */
   conditionStartMs(id: string, now: Now): number | undefined {
     const stored = this.#node.storedWith(conditionsKind.number);
     const condition = this.#node.conditions.find((candidate) => candidate.id === id);
@@ -178,7 +187,7 @@ export class NodeHistory {
     return (this.#recap ??= this.#decodeRecap(now));
   }
 
-  /** The month or the year of the node, dated by the clock of this node. */
+  /** Returns the node's month or year of history, with times converted to the local clock. */
   longRecap(span: LongSpan, now: Now): LongRecap | null {
     if (this.#ownLongRecap !== undefined) return this.#ownLongRecap(span);
     const stored = this.#node.storedWith(longKinds[span].number);
@@ -207,7 +216,9 @@ export class NodeHistory {
   }
 }
 
-/** Returns how far the local clock is ahead of the origin's clock, from the age of the record. */
+/**
+ * Returns how far the local clock is ahead of the clock of a message's author, using the age that gossip has measured.
+ */
 function clockDifference({ bundle, createdAtMs }: StoredBundle, { wallMs, monotonicMs }: Now): number {
   return Math.round(wallMs - monotonicMs + createdAtMs - bundle.timeMs);
 }
@@ -224,8 +235,8 @@ function covers({ sinceMs, untilMs }: Outage, atMs: number, marginMs = 0): boole
 }
 
 /**
- * Moves the start of an outage to the node's last sample. A killed node dates its outage by its last save, but other
- * nodes have later samples.
+ * Corrects the start of a crash outage to the last value received from the node. The node itself knows only its last
+ * save, which is earlier.
  */
 function afterLastSample(outage: Outage, now: Now, recent: Samples = new Map()): Outage {
   if (outage.type !== 'lost' || outage.untilMs === null) return outage;
@@ -235,7 +246,7 @@ function afterLastSample(outage: Outage, now: Now, recent: Samples = new Map()):
   return { ...outage, sinceMs: Math.max(outage.sinceMs, Math.max(...lastMs) + offsetMs) };
 }
 
-/** A condition that lasted at this time, without its value, which nobody remembers. */
+/** If an incident was a firing alert at the given time, returns that alert. Its measured value is not recorded. */
 function conditionAt(incident: Incident, atMs: number): ConditionInfo | null {
   const { type, sinceMs, id, text } = incident;
   if (!covers(incident, atMs) || (type !== 'warning' && type !== 'critical')) return null;

@@ -1,4 +1,4 @@
-/** The past of a node, from the recap that it published (PROTOCOL 4.11) and its recent samples. */
+/** Reads a node's past values from its published 24-hour history (PROTOCOL 4.11) and from its recent live values. */
 import type { MetricInfo } from '@starling/contract';
 import { type Recap, recapSteps } from '@starling/features';
 import type { SampledValues } from './recent-samples.js';
@@ -10,13 +10,15 @@ interface Period {
   readonly toMs: number;
 }
 
-/** Returns the hour and day values of each metric in the recap, or only of the metrics in `metrics`. */
+/**
+ * Returns each metric's last hour and last day from a node's published history, optionally only for the given metrics.
+ */
 export function valuesOf(
   { endMs, lag, series }: Recap,
   metrics?: ReadonlySet<string>,
 ): ReadonlyMap<string, readonly [PastValues, PastValues]> {
   const hourStepMs = 1_000 * recapSteps.hour.seconds;
-  // A mean of five minutes also covers shorter outages, which the values of the last hour show as gaps.
+  // Do not let a 5-minute mean fill in a short outage that the finer values of the last hour show as a gap.
   const isKnownAt = (atMs: number) => {
     const ago = 1 + Math.floor((endMs - atMs) / hourStepMs);
     const isInHour = ago > 0 && series.some(({ hour }) => hour.length >= ago);
@@ -41,7 +43,8 @@ export function valuesOf(
 }
 
 /**
- * Converts samples to past values. `offsetMs` turns their monotonic times into Unix times. Counter values become rates.
+ * Converts recent live values to chart input. `offsetMs` turns their monotonic times into Unix times. Counters become
+ * rates.
  */
 export function sampledValues(
   { timesMs, values }: SampledValues,

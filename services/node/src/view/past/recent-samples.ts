@@ -6,36 +6,36 @@ export type SampledMetrics = readonly { readonly id: string; readonly exponent: 
 
 /** The samples of one metric, oldest first. */
 export interface SampledValues {
-  /** The times of the samples, on the monotonic clock. */
+  /** When each value was measured, on the monotonic clock. */
   readonly timesMs: number[];
   readonly values: number[];
 }
 
-/** A block of encoded samples. Old samples are dropped one whole chunk at a time. */
+/** A memory block with encoded measurements of many nodes. Old measurements are dropped one whole block at a time. */
 interface Chunk {
   readonly bytes: DataView;
   length: number;
   readonly startMs: number;
   newestMs: number;
-  /** For each sample in the chunk: its node, and the metrics of its values. */
+  /** For each measurement in this block: the node that published it, and the list of its metrics. */
   readonly nodes: NodeId[];
   readonly metrics: SampledMetrics[];
 }
 
 /**
- * Returns a node's samples by metric id. Samples are decoded on demand, since decoded values take five times the
+ * Gives access to each node's recent values by metric id. They are decoded on demand, since that takes five times the
  * memory.
  */
 export interface SamplesByNode {
   get(node: NodeId): ReadonlyMap<string, SampledValues> | undefined;
 }
 
-/** The wanted metrics of a list, by increasing index, and where their values go. */
+/** For one list of metrics: which of them a query wants, and the arrays that collect their values. */
 interface Selection {
   readonly metrics: readonly (SampledValues & { readonly exponent: number })[];
-  /** The positions of the wanted metrics in the list. */
+  /** The positions of the queried metrics in the node's metric list, ascending. */
   readonly indexes: readonly number[];
-  /** Samples before this time are skipped. */
+  /** Measurements before this time are skipped, which thins them out to the query's interval. */
   nextMs: number;
 }
 
@@ -48,18 +48,17 @@ interface Query {
 }
 
 export const recentSampleLimits = { ageMs: 15 * 60_000, chunkBytes: 65_536, chunks: 256 } as const;
-/**
- * Each sample's header holds its index in the chunk, its time since the chunk's start, and the length of its values.
- */
+/** The size of a stored measurement's header: its index in the block, its time offset, and the length of its values. */
 const headerBytes = 8;
 
 export class RecentSamples {
   #chunks: Chunk[] = [];
 
   /**
-   * @param metrics always the same array for one descriptor
-   * @param values a slow sample, or a sample without its view digest
-   * @param atMs when it was published, monotonic clock
+   * Stores one published measurement of a node.
+   * @param metrics the node's metric list; pass the same array as long as the list is unchanged
+   * @param values the encoded values
+   * @param atMs when the values were published, on the monotonic clock
    */
   add(node: NodeId, metrics: SampledMetrics, values: Uint8Array, atMs: number): void {
     const bytes = headerBytes + values.length;
@@ -77,7 +76,7 @@ export class RecentSamples {
     chunk.bytes.setUint16(chunk.length, chunk.nodes.length);
     chunk.nodes.push(node);
     chunk.metrics.push(metrics);
-    // The time is signed, because a sample that arrived late can be older than the chunk's start.
+    // Store the time offset as a signed number, because a measurement that arrived late can be older than the block.
     chunk.bytes.setInt32(chunk.length + 2, Math.round(atMs - chunk.startMs));
     chunk.bytes.setUint16(chunk.length + 6, values.length);
     new Uint8Array(chunk.bytes.buffer).set(values, chunk.length + headerBytes);
@@ -95,7 +94,9 @@ export class RecentSamples {
     { node, intervalMs = 0 }: { readonly node?: NodeId | undefined; readonly intervalMs?: number } = {},
   ): Promise<SamplesByNode> {
     const chunks = this.#chunks.filter(({ newestMs }) => newestMs >= fromMs);
-    /** A sample's position is its chunk's index times the chunk size, plus its offset in the chunk. */
+    /**
+     * Index each node's measurements by a single number: block index times block size, plus the offset in the block.
+     */
     const positions = new Map<NodeId, number[]>();
     await forEachInSlices(chunks.entries(), ([index, { bytes, length, nodes }]) => {
       for (let at = 0; at < length; at += headerBytes + bytes.getUint16(at + 6)) {
@@ -138,7 +139,7 @@ function readSamples(positions: readonly number[], query: Query): Map<string, Sa
   return series;
 }
 
-/** Adds the wanted metrics of the list to `series`. */
+/** Finds the queried metrics in a node's metric list, and creates their result arrays in `series`. */
 function select(list: SampledMetrics, series: Map<string, SampledValues>, query: Query): Selection {
   const indexes =
     query.indexesByList.get(list) ?? list.flatMap(({ id }, index) => (query.metrics.has(id) ? index : []));

@@ -1,10 +1,10 @@
-/** Converts published values of several resolutions to equal steps of one time range. */
+/** Resamples history of several resolutions to the evenly spaced points of a chart. */
 import { limits } from '@starling/gossip';
 import type { TimeRange } from '../../network-reader.js';
 
 /** The past values of one metric at one resolution, oldest first. */
 export interface PastValues {
-  /** The Unix time at which the last value ends. */
+  /** The Unix time at which the interval of the newest value ends. */
   readonly endMs: number;
   /** The interval that each value covers. */
   readonly stepMs: number;
@@ -13,7 +13,7 @@ export interface PastValues {
   readonly means: readonly (number | undefined)[];
   /** The maximum of each interval. If absent, the means serve as maxima. */
   readonly maxima?: readonly (number | undefined)[];
-  /** Returns false for a Unix time at which values of a finer resolution show a gap. */
+  /** Returns false for a time at which finer data shows a gap, so that these coarser values do not hide the gap. */
   readonly isKnownAt?: (atMs: number) => boolean;
 }
 
@@ -22,13 +22,13 @@ export interface Resampled {
   readonly maxima: (number | null)[];
 }
 
-/** The longest time between two samples of a node in idle mode. */
+/** The longest normal time between two published values of a node, which occurs while the network is idle. */
 export const maxQuietGapMs = 1.2 * limits.quietIntervalMs;
 
 /**
- * Resamples the sources to the steps of the range. A step's mean comes from one source: the coarsest source with values
- * that is not coarser than the step, or else the finest coarser source. A step's maximum also includes all other
- * sources that are not coarser than the step.
+ * Combines history of several resolutions into a chart's points. Each point's mean comes from the best-fitting source
+ * that has data: the coarsest source that is at least as fine as the chart, or else the finest source. Each point's
+ * maximum considers all sources that are at least as fine as the chart.
  */
 export function resample(range: TimeRange, sources: readonly PastValues[]): Resampled {
   const isCoarse = ({ stepMs }: PastValues) => stepMs > range.stepMs;
@@ -72,7 +72,10 @@ function endOf({ endMs, stepMs, timesMs, means }: PastValues, index: number): nu
   return timesMs?.[index] ?? endMs - (means.length - 1 - index) * stepMs;
 }
 
-/** Returns the time that a value covers. Samples of one series may be a second apart, or 15 s in idle mode. */
+/**
+ * Returns the length of time that one value stands for. Live values may be a second apart, or 15 s while the network is
+ * idle.
+ */
 function lengthOf({ stepMs, timesMs }: PastValues, index: number): number {
   if (timesMs === undefined || index === 0) return stepMs;
   const gapMs = (timesMs[index] as number) - (timesMs[index - 1] as number);
@@ -88,7 +91,7 @@ export function valueAt(sources: readonly PastValues[], atMs: number): number | 
     if (!isKnown(source, atMs)) continue;
     const { endMs, stepMs, timesMs, means } = source;
     const next = timesMs?.findIndex((timeMs) => timeMs >= atMs) ?? Math.floor((atMs - endMs) / stepMs) + means.length;
-    // The newest sample is valid until the next one arrives.
+    // For a time just after the newest value, use that value, since the next value has not arrived yet.
     const index = next === -1 && atMs - endMs <= stepMs ? means.length - 1 : next;
     const value = means[index];
     if (value !== undefined && endOf(source, index) - lengthOf(source, index) <= atMs) return value;
@@ -96,7 +99,10 @@ export function valueAt(sources: readonly PastValues[], atMs: number): number | 
   return undefined;
 }
 
-/** The first and the last step whose middle lies in the interval; for a short interval, the step of its own middle. */
+/**
+ * Returns the range of chart points whose centres lie in a time interval. An interval without any centre maps to the
+ * point that contains it.
+ */
 function stepsOf({ fromMs, stepMs }: TimeRange, atMs: number, lengthMs: number): { first: number; last: number } {
   const first = Math.ceil((atMs - fromMs) / stepMs - 0.5);
   const last = Math.ceil((atMs + lengthMs - fromMs) / stepMs - 0.5) - 1;
