@@ -1,9 +1,13 @@
 /**
  * Says how long the resources of a machine will last, and which process is near a limit of its own.
+ *
  * The collectors measure the utilization of memory, disks, swap and kernel limits. This feature adds the open files and
- * tasks of single processes, and keeps a forecast for each utilization (forecast.ts). While one grows steadily towards
- * 100 %, the series `starling.time_left` exists, and the default rule `running-out` turns it into a finding such as
- * "shop-1: memory will run out in about 12 minutes; growing: shop.service".
+ * tasks of single processes, and keeps a forecast for each utilization (forecast.ts). While a utilization grows
+ * steadily towards 100 %, the series `starling.time_left` exists, and the default rule `running-out` turns the series
+ * into a finding:
+ *
+ *     shop-1: memory will run out in about 12 minutes; growing: shop.service
+ *
  * causes.ts also has the default rules for the collectors `kernel-limits`, `swap` and `hardware`.
  */
 import { consumerSettings } from '../consumers/setting.js';

@@ -39,7 +39,7 @@ export class Anomalies {
     this.#sharedKeys.forget(id);
   }
 
-  /** Notes a sign that two processes use the same node key. `isProof` is true if this one sign is conclusive. */
+  /** Notes a sign that two processes use the same node key. `isProof` is true if the sign is conclusive by itself. */
   onKeyConflict(id: NodeId, now: Now, isProof = false): void {
     const use = this.#sharedKeys.report(id, now.monotonicMs, isProof);
     // Report a first, inconclusive sign of a shared key only for this node's own key. For other nodes, it may be just a

@@ -100,7 +100,7 @@ it('finds the past of the node that it replaces, once that one is silent', () =>
   const failure = { type: 'member-changed', previous: 'suspect', incarnation: 1 } as const;
   apply({ ...failure, origin: other, state: 'failed' });
   expect(view.predecessor()).toMatchObject({ nodeId: other, recap: { endMs: now.wallMs - 5_000 } });
-  // Neither a node with another name nor a node that published after this node's start is a predecessor.
+  // This node inherits no history from a node with another name, or from a node that ran after this node's start.
   apply(merged({ origin: third, sequence: 1, descriptor: here, recap, ageMs: 0 }));
   apply({ ...failure, origin: third, state: 'failed' });
   expect(view.predecessor()?.nodeId).toBe(other);
