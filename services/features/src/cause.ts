@@ -18,9 +18,9 @@ export interface Cause {
   readonly class: CauseClass;
   /** How the summary headline words this kind of finding. A single finding may override the wording. */
   readonly phrases: Phrases;
-  /** What Starling has observed, in one or two full sentences. Backticks mark code. */
+  /** Explains this kind of finding to users, in one or two full sentences. Backticks mark code. */
   readonly meaning: string;
-  /** What the operator should do next, in one or two full sentences. Backticks mark code. */
+  /** What the operator should do about this kind of finding, in one or two full sentences. Backticks mark code. */
   readonly advice: string;
   /** Inhibition: a finding of this kind hides findings of the listed kinds on the same nodes. */
   readonly replaces?: readonly string[];

@@ -1,4 +1,4 @@
-/** The list of the features that a node runs, one line each. They must not depend on the order in which they start. */
+/** The list of the features that a node runs, one line each. No feature may depend on the order in which they start. */
 export { clusterHealthFeature } from './cluster-health/node.js';
 export { conditionsFeature } from './conditions/node.js';
 export { consumersFeature } from './consumers/node.js';

@@ -5,7 +5,9 @@
 import type { NetworkInterfaceInfo } from 'node:os';
 import type { PresentThing } from './presence.js';
 
-/** Interfaces that come and go with containers and guests, or that carry the addresses of Kubernetes Services. */
+/**
+ * Matches network interfaces that come and go with containers and guests, or that carry Kubernetes Service addresses.
+ */
 const virtualInterface = /^(?:veth|docker|br-|cali|cni|lxc|flannel|cilium|kube-|virbr|vnet|tap|podman)/;
 
 export function addressesOf(interfaces: NodeJS.Dict<readonly NetworkInterfaceInfo[]>): PresentThing[] {

@@ -4,7 +4,10 @@ import type { FeatureContext } from '../feature.js';
 import { fitChanges, withoutNames } from './journal.js';
 import { type JournalEntry, type JournalRecord, journalKind, maxChanges, maxJournalBytes } from './record.js';
 
-/** The journals of all machines together cost each node at most this many bytes per second, in the long run. */
+/**
+ * Traffic budget: the change journals of all machines together may cost each node this many bytes per second on
+ * average.
+ */
 const networkBytesPerSecond = 1_000;
 /** In a network with more nodes than this, each node publishes only a part of its change journal. */
 const maxNodesForWholeJournal = 200;
@@ -38,7 +41,7 @@ export class JournalPublisher {
     this.#options = options;
   }
 
-  /** Publishes the changes unless they are published already. */
+  /** Publishes the change journal, unless it is unchanged or the rate limit forbids it. */
   update(changes: readonly JournalEntry[], monotonicMs: number, timing: Timing = 'in-budget'): void {
     const { header, showsNames, nodeCount, publish } = this.#options;
     this.#budgetClockMs += (monotonicMs - (this.#updatedAtMs ?? monotonicMs)) / Math.max(1, nodeCount());

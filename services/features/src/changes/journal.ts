@@ -5,7 +5,7 @@
 import { typeDefinitions } from './change-types.js';
 import { type JournalEntry, type ChangeType, journalKind, maxChanges, maxJournalBytes } from './record.js';
 
-/** The times at which each change has happened, oldest first, by type and subject. */
+/** The times at which each machine change has happened, oldest first, keyed by the change's type and subject. */
 export type Occurrences = Readonly<Record<string, readonly number[]>>;
 
 /** Bytes reserved in a journal record for its header fields, such as the kernel version. */
@@ -27,7 +27,7 @@ const periodToleranceMs = 60_000;
 const delayedTimers = { periodsMs: [24 * hourMs, 7 * 24 * hourMs], toleranceMs: 1.2 * hourMs } as const;
 /** A start or stop within this time of a recurring job's known run time counts as part of that run. */
 const sameRunMs = 90_000;
-/** Changes that are more than a week apart are not routine, however regular they are. */
+/** A change that repeats less often than weekly is never left out of the journal as routine, however regular it is. */
 const maxPeriodMs = 7.5 * 24 * hourMs;
 
 /**
@@ -154,7 +154,7 @@ export function fitChanges(changes: readonly JournalEntry[], maxCount: number): 
   return kept;
 }
 
-/** Returns the change without the names of packages, units, containers, pods and programs. */
+/** Returns a journal entry without the names of packages, units, containers, pods and programs, for privacy. */
 export function withoutNames(change: JournalEntry): JournalEntry {
   const { type, subject, others } = change;
   if (isPackageRun(change))

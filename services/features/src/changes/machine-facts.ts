@@ -1,4 +1,4 @@
-/** Single-valued facts of a machine, such as its kernel, and the changes between two readings of these facts. */
+/** Reads properties of a machine, such as its kernel version, and detects changes between two readings. */
 import { release, uptime } from 'node:os';
 import type { SystemFiles } from '../consumers/system-files.js';
 import { type JournalEntry, makeChange } from './record.js';

@@ -49,7 +49,9 @@ export class ChangingMachine {
     return path;
   }
 
-  /** The new directory exists before the old one is removed, so that it gets another inode on every file system. */
+  /**
+   * Create the new directory before removing the old directory, so that it gets a different inode on every file system.
+   */
   startGroup(path: string): void {
     const directory = `${this.tree.root}/sys/fs/cgroup${path}`;
     const next = `${this.tree.root}/next-group`;
@@ -59,7 +61,7 @@ export class ChangingMachine {
     utimesSync(directory, this.#now() / 1_000, this.#now() / 1_000);
   }
 
-  /** `zoneMs` is how far the local time of the machine is ahead of UTC. */
+  /** Simulates a package upgrade. `zoneMs` is how far the machine's local time is ahead of UTC. */
   upgrade(name: string, zoneMs = 0): void {
     this.log(dpkgLines(this.#now() + zoneMs, 'upgrade', name, '1.0-1', '1.1-1'));
   }

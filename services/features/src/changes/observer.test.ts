@@ -49,7 +49,7 @@ function pass(durationMs: number, stepMs = 30_000): void {
   for (const endMs = elapsedMs + durationMs; elapsedMs < endMs; observe()) elapsedMs += stepMs;
 }
 
-/** Returns a finding of this machine that begins now, with the changes that it names. */
+/** Returns a finding about this machine that begins now, annotated with the changes that preceded it. */
 function findingNow(): Finding | undefined {
   const time = new Date(wallMs()).toISOString();
   const journal = journalKind.encode({ isObserving: true, kernel: '', system: '', changes: observer.journal.changes });

@@ -23,7 +23,7 @@ export interface MachineSources {
   /** The path at which the host's file system is mounted in this container; empty outside of containers. */
   readonly root: string;
   readonly facts: () => MachineFacts;
-  /** The time since the boot, including the time in which the machine was suspended. */
+  /** Returns the time since the boot, including the time in which the machine was suspended. */
   readonly uptimeMs: () => number;
   /**
    * Functions that list the machine's current workloads, ports, mounts and addresses. Null means "unknown at present".
@@ -96,8 +96,8 @@ export class MachineObserver {
   }
 
   /**
-   * Detects a clock step, which moves the wall clock against both the uptime and the monotonic clock. A suspend moves
-   * the wall clock only against the monotonic clock.
+   * Detects that the system clock was set. The wall clock then jumps against both the uptime and the monotonic clock,
+   * whereas after a suspend it jumps only against the monotonic clock.
    */
   #checkClock(now: Now, bootMs: number): JournalEntry[] {
     const previous = this.#previous;

@@ -16,7 +16,7 @@ export interface PackagePosition {
 }
 
 const dpkgLog = '/var/log/dpkg.log';
-/** The databases of rpm (three places), apk and pacman. */
+/** The paths of the package databases of rpm (three places), apk and pacman. */
 const databases = [
   '/usr/lib/sysimage/rpm/rpmdb.sqlite',
   '/var/lib/rpm/rpmdb.sqlite',

@@ -8,7 +8,7 @@ import { type JournalEntry, type ChangeType, type JournalRecord, journalKind, ma
 const startMs = Date.UTC(2026, 11, 22, 6, 12);
 const now = new Date(startMs + 60_000).toISOString();
 
-/** A change that happened this many minutes before the fault began. */
+/** Builds a journal entry for a change that happened this many minutes before the fault began. */
 const before = (minutes: number, type: ChangeType, subject = '', detail = ''): JournalEntry =>
   makeChange(type, startMs - minutes * 60_000, subject, detail);
 
@@ -17,7 +17,7 @@ interface Machine extends Partial<JournalRecord> {
   readonly status?: Partial<NodeStatus>;
 }
 
-/** Returns the sentences of the findings, by the name of their subject. The id of each node is its name. */
+/** Returns the text of each finding, keyed by the name of the machine or service. Each test node's id is its name. */
 function sentencesOf(
   machines: Readonly<Record<string, Machine>>,
   extra: readonly FindingDraft[] = [],

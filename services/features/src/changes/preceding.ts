@@ -105,7 +105,7 @@ function isRelated({ type, subject }: PlacedChange, text: string): boolean {
   });
 }
 
-/** Returns true if the change only repeats the finding, such as "port 5432 stopped listening" for that closed port. */
+/** Returns true if a change merely restates the finding, such as "port 5432 stopped listening" for that closed port. */
 function restatesFinding({ type, subject }: PlacedChange, text: string): boolean {
   if (type === 'port-closed') return text.includes(' stopped listening') && text.split(/[ ,]/).includes(subject);
   return type === 'stopped' && subject !== '' && text.startsWith(`unit-failed:${subject.toLowerCase()}`);

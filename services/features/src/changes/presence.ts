@@ -11,7 +11,9 @@ export interface PresentThing {
   readonly detail?: string;
   /** An id for each running copy of a workload. The workload has restarted if a new id has replaced an old id. */
   readonly instances?: readonly string[];
-  /** The versions of a Deployment that have pods here. A new version is a rollout. */
+  /**
+   * The versions (pod template hashes) of a Deployment that have pods on this machine. A new version means a rollout.
+   */
   readonly revisions?: readonly string[];
   /** Unix time at which the workload's newest running copy was created; absent if unknown. */
   readonly createdMs?: number;

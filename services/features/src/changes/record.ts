@@ -4,7 +4,7 @@
 import { kinds, Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 
-/** The index of a type is its number on the wire, so new types go at the end. */
+/** The types of machine changes. A type's index is its number on the wire, so add new types at the end. */
 export const changeTypes = [
   'mark',
   'boot',
@@ -32,7 +32,7 @@ export type ChangeType = (typeof changeTypes)[number];
 
 export interface JournalEntry {
   readonly type: ChangeType;
-  /** Unix time, by the clock of the node that keeps the journal. */
+  /** When the change happened, as Unix time by the clock of the node that recorded it. */
   readonly atMs: number;
   /** What changed, such as a package name, or the text of a user's note. Empty if the node is set to hide names. */
   readonly subject: string;

@@ -1,5 +1,5 @@
 /**
- * Lists the units, containers and pods that run on a machine, from the directories of its control groups. Jobs are left
+ * Lists the systemd units, containers and pods that run on a machine, by reading its cgroups. Scheduled jobs are left
  * out.
  */
 import { lstatSync, type Stats } from 'node:fs';
@@ -15,11 +15,12 @@ const unitDirectories = [
   '/lib/systemd/system',
 ];
 /**
- * Units that serve one command, connection or login, and the helpers of systemd that start on demand and end when idle.
+ * Matches short-lived systemd units, which serve one command, connection or login, or start on demand and exit when
+ * idle.
  */
 const passingUnitPattern =
   /^(?:run-[a-z]?[0-9a-f]+[-.]|.*@\d+-\d|user-runtime-dir@|(?:serial-|auto)?getty@|anacron\.|packagekit\.|fwupd\.|systemd-(?:hostnamed|timedated|localed)\.|starling-node\.)/;
-/** Kubernetes writes generated suffixes without vowels. */
+/** Matches one character of the random suffix in a pod's name. Kubernetes uses no vowels there. */
 const suffix = '[bcdfghjklmnpqrstvwxz2456789]';
 /**
  * Matches the pod name of a CronJob, which contains the scheduled time in minutes since 1970. A Deployment's pod name
@@ -87,7 +88,10 @@ export class RunningWorkloads {
     return [...things.values()];
   }
 
-  /** Returns null for a unit that a timer starts, or that belongs to a login. */
+  /**
+   * Identifies a running service. Returns null for a unit that a timer starts or that belongs to a login, which are not
+   * tracked.
+   */
   #identifyService(name: string, path: string): Identity | null {
     if (!name.endsWith('.service')) return { key: name };
     if (passingUnitPattern.test(name) || path.includes('/user@')) return null;
@@ -108,7 +112,7 @@ export class RunningWorkloads {
 }
 
 /**
- * Returns null for the pod of a CronJob, and undefined for a pod that has no name yet or belongs to another kubelet.
+ * Derives a pod's workload from the pod's name. Returns null for a CronJob's pod, and undefined if the name is unknown.
  */
 function identifyPod(name: string | undefined): Identity | null | undefined {
   if (name === undefined) return undefined;

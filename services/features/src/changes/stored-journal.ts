@@ -1,5 +1,6 @@
 /**
- * The file `changes.json`: the journal, and what a node must know at its next start to notice what changed meanwhile.
+ * The file `changes.json`, which holds the change journal and the state needed to detect changes made while the node
+ * was down.
  */
 import { fromHex, toHex } from '@starling/gossip/format';
 import type { ObserverState } from './observer.js';

@@ -20,8 +20,8 @@ export type Assignment = ReadonlyMap<ServiceCheck, Probers>;
 export interface Probers {
   readonly regular: readonly NodeId[];
   /**
-   * With two zones, one zone has two of the three probers. The standby is the second node of the other zone, and probes
-   * only while the zones disagree (verdicts.ts).
+   * A backup prober for a check. With two zones, one zone has two of the three probing nodes, so a second node of the
+   * other zone joins in while the zones disagree (verdicts.ts).
    */
   readonly standby?: NodeId | undefined;
 }

@@ -17,7 +17,7 @@ export interface CheckTarget {
    */
   readonly host: string;
   readonly port: number;
-  /** For HTTP, the path with its query. For DNS, the name to ask for. */
+  /** For an HTTP check, the URL's path with its query. For a DNS check, the name to resolve. */
   readonly path: string;
   readonly dnsType?: (typeof dnsTypes)[number];
 }
@@ -137,7 +137,7 @@ export function parseTarget(text: string): CheckTarget | string {
   return { protocol, host, port, path };
 }
 
-/** Reads `dns:name` and `dns://server/name?type=MX` of RFC 4501, and also `dns://name`. */
+/** Parses the URL of a DNS check: `dns:name` or `dns://server/name?type=MX` (RFC 4501), and also `dns://name`. */
 function parseDnsTarget(url: URL, host: string, port: number): CheckTarget | string {
   const path = url.pathname.replace(/^\//, '');
   const server = path === '' ? '' : host;

@@ -26,7 +26,9 @@ const noticeMs = 90_000;
  * A check failure that begins within this time of a node's start is assumed to come from the node's very first probe.
  */
 const firstProbeMs = 30_000;
-/** A check that is unknown for this long alerts. The time is longer than a reboot or the rollout of a policy. */
+/**
+ * A check that has had no result for this long sends an alert. The time is longer than a reboot or a policy rollout.
+ */
 const maxUnknownMs = 15 * 60_000;
 
 export function checkFindings(
@@ -80,7 +82,10 @@ function sharedFindings(verdict: CheckVerdict, view: FinderView, unknownForMs: n
   return [...findings, absence ? { ...down, text: `${down.text}; ${absence}`, isQuiet: true } : down];
 }
 
-/** Returns true if the votes are missing because of absent nodes, whose own findings send the message. */
+/**
+ * Returns true if a check has no result because its probing nodes are down. These nodes already have alerts of their
+ * own.
+ */
 function areProbersAbsent({ check, places }: CheckVerdict, { asOf, nodes }: FinderView): boolean {
   if (asOf.cutOffSince !== undefined) return true;
   const probers =
@@ -88,7 +93,7 @@ function areProbersAbsent({ check, places }: CheckVerdict, { asOf, nodes }: Find
   return probers.some(({ state, stopReason }) => state !== 'alive' && stopReason !== 'retired');
 }
 
-/** Findings of a check that the node runs for its own machine. */
+/** Returns the findings of a check that each node runs for its own machine. */
 function localFindings(
   check: ServiceCheck,
   { node, state, vote, sinceMs }: CheckPlace,

@@ -4,7 +4,10 @@
 
 export type Phase = 'dns' | 'connect' | 'tls' | 'status' | 'content';
 
-/** The position of an outcome is its code on the wire (PROTOCOL 4.22). Add new outcomes at the end. */
+/**
+ * The possible results of a probe. A result's position is its code on the wire, so add new results at the end (PROTOCOL
+ * 4.22).
+ */
 export const outcomes = {
   pending: { phase: null, text: 'no result yet' },
   passed: { phase: null, text: 'passed' },

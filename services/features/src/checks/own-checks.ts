@@ -44,7 +44,7 @@ export class OwnChecks {
   #policy: PolicyInForce | null = null;
   #nodes: readonly NodeStatus[] = [];
   #assignment: Assignment = new Map();
-  /** Since when each check has been unknown, on the monotonic clock, by the name of the check. */
+  /** For each check without a result, by name, the monotonic time since which it has had none. */
   #unknownSinceMs: ReadonlyMap<string, number> = new Map();
   #settledAtMs = 0;
   #isAssignmentStale = false;
@@ -132,7 +132,7 @@ export class OwnChecks {
     this.#nodes = network.statuses();
     const record: FinderView['record'] = (kind, node) => network.record(kind, node);
     this.#assignment = this.#policy ? this.#assigner.assign(this.#policy, { nodes: this.#nodes, record }) : new Map();
-    // Only the votes tell whether this node is needed as a standby.
+    // Recompute the assignment when results arrive, since a backup prober is needed only while the zones disagree.
     const reserves = new Map([...this.#assignment].filter(([, { standby }]) => standby === self.id));
     const verdicts =
       reserves.size === 0 ? [] : verdictsOf(reserves, { asOf: network.asOf(), nodes: this.#nodes, record });

@@ -72,7 +72,7 @@ export function probeCheck(check: ServiceCheck, options: CheckProbeOptions): Pro
 class Probe {
   readonly #check: ServiceCheck;
   readonly #options: CheckProbeOptions;
-  /** Aborted when the probe ends, which cancels its DNS queries. */
+  /** This controller is aborted when the probe ends, which cancels its pending DNS queries. */
   readonly #end = new AbortController();
   /**
    * The outermost socket, which is the only socket to destroy. A TLS socket closes its TCP socket by itself, and
@@ -146,7 +146,7 @@ class Probe {
           addresses.map((address) => ({ address, family: isIP(address) })),
         ),
       autoSelectFamily: true,
-      // The default of 250 ms for each address is too short for a distant host.
+      // Allow each IP address a third of the timeout. Node.js's default of 250 ms is too short for a distant host.
       autoSelectFamilyAttemptTimeout: Math.max(10, Math.round(this.#check.timeoutMs / 3)),
     });
     await this.#whenReady(socket, 'connect');

@@ -25,7 +25,9 @@ interface Task {
   vote: Vote;
   /** The time up to which the check's 24-hour pass/fail history has been advanced. */
   stripAtMs: number;
-  /** Whether the last result was a failure, also from before a restart; null without any result. */
+  /**
+   * True if the check's last result was a failure, even if that was before a restart; null if there has been no result.
+   */
   wasFailing: boolean | null;
   /** Start time of a failed probe whose retry is still outstanding; null if there is none. */
   unconfirmedSinceMs: number | null;
@@ -65,7 +67,10 @@ export class Prober {
     return { atMs, votes };
   }
 
-  /** Starts new and changed checks, and stops the checks that are not listed. Returns true if anything has changed. */
+  /**
+   * Sets the checks that this node runs: starts new and changed checks, and stops the rest. Returns true if anything
+   * changed.
+   */
   setChecks(checks: readonly ServiceCheck[]): boolean {
     const previous = new Map(this.#tasks);
     let started = 0;

@@ -9,7 +9,7 @@ const missingNameCodes: ReadonlySet<unknown> = new Set(['ENOTFOUND', 'ENODATA'])
  * names such as `shop.web.svc`, which resolve only with a search domain.
  */
 const rejectionCodes: ReadonlySet<unknown> = new Set(['ESERVFAIL', 'EREFUSED']);
-/** Time for the IPv6 answer after the IPv4 answer has arrived. Some resolvers never answer a query for IPv6. */
+/** How long to wait for the IPv6 answer after the IPv4 answer has arrived. Some resolvers never answer IPv6 queries. */
 const ipv6GraceMs = 100;
 
 interface NameSources {
@@ -38,7 +38,7 @@ export async function resolveHost(host: string, signal: AbortSignal, sources = m
     found = await askDns(host, sources.createResolver(signal));
   } catch (error) {
     if (!rejectionCodes.has((error as NodeJS.ErrnoException).code)) throw error;
-    // The error of the DNS server is more exact than the error of the system.
+    // If the system resolver fails too, report the DNS server's error, which is more specific.
     return sources.askSystem(host).catch(() => Promise.reject(error as Error));
   }
   return found.length > 0 ? found : sources.askSystem(host);

@@ -130,8 +130,8 @@ function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdic
 }
 
 /**
- * A zone that holds two of three votes must not decide by its firewall, even if the other zone has no standby. Only
- * connections that get no answer are discounted, so that one lying prober cannot hide a service that refuses.
+ * Returns true if all failures of a check are unanswered connections from one zone, whose firewall alone must not make
+ * the service "down". Refused connections still count, so that one lying node cannot hide them.
  */
 function isOneZoneBlocked(failing: readonly CheckPlace[], places: readonly CheckPlace[]): boolean {
   const isUnanswered = ({ vote }: CheckPlace): boolean =>
@@ -139,7 +139,7 @@ function isOneZoneBlocked(failing: readonly CheckPlace[], places: readonly Check
   return isOneZoneOnly(failing, places) && failing.every(isUnanswered);
 }
 
-/** Returns true if all failing places are in one zone, and another zone has a place too. */
+/** Returns true if all nodes on which a check fails are in one zone, and the check is also probed from another zone. */
 function isOneZoneOnly(failing: readonly CheckPlace[], places: readonly CheckPlace[]): boolean {
   const zones = new Set(failing.map(({ node }) => zoneOf(node.labels)));
   if (zones.size > 1 || zones.has(null)) return false;

@@ -7,7 +7,10 @@ import type { HostPort } from '@starling/runtime';
 export type ApiServerAnswer =
   /** `endpoints` are the API servers' direct addresses, behind their Service; empty if RBAC forbids reading them. */
   | { readonly ok: true; readonly endpoints: readonly HostPort[] }
-  /** `stage` says how far the request got: to resolving the host name, to connecting, or to awaiting the answer. */
+  /**
+   * A failed request to the API server. `stage` says where it failed: resolving the name, connecting, or awaiting the
+   * answer.
+   */
   | { readonly ok: false; readonly stage: 'resolve' | 'connect' | 'answer'; readonly reason: string };
 
 /** Probes the Kubernetes API server. Failures are returned as values, so the promises never reject. */
@@ -17,7 +20,10 @@ export interface ApiServerProbe {
    * clusters.
    */
   readonly usesServiceAddress: boolean;
-  /** Reads one small object over a new connection. An old connection would survive the loss of kube-proxy's rules. */
+  /**
+   * Requests a small object from the API server over a new connection. An old connection would hide broken kube-proxy
+   * rules.
+   */
   request(): Promise<ApiServerAnswer>;
   /** Returns true if a TCP connection to the endpoint opens. */
   connectsTo(endpoint: HostPort): Promise<boolean>;

@@ -1,4 +1,6 @@
-/** The probes of several machines and the findings that follow from their records, in virtual time. */
+/**
+ * These tests simulate the DNS and API probes of several machines, and check the resulting findings, in virtual time.
+ */
 import type { Finding, NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
 import { completeFinding, type FinderView, finderViewOf, runFinders } from '../finder.js';

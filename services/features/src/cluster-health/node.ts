@@ -65,7 +65,7 @@ export const clusterHealthFeature: Feature<typeof settings> = {
         schedule(delayMs);
       }
     };
-    // The pods of a rollout start together, so the first round has a random delay.
+    // Delay the first probe randomly, since the pods of a rollout all start together.
     schedule((windowMs / 12) * (1 + context.random()));
     return {
       ...presenting,

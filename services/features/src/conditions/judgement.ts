@@ -68,12 +68,15 @@ export class Judgement {
     return { condition: this.#condition, baseline: this.#baseline };
   }
 
-  /** The value last compared with the threshold, formatted for display; null while there are too few values. */
+  /**
+   * The value that was last compared with the rule's threshold, formatted for display; null while there are too few
+   * values.
+   */
   get valueText(): string | null {
     return this.#measured === null ? null : this.#format(this.#measured);
   }
 
-  /** Applies a changed rule. The collected values are kept if the measure and the window are unchanged. */
+  /** Applies an edited rule. The collected values are kept if the rule's aggregation and time window are unchanged. */
   changeRule(rule: Rule): void {
     if (rule.measure !== this.#rule.measure || rule.overSeconds !== this.#rule.overSeconds) this.#window = null;
     this.#rule = rule;

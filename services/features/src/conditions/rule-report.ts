@@ -85,7 +85,7 @@ export function summarizeRules(rules: readonly WatchedRule[], metrics: readonly 
   return { rules: summaries, omitted: 0 };
 }
 
-/** The rules of this node, with all their series. */
+/** Describes this node's rules, each with all the series that it matches. */
 export function reportOwnRules(
   rules: readonly WatchedRule[],
   doubts: ReadonlyMap<string, readonly string[]>,

@@ -103,7 +103,7 @@ export class RulesSource {
    */
   async poll(nowMs: number): Promise<boolean> {
     if (this.#path === null || nowMs < this.#nextPollAtMs) return false;
-    // Block further polls until this read ends, so that reads do not pile up on a hanging file system.
+    // Block further polls of the file until this read ends, so that reads do not pile up on a hanging file system.
     this.#nextPollAtMs = Number.POSITIVE_INFINITY;
     const content = await loadTextFile(this.#path).catch((error: NodeJS.ErrnoException) => error);
     this.#nextPollAtMs = nowMs + pollMs;

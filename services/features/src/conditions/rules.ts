@@ -22,10 +22,13 @@ export type AttributeFilter = Readonly<Record<string, readonly string[]>>;
 export interface Rule {
   /** The name of the metric. The rule is evaluated separately for each series of the metric. */
   readonly metric: string;
-  /** The rule evaluates only the series that match `where` and do not match `except`. */
+  /** Attribute filters: the rule evaluates only the series that match `where` and do not match `except`. */
   readonly where?: AttributeFilter;
   readonly except?: AttributeFilter;
-  /** What is compared with the threshold. The default is the mean for a gauge, and the rate for a counter. */
+  /**
+   * How the rule aggregates values before comparing them with its threshold. The default is the mean, or the rate for a
+   * counter.
+   */
   readonly measure?: Measure;
   /** The threshold. Exactly one of `above` and `below` is set. */
   readonly above?: number;

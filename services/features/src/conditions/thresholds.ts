@@ -15,7 +15,7 @@ export interface Threshold {
 const bytesName =
   /(?:^|[._])bytes(?:$|[._])|^(?:system|process|container|starling)\..*(?:\.(?:usage|limit|working_set)|(?:disk|network)\.io)$/;
 const timeName = /time|duration|latency|delay|round_trip|seconds|(?:^|[._])(?:age|lag|ttl)(?:$|[._])/;
-/** Metrics whose values are neither a time nor a size. */
+/** Matches the names of metrics whose values are neither a time nor a size. */
 const otherUnitName = /(?:utilization|ratio|percent|celsius|temperature|load_average[._]\w+|cores|count)$/;
 const unitsPerSecond: Readonly<Record<string, number>> = {
   ns: 1e9,

@@ -15,12 +15,13 @@ interface Point {
   readonly weight: number;
 }
 
-/**
- * A sliding window over one series. A pause longer than a tenth of the window and than `minPauseMs` empties the window.
- */
+/** A sliding time window over one metric series. A long gap between two values empties the window. */
 export class TimeWindow {
   readonly #lengthMs: number;
-  /** The points, oldest first. In a full window, the first point is the last point at or before the window's start. */
+  /**
+   * The sliding window's data points, oldest first. Once the window is full, the first point lies at or before its
+   * start.
+   */
   #points: Point[];
   #newest: Point;
 
@@ -84,12 +85,12 @@ export class TimeWindow {
     return Math.max(0, Math.min(...slopes)) + Math.min(0, Math.max(...slopes));
   }
 
-  /** The newest value minus the oldest value. */
+  /** The increase over the sliding window: its newest value minus its oldest value. */
   get increase(): number {
     return this.newest - this.#oldest.value;
   }
 
-  /** Increase per second; 0 for a single value. */
+  /** The increase per second over the sliding window; 0 if it has a single value. */
   get rate(): number {
     const seconds = (this.#newest.atMs - this.#oldest.atMs) / 1_000;
     return seconds === 0 ? 0 : this.increase / seconds;

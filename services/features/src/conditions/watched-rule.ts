@@ -40,7 +40,7 @@ const missingAdvice = 'If that is intended, change the rule, for example with "o
 export class WatchedRule {
   readonly name: string;
   #rule: Rule;
-  /** The key is the `metricId` of the series. */
+  /** The series that this rule watches, by series id. */
   readonly #series = new Map<string, WatchedSeries>();
   /** The new ids of the series that were renamed in the last update, by their old ids. */
   readonly #renamed = new Map<string, string>();

@@ -3,15 +3,17 @@ import { fieldOf, type SystemFiles } from './system-files.js';
 
 export interface Usage {
   readonly cpuSeconds: number;
-  /** Anonymous and shared memory, which the kernel cannot drop like the page cache. */
+  /** The bytes of anonymous and shared memory in use. Unlike the page cache, the kernel cannot drop this memory. */
   readonly memoryBytes: number;
-  /** Bytes read and written since the group was created. */
+  /** The bytes that the cgroup has read and written since it was created. */
   readonly ioBytes: number;
 }
 
 export interface GroupUsage extends Usage {
   readonly cacheBytes: number;
-  /** False if the kernel has no memory controller for the group, as on Raspberry Pi OS. The memory is then 0. */
+  /**
+   * False if the kernel does not account this cgroup's memory, as on Raspberry Pi OS. The memory usage then reads as 0.
+   */
   readonly hasMemoryAccounting: boolean;
 }
 
@@ -26,7 +28,7 @@ export interface MemoryEvents {
 }
 
 export interface Cgroups {
-  /** The directory in which groups are found. */
+  /** The root directory of the cgroup hierarchy. */
   readonly hierarchy: string;
   /** True for cgroup v2, whose count of memory limit hits proves that the limit caused an OOM kill. */
   readonly isExact: boolean;

@@ -21,7 +21,7 @@ interface Counters {
 }
 
 const substantialShare = 0.2;
-/** Above this share of stolen CPU time, the hypervisor is blamed instead of the busiest service. */
+/** If CPU steal exceeds this fraction of the busy time, the hypervisor is blamed instead of the busiest service. */
 const dominantStealShare = 1 / 3;
 const ticksPerSecond = 100;
 

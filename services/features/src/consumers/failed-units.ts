@@ -60,8 +60,8 @@ export class FailedUnits {
   async #ask(nowMs: number): Promise<void> {
     this.#askedAtMs = nowMs;
     try {
-      // The columns are unit, load state, active state, substate and description. Old versions print a bullet before
-      // them.
+      // Parse systemctl's columns: unit, load state, active state, substate, description. Old versions print a bullet
+      // first.
       const lines = (await this.#list()).matchAll(/^(?:[●*×] +)?(\S+) +\S+ +failed /gm);
       const failed = new Set([...lines].map(([, unit = '']) => unit));
       // Keep the failed units that are already reported at the front, so that truncating the list does not resolve

@@ -26,7 +26,10 @@ export interface Kill<Victim extends KillEvidence = KillEvidence> {
  */
 export interface MachineKills {
   readonly count: number;
-  /** True if every measurement showed plenty of free memory. A burst between two measurements goes unnoticed. */
+  /**
+   * True if the machine had plenty of free memory at every measurement. A spike between two measurements goes
+   * unnoticed.
+   */
   readonly hadMemoryLeft: boolean;
   /**
    * True if the kernel had to reclaim memory machine-wide. That always happens before an OOM kill for lack of machine

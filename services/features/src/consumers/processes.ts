@@ -24,7 +24,7 @@ const kernelThreadFlag = 0x0020_0000;
 /** Positions in /proc/<pid>/stat, counted from the field after the name. */
 const fields = { flags: 6, userTicks: 11, systemTicks: 12, startTicks: 19 } as const;
 
-/** Programs that only start the real program of a container. */
+/** Matches shells and init programs that only launch a container's real program. */
 const starterPattern =
   /^(?:(?:ba|da|a)?sh|(?:docker-|dumb-)?init|tini.*|catatonit|s6-.*|runc.*|pause|.*entrypo.*|.*\.sh)$/;
 const maxProgramCandidates = 8;
@@ -79,7 +79,7 @@ export class LooseProcesses {
     return workloadInPath(path)?.name ?? noWorkload;
   }
 
-  /** Returns null for a kernel thread, and for a process that has ended. */
+  /** Measures one process. Returns null for a kernel thread, and for a process that has ended. */
   #usageOf(id: string): ProcessUsage | null {
     const [, program, rest = ''] = /^\d+ \((.*)\) (.*)/s.exec(this.#files.read(`/proc/${id}/stat`)) ?? [];
     const values = rest.split(' ');

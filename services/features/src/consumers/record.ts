@@ -6,7 +6,7 @@ export const resources = ['cpu', 'memory', 'io'] as const;
 export type Resource = (typeof resources)[number];
 
 export interface Consumer {
-  /** A pod as `namespace/name`, a systemd unit, a container or a process. */
+  /** The name of a pod (`namespace/name`), a systemd unit, a container or a process. */
   readonly name: string;
   /** The usage: a number of CPUs, bytes of memory, or bytes of I/O per second. */
   readonly value: number;

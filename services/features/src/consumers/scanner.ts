@@ -19,7 +19,7 @@ export interface Victim extends KillEvidence {
 
 export interface Scan {
   /**
-   * The largest consumers. CPU and I/O are means since the previous scan, so their lists are empty in the first scan.
+   * The workloads that use the most CPU, memory and I/O. CPU and I/O need two scans, so their lists are empty at first.
    */
   readonly top: Readonly<Record<Resource, readonly Consumer[]>>;
   readonly kills: readonly Kill<Victim>[];
@@ -33,7 +33,7 @@ interface Group extends NamedUsage, GroupUsage, MemoryEvents, Pick<Victim, 'limi
   readonly inode: number;
   /** The workload's name as derived from its cgroup path alone, such as `pod <uid>`. */
   readonly pathName: string;
-  /** Whether the group replaces an earlier group of the same path, as after systemd has restarted a service. */
+  /** True if the cgroup was recreated under the same path, as happens when systemd restarts a service. */
   readonly isRecreated: boolean;
 }
 
@@ -46,7 +46,7 @@ export class Scanner {
   readonly #processes: LooseProcesses;
   /** The cgroups of the previous scan, by path. */
   #groups: ReadonlyMap<string, Group> = new Map();
-  /** The usage of groups and processes in the previous scan. */
+  /** The usage of each cgroup and process at the previous scan. */
   #usage: ReadonlyMap<string, NamedUsage> = new Map();
   #scannedAtMs: number | null = null;
 

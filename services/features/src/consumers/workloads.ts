@@ -72,7 +72,7 @@ const containerLogs = '/var/log/containers';
  */
 export class PodNames {
   readonly #files: SystemFiles;
-  /** Caches the pod of each log link, by link name. */
+  /** Caches which pod each symlink in /var/log/containers belongs to. */
   #pods = new Map<string, readonly [uid: string, name: string] | null>();
 
   constructor(files: SystemFiles) {

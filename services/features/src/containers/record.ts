@@ -6,7 +6,7 @@ export const containerFaults = ['crash-loop', 'throttled'] as const;
 
 export interface ContainerProblem {
   readonly fault: (typeof containerFaults)[number];
-  /** `namespace/pod`, followed by the name of the container in parentheses if that name is known. */
+  /** The container's name, as `namespace/pod (container)`, or just `namespace/pod` if the container is unknown. */
   readonly name: string;
   /** When the problem was first seen, Unix time. */
   readonly sinceMs: number;

@@ -1,4 +1,7 @@
-/** Finds crash loops in the links that the kubelet creates to the logs of containers. The logs are not read. */
+/**
+ * Finds crash-looping containers from the kubelet's log symlinks, which contain the restart count. The logs are not
+ * read.
+ */
 import type { SystemFiles } from '../consumers/system-files.js';
 
 interface History {
@@ -8,7 +11,7 @@ interface History {
 }
 
 const containerLogs = '/var/log/containers';
-/** The target of a link ends with `<namespace>_<pod>_<uid>/<container>/<number of restarts>.log`. */
+/** Matches the target of a container's log symlink: `<namespace>_<pod>_<uid>/<container>/<number of restarts>.log`. */
 const logPattern =
   /\/(?<namespace>[^/_]+)_(?<pod>[^/_]+)_(?<uid>[0-9a-f-]+)\/(?<container>[^/]+)\/(?<restarts>\d+)\.log$/;
 const loopRestarts = 3;

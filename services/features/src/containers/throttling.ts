@@ -3,7 +3,9 @@ import { fieldOf, type SystemFiles } from '../consumers/system-files.js';
 import { findWorkloads, PodNames } from '../consumers/workloads.js';
 
 interface Throttling {
-  /** The number of throttled periods, by the path of the control group of the pod or of one of its containers. */
+  /**
+   * How many scheduling periods were CPU-throttled so far, for the pod's cgroup and each of its containers, by path.
+   */
   readonly periods: ReadonlyMap<string, number>;
   readonly wasThrottled: boolean;
   readonly isReported: boolean;
@@ -30,7 +32,8 @@ export class ThrottlingTracker {
   /** Returns the names of the CPU-throttled pods. A pod is added or removed only after two scans in a row agree. */
   scan(nowMs: number): string[] {
     const names = this.#podNames.read();
-    // Compare with all elapsed periods. The kernel's own ratio counts only busy periods, and would blame short bursts.
+    // Compare the throttled periods with all elapsed periods. The kernel's own ratio counts only busy periods, and
+    // would flag short bursts.
     const halfOfPeriods = (nowMs - this.#scannedAtMs) / periodMs / 2;
     const pods = new Map<string, Throttling>();
     for (const { path, podUid = '' } of findWorkloads(this.#files, this.#hierarchy)) {

@@ -5,27 +5,35 @@
  */
 
 interface Series {
-  /** The number of starts and ends of the container. */
+  /** How often the container has been seen to start or end. */
   changes: number;
-  /** The times of the first and the last update that found a start or an end; null until that update. */
+  /** When the container's current series of restarts was first and last observed; null until the next scan. */
   firstMs: number | null;
   lastMs: number | null;
-  /** The ports that closed when the series began. */
+  /** The ports that closed when the container began to restart. */
   readonly ports: Set<string>;
 }
 
-/** Docker and Podman ask systemd for a scope with this name at each start of a container. */
+/** Matches the systemd scope that Docker and Podman create each time a container starts. */
 const containerScope = /^(?:docker|libpod)-[0-9a-f]{64}\.scope$/;
-/** Four runs are a loop. Docker needs two seconds for four restarts, and a person rarely restarts so often. */
+/**
+ * A container is in a crash loop after four runs. Docker needs only seconds for that, and people rarely restart so
+ * often.
+ */
 const minLoopChanges = 8;
-/** Docker waits at most a minute before a restart, so a longer pause ends a series. */
+/**
+ * A container's series of restarts is over after this long without a restart. Docker waits at most a minute between
+ * restarts.
+ */
 const maxPauseMs = 150_000;
-/** A port may be open for the first runs of a loop, and a deployment may start a container after it closed the port. */
+/**
+ * Tolerance when matching a port's closing with the start of a container's restarts, which need not coincide exactly.
+ */
 const togetherMs = 90_000;
 const maxContainers = 256;
 
 export class ContainerLoops {
-  /** By the name of the scope. */
+  /** The recent restarts of each container, by the name of its systemd scope. */
   readonly #series = new Map<string, Series>();
   /** When each closed port was first found closed. */
   #closedAtMs: ReadonlyMap<string, number> = new Map();

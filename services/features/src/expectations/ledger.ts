@@ -105,7 +105,7 @@ export interface KindScan {
   readonly sightings: readonly Sighting[];
   /** For each expected item that this scan did not find, the reason why it is gone, by name. */
   readonly verdicts: ReadonlyMap<string, AbsenceVerdict>;
-  /** The time of the scan, on the monotonic clock. */
+  /** The monotonic time at which the ports, mounts or other items were scanned. */
   readonly nowMs: number;
 }
 
@@ -246,7 +246,7 @@ export class Ledger {
     } else if (verdict === 'stopped' || verdict === 'removed') {
       Object.assign(entry, { state: 'stopped', isReported: false });
     } else if (entry.state === 'stopped') {
-      // Somebody has started the unit again, so the grace period begins anew.
+      // The stopped unit was started again, so give it a new grace period before reporting it as missing.
       entry.state = 'working';
       this.#absentSinceMs.set(entry, nowMs);
     } else if (isOverdue && (verdict !== 'starting' || absentMs >= maxStartMs)) {

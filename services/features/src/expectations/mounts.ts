@@ -45,7 +45,7 @@ export class MountObserver implements Observer {
    * listed.
    */
   #datasets: ReadonlySet<string> = new Set();
-  /** The mount options by mount point. Null if /etc/fstab cannot be read. */
+  /** The options of each mount point in /etc/fstab. Null if that file cannot be read. */
   #fstab: ReadonlyMap<string, string> | null = null;
   #automounts: readonly string[] = [];
   #isStatPending = false;
@@ -89,7 +89,7 @@ export class MountObserver implements Observer {
       // tell.
       const isUnmountedDataset = entry.state === 'stopped' || (!isInTransition && this.#datasets.has(entry.name));
       if (isUnmountedDataset && entry.traits.isConfigured !== true) return 'ambiguous';
-      // A boot may wait minutes for a file system check or for a file server.
+      // During a boot, treat a missing mount as still starting: a file system check or a file server can take minutes.
       return isInTransition ? 'starting' : 'unexplained';
     };
     return new Map(absent.map((entry) => [entry.name, verdictOf(entry)]));

@@ -17,7 +17,7 @@ export function routeObserver(machine: MachineAccess): Observer {
   return {
     kind: 'route',
     observe: async (known) => {
-      // A router may have a million routes. Routes to 0.0.0.0 come first, so the first chunk of the table is enough.
+      // Read only the first chunk of the routing table, which may have a million routes. Default routes come first.
       const ipv4 = machine.read('/proc/net/route', () => true);
       if (ipv4 === null) return null;
       // If there is an IPv4 default route, do not watch the IPv6 default route. That route comes and goes with router

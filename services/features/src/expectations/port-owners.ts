@@ -53,7 +53,7 @@ export async function findOwners(
       const line = lines.get(inode) ?? '';
       const group = / cgroup:(\/\S*)/.exec(line)?.[1] ?? '';
       const unit = socketUnits.get(name) ?? /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/.exec(group)?.[1];
-      // Node.js calls its process MainThread.
+      // Show Node.js as `node`, although it names its process `MainThread`.
       const program = /users:\(\("([^"]+)"/.exec(line)?.[1]?.replace(/^(?:node-)?MainThread$/, 'node');
       const tellingProgram = genericProgram.test(program ?? '') ? undefined : program;
       const owner =

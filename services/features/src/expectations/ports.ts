@@ -25,7 +25,7 @@ export interface PortOptions {
  * The kernel's default range of ephemeral ports. Some machines widen the range, so that it overlaps real service ports.
  */
 const randomPorts = { first: 32_768, last: 60_999 } as const;
-/** These services let the kernel choose their ports, so the ports differ after every start. */
+/** Matches services that let the kernel choose their ports, so that the ports differ after every start. */
 const randomPortOwner = /^(?:rpc[.-]|nfs-mountd$|containerd$|tailscaled$)/;
 const nfsPort = 2_049;
 /** sshd opens these loopback ports for the forwarded X11 displays of login sessions. */
@@ -137,8 +137,8 @@ export class PortObserver implements Observer {
         : 'unexplained';
     if (ActiveState !== 'inactive' || !['', '0'].includes(Job)) return 'starting';
     if (LoadState === 'not-found' || LoadState === 'masked') return 'removed';
-    // A unit that a socket, path or timer starts on demand, such as CUPS, need not run after a boot. Docker has a
-    // socket too, but its containers stay down until the daemon starts.
+    // A unit that a socket, path or timer starts on demand, such as CUPS, may be inactive without a fault. Docker is
+    // the exception: its containers stay down until the daemon starts.
     if (TriggeredBy !== '' && unit !== 'docker.service') return 'stopped';
     // An inactive unit was stopped on purpose, unless it was last seen before a reboot: then it has failed to come
     // back.

@@ -14,8 +14,8 @@ export interface Listener {
 }
 
 /**
- * A UDP client looks like a server, and often has a random port. So only these ports count: DNS, DHCP, TFTP, NTP, SNMP,
- * HTTP/3, IPsec, syslog, OpenVPN, RADIUS and SIP.
+ * The UDP ports that are watched. UDP clients look like servers, so only well-known ports count: DNS, DHCP, TFTP, NTP,
+ * SNMP, HTTP/3, IPsec, syslog, OpenVPN, RADIUS and SIP.
  */
 const udpServicePorts: ReadonlySet<number> = new Set([
   53, 67, 69, 123, 161, 443, 500, 514, 547, 1194, 1812, 4500, 5060,
@@ -24,7 +24,9 @@ const udpServicePorts: ReadonlySet<number> = new Set([
 const tcpListener = /: (\w+):(\w{4}) \w+:0000 0A \w+:(\w+) \S+ \w+ +(\d+) +\d+ (\d+)/g;
 const udpListener = /: (\w+):(\w{4}) \w+:0000 07 \w+:(\w+) \S+ \w+ +(\d+) +\d+ (\d+)/g;
 const tcpConnection = /:\w{4} (?!0A)0\w \w{8}:/;
-/** 127.0.0.0/8, also mapped into IPv6, and ::1, in the byte order of little-endian CPUs. */
+/**
+ * Matches loopback addresses as /proc/net prints them on little-endian CPUs: 127.0.0.0/8, its IPv6 mapping, and ::1.
+ */
 const loopbackAddress = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 
 /** Returns the machine's listening TCP and UDP ports, or null if /proc/net/tcp cannot be read. */

@@ -17,7 +17,7 @@ const properties = [
 /** The properties of a unit, as `systemctl show` prints them. A property that the unit lacks is absent. */
 export type UnitProperties = Readonly<Partial<Record<(typeof properties)[number], string>>>;
 
-/** systemd keeps a link here for each running unit. The target of the link changes with every start of the unit. */
+/** The directory in which systemd keeps a symlink for each running unit. The link's target changes with every start. */
 const invocationFolder = '/run/systemd/units';
 const maxUnitsPerRequest = 128;
 const listOptions = ['--plain', '--no-legend', '--full', '--no-pager'];
@@ -54,7 +54,7 @@ export class Systemd {
     return [...(output ?? '').matchAll(/^(?:[●*×] +)?(\S+\.service) /gm)].map(([, unit = '']) => unit);
   }
 
-  /** The socket units by the name of their port, such as `22` or `53/udp`. */
+  /** Returns systemd's socket units, keyed by their port, such as `22` or `53/udp`. */
   async socketUnits(): Promise<ReadonlyMap<string, string>> {
     const output = await this.#run('list-sockets', '--show-types', ...listOptions);
     const lines = [...(output ?? '').matchAll(/^\S+:(\d+)\S* +(Stream|Datagram) +(\S+\.socket)/gm)];

@@ -1,6 +1,6 @@
 /**
- * Notices the services that systemd restarts again and again. Such a unit never reaches the state `failed` if its
- * restarts are a few seconds apart. While no unit starts or stops, an update costs one `stat`.
+ * Finds services that systemd restarts again and again. systemd never marks such a unit as `failed` if its restarts are
+ * a few seconds apart. The check is cheap while no unit starts or stops.
  */
 import type { Systemd, UnitProperties } from './systemd.js';
 
@@ -24,7 +24,10 @@ const restartsByDesign = /getty@|^console-getty\./;
  */
 const minWorkerRunMs = 20_000;
 const maxCleanUnits = 1_024;
-/** Between two updates, a restarting service is asked for its result this often. One of two changes in a row is an end. */
+/**
+ * How often systemd may be asked for a restarting service's exit result between two scans. Of two consecutive events,
+ * one is an exit.
+ */
 const maxResultQueries = 2;
 
 /**
@@ -58,7 +61,7 @@ export class UnitWatcher {
   /** The services whose last known run ended without an error. */
   readonly #cleanUnits = new Set<string>();
   #runs: ReadonlyMap<string, { readonly invocation: string; readonly sinceMs: number }> | null = null;
-  /** How often each restarting service has been asked for its result since the last update. */
+  /** How often systemd has been asked for each restarting service's exit result since the last scan. */
   readonly #resultQueries = new Map<string, number>();
   #changedAtMs: number | null = null;
   #endedServices: readonly string[] = [];
@@ -108,8 +111,8 @@ export class UnitWatcher {
   }
 
   /**
-   * Asks for the result of a restarting service at the moment of its end. By default systemd starts the next run after
-   * 100 ms, so an update would rarely see whether a run has failed.
+   * Asks systemd for a restarting service's exit result right when it exits. The result is gone once the next run
+   * starts, by default after 100 ms, so a periodic scan would rarely see it.
    */
   async onRunChange(unit: string): Promise<void> {
     const queries = this.#resultQueries.get(unit) ?? 0;

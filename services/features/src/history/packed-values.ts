@@ -28,7 +28,7 @@ export function writeValues(writer: Writer, values: PackedValues): Writer {
   const isLinear = known.some((value) => value < 0);
   const positions = isLinear ? known : known.filter((value) => value > 0).map(Math.log2);
   const high = positions.length === 0 ? 0 : Math.max(...positions);
-  // A value of less than a billionth of the peak counts as zero.
+  // On the logarithmic scale, a value below a billionth of the series' peak is stored as zero.
   const lowest = isLinear ? Number.NEGATIVE_INFINITY : high - (maxStepByte - 1) * 2 ** logExponents.max;
   const low = Math.min(high, ...positions.filter((position) => position >= lowest));
   const finestStep = isLinear ? Math.max(-low / 2 ** 31, 2 ** -1_000) : 2 ** logExponents.min;

@@ -45,7 +45,8 @@ const emptyInterval = (): Interval => ({ sum: 0, weight: 0, max: Number.NEGATIVE
 export class Recorder {
   #metrics: ReadonlySet<string> = new Set();
   /**
-   * The names of the recorded metrics without attributes. Checking a name is cheaper than building each reading's id.
+   * The names, without attributes, of the metrics being recorded. Checking a name first avoids building an id for every
+   * reading.
    */
   #names: ReadonlySet<string> = new Set();
   readonly #series = new Map<string, Series>();

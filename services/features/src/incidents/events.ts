@@ -23,7 +23,7 @@ export function startTypeOf({ finding }: LoggedIncident): TimelineEvent['type'] 
 }
 
 /**
- * Returns the event for the start of an incident, and the event for its end if its problem was resolved or withdrawn.
+ * Returns an incident's timeline events: its start, and its end if the problem was resolved or is no longer monitored.
  */
 export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
   const { finding, steps, startMs, lastMs, outcome } = incident;

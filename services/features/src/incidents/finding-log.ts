@@ -62,7 +62,7 @@ export class FindingLog {
   /** Unix time at which this process started. */
   #runStartMs: number;
   readonly #byId = new Map<string, LoggedIncident>();
-  /** The id of the newest incident of each finding key. */
+  /** The id of the latest incident for each finding, by the finding's key. */
   readonly #newestIds = new Map<string, string>();
   readonly #openIds = new Set<string>();
   /**
@@ -112,7 +112,10 @@ export class FindingLog {
     });
   }
 
-  /** Opens, updates and closes incidents. Call this method with each new list of findings, after `withFixedStarts`. */
+  /**
+   * Opens, updates and closes incidents. Call this method with each new list of findings, after `withFixedStarts` has
+   * run.
+   */
   update(findings: readonly Finding[], view: Pick<FinderView, 'asOf' | 'nodes'>, { wallMs: nowMs }: Now): void {
     const vanishedIds = new Set(this.#openIds);
     const isStarting = nowMs - this.#runStartMs < startupMs;

@@ -40,7 +40,7 @@ export function measuredValueOf({ cause, evidence }: Finding): number | null {
   return typeof value === 'number' ? value : null;
 }
 
-/** Returns the newer finding, with the severity, words and evidence of the older one if the older one was worse. */
+/** Returns the newer finding, but with the older finding's severity, text and values if the older finding was worse. */
 export function withWorstOf(older: Finding, newer: Finding): Finding {
   if (!isWorse(older, newer)) return newer;
   const { severity, text, sentence, phrase, pluralPhrase, evidence } = older;

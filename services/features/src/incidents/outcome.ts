@@ -1,4 +1,4 @@
-/** Why a finding has vanished. Only some reasons mean that its problem is over. */
+/** Works out why a finding has vanished. Only some of the reasons mean that the problem is over. */
 import type { Finding, IncidentInfo, NodeStatus } from '@starling/contract';
 import { causeOf, isAbsence } from '../causes.js';
 import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';

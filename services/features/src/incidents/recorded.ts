@@ -43,7 +43,10 @@ export function recordedIncidents(
   });
 }
 
-/** Two findings of one node are the same problem if they have one key, or if both say that the node is absent. */
+/**
+ * Returns true if two findings about a node describe the same problem: they have the same key, or both say that it is
+ * down.
+ */
 export function isSameProblem(a: Finding, b: Finding): boolean {
   return a.key === b.key || (isAbsence(a) && isAbsence(b) && a.cause !== 'silent');
 }

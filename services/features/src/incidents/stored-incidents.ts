@@ -9,8 +9,8 @@ export function formatIncidents(incidents: readonly LoggedIncident[]): string {
 }
 
 /**
- * Checks only the fields that this release reads, so that a later release can add more. @throws Error if the file is
- * damaged
+ * Parses the saved incidents. Unknown fields are allowed, so that a later release can add some.
+ * @throws Error if the file is damaged
  */
 export function parseIncidents(text: string): readonly LoggedIncident[] {
   const { incidents } = JSON.parse(text) as { readonly incidents: readonly LoggedIncident[] };

@@ -120,7 +120,7 @@ describe('publishing', () => {
     machine.nodeCount = nodeCount;
     machine.run(8 * hourMs, hourMs, () => cpu(0.5));
     await machine.start();
-    // The node has not met its peers yet.
+    // At its start, the node knows only itself, so the network looks small.
     machine.nodeCount = 1;
     machine.run(1_000, 1_000, () => cpu(0.5));
     expect(machine.records.has('month')).toBe(isPublished);

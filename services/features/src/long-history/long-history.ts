@@ -75,7 +75,7 @@ export class LongHistory {
     this.hadFile = saved !== null;
   }
 
-  /** Records one measurement. `custom` has the names of the custom metrics that the policy lists. */
+  /** Adds one measurement to the long-term history. `custom` lists the custom metrics that the user wants recorded. */
   record(readings: readonly Reading[], custom: readonly string[]): void {
     const now = this.#options.clock.now();
     this.#recorder.selectCustom(custom);

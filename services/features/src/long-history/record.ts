@@ -26,7 +26,7 @@ export interface LongSeries {
 export interface LongRecap {
   /** The end of the newest interval, as Unix time by the recording node's clock. */
   readonly endMs: number;
-  /** The time that each value covers. */
+  /** The length of the interval that each history value covers. */
   readonly stepMs: number;
   readonly series: readonly LongSeries[];
 }

@@ -43,7 +43,7 @@ export class Ring {
     if (interval >= 0 && this.#get(this.#means, interval) === undefined) this.#set(interval, mean, max);
   }
 
-  /** Returns the intervals before `endInterval`, starting with the first interval that has a value. */
+  /** Returns the ring's means and maxima before `endInterval`, from the first interval that has a value. */
   before(endInterval: number): Omit<LongSeries, 'metric'> {
     let start = endInterval - this.#count;
     while (start < endInterval && this.#get(this.#means, start) === undefined) start++;

@@ -57,7 +57,10 @@ export interface Cluster {
    */
   open(): Promise<{ readonly desiredPods: number; watch(options?: { readonly evictions: boolean }): ClusterWatch }>;
   hasMachine(name: string): Promise<boolean>;
-  /** Returns a text that changes whenever the kubelet of the machine renews its lease. */
+  /**
+   * Returns a string that changes whenever the machine's kubelet renews its lease, which shows that the kubelet is
+   * alive.
+   */
   leaseRenewal(machine: string): Promise<string>;
   /**
    * Returns true if cert-manager has not issued the certificate that this pod requested, or cannot accept a request.

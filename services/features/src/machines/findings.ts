@@ -53,7 +53,7 @@ export function reviewAbsences(findings: readonly Finding[], view: FinderView): 
   const isLast = view.nodes.every(({ id, state }) => id === view.asOf.node || state === 'left' || removed.has(id));
   return findings.flatMap((finding) => {
     const { id, subject, node } = finding;
-    // Keep a shared-key finding, because a planned removal cannot explain a stolen key.
+    // Keep the finding that two processes share a key, because a planned removal cannot explain a stolen key.
     if (id === 'key-shared') return finding;
     if (id === 'cut-off' && isLast) return [];
     // Drop the findings about a removed machine and its links. Keep its own alerts, such as a full disk, while it still

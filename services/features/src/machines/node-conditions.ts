@@ -1,4 +1,4 @@
-/** Which conditions of a Node object are faults. Kubernetes does not say whether `True` is good or bad for a type. */
+/** Decides which conditions of a Kubernetes Node are faults. Kubernetes does not say whether `True` is good or bad. */
 import type { ClusterMachine } from './cluster.js';
 
 /** What each standard Kubernetes Node condition means for the machine's pods. */

@@ -18,9 +18,9 @@ export interface MachineReport {
   /** The name of the machine's Node object. */
   readonly name: string;
   readonly state: (typeof machineStates)[number];
-  /** True if the machine has been in this state for longer than the grace time. */
+  /** True if the machine has had this problem for longer than the grace time, so that it is reported. */
   readonly isOverdue: boolean;
-  /** When the state began, Unix time. */
+  /** When the machine's problem began, as Unix time. */
   readonly sinceMs: number;
   readonly reason: string;
 }

@@ -5,7 +5,7 @@ import type { FinderView, FindingDraft } from '../finder.js';
 type Details = Pick<FindingDraft, 'severity' | 'text' | 'id' | 'since' | 'evidence' | 'isQuiet'>;
 
 const maxNames = 3;
-/** Nodes whose last records are at most this far apart may have been cut off by the same partition. */
+/** Nodes that fell silent within this time of each other may have been cut off by the same network partition. */
 const lostTogetherMs = 10_000;
 
 /** By default, a cleanly stopped node is reported after this time, which is longer than a reboot. */
@@ -58,7 +58,8 @@ function findingsOfNode(node: NodeStatus, missingText: string, { asOf, nameOf }:
   const findings: FindingDraft[] = [];
   const add = (cause: string, details: Details): void => void findings.push(draftOf(id, cause, details));
   const lastRecord = { incarnation: node.incarnation, sequence: node.sequence };
-  // Use one id for every reason of an absence, so that nodes which know different reasons still send one notification.
+  // Use the same finding id whatever the reason for the absence, so that nodes which know different reasons send only
+  // one notification.
   const missing = { id: 'missing', severity: 'critical', since: missingSince, evidence: lastRecord } as const;
   if (node.stopReason === 'certificate-expired')
     add('certificate-expired', { ...missing, text: 'missing because its certificate expired' });

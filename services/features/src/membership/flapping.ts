@@ -23,7 +23,7 @@ export const flappingLimits = {
   minOutageMs: 3_000,
   /** A flapping node that stays away for this long is reported as missing or cut off instead. */
   maxOutageMs: 120_000,
-  /** A series of outages ends when the node has had peers for this time. */
+  /** A flapping connection counts as stable again once the node has had peers for this long. */
   stableMs: 300_000,
   minOutages: 2,
 } as const;
@@ -45,7 +45,10 @@ export const outagesKind: RecordKind<Outages> = {
   },
 };
 
-/** If only two nodes run, both lose their only peer, and nobody can tell whose fault it is. The finding names both. */
+/**
+ * Words a flapping connection if only two nodes run. Both then lose their only peer and either may be at fault, so both
+ * are named.
+ */
 export function flappingFindings(view: FinderView): FindingDraft[] {
   const findings = findingsOfNodes(view);
   const [first] = findings;

@@ -9,11 +9,11 @@ interface Outage {
    * restarted.
    */
   readonly incarnations: ReadonlyMap<NodeId, number | undefined>;
-  /** When a peer connected again, on the monotonic clock. */
+  /** When a peer connected again after the outage, on the monotonic clock; null while the outage lasts. */
   endedAtMs: number | null;
 }
 
-/** Connections that are ended by the same fault time out within this time of each other. */
+/** Peers that disconnect within this time of each other count as lost in the same outage. */
 const lostTogetherMs = 10_000;
 
 export class OutageCounter {

@@ -8,7 +8,7 @@ export interface RejectionAdvice {
    * was.
    */
   readonly lasting: boolean;
-  /** What is wrong with the records, and the next step. */
+  /** What is wrong with the rejected records, and what the operator should do. */
   readonly text: string;
 }
 
@@ -18,7 +18,7 @@ const transient = (text: string): RejectionAdvice => ({ lasting: false, text });
 const stopPeer = 'A peer is faulty or compromised: find it in the log of this node and stop it';
 const seeEvents = 'The timeline names the node';
 
-/** The advice for each reason; null for rejections that are a normal part of gossip. */
+/** The advice for each reason why a record can be rejected; null for rejections that are a normal part of gossip. */
 const adviceByReason: Readonly<Record<RejectionReason, RejectionAdvice | null>> = {
   oversized: lasting(`record too large. ${stopPeer}`),
   malformed: lasting(`malformed record. ${stopPeer}`),

@@ -154,7 +154,8 @@ class Inquiry {
     const zones = groupBy(this.#members, ({ zone }) => zone);
     const swampedZones = groupBy(swamped, ({ zone }) => zone);
     const isEverywhere = swampedZones.size > 1 || zones.size === 1;
-    // Require four nodes, because two bad nodes are enough to make every link in a zone of three look bad.
+    // Blame a whole zone or network only with at least four affected nodes. In a zone of three, two bad nodes make
+    // every link look bad.
     const minNodes = 4;
     if (isEverywhere && swamped.length >= minNodes && swamped.length > (2 / 3) * this.#members.length)
       return this.#convict({ type: 'network' });

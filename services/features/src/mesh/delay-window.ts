@@ -5,12 +5,14 @@
 import type { LinkFault } from './record.js';
 
 const hourMs = 3_600_000;
-/** A round trip that stays long for this time becomes the new usual round trip. */
+/** If a link stays slow for this long, its longer round trip is accepted as the new normal. */
 const acceptAfterMs = 24 * hourMs;
 /** A new link is measured more often until it has this many samples, in order to learn its usual round-trip time. */
 const firstSamples = 8;
 const minLongSamples = 5;
-/** A round trip counts as long only above this multiple of the usual round trip, which matters on slow paths. */
+/**
+ * A link counts as slow only above this multiple of its usual round trip, so that long-distance links may vary more.
+ */
 const minFactor = 1.5;
 
 export class DelayWindow {

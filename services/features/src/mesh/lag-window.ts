@@ -5,7 +5,9 @@
 import { linkLimits } from './record.js';
 import { quantileOf } from './statistics.js';
 
-/** Above this event loop utilization, packets wait in the socket for longer than the timer lag shows. */
+/**
+ * Above this event loop utilization, the process counts as overloaded: packets wait longer than its timer lag suggests.
+ */
 const maxUtilization = 0.8;
 
 export class LagWindow {
@@ -31,8 +33,8 @@ export class LagWindow {
   }
 
   /**
-   * The lower quartile of the timer lag. A process that is only sometimes late does not lengthen the shortest round
-   * trip.
+   * The process's event loop lag, as the lower quartile of recent values. Occasional lag does not distort the measured
+   * round trips.
    */
   get lagMs(): number {
     const [first, last] = [this.#ticks[0], this.#ticks.at(-1)];

@@ -1,7 +1,7 @@
-/** What the transport offers to measure the paths to other nodes. */
+/** The interface through which the transport lets this feature measure the network paths to other nodes. */
 import type { Address, ConnectionId } from '@starling/gossip';
 
-/** The packets and losses in one direction. */
+/** The numbers of packets and of lost packets in one direction of a link. */
 export interface PacketCount {
   readonly packets: number;
   readonly lost: number;
@@ -21,7 +21,9 @@ export interface LinkReading {
   readonly loss: LossReading | null;
 }
 
-/** The types of path probes (PROTOCOL 2.8). */
+/**
+ * The types of network path probes: a TCP connect, a small or a large UDP packet, and a large TCP frame (PROTOCOL 2.8).
+ */
 export type ProbeType = 'connect' | 'packet' | 'large-packet' | 'large-frame';
 /**
  * The result of a path probe. `stalled` means that TCP connected but no data followed, and `unknown` that the probe was

@@ -40,7 +40,7 @@ export interface LinkReport extends LinkTotals {
 }
 
 export const linkLimits = { badLinks: 4, moved: 4, zones: 8, zoneBytes: 63, links: 1_000, durationMs: 60_000 } as const;
-/** On the wire, ratios and milliseconds are multiplied by these factors and rounded to integers. */
+/** Scale factors for the wire, where loss ratios and milliseconds are sent as integers. */
 const perRatio = 10_000;
 const perMs = 100;
 

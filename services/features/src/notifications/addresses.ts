@@ -11,7 +11,9 @@ export interface NamedAddress {
    * A unique display name for the notification address, made of its service type and host. The name contains no secret.
    */
   readonly name: string;
-  /** The URL is behind a function, so that it does not appear when the settings are logged. */
+  /**
+   * Returns the address's URL. This is a function, so that the secret URL does not appear when the settings are logged.
+   */
   readonly url: () => URL;
 }
 
@@ -85,9 +87,9 @@ const pathWithFolder = /^\/[^/?#@]+\/[^#]*$/;
 const pathOfMailbox = /^\/[\w.+-]*@[\w:-]+(?:\.[a-z][a-z\d-]*)+(?:\?[^#]*)?$/i;
 
 /**
- * In `https://user:2024#Pw@host/x`, a URL parser takes `user` for the host and 2024 for the port, and both would be
- * published as the receiver's name. An "@" in a query value, or after an IP address or a usual port, is ordinary. After
- * any other port, an "@" is ordinary if it follows a folder or belongs to a mailbox that ends the path.
+ * Detects a URL whose password has an unescaped "/", "?" or "#". In `https://user:2024#Pw@host/x`, a parser takes
+ * `user:2024` for the host, so part of the secret would be published. An "@" is accepted in a query value, after an IP
+ * address or a usual port, after a folder, and in a mailbox at the end of the path.
  */
 function hasUnescapedPassword(address: string): boolean {
   const [, host = '', port = '', rest = ''] =

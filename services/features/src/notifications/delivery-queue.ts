@@ -52,7 +52,7 @@ interface Failure {
 export const queueLimits = {
   /** Maximum number of queued notifications for one destination. Beyond that, the oldest are dropped. */
   maxItems: 10_000,
-  /** The first and the longest delay before a retry; it doubles each time. */
+  /** The first and the longest delay before a failed notification is retried. The delay doubles each time. */
   retryMs: [30_000, 120_000],
   lastingRetryMs: [120_000, 900_000],
   maxRetryAfterMs: 3_600_000,

@@ -45,7 +45,7 @@ it.each(mailModes)('a mail arrives over %s, and the text of a user stays text', 
       isEncrypted: mode !== 'relay',
       subject: expect.stringMatching(/^\[Critical\] db-1 has a full disk \(Starling: lab\)$/),
       text: expect.stringContaining('Critical: db-1: /dätä is full <b>'),
-      // Strict servers reject a host name without a dot, such as a pod's name.
+      // The SMTP greeting must contain a dot, since strict servers reject a bare host name such as a pod's name.
       greeting: expect.stringContaining('.'),
     },
   ]);

@@ -65,7 +65,9 @@ export interface KnownProblem {
 interface Problem {
   readonly keys: ProblemKeys;
   known: KnownProblem;
-  /** `unknown`: the finding is hidden or non-alerting, but the problem may still exist. */
+  /**
+   * The problem's state. `unknown` means that its finding is hidden or non-alerting, so the problem may still exist.
+   */
   state: 'active' | 'unknown' | 'over';
   changedAtMs: number;
   /**

@@ -14,7 +14,7 @@ import { emptyState, parseState } from './stored-state.js';
 const stepMs = 500;
 
 export class FakeReceiver {
-  /** A summary of each message, such as `begun a missing, b missing`. */
+  /** A summary of each message that was sent, such as `begun a missing, b missing`. */
   readonly told: string[] = [];
   readonly messages: Notification[] = [];
   /** All requests, including failed requests. */

@@ -20,12 +20,12 @@ export interface StoredItem extends QueuedItem {
 
 export const stateFile = { name: 'notifications.json', maxBytes: 32 * 2 ** 20, content: 'state of notifications' };
 export const emptyState: StoredState = { counts: {}, announced: [], queues: {} };
-/** Maximum number of problems in each stored list, so that the file stays small. */
+/** Maximum number of problems in each list of the saved notification state, so that the file stays small. */
 export const maxStoredProblems = 2_000;
 
 /**
- * Checks only the fields that a message needs, so that a later release can add more. @throws Error if the file is
- * damaged
+ * Parses the saved notification state. Unknown fields are allowed, so that a later release can add some.
+ * @throws Error if the file is damaged
  */
 export function parseState(text: string): StoredState {
   const state = JSON.parse(text) as StoredState;

@@ -27,8 +27,8 @@ export class WakeUp {
   }
 
   /**
-   * Detects pauses. Call this method at least once a second. It checks the wall clock too, since the monotonic clock
-   * stops in a paused virtual machine.
+   * Detects that the process was suspended. Call this at least once a second. The wall clock is checked too, since the
+   * monotonic clock stops in a paused virtual machine.
    */
   onRunning(now: Now): void {
     const { monotonicMs, wallMs } = now;

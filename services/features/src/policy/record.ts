@@ -20,7 +20,7 @@ export const policySources = ['none', 'signed', 'file'] as const;
 export type PolicySource = (typeof policySources)[number];
 
 export interface PolicyStatus {
-  /** Where the policy in force comes from. */
+  /** Where the node's current policy comes from: a file, `starling apply` (`signed`), or nowhere. */
   readonly source: PolicySource;
   /** True if the node is configured with a policy file, even if that file is empty. */
   readonly watchesFile: boolean;

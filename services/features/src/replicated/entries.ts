@@ -6,7 +6,7 @@ import { encodeUtf8, fromHex, nodeIdBytes, Reader, signingInput, toHex, Writer }
 import type { RecordKind } from '../record-kind.js';
 
 export interface ReplicatedEntry {
-  /** Among entries with the same key, only the highest version counts. */
+  /** Names the entry. Among entries with the same key, only the highest version counts. */
   readonly key: string;
   /**
    * The entry's version: its signing time in Unix milliseconds, raised if necessary to exceed the version that it

@@ -53,8 +53,8 @@ export class EntrySet {
   }
 
   /**
-   * Merges the entries that another node publishes. If they do not all fit, the lowest keys stay, so that all nodes
-   * keep the same entries. `isFull` tells whether an entry was dropped.
+   * Merges the replicated entries that another node publishes. If the store overflows, the lowest keys stay, so that
+   * all nodes keep the same entries; `isFull` is then true.
    */
   merge(entries: readonly ReplicatedEntry[], nowMs: number): { readonly isFull: boolean } {
     return { isFull: entries.map((entry) => this.#insert(entry, nowMs, true)).includes('full') };

@@ -6,7 +6,7 @@ import type { NodeId } from '@starling/gossip/format';
 import type { ReplicatedEntry } from './entries.js';
 import { compareEntries } from './entry-set.js';
 
-/** How many nodes should publish each entry. */
+/** How many nodes should publish each replicated entry, such as a silence. */
 const copies = 3;
 /**
  * How often a node decides whether to publish the replicated entries. While too few nodes do, twice as many join in

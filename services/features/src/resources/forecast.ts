@@ -25,8 +25,8 @@ const maxPoints = parts * 8;
 const minWindowMs = 140_000;
 const maxHorizonMs = 12 * hourMs;
 /**
- * Backups and warm-ups grow steadily for an hour or two, and then stop. Growth that is younger than `youngGrowthMs`
- * therefore has a short horizon, which still leaves a person time to act.
+ * Growth that began less than `youngGrowthMs` ago is forecast only a short time ahead, because backups and warm-ups
+ * grow steadily for an hour or two and then stop.
  */
 const youngGrowthMs = 2.75 * hourMs;
 const youngHorizonMs = 20 * 60_000;

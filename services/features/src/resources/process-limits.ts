@@ -23,8 +23,8 @@ type Gauge = () => Usage | null;
 const scanIntervalMs = 60_000;
 const notableShare = 0.5;
 /**
- * Limits below this value are ignored, because they are deliberate sandboxes: sshd allows its unprivileged child no new
- * file.
+ * Process limits below this value are ignored, because they are deliberate sandboxes, such as sshd's child that may
+ * open no file.
  */
 const minLimit = 32;
 /**

@@ -1,4 +1,4 @@
-/** What this node notices by comparing records: wrong clocks, and keys that two processes use. */
+/** Detects wrong clocks, and node keys that two processes use, by comparing the records that nodes publish. */
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId, Now } from '@starling/gossip';
 import { ClockOffsets } from './clock-offsets.js';

@@ -125,7 +125,10 @@ function medianOfOthers(sorted: readonly Clock[], self: number): Clock {
   return own.measuredMs > upper.measuredMs ? upper : own;
 }
 
-/** Compares a clock with the median clock. Returns whether the reported offset changed. */
+/**
+ * Compares one node's clock with the median of all clocks. Returns true if the offset that is reported for it has
+ * changed.
+ */
 function update(clock: Clock, median: Clock, nowMs: number): boolean {
   const offsetMs = clock.measuredMs - median.measuredMs;
   const changeMs = Math.abs(offsetMs - clock.reportedMs);

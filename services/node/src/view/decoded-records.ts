@@ -23,7 +23,7 @@ export class DecodedRecords {
     this.#payloadOf = payloadOf;
   }
 
-  /** Invalidates a cached value. Call this method for each record that is new, or that the engine has dropped. */
+  /** Invalidates a node's cached record of one type. Call this whenever that record is replaced or dropped. */
   onRecord(node: NodeId, kind: number): void {
     const records = this.#kinds.get(kind) ?? { byNode: new Map(), byPayload: new Map() };
     this.#kinds.set(kind, records);

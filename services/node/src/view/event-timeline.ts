@@ -3,7 +3,9 @@ import { ClockSteps, describeRestart, type Restart } from '@starling/features';
 import type { EngineEvent, MemberState, NodeId, Now, RejectionReason } from '@starling/gossip';
 
 export const timelineLimits = {
-  /** Beyond this number, the oldest events are dropped, starting with the events about connections. */
+  /**
+   * Maximum number of timeline events. Beyond that, the oldest are dropped, starting with the events about connections.
+   */
   maxEvents: 500,
   /**
    * Minimum time between two timeline events about rejections for the same reason, so that a flood cannot push out
@@ -27,7 +29,10 @@ export class EventTimeline {
   readonly #nameOf: (id: NodeId) => string | null;
   readonly #onEvent: (event: TimelineEvent) => void;
 
-  /** `nameOf` returns null for an unknown node. `onEvent` is called for every added event. */
+  /**
+   * `nameOf` looks up a node's name, and returns null for an unknown node. `onEvent` is called for each new timeline
+   * event.
+   */
   constructor(nameOf: (id: NodeId) => string | null, onEvent: (event: TimelineEvent) => void) {
     this.#nameOf = nameOf;
     this.#onEvent = onEvent;

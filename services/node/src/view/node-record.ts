@@ -183,7 +183,7 @@ export class NodeRecord {
     };
   }
 
-  /** Updates the ages in a cached result of `status`. */
+  /** Brings the time-dependent fields of a cached node status up to date. */
   updateAges(status: { stateSinceSeconds: number; ageSeconds: number }, now: Now): void {
     status.stateSinceSeconds = seconds(now.monotonicMs - this.stateSinceMs);
     status.ageSeconds = seconds(now.monotonicMs - this.#createdAtMs);

@@ -3,7 +3,7 @@ import type { ConnectionId, EngineEvent, NodeId, Now } from '@starling/gossip';
 
 /** Statistics of a connection from the transport. */
 export interface PeerStatistics {
-  /** The round trip in whole milliseconds; null if not measured. */
+  /** The connection's round-trip time in whole milliseconds; null if not measured. */
   readonly roundTripMs: number | null;
   /** The share of the packets sent in about the last minute that were lost; null if not measured. */
   readonly lossRatio: number | null;

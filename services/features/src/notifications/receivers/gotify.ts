@@ -2,7 +2,7 @@
 import { levelOf, linesOf, linkOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
-/** The Android app makes a sound from priority 4 on, and interrupts from priority 8 on. */
+/** Gotify's priorities: its Android app makes a sound from priority 4 on, and interrupts from priority 8 on. */
 const priorities = { critical: 8, warning: 5, resolved: 2 } as const;
 
 export const gotify: Receiver = {

@@ -154,7 +154,7 @@ describe('PagerDuty', () => {
     expect(afterUpdate).toHaveLength(1);
     expect(afterUpdate).not.toContain(warning);
     expect(apply(eventsOf('critical', {}, 'filesystem-full:/var'))).toHaveLength(2);
-    // The first problem has fallen back to a warning before it resolves.
+    // The first problem has dropped from critical to warning by the time it resolves.
     expect(apply(eventsOf('warning', { status: 'ended' }))).toHaveLength(1);
     expect(apply(eventsOf('critical', { status: 'ended' }, 'filesystem-full:/var'))).toEqual([]);
   });

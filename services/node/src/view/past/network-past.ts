@@ -39,7 +39,7 @@ export class NetworkPast {
     this.#table = table;
   }
 
-  /** Returns the history of the main metrics, or of the metrics that `selection` names. */
+  /** Returns the history of the main metrics, such as CPU and memory, or of the metrics that `selection` names. */
   async history(range: TimeRange, selection: HistorySelection = {}): Promise<HistorySeries[]> {
     return flatMapInSlices(await this.historyByNode(range, selection), (series) => series);
   }

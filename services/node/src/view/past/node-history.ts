@@ -51,7 +51,7 @@ export class NodeHistory {
     this.#registry = registry;
   }
 
-  /** Returns the history of these metrics. `recent` has the node's recent samples. */
+  /** Returns the node's history of these metrics. `recent` has its live values of the last minutes. */
   history(range: TimeRange, now: Now, metrics: ReadonlySet<string>, recent: Samples | undefined): HistorySeries[] {
     const past = this.#past(now, metrics, recent);
     if (isLongRange(range, now.wallMs))
@@ -223,7 +223,7 @@ function clockDifference({ bundle, createdAtMs }: StoredBundle, { wallMs, monoto
   return Math.round(wallMs - monotonicMs + createdAtMs - bundle.timeMs);
 }
 
-/** A node can send any time. Times that `Date` cannot hold are ignored, with a day of margin for calculations. */
+/** The largest accepted timestamp: the limit of `Date`, less a day's margin. Another node could send any value. */
 const maxTimeMs = 8.64e15 - 8.64e7;
 
 function isTime(milliseconds: number): boolean {

@@ -58,7 +58,8 @@ export function sampledValues(
   });
   return {
     endMs: (timesMs.at(-1) ?? 0) + offsetMs,
-    // Let each sample cover a quarter more than the usual interval, because the intervals vary a little.
+    // Let each value stand for a quarter more than the usual interval, so that slightly irregular values leave no gaps
+    // in a chart.
     stepMs: 1.25 * usualInterval(timesMs),
     timesMs: timesMs.map((atMs) => atMs + offsetMs),
     means,

@@ -6,7 +6,7 @@ import type { TimeRange } from '../../network-reader.js';
 export interface PastValues {
   /** The Unix time at which the interval of the newest value ends. */
   readonly endMs: number;
-  /** The interval that each value covers. */
+  /** The length of the interval that each past value covers. */
   readonly stepMs: number;
   /** When each value was measured, if not at regular intervals. */
   readonly timesMs?: readonly number[];
