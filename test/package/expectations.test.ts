@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { openMachineAccess } from '../../services/features/src/expectations/machine-access.js';
 import { ExpectationMonitor } from '../../services/features/src/expectations/monitor.js';
+import { Systemd } from '../../services/features/src/expectations/systemd.js';
 import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
 import { isInstalled } from '../support/installed.mjs';
 import { Containers } from './containers.js';
@@ -79,5 +80,11 @@ it.skipIf(!canMakeNamespaces || !isInstalled('apt-get'))(
     await expect
       .poll(() => faultsAfter(1, awaitRestart), { timeout: 60_000 })
       .toEqual([expect.stringMatching(/^shop\.service \d+ restarts/)]);
+
+    // The detection of containers that keep crashing relies on this behaviour of systemd.
+    const changed: string[] = [];
+    new Systemd(openMachineAccess(containers.rootOf('web'))).onRunChange((unit) => changed.push(unit));
+    await shell('systemctl stop shop; systemd-run --quiet --scope --unit docker-5d sleep 0.1');
+    await expect.poll(() => changed.filter((unit) => unit === 'docker-5d.scope'), { timeout: 60_000 }).toHaveLength(2);
   },
 );
