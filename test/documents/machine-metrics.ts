@@ -16,6 +16,8 @@ export const meanings: Readonly<Record<string, string>> = {
   'system.memory.usage': 'Total minus available memory, as in `free`; the cache of ZFS counts as available',
   'system.memory.utilization': 'Share of the memory that is in use',
   'system.memory.limit': 'Total memory',
+  'starling.memory.cache': 'Memory in caches that shrink on demand, including the cache of ZFS',
+  'starling.memory.free': 'Available memory that holds nothing',
   'system.paging.usage': 'Swap in use',
   'system.paging.operations': 'Pages swapped in and out',
   'starling.memory.oom_kills': 'Processes that were killed because the machine or their container ran out of memory',

@@ -62,6 +62,8 @@ const references: Readonly<Record<string, readonly [reference: () => number, all
   'system.memory.usage': [() => memory(1) - memory(6)],
   'system.memory.utilization': [() => 1 - memory(6) / memory(1)],
   'system.memory.limit': [() => memory(1)],
+  'starling.memory.cache': [() => Math.max(0, memory(6) - memory(3)), 2 ** 29],
+  'starling.memory.free': [() => Math.min(memory(3), memory(6)), 2 ** 29],
   'system.paging.usage': [() => Number(run('free', '-b').split('\n')[2]?.trim().split(/ +/)[2])],
   'system.paging.operations{system.paging.direction="in"}': [() => after(read('/proc/vmstat'), 'pswpin')],
   'system.paging.operations{system.paging.direction="out"}': [() => after(read('/proc/vmstat'), 'pswpout')],

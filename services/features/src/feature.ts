@@ -2,7 +2,7 @@
  * The plug-in interface: what the node offers to a feature, and the hooks that a feature returns. See
  * docs/extending.md.
  */
-import type { AsOf, Finding, NodeStatus, RouteHandlers } from '@starling/contract';
+import type { AsOf, Finding, MetricInfo, NodeStatus, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, MetricDefinition, NodeId, Now, Random, RevokedIds } from '@starling/gossip';
 import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runtime';
 import type { Registry } from '@starling/runtime/http';
@@ -145,6 +145,8 @@ export interface KnownNetwork {
   statuses(): NodeStatus[];
   /** Returns the number of known nodes. This is cheaper than `statuses().length`. */
   nodeCount(): number;
+  /** Returns the definitions of the metrics that these nodes report, by metric id. */
+  metrics(nodes: readonly NodeId[]): Record<string, MetricInfo>;
   /**
    * Returns the latest record of this kind that a node has published; undefined if there is none, or if it cannot be
    * decoded.

@@ -27,6 +27,7 @@ export * from './finder.js';
 export { describeRefusal } from './membership/refusals.js';
 export * from './mesh/other-sides.js';
 export { rejectionAdvice } from './membership/rejections.js';
+export { timeLeftIdOf } from './resources/share-kinds.js';
 export { describeRestart } from './restarts/findings.js';
 export * from './restarts/record.js';
 export * from './status-findings.js';

@@ -24,30 +24,41 @@ const place = object({
   },
 });
 
-const check = object({
-  name: { type: 'string' },
-  url: { type: 'string' },
-  isOnEachNode: { type: 'boolean', description: 'True if each selected node probes for itself' },
-  intervalSeconds: { type: 'number' },
-  state: {
-    type: 'string',
-    enum: ['up', 'partial', 'down', 'unknown'],
-    description: '`partial`: some places fail, but they do not decide. `unknown`: too few places have a fresh result',
+const check = object(
+  {
+    name: { type: 'string' },
+    url: { type: 'string' },
+    isOnEachNode: { type: 'boolean', description: 'True if each selected node probes for itself' },
+    intervalSeconds: { type: 'number' },
+    state: {
+      type: 'string',
+      enum: ['up', 'partial', 'down', 'unknown'],
+      description: '`partial`: some places fail, but they do not decide. `unknown`: too few places have a fresh result',
+    },
+    summary: { type: 'string', description: 'Such as `down from 3 of 3 places` or `fails only from zone-b`' },
+    since,
+    phase: { type: ['string', 'null'], description: 'What fails: `dns`, `connect`, `tls`, `status` or `content`' },
+    reason,
+    durationSeconds: { type: ['number', 'null'], description: 'Median duration from the places that pass' },
+    certificate: {
+      anyOf: [
+        object({ notAfter: { type: 'string', format: 'date-time' }, isExpiring: { type: 'boolean' } }),
+        { type: 'null' },
+      ],
+    },
+    places: {
+      type: 'array',
+      items: place,
+      description: 'The probers. Of more than 20, the failing ones are preferred',
+    },
+    omittedPlaces: { type: 'integer' },
+    cause: {
+      type: 'string',
+      description: 'Only for a built-in check: the cause of its findings, such as `cluster-dns`',
+    },
   },
-  summary: { type: 'string', description: 'Such as `down from 3 of 3 places` or `fails only from zone-b`' },
-  since,
-  phase: { type: ['string', 'null'], description: 'What fails: `dns`, `connect`, `tls`, `status` or `content`' },
-  reason,
-  durationSeconds: { type: ['number', 'null'], description: 'Median duration from the places that pass' },
-  certificate: {
-    anyOf: [
-      object({ notAfter: { type: 'string', format: 'date-time' }, isExpiring: { type: 'boolean' } }),
-      { type: 'null' },
-    ],
-  },
-  places: { type: 'array', items: place, description: 'The probers. Of more than 20, the failing ones are preferred' },
-  omittedPlaces: { type: 'integer' },
-});
+  ['cause'],
+);
 
 const checksResponse = object({
   asOf,

@@ -50,6 +50,17 @@ export const finding = object(
       ...sharedFact,
       description: 'A change or trait that all machines with this cause have and no other machine has; often absent',
     },
+    notified: {
+      ...object({
+        by: { type: 'string', description: 'Name of the node that sent the notification' },
+        receivers: {
+          type: 'array',
+          items: { type: 'string' },
+          description: 'The receivers of that node, such as `ntfy ntfy.sh`. At least one has accepted the notification',
+        },
+      }),
+      description: 'Who was notified; absent until the answering node has learned of a delivery',
+    },
     silence: {
       ...object({
         id: { type: 'string' },
@@ -60,7 +71,7 @@ export const finding = object(
       description: 'The silence that mutes the notifications about it; absent if there is none',
     },
   },
-  ['isQuiet', 'changes', 'shared', 'silence'],
+  ['isQuiet', 'changes', 'shared', 'notified', 'silence'],
 );
 
 export const findingList = {

@@ -14,6 +14,8 @@ interface Wording {
   readonly subject: string;
   /** The verb of a cluster-wide finding, such as "fails on" in "cluster DNS fails on 4 of 5 machines". */
   readonly verb: string;
+  /** The usual workloads that provide the part. A finding about the whole cluster names their changes. */
+  readonly workloads: string;
 }
 
 const notReady = 'machine-not-ready';
@@ -26,6 +28,7 @@ const wordings: Readonly<Record<ClusterPart, Wording>> = {
     elsewhere: 'the other machines can',
     subject: 'cluster DNS',
     verb: 'fails on',
+    workloads: 'kube-system/coredns kube-system/kube-dns kube-system/node-local-dns',
   },
   services: {
     cause: 'cluster-services',
@@ -34,6 +37,7 @@ const wordings: Readonly<Record<ClusterPart, Wording>> = {
     elsewhere: 'they work on the other machines',
     subject: 'Service addresses',
     verb: 'do not work on',
+    workloads: 'kube-system/kube-proxy kube-system/cilium',
   },
   'api-server': {
     cause: 'cluster-api-server',
@@ -43,6 +47,7 @@ const wordings: Readonly<Record<ClusterPart, Wording>> = {
     elsewhere: 'the other machines can',
     subject: 'the API server',
     verb: 'is unavailable to',
+    workloads: '',
   },
 };
 
@@ -72,7 +77,7 @@ function findingsOfPart(wording: Wording, all: readonly Observation[], scope: st
     const machines = affected.length === all.length ? 'all machines' : `${affected.length} of ${all.length} machines`;
     // Date the fault by the median start, which ignores a machine that failed earlier or that states a false time.
     const middle = [...confirmed].sort((a, b) => failureStartOf(a) - failureStartOf(b))[confirmed.length >> 1];
-    const { cause, subject, verb } = wording;
+    const { cause, subject, verb, workloads } = wording;
     return [
       {
         subject: { type: 'network', nodes: [], name: subject },
@@ -82,7 +87,12 @@ function findingsOfPart(wording: Wording, all: readonly Observation[], scope: st
         text: `${subject} ${verb} ${machines}`,
         phrases: [`${verb} ${machines}`, `${verb} ${machines}`],
         since: middle && isoTime(failureStartOf(middle), nowMs),
-        evidence: { reason: middle?.reason ?? '', affected: affected.length, machines: all.length },
+        evidence: {
+          reason: middle?.reason ?? '',
+          affected: affected.length,
+          machines: all.length,
+          ...(workloads !== '' && { workloads }),
+        },
       },
     ];
   }

@@ -33,6 +33,7 @@ function rowOf(part: ClusterPart, all: readonly Observation[], view: FinderView)
   const failedState = failed.length > all.length / 2 ? 'down' : 'partial';
   return {
     ...labels[part],
+    cause: `cluster-${part}`,
     isOnEachNode: true,
     intervalSeconds: (all[0]?.windowMs ?? 0) / 2_000,
     state: failure === undefined ? 'up' : failedState,

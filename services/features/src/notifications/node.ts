@@ -14,10 +14,12 @@ import { addScrapedMetric } from '@starling/runtime/http';
 import { type Feature, type FeatureContext, type Reading, type RunningFeature } from '../feature.js';
 import { probeSettings } from '../probes/settings.js';
 import { readHeartbeatAddress, readPageUrl, readSinks } from './addresses.js';
+import { Deliveries } from './deliveries.js';
 import { senderFindings } from './findings.js';
 import { Heartbeat } from './heartbeat.js';
 import { Notifier, type SinkStatus } from './notifier.js';
 import { ReceiverClient } from './receiver-client.js';
+import { notificationsKind } from './record.js';
 import { emptyState, parseState, stateFile } from './stored-state.js';
 
 const path = readText(/^[^\0]+$/, 'a path');
@@ -54,18 +56,32 @@ const settings = {
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 
 const tickMs = 1_000;
+/** A sender has one series of this metric for each of its receivers. */
+const failingMetric = 'starling.notifications.failing';
 
 export const notificationsFeature: Feature<typeof settings> = {
   settings,
-  start: (context) => {
+  start: async (context) => {
     const { notify, notifyHeartbeat } = context.settings;
-    if (notify.length > 0 || notifyHeartbeat !== null) return startSender(context);
+    const annotating = watchDeliveries(context);
+    if (notify.length > 0 || notifyHeartbeat !== null) return { ...annotating, ...(await startSender(context)) };
     return {
+      ...annotating,
       findings: senderFindings,
       handlers: { testNotifications: () => ({ asOf: context.network.asOf(), sinks: [] }) },
     };
   },
 };
+
+function watchDeliveries({ network }: Context): Pick<RunningFeature, 'review' | 'reviewStage'> {
+  const deliveries = new Deliveries((sender) =>
+    Object.values(network.metrics([sender])).flatMap(({ name, attributes: { sink = '' } }) =>
+      name === failingMetric && !sink.startsWith('heartbeat ') ? sink : [],
+    ),
+  );
+  network.onRecord(notificationsKind, (sender, notified) => deliveries.onRecord(sender, notified));
+  return { review: (findings, view) => deliveries.annotate(findings, view), reviewStage: 'annotate' };
+}
 
 async function startSender(context: Context): Promise<RunningFeature> {
   const { self, clock, network, registry } = context;
@@ -136,7 +152,7 @@ export function addNotificationMetrics(registry: Context['registry'], statuses: 
 export function readingOfSink({ name, failureReason }: Pick<SinkStatus, 'name' | 'failureReason'>): Reading {
   return {
     metric: {
-      name: 'starling.notifications.failing',
+      name: failingMetric,
       attributes: { sink: name },
       unit: '',
       type: 'gauge',

@@ -2,51 +2,10 @@
  * Forecasts when memory, disks and limits will be exhausted, and publishes the result as the metric
  * `starling.time_left`.
  */
-import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { Forecast } from './forecast.js';
+import { type ShareKind, shareKinds, timeLeftMetric } from './share-kinds.js';
 import type { Peak } from './stored-peaks.js';
-
-interface ShareKind {
-  /** Returns the resource's name for the sentence "... will run out", such as `space on /data`. */
-  readonly resource: (attributes: MetricDefinition['attributes']) => string;
-  /**
-   * A forecast can begin only while the utilization is between `from` and `until`. Below, growth is normal; above, the
-   * ordinary threshold alert fires.
-   */
-  readonly from: number;
-  readonly until: number;
-  /** A higher starting threshold for forecasts shortly after a boot, while services are still filling their memory. */
-  readonly fromAfterBoot?: number;
-}
-
-export const timeLeftMetric = 'starling.time_left';
-const mountpoint = 'system.filesystem.mountpoint';
-
-/** The utilization metrics that get a forecast, by metric name. */
-const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
-  Object.entries<ShareKind>({
-    'system.memory.utilization': { resource: () => 'memory', from: 0.6, fromAfterBoot: 0.85, until: 0.95 },
-    'starling.swap.shortage_ratio': { resource: () => 'swap space', from: 0.6, until: 0.9 },
-    'system.filesystem.utilization': {
-      resource: (attributes) => `space on ${attributes[mountpoint]}`,
-      from: 0.7,
-      until: 0.9,
-    },
-    'starling.filesystem.inode.utilization': {
-      resource: (attributes) => `inodes on ${attributes[mountpoint]}`,
-      from: 0.7,
-      until: 0.9,
-    },
-    'starling.zfs.pool.utilization': { resource: ({ pool }) => `space in ZFS pool ${pool}`, from: 0.7, until: 0.9 },
-    'starling.kernel.limit.utilization': { resource: ({ limit = '' }) => limit, from: 0.6, until: 0.9 },
-    'starling.process.limit.utilization': {
-      resource: ({ limit, process }) => `${limit} of ${process}`,
-      from: 0.6,
-      until: 0.95,
-    },
-  }),
-);
 
 /** A resource below this utilization gets no forecast, so that many nearly empty file systems cost no memory. */
 const minTrackedShare = 0.05;

@@ -57,6 +57,7 @@ export function countCpus(text: string): number | undefined {
 export interface Memory {
   readonly total: number | undefined;
   readonly available: number | undefined;
+  readonly free?: number | undefined;
   readonly swapUsed: number | undefined;
 }
 
@@ -67,6 +68,7 @@ export function parseMemory(text: string): Memory {
   return {
     total: bytes('MemTotal'),
     available: bytes('MemAvailable') ?? add(bytes('MemFree'), bytes('Buffers'), bytes('Cached')),
+    free: bytes('MemFree'),
     swapUsed: swapTotal === undefined || swapFree === undefined ? undefined : swapTotal - swapFree,
   };
 }

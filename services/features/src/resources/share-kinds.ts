@@ -1,0 +1,49 @@
+/** The utilization metrics that get a forecast, and the series `starling.time_left` that belongs to each of them. */
+import { type MetricDefinition, metricId } from '@starling/gossip/format';
+
+export interface ShareKind {
+  /** Returns the resource's name for the sentence "... will run out", such as `space on /data`. */
+  readonly resource: (attributes: MetricDefinition['attributes']) => string;
+  /**
+   * A forecast can begin only while the utilization is between `from` and `until`. Below, growth is normal; above, the
+   * ordinary threshold alert fires.
+   */
+  readonly from: number;
+  readonly until: number;
+  /** A higher starting threshold for forecasts shortly after a boot, while services are still filling their memory. */
+  readonly fromAfterBoot?: number;
+}
+
+export const timeLeftMetric = 'starling.time_left';
+const mountpoint = 'system.filesystem.mountpoint';
+
+/** The utilization metrics that get a forecast, by metric name. */
+export const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
+  Object.entries<ShareKind>({
+    'system.memory.utilization': { resource: () => 'memory', from: 0.6, fromAfterBoot: 0.85, until: 0.95 },
+    'starling.swap.shortage_ratio': { resource: () => 'swap space', from: 0.6, until: 0.9 },
+    'system.filesystem.utilization': {
+      resource: (attributes) => `space on ${attributes[mountpoint]}`,
+      from: 0.7,
+      until: 0.9,
+    },
+    'starling.filesystem.inode.utilization': {
+      resource: (attributes) => `inodes on ${attributes[mountpoint]}`,
+      from: 0.7,
+      until: 0.9,
+    },
+    'starling.zfs.pool.utilization': { resource: ({ pool }) => `space in ZFS pool ${pool}`, from: 0.7, until: 0.9 },
+    'starling.kernel.limit.utilization': { resource: ({ limit = '' }) => limit, from: 0.6, until: 0.9 },
+    'starling.process.limit.utilization': {
+      resource: ({ limit, process }) => `${limit} of ${process}`,
+      from: 0.6,
+      until: 0.95,
+    },
+  }),
+);
+
+/** Returns the id of the series that tells how long a resource will last, or undefined for a metric without a forecast. */
+export function timeLeftIdOf({ name, attributes }: Pick<MetricDefinition, 'name' | 'attributes'>): string | undefined {
+  const resource = shareKinds.get(name)?.resource(attributes);
+  return resource === undefined ? undefined : metricId({ name: timeLeftMetric, attributes: { resource } });
+}
