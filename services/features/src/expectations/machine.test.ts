@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { refusedReason } from '../probes/dns.js';
 import { choose } from './handlers.js';
 import { defaultRoute, MadeUpMachine } from './machine.fixture.js';
 import { type Expectation, expectationKinds, expectationsKind } from './record.js';
@@ -114,6 +115,42 @@ describe('the network of a machine', () => {
     );
     machine.files.set('/proc/net/ipv6_route', route('00200200', 'lo'));
     expect(await machine.run(120)).toEqual(['The default route (IPv6) is gone']);
+  });
+
+  it.each([
+    ['a static route', '00000003', ['The default route (IPv6) is gone']],
+    ['a route from a router advertisement', '00450003', []],
+  ])('with both address families loses its IPv6 default route, which is %s', async (_, flags, messages) => {
+    const zeros = '0'.repeat(32);
+    const route = `${zeros} 00 ${zeros} 00 fd${'0'.repeat(29)}1 00000400 00000001 00000000 ${flags}     eth0\n`;
+    const machine = await start(({ files }) => files.set('/proc/net/ipv6_route', route));
+    machine.files.set('/proc/net/ipv6_route', '');
+    expect(await machine.run(120)).toEqual(messages);
+    machine.dns = noAnswer;
+    expect(await machine.run(160)).toEqual(['DNS has stopped working: no answer']);
+  });
+
+  const refused = { ok: false, isAnswered: false, reason: refusedReason } as const;
+
+  it('loses the resolver of a closed network, which has always refused public names', async () => {
+    const machine = await start((first) => (first.dns = refused));
+    // A short connection to the internet, as for an upgrade, does not make public names expected.
+    machine.dns = { ok: true };
+    await machine.run(1_800);
+    machine.dns = refused;
+    await machine.run(600);
+    expect(machine.messages).toEqual([]);
+    machine.dns = noAnswer;
+    expect(await machine.run(160)).toEqual(['DNS has stopped working: no answer']);
+  });
+
+  it('has a resolver that begins to refuse the names that it has resolved for hours', async () => {
+    const machine = await start((first) => (first.dns = refused));
+    machine.dns = { ok: true };
+    await machine.run(7_200);
+    expect(machine.monitor.list().filter(({ kind }) => kind === 'dns')).toMatchObject([{ name: 'resolvers' }]);
+    machine.dns = refused;
+    expect(await machine.run(160)).toEqual([`DNS has stopped working: ${refusedReason}`]);
   });
 
   it('loses its resolver, which was asked once a minute', async () => {

@@ -89,6 +89,8 @@ export class ExpectationMonitor {
         containerLoops.onRunChange(unit);
         void units.onRunChange(unit);
       });
+    const isMainRouteAbsent = (): boolean =>
+      ledger.hasAbsence('route') && !ledger.present('route').some(({ name }) => name === 'IPv4');
     this.#options = options;
     this.#ledger = ledger;
     this.#units = units;
@@ -104,7 +106,7 @@ export class ExpectationMonitor {
       new MountObserver(machine, systemd),
       routeObserver(machine),
       linkObserver(machine),
-      new ResolverObserver(machine, queryDns, () => ledger.hasAbsence('route') && options.isRuleOn('route-missing')),
+      new ResolverObserver(machine, queryDns, () => isMainRouteAbsent() && options.isRuleOn('route-missing')),
     ].filter(({ kind }) => kinds.includes(kind));
   }
 

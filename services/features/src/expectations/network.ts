@@ -1,5 +1,5 @@
 /** Observes the default routes, the resolvers and the speeds of the network links. */
-import type { DnsQuery, DnsResult } from '../probes/dns.js';
+import { type DnsQuery, type DnsResult, refusedReason } from '../probes/dns.js';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
 import type { Observer } from './observer.js';
@@ -7,6 +7,10 @@ import type { Observer } from './observer.js';
 /** Matches a default route. The capture groups are the route's interface and flags. */
 const ipv4Default = /^(\S+)\s+0{8}\s+\w{8}\s+(\w{4})(?:\s+-?\d+){3}\s+0{8}\s/gm;
 const ipv6Default = /^0{32} 00 0{32} 00 (?:\w+ ){4}(\w{8}) +(\S+)$/gm;
+/** Matches a default route with a gateway, the default metric and no lifetime, as a static configuration creates it. */
+const ipv6StaticDefault = /^0{32} 00 0{32} 00 \w{32} 00000400 \w+ \w+ 00000003 /m;
+/** Beside an IPv4 route, a table of IPv6 routes is read only up to this size, because a router's table is huge. */
+const maxIpv6TableBytes = 32_768;
 const routeFlags = { up: 0x1, reject: 0x200 } as const;
 
 export function routeObserver(machine: MachineAccess): Observer {
@@ -14,22 +18,28 @@ export function routeObserver(machine: MachineAccess): Observer {
     device !== '*' &&
     device !== 'lo' &&
     (Number.parseInt(hexFlags, 16) & (routeFlags.up | routeFlags.reject)) === routeFlags.up;
+  const hasIpv6Default = (table: string): boolean =>
+    [...table.matchAll(ipv6Default)].some(([, flags = '', device = '']) => isUsable(device, flags));
+  /** Beside IPv4, only a static IPv6 route is expected. A route from router advertisements comes and goes. */
+  const observeSecondFamily = (known: readonly Readonly<Entry>[]): Sighting[] => {
+    let bytes = 0;
+    const table = machine.read('/proc/net/ipv6_route', (chunk) => (bytes += chunk.length) > maxIpv6TableBytes) ?? '';
+    if (ipv6StaticDefault.test(table))
+      return [{ name: 'IPv6', earnMs: earnMs.managed, traits: { isConfigured: true }, fault: null }];
+    const wasStatic = known.some(({ name, traits }) => name === 'IPv6' && traits.isConfigured === true);
+    const isLost = wasStatic && bytes <= maxIpv6TableBytes && !hasIpv6Default(table);
+    return isLost ? [] : [{ name: 'IPv6', earnMs: earnMs.never, fault: null }];
+  };
   return {
     kind: 'route',
     observe: async (known) => {
       // Read only the first chunk of the routing table, which may have a million routes. Default routes come first.
       const ipv4 = machine.read('/proc/net/route', () => true);
       if (ipv4 === null) return null;
-      // If there is an IPv4 default route, do not watch the IPv6 default route. That route comes and goes with router
-      // advertisements, and programs fall back to IPv4.
       if ([...ipv4.matchAll(ipv4Default)].some(([, device = '', flags = '']) => isUsable(device, flags)))
-        return [
-          { name: 'IPv4', earnMs: earnMs.managed, fault: null },
-          { name: 'IPv6', earnMs: earnMs.never, fault: null },
-        ];
-      if (known.some(({ name }) => name === 'IPv4')) return [];
-      const ipv6 = machine.read('/proc/net/ipv6_route') ?? '';
-      const hasIpv6 = [...ipv6.matchAll(ipv6Default)].some(([, flags = '', device = '']) => isUsable(device, flags));
+        return [{ name: 'IPv4', earnMs: earnMs.managed, fault: null }, ...observeSecondFamily(known)];
+      if (known.some(({ name }) => name === 'IPv4')) return observeSecondFamily(known);
+      const hasIpv6 = hasIpv6Default(machine.read('/proc/net/ipv6_route') ?? '');
       return hasIpv6 ? [{ name: 'IPv6', earnMs: earnMs.managed, fault: null }] : [];
     },
   };
@@ -44,6 +54,8 @@ const probeIntervalMs = 60_000;
 const retryIntervalMs = 15_000;
 /** The C library uses only this many name servers of /etc/resolv.conf. */
 const maxServers = 3;
+/** The name of resolvers that have always refused the public name, as in a closed network. They must keep answering. */
+const internalResolvers = 'internal resolvers';
 
 export class ResolverObserver implements Observer {
   readonly kind = 'dns';
@@ -65,7 +77,17 @@ export class ResolverObserver implements Observer {
     if (nowMs - this.#probedAtMs < (isRetry ? retryIntervalMs : probeIntervalMs)) return null;
     this.#probedAtMs = nowMs;
     this.#failure = await this.#probe();
-    return this.#failure === null ? [{ name: 'resolvers', earnMs: earnMs.managed, fault: null }] : [];
+    const sighting = (name: string, neededMs: number): Sighting => ({ name, earnMs: neededMs, fault: null });
+    const isResolvingExpected = known.some(({ name, state }) => name === 'resolvers' && state !== 'new');
+    if (this.#failure?.includes(refusedReason) === true && !isResolvingExpected) {
+      this.#failure = null;
+      return [sighting(internalResolvers, earnMs.managed)];
+    }
+    if (this.#failure !== null) return [];
+    // Internal resolvers that begin to resolve public names stay expected as internal until they have earned more.
+    const wasInternal = known.some(({ name }) => name === internalResolvers);
+    const internal = sighting(internalResolvers, isResolvingExpected ? earnMs.never : earnMs.managed);
+    return [sighting('resolvers', earnMs.managed), ...(wasInternal ? [internal] : [])];
   }
 
   async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, AbsenceVerdict>> {

@@ -414,3 +414,9 @@ it.each([session, '/docker/abc'])('a killed server alerts if the node runs in it
   machine.ports.delete(80);
   expect(await machine.run(150)).toEqual(['port 80 (nginx) has stopped listening']);
 });
+
+it('the default port of gRPC is expected, although it lies within the range of random ports', async () => {
+  const machine = await startServer((first) => first.listen(50_051, { program: 'orders' }));
+  machine.ports.delete(50_051);
+  expect(await machine.run(150)).toEqual(['port 50051 (orders) has stopped listening']);
+});

@@ -27,6 +27,8 @@ export interface PortOptions {
 const randomPorts = { first: 32_768, last: 60_999 } as const;
 /** Matches services that let the kernel choose their ports, so that the ports differ after every start. */
 const randomPortOwner = /^(?:rpc[.-]|nfs-mountd$|containerd$|tailscaled$)/;
+/** The default ports of gRPC, Jenkins, Db2 and Hadoop, which lie within the range of ephemeral ports. */
+const usualHighPorts: ReadonlySet<number> = new Set([50_000, 50_010, 50_051, 50_052, 50_070]);
 const nfsPort = 2_049;
 /** sshd opens these loopback ports for the forwarded X11 displays of login sessions. */
 const forwardedDisplays = { first: 6_010, last: 6_063 } as const;
@@ -147,7 +149,8 @@ export class PortObserver implements Observer {
 
   /** Returns the listeners outside the range of random ports. A random port changes with each start of its service. */
   #readListenersOutside(first: number, last: number): Listener[] | null {
-    return readListeners(this.#options.machine)?.filter(({ port }) => port < first || port > last) ?? null;
+    const isFixed = (port: number): boolean => port < first || port > last || usualHighPorts.has(port);
+    return readListeners(this.#options.machine)?.filter(({ port }) => isFixed(port)) ?? null;
   }
 
   /** Looks up the owners of new sockets. `ss` and `systemctl` run only when a new socket has appeared. */

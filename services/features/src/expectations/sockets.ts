@@ -15,10 +15,11 @@ export interface Listener {
 
 /**
  * The UDP ports that are watched. UDP clients look like servers, so only well-known ports count: DNS, DHCP, TFTP, NTP,
- * SNMP, HTTP/3, IPsec, syslog, OpenVPN, RADIUS and SIP.
+ * SNMP, HTTP/3, IPsec, syslog, OpenVPN, RADIUS, SIP, Kerberos, STUN, NetFlow, sFlow, IPFIX, StatsD and GELF.
  */
 const udpServicePorts: ReadonlySet<number> = new Set([
-  53, 67, 69, 123, 161, 443, 500, 514, 547, 1194, 1812, 4500, 5060,
+  53, 67, 69, 88, 123, 161, 162, 443, 500, 514, 547, 1194, 1514, 1812, 1813, 2055, 3478, 4500, 4739, 5060, 5140, 6343,
+  8125, 12201,
 ]);
 /** Matches a socket without a peer, and captures its local address, port, receive queue, user and inode. */
 const tcpListener = /: (\w+):(\w{4}) \w+:0000 0A \w+:(\w+) \S+ \w+ +(\d+) +\d+ (\d+)/g;

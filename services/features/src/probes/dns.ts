@@ -19,13 +19,16 @@ export type DnsResult =
 
 const timeoutMs = 2_000;
 
+/** The answer of a server that runs, but resolves only the names of its own network. */
+export const refusedReason = 'query refused (REFUSED)';
+
 const reasons: Readonly<Record<string, string>> = {
   ENOTFOUND: 'the name does not exist',
   ENODATA: 'the name has no address',
   ETIMEOUT: 'no answer',
   ECONNREFUSED: 'connection refused or no route',
   ESERVFAIL: 'server failure (SERVFAIL)',
-  EREFUSED: 'query refused (REFUSED)',
+  EREFUSED: refusedReason,
 };
 
 /**
