@@ -115,7 +115,7 @@ class OwnConditions {
     }
     const changes = this.#monitor.update(all, isComplete, now);
     // Publish why alerts were withdrawn before publishing that they ended, so that other nodes receive both together.
-    const withdrawals = this.#withdrawals.update(changes?.withdrawn ?? [], changes?.begun ?? [], now.monotonicMs);
+    const withdrawals = this.#withdrawals.update(changes?.withdrawn ?? [], changes?.begun ?? []);
     if (withdrawals !== null) publish(withdrawalsKind, withdrawals);
     if (changes !== null) {
       this.#log(changes);

@@ -69,13 +69,12 @@ it('a full volume keeps its condition when it learns the name of its claim, and 
   expect(read(diskAt('shop/data', 0.1))).toEqual(['resolved']);
 });
 
-it('a node publishes a withdrawal until the condition returns, or for twenty minutes', () => {
+it('a node publishes a withdrawal until the condition returns', () => {
   const recent = new RecentWithdrawals();
   const withdrawn = ['a', 'b'].map((id) => ({ id, reason: 'unmeasured' }) as const);
-  expect(recent.update(withdrawn, [], 0)).toHaveLength(2);
-  expect(recent.update([], [], 1_000)).toBeNull();
-  expect(recent.update([], [{ id: 'a' }], 2_000)).toMatchObject([{ idHash: hashOfId('b') }]);
-  expect(recent.update([], [], 1_200_000)).toEqual([]);
+  expect(recent.update(withdrawn, [])).toHaveLength(2);
+  expect(recent.update([], [])).toBeNull();
+  expect(recent.update([], [{ id: 'a' }])).toMatchObject([{ idHash: hashOfId('b') }]);
 });
 
 it('neither the message nor the incident calls a withdrawn condition resolved', async () => {

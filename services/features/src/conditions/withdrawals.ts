@@ -24,8 +24,6 @@ export const withdrawalTexts: Readonly<Record<WithdrawalReason, string>> = {
 };
 
 const maxWithdrawals = 64;
-/** How long a node keeps publishing why an alert ended. A notifying node may need ten minutes to announce the end. */
-const keepMs = 20 * 60_000;
 
 /** The published reason why an alert ended without a recovery. The alert's id is hashed to save space. */
 export interface PublishedWithdrawal {
@@ -74,29 +72,20 @@ export function withdrawalOf(id: string, record: readonly PublishedWithdrawal[] 
   return record.find(({ idHash }) => idHash === wanted)?.reason;
 }
 
-/** Keeps the list of this node's alerts that have recently ended without a recovery, for publication. */
+/** Keeps the list of this node's alerts whose last end was no recovery, for publication. */
 export class RecentWithdrawals {
-  /** The withdrawn alerts, newest first. `atMs` is on the monotonic clock. */
-  #entries: readonly (Withdrawal & { readonly atMs: number })[] = [];
+  /** The withdrawn alerts, newest first. */
+  #entries: readonly Withdrawal[] = [];
 
-  /**
-   * Adds newly withdrawn alerts, and drops old entries and alerts that fire again. Returns the list to publish, or null
-   * if the list is unchanged.
-   */
+  /** Adds newly withdrawn alerts, and drops alerts that fire again. Returns the new list, or null if it is unchanged. */
   update(
     withdrawn: readonly Withdrawal[],
     begun: readonly { readonly id: string }[],
-    nowMs: number,
   ): readonly PublishedWithdrawal[] | null {
-    if (this.#entries.length + withdrawn.length === 0) return null;
-    const kept = this.#entries.filter(
-      ({ id, atMs }) => nowMs - atMs < keepMs && !begun.some((other) => other.id === id),
-    );
+    if (withdrawn.length + begun.length === 0) return null;
+    const kept = this.#entries.filter(({ id }) => !begun.some((other) => other.id === id));
     if (withdrawn.length === 0 && kept.length === this.#entries.length) return null;
-    this.#entries = [...withdrawn.map((withdrawal) => ({ ...withdrawal, atMs: nowMs })), ...kept].slice(
-      0,
-      maxWithdrawals,
-    );
+    this.#entries = [...withdrawn, ...kept].slice(0, maxWithdrawals);
     return this.#entries.map(({ id, reason }) => ({ idHash: hashOfId(id), reason }));
   }
 }

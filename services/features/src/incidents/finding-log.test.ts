@@ -1,5 +1,6 @@
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
+import { hashOfId } from '../conditions/withdrawals.js';
 import { findingOf } from '../../../../test/support/findings.js';
 import { eventsOfIncident } from './events.js';
 import { FindingLog, incidentLimits } from './finding-log.js';
@@ -284,6 +285,10 @@ it('the signed history of a node adds only what the log lacks', () => {
     ['missing', msAt(-70)],
     ['shut-down', msAt(-50)],
   ]);
+  const withdrawals = [{ idHash: hashOfId('filesystem-full:/srv'), reason: 'rule-changed' }] as const;
+  const twice = [record('warning', -90, -80), record('warning', -50, -40)];
+  const outcomes = recordedIncidents({ id: 'b', name: 'b' }, twice, [], withdrawals).map(({ outcome }) => outcome);
+  expect(outcomes).toEqual(['resolved', 'withdrawn']);
 });
 
 it.each(['', '{}', '{"incidents":[null]}', '{"incidents":[{"id":"a","finding":{},"steps":[]}]}'])(

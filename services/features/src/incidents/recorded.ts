@@ -2,6 +2,7 @@
 import { type Finding, incidentIdOf, type NodeStatus, printable } from '@starling/contract';
 import { isAbsence } from '../causes.js';
 import { ruleOf } from '../conditions/overflow.js';
+import { type PublishedWithdrawal, withdrawalOf } from '../conditions/withdrawals.js';
 import { completeFinding, type FindingDraft } from '../finder.js';
 import type { Incident } from '../history/record.js';
 import { defaultShutdownGraceMs, shutdownText } from '../membership/findings.js';
@@ -17,11 +18,13 @@ const minOutageMs = 75_000;
  * Converts the alerts and downtimes in a node's published history to incidents.
  * @param records the entries of that history, converted to this node's clock
  * @param observed the incidents that this node logged itself; they are more exact, so overlapping entries are skipped
+ * @param withdrawals the node's alerts whose last end was no recovery
  */
 export function recordedIncidents(
   node: Pick<NodeStatus, 'id' | 'name'>,
   records: readonly Incident[],
   observed: readonly LoggedIncident[],
+  withdrawals?: readonly PublishedWithdrawal[],
 ): LoggedIncident[] {
   return records.flatMap((record): LoggedIncident | [] => {
     const { sinceMs, untilMs } = record;
@@ -31,11 +34,13 @@ export function recordedIncidents(
     const overlaps = (incident: LoggedIncident): boolean =>
       incident.startMs <= (untilMs ?? Number.POSITIVE_INFINITY) && endOf(incident) >= sinceMs;
     if (observed.some((incident) => isSameProblem(incident.finding, finding) && overlaps(incident))) return [];
+    const isLast = !records.some((other) => other.id === record.id && other.sinceMs > sinceMs);
+    const isWithdrawn = finding.isCondition && isLast && withdrawalOf(record.id, withdrawals) !== undefined;
     return {
       id: incidentIdOf(finding.key, sinceMs),
       startMs: sinceMs,
       lastMs: untilMs ?? sinceMs,
-      outcome: untilMs === null ? 'open' : 'resolved',
+      outcome: untilMs === null ? 'open' : isWithdrawn ? 'withdrawn' : 'resolved',
       source: 'recorded',
       finding,
       steps: [],

@@ -6,7 +6,13 @@ import {
   selectMetrics,
   type TimelineEvent,
 } from '@starling/contract';
-import { eventsOfIncident, type LoggedIncident, recordedIncidents, startTypeOf } from '@starling/features';
+import {
+  eventsOfIncident,
+  type LoggedIncident,
+  recordedIncidents,
+  startTypeOf,
+  withdrawalsKind,
+} from '@starling/features';
 import type { NodeId, Now } from '@starling/gossip';
 import { flatMapInSlices } from '@starling/runtime';
 import type { HistorySelection, TimeRange } from '../../network-reader.js';
@@ -93,7 +99,12 @@ export class NetworkPast {
     const now = this.#table.options.clock.now();
     const loggedByNode = groupByNode(logged);
     return flatMapInSlices(this.#select(only), (node) =>
-      recordedIncidents(node, this.#historyOf(node).incidents(now), loggedByNode.get(node.id) ?? []),
+      recordedIncidents(
+        node,
+        this.#historyOf(node).incidents(now),
+        loggedByNode.get(node.id) ?? [],
+        node.records.read(withdrawalsKind),
+      ),
     );
   }
 
@@ -119,7 +130,7 @@ export class NetworkPast {
       // start time.
       const seenTypes = history.recap(now) === null ? ['left', 'joined'] : ['left'];
       return [
-        ...recordedIncidents(node, records, observed)
+        ...recordedIncidents(node, records, observed, node.records.read(withdrawalsKind))
           .filter(({ finding }) => finding.isCondition)
           .flatMap(eventsOfIncident),
         ...lifecycleEvents(node, outages, history.restarts(now)),
