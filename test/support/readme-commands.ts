@@ -1,0 +1,98 @@
+/**
+ * Assigns each command of README.md to a test. test/documents/readme.test.ts fails if a command is missing here, and
+ * test/package/readme.test.ts runs the walkthroughs.
+ */
+
+export interface ReadmeStep {
+  /** The command exactly as the README has it, without its comment. */
+  readonly command: string;
+  /** What the command must print. A command that starts a cluster keeps running after it has printed this. */
+  readonly output: RegExp;
+  /** The expected exit code; by default 0. */
+  readonly exitCode?: number;
+  /** The step waits until the API of the cluster answers `path` with a text that matches `answer`. */
+  readonly waitsFor?: { readonly path: string; readonly answer: RegExp };
+}
+
+const findingsWith = (answer: RegExp): ReadmeStep['waitsFor'] => ({ path: '/v1/findings', answer });
+
+export const demoWalkthrough: readonly ReadmeStep[] = [
+  { command: 'npm start', output: /Starting 10 nodes, each connected to 30 %[^]*Open http/ },
+  { command: 'npx starling kill node-7', output: /^node-7 is killed/ },
+  { command: 'npx starling kill shop', output: /^shop is killed/ },
+  { command: 'npx starling pause node-4', output: /^node-4 is paused/ },
+  { command: 'npx starling resume node-4', output: /^node-4 is running/ },
+  { command: 'npx starling add', output: /^node-11 is starting/ },
+  {
+    command: 'npx starling checks',
+    waitsFor: findingsWith(/shop: down from 3 of 3 places/),
+    output: /shop: down from 3 of 3 places/,
+    exitCode: 3,
+  },
+  {
+    command: 'npx starling status',
+    waitsFor: findingsWith(/node-7: missing/),
+    output: /node-7: missing/,
+    exitCode: 3,
+  },
+  { command: 'npx starling history node-7', output: /node-7[^]*system\.cpu\.utilization/ },
+  { command: 'npx starling verify node-3', output: /^node-3 .*: verified\n/ },
+  { command: 'npx starling forget node-7', output: /^Every node forgets node-7/ },
+  { command: 'npx starling rules node-3', output: /filesystem-full/ },
+];
+
+export const optionsWalkthrough: readonly ReadmeStep[] = [
+  {
+    command: 'npm start -- --nodes 4 --ratio 0.5 --port 9000',
+    output: /Starting 4 nodes, each connected to 50 %[^]*Open http/,
+  },
+  {
+    command: 'echo "backup_last_success_timestamp_seconds $(date +%s)" > .starling/metrics/node-3/backup.prom',
+    output: /^$/,
+  },
+];
+
+export const notificationWalkthrough: readonly ReadmeStep[] = [
+  {
+    command: `echo '{ "backup-old": { "metric": "backup_last_success_timestamp_seconds", "measure": "age", "above": "25h" } }' > rules.json`,
+    output: /^$/,
+  },
+  { command: 'npm start -- --rules rules.json --notify ntfy:https://ntfy.sh/my-secret-topic', output: /Open http/ },
+];
+
+export const operatorWalkthrough: readonly ReadmeStep[] = [
+  {
+    command: 'starling init --seeds web-1,web-2 --notify ntfy:https://ntfy.sh/my-secret-topic',
+    output: /Seeds: web-1:9740, web-2:9740\nNotifications: ntfy /,
+  },
+];
+
+/** The commands that need a Kubernetes cluster, hosts or an installed package, each with the lines that run it. */
+export const commandsRunElsewhere: readonly {
+  readonly command: string;
+  readonly file: string;
+  readonly lines: readonly string[];
+}[] = [
+  { command: 'npm test', file: '.ci/run', lines: ['npm test --silent\n'] },
+  {
+    command: 'k8s/install.sh registry.example.com/team',
+    file: 'test/kubernetes/machines.test.ts',
+    lines: ["'k8s/install.sh', 'registry.invalid'"],
+  },
+  {
+    command: 'kubectl --namespace starling port-forward svc/starling-ui 8080',
+    file: 'test/kubernetes/machines.test.ts',
+    lines: ['portForward(namespace, `svc/${release}-ui`, 8080)'],
+  },
+  {
+    command: 'npm pack && npm install --global ./starling-telemetry-0.2.0.tgz',
+    file: 'test/package/install.test.ts',
+    lines: ["'npm', ['pack'", "install(tarball, ['--global'])"],
+  },
+  {
+    command: 'starling invite web-1 --ssh root@web-1 --page',
+    file: 'test/package/hosts.test.ts',
+    lines: ["'starling invite web-1 --ssh root@web-1 --page'"],
+  },
+  { command: 'starling cluster', file: 'test/package/install.test.ts', lines: ["starling, ['cluster', "] },
+];
