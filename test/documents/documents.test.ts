@@ -69,7 +69,7 @@ describe.each(documents)('%s', (document) => {
 });
 
 describe('docs/architecture.md', () => {
-  const sections = textOf('docs/architecture.md').split(/^#+ /m);
+  const sections = ['docs/architecture.md', 'test/README.md'].flatMap((document) => textOf(document).split(/^#+ /m));
 
   it.each(['services/gossip/src', 'services/node/src', 'test'])('lists every folder of %s, and no other', (folder) => {
     const section = sections.find((one) => one.split('\n', 1)[0]?.includes(`\`${folder}\``)) ?? '';
@@ -78,6 +78,13 @@ describe('docs/architecture.md', () => {
       (name) => !skippedFolders.has(name) && isNonEmptyFolder(join(root, folder, name)),
     );
     expect(rows.sort()).toEqual(folders.sort());
+  });
+
+  it('leads to every folder of the features', () => {
+    const features = 'services/features/src';
+    const folders = readdirSync(join(root, features)).filter((name) => isNonEmptyFolder(join(root, features, name)));
+    const text = textOf('docs/architecture.md');
+    expect(folders.filter((name) => !new RegExp(`\`(?:${features}/)?${name}/`).test(text))).toEqual([]);
   });
 
   it('lists every service', () => {
