@@ -6,7 +6,7 @@ import { clusterHealthKind, type ClusterPart, clusterParts } from './record.js';
 
 interface Wording {
   readonly cause: string;
-  /** The id of the finding about one machine. */
+  /** The finding id to use when the fault affects a single machine. */
   readonly id: string;
   readonly onMachine: string;
   /** The phrase added to one machine's finding if all other machines are fine, such as "the other machines can". */
@@ -41,7 +41,8 @@ const wordings: Readonly<Record<ClusterPart, Wording>> = {
   },
   'api-server': {
     cause: 'cluster-api-server',
-    // A machine without the API server soon becomes NotReady. With the same id, both findings are one incident.
+    // Use the id of the NotReady finding. A machine that loses the API server soon becomes NotReady, and that is one
+    // incident.
     id: notReady,
     onMachine: 'cannot reach the API server',
     elsewhere: 'the other machines can',

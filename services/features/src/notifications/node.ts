@@ -121,8 +121,8 @@ async function startSender(context: Context): Promise<RunningFeature> {
     onEvent: (event) => {
       if (event.type === 'bundle-merged' && event.path === 'eager')
         notifier.onPushed(event.origin, event.bundle.timeMs);
-      // Once a message is due, leave it to the timer. All nodes measure at the same moment, so two senders would
-      // otherwise send at once.
+      // Skip this update if a message is already due, and leave it to the timer. All nodes measure at the same moment,
+      // so two nodes would otherwise send the message at once.
       if (event.type === 'views-compared' && !notifier.isWaiting) notifier.update();
     },
     handlers: {

@@ -41,7 +41,10 @@ export class TimeLeft {
     this.#restoredPeaks = new Map(peaks.map((peak) => [peak.resource, peak]));
   }
 
-  /** Returns the peaks to store. A level without a forecast counts, because services return to it after a reboot. */
+  /**
+   * Returns each resource's highest harmless utilization, for saving. A stable current level counts too, so that
+   * growing back to it after a reboot raises no forecast.
+   */
   peaks(): Peak[] {
     const current = [...this.#tracked].flatMap(([resource, { forecast, estimate: last }]): Peak[] => {
       const peak = forecast.peak(last === null);
