@@ -7,8 +7,8 @@ const releasedNames: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Returns the alert name of a cause, such as `StarlingRaidDegraded`. Alertmanager's usual inhibition rules compare
- * alert names, so one name for all causes would let any critical finding mute every warning.
+ * Returns the Prometheus alert name for a kind of finding, such as `StarlingRaidDegraded`. Each kind needs its own
+ * name, because Alertmanager's usual inhibition rule lets a critical alert mute all warnings of the same name.
  */
 export function alertNameOf(cause: string): string {
   const words = cause.split(/[^A-Za-z0-9]+/).map((word) => word.charAt(0).toUpperCase() + word.slice(1));

@@ -25,17 +25,17 @@ export interface Cause {
   /** Inhibition: a finding of this kind hides findings of the listed kinds on the same nodes. */
   readonly replaces?: readonly string[];
   /**
-   * Names the measured value (a key of the finding's `evidence`) whose peak an incident records. The default is
-   * `value`.
+   * Says which measured value matters most for this kind of finding. An incident records the worst level of that value.
+   * This is a key of the finding's `evidence` object; the default key is `value`.
    */
   readonly valueName?: string;
   /**
-   * True for a short-lived state that people would not call an incident. Incident lists omit such findings by default.
+   * True for a brief and harmless kind of finding, such as a node that reports late. Incident lists omit it by default.
    */
   readonly isTransient?: true;
   /** True if the rule can also fire on a healthy machine. Its findings are then shown, but send no notification. */
   readonly isQuiet?: true;
-  /** The built-in threshold rule that raises this kind of finding. The rule and the cause share one name. */
+  /** The built-in threshold rule that raises this kind of finding. The rule is named after the kind of finding. */
   readonly rule?: Rule;
 }
 

@@ -13,8 +13,8 @@ export interface NetworkSnapshot {
   readonly asOf: AsOf;
   readonly nodes: readonly NodeStatus[];
   /**
-   * Returns the latest record of this kind that a node has published, or undefined. Snapshots of the past lack this
-   * function.
+   * Returns the latest record of this kind that a node has published, or undefined. The function is absent when a past
+   * moment is being shown.
    */
   readonly record?: <Value>(kind: RecordKind<Value>, node: NodeId) => Value | undefined;
 }

@@ -24,7 +24,10 @@ export function addressesOf(interfaces: NodeJS.Dict<readonly NetworkInterfaceInf
   return [...new Map(things.map((thing) => [thing.key, thing])).values()];
 }
 
-/** Privacy extensions replace the second half of an IPv6 address every day, so only the first half counts. */
+/**
+ * Returns the first half of an IPv6 address. The second half is ignored, because privacy extensions replace it every
+ * day.
+ */
 function prefixOf(address: string): string {
   const [start = ''] = address.split('::');
   return [...start.split(':'), '0', '0', '0'].slice(0, 4).join(':');

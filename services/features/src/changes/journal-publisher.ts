@@ -24,14 +24,19 @@ export interface JournalPublisherOptions extends Pick<FeatureContext, 'publish'>
 }
 
 /**
- * When to publish the change journal. `in-budget` waits until the rate limit allows it. `next-bundle` (with the next
- * outgoing message) and `at-once` ignore the rate limit.
+ * How soon to publish the list of this machine's changes:
+ * - `in-budget`: when the rate limit allows it.
+ * - `next-bundle`: with the next outgoing message, whatever the rate limit says.
+ * - `at-once`: immediately, whatever the rate limit says.
  */
 export type Timing = 'in-budget' | 'next-bundle' | 'at-once';
 
 export class JournalPublisher {
   readonly #options: JournalPublisherOptions;
-  /** Rate limit for publishing, with one token for each full journal. It refills more slowly as the network grows. */
+  /**
+   * A token bucket that limits publishing. Publishing a full change journal costs one token. In a larger network,
+   * tokens are added more slowly.
+   */
   readonly #budget = new TokenBucket(networkBytesPerSecond / maxJournalBytes, burstRecords, 0);
   #budgetClockMs = 0;
   #updatedAtMs: number | null = null;

@@ -1,6 +1,6 @@
 /**
- * The journal of a machine's recent changes. The journal omits recurring changes, such as a nightly restart, and many
- * changes of one kind cannot push out all the others.
+ * Keeps the list of a machine's recent changes, such as upgrades and restarts. Routine changes, such as a nightly
+ * restart, are left out.
  */
 import { typeDefinitions } from './change-types.js';
 import { type JournalEntry, type ChangeType, journalKind, maxChanges, maxJournalBytes } from './record.js';
@@ -16,13 +16,14 @@ const maxRememberedTimes = 8;
 const routineTimesPerHour = 4;
 const hourMs = 3_600_000;
 /**
- * Tolerance when comparing the intervals of a recurring change. The machine is scanned only every 30 s, so equal
- * intervals can appear to differ by this much.
+ * Two intervals between repetitions of a change count as equal if they differ by less than this. They rarely match
+ * exactly, because the machine is scanned only every 30 s.
  */
 const periodToleranceMs = 60_000;
 /**
- * Daily and weekly changes get a wider tolerance, because systemd delays such timers by up to an hour. With this
- * tolerance for all intervals, most deployments would look periodic by chance and be left out of the journal.
+ * A daily or weekly job may run up to an hour late, because systemd delays its timers at random. Such jobs therefore
+ * get a wider tolerance when the node looks for changes that repeat. Other intervals do not, or ordinary deployments
+ * would be mistaken for scheduled jobs.
  */
 const delayedTimers = { periodsMs: [24 * hourMs, 7 * 24 * hourMs], toleranceMs: 1.2 * hourMs } as const;
 /** A start or stop within this time of a recurring job's known run time counts as part of that run. */
@@ -31,7 +32,8 @@ const sameRunMs = 90_000;
 const maxPeriodMs = 7.5 * 24 * hourMs;
 
 /**
- * Related change types, such as start and stop. If one type recurs for a subject, the whole group counts as routine.
+ * Groups of related change types, such as "started" and "stopped". If a service starts every night, its stops count as
+ * routine too.
  */
 const workloadTypes: readonly ChangeType[] = ['started', 'restarted', 'stopped'];
 const routineGroups: readonly (readonly ChangeType[])[] = [
@@ -68,7 +70,8 @@ export class MachineJournal {
    */
   add(change: JournalEntry): void {
     const group = routineGroups.find((types) => types.includes(change.type));
-    // A clock adjustment has its size as its subject. Ignore the size, so that repeated adjustments count as routine.
+    // Clock adjustments differ in size. Ignore the size, so that repeated adjustments are recognized as the same
+    // routine change.
     const subjectOf = ({ type, subject }: JournalEntry): string => (type === 'clock-step' ? '' : subject);
     const routineMs =
       group === undefined ? [] : this.#noteOccurrence(`${change.type} ${subjectOf(change)}`, change.atMs);
@@ -113,7 +116,8 @@ export class MachineJournal {
     if (inLastHour.length + 1 >= routineTimesPerHour) return [...inLastHour, atMs];
     for (const secondMs of earlierMs) {
       const periodMs = atMs - secondMs;
-      // People rarely repeat a change to the minute after a day or a week, but cron does.
+      // A change that repeats after exactly a day or a week is almost certainly a scheduled job, so one repetition is
+      // proof enough.
       if (delayedTimers.periodsMs.some((timerMs) => Math.abs(periodMs - timerMs) <= periodToleranceMs))
         return [secondMs, atMs];
       const toleranceMs = toleranceOfPeriod(periodMs);
@@ -136,8 +140,8 @@ export function isPackageRun({ type }: Pick<JournalEntry, 'type'>): boolean {
 }
 
 /**
- * Trims a list of changes to `maxCount` and to the size of a record. Changes are grouped by importance, and the largest
- * group loses its oldest change first. So a hundred stopped pods do not push out one kernel upgrade.
+ * Shortens a list of changes to `maxCount` entries and to the size of one record. Entries are dropped from the most
+ * numerous class of changes first, so that a hundred stopped pods do not push out one kernel upgrade.
  */
 export function fitChanges(changes: readonly JournalEntry[], maxCount: number): JournalEntry[] {
   const kept = [...changes];

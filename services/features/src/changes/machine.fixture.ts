@@ -4,7 +4,7 @@
 import { appendFileSync, mkdirSync, renameSync, rmSync, utimesSync } from 'node:fs';
 import { MachineTree } from '../consumers/machine.fixture.js';
 
-/** Returns the lines that dpkg 1.21 logs for one package. `atMs` is shown as a local time without a zone. */
+/** Returns the lines that dpkg 1.21 logs for one package. Like dpkg, it writes the time without a time zone. */
 export function dpkgLines(atMs: number, action: string, name: string, before: string, after: string): string {
   const time = new Date(atMs).toISOString().slice(0, 19).replace('T', ' ');
   return [

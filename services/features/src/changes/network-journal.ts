@@ -23,12 +23,15 @@ export function changesBetween({ nodes, record }: JournalView, fromMs: number, t
   return withRollouts(placed);
 }
 
-/** The old and the new pods of one rollout start and stop within this time. */
+/**
+ * Pod starts and stops on different machines are taken for one Kubernetes rollout if they are at most this far apart.
+ */
 const rolloutMs = 15 * 60_000;
 
 /**
- * Relabels pod starts that belong to a Deployment's rollout. One machine cannot always tell this by itself, so a start
- * counts if, at about that time, another machine rolled out the same version or stopped a pod of another version.
+ * Marks the pod starts that belong to the rollout of a Kubernetes Deployment. One machine cannot always tell a rollout
+ * from a plain start. So the function also checks whether, at about the same time, another machine rolled out that
+ * version or stopped an older pod.
  */
 function withRollouts(changes: readonly PlacedChange[]): PlacedChange[] {
   const evidence = new Map<string, PlacedChange[]>();

@@ -1,14 +1,17 @@
 /**
  * Answers the first question in an incident: what changed?
  *
- * Each node observes its own machine (observer.ts): boots, package runs, units, containers and pods, ports, mounts,
- * addresses and the clock. It keeps the newest changes in a journal, leaves out routine ones (presence.ts, journal.ts),
- * and publishes the journal as a signed record, which outlives the machine. `starling mark` adds a change by hand.
+ * Each node watches its own machine for reboots, package upgrades, restarted services and pods, and changes of ports,
+ * mounts, addresses and the clock (observer.ts). The node lists the newest changes in a journal, and leaves out routine
+ * changes such as a nightly restart (journal.ts). It sends the journal to all other nodes, so the journal is still
+ * available if the machine dies. Users can add their own notes with `starling mark`.
  *
- * Every node then reads all journals, and gives each finding at most two changes from the 15 minutes before the finding
- * began (preceding.ts), or a change or trait that only the affected machines have (shared-facts.ts):
+ * A finding then mentions up to two changes from the 15 minutes before it began (preceding.ts):
  *
  *     db-1: missing because it stopped answering, since 06:12 UTC; 4 min before: postgresql-16 was upgraded
+ *
+ * If several machines have the same fault, the finding also says what sets them apart from the healthy machines, such
+ * as their kernel version (shared-facts.ts).
  */
 import { networkInterfaces } from 'node:os';
 import { metricId } from '@starling/gossip';
@@ -113,8 +116,8 @@ export const changesFeature: Feature<typeof settings> = {
         publisher.update(observer.journal.changes, clock.now().monotonicMs, 'at-once');
         await save();
       }),
-      // When a rule begins to fire, scan for changes at once. The updated journal then reaches other nodes together
-      // with the alert, so the notification can say what changed before. This hook adds no text to the alert.
+      // When an alert begins to fire, scan the machine for changes at once. The changes then reach the other nodes
+      // together with the alert, so the notification can mention them.
       explainCondition: (rule, metric) => {
         const nowMs = clock.now().monotonicMs;
         const key = `${rule} ${metricId(metric)}`;
@@ -136,7 +139,7 @@ export const changesFeature: Feature<typeof settings> = {
   },
 };
 
-/** Returns null where a sandbox forbids the netlink socket that lists the interfaces. */
+/** Returns the network interfaces, or null if a sandbox forbids listing them. */
 function readAddresses(): PresentThing[] | null {
   try {
     return addressesOf(networkInterfaces());

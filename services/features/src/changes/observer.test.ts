@@ -14,7 +14,7 @@ import { type JournalEntry, journalKind, maxChanges } from './record.js';
 import { RunningWorkloads } from './running-workloads.js';
 import { parseJournalFile, serializeState } from './stored-journal.js';
 
-// The tests may run as root, which can open every file, so a denied `openSync` has to be imitated.
+// Simulate "permission denied" with a mock. File permissions would not work, because the tests may run as root.
 vi.mock('node:fs', async (importOriginal) => {
   const fs = await importOriginal<{ openSync: typeof openSync }>();
   return { ...fs, openSync: vi.fn(fs.openSync) };

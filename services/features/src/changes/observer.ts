@@ -96,8 +96,8 @@ export class MachineObserver {
   }
 
   /**
-   * Detects that the system clock was set. The wall clock then jumps against both the uptime and the monotonic clock,
-   * whereas after a suspend it jumps only against the monotonic clock.
+   * Detects that somebody set the system clock. A suspend looks similar, so the clock is compared with the uptime too:
+   * the uptime includes suspended time.
    */
   #checkClock(now: Now, bootMs: number): JournalEntry[] {
     const previous = this.#previous;

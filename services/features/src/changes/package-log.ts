@@ -74,7 +74,7 @@ export class PackageLog {
       if (isSameFile && before.size === size && before.modifiedMs === modifiedMs) return [];
       this.#position = { path, inode, size, modifiedMs };
       if (path !== dpkgLog) return before?.path === path ? this.#onDatabaseChanged(modifiedMs) : [];
-      // After logrotate has replaced or emptied the log, the whole file is new.
+      // If logrotate has replaced or emptied the log, read the file from its beginning.
       const offset = isSameFile && before.size <= size ? before.size : 0;
       const text = readRange(this.#root + path, Math.max(offset, size - maxReadBytes), size);
       if (text === null) return isSameFile && before.size < size ? this.#onDatabaseChanged(modifiedMs) : [];

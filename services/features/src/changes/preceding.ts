@@ -11,12 +11,12 @@ import { findSharedFact, type SharedFact, sharedWindowMs } from './shared-facts.
 
 /** A finding mentions only changes that happened at most this long before the finding began. */
 export const precedingWindowMs = 15 * 60_000;
-/**
- * Maximum number of preceding changes that a finding mentions. Something that all affected machines share counts as
- * one.
- */
+/** Maximum number of possible causes, such as a recent upgrade, that one finding mentions. */
 const maxNamed = 2;
-/** Tolerance when comparing times, because package logs and some findings have times in whole seconds. */
+/**
+ * A change may be dated this much after the start of a finding and still count as preceding it. The margin is needed
+ * because some timestamps are rounded to whole seconds.
+ */
 const toleranceMs = 1_000;
 /**
  * A package name must be this long to be matched against a finding's text. Names such as `at` would match by chance.
@@ -56,8 +56,9 @@ export function withPrecedingChanges(findings: readonly Finding[], view: FinderV
 }
 
 /**
- * Returns the changes that may have caused a finding: changes on its machines, and users' notes for the whole network.
- * A finding without a machine of its own also gets the changes of any machine or workload that its text mentions.
+ * Returns the recent changes that may have caused a finding. These are the changes on the affected machines, and users'
+ * notes for the whole network. If the finding is not about a machine, changes of anything that its text names count
+ * too.
  */
 function candidatesFor(
   finding: Finding,
@@ -78,8 +79,8 @@ function candidatesFor(
 }
 
 /**
- * Ranks the changes that may have caused a finding, by their type, by whether the finding mentions them, and then by
- * recency. Keeps one change for each package, unit or other subject.
+ * Sorts the changes that may have caused a finding, most likely first. If a package or service changed several times,
+ * only one of its changes is kept.
  */
 function chooseChanges(finding: Finding, candidates: readonly PlacedChange[]): PlacedChange[] {
   if (candidates.length === 0) return [];

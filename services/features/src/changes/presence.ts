@@ -42,8 +42,10 @@ interface Tracked {
   lastSeenMs: number;
   isPresent: boolean;
   /**
-   * `young`: the item appeared less than ten minutes ago, and may be a short job. `found`: the item is equally new, but
-   * was already there at startup. `established`: the item is old enough for its changes to be reported.
+   * The age of a unit, port or mount:
+   * - `young`: it appeared less than ten minutes ago, and may be a short job.
+   * - `found`: it was first seen less than ten minutes ago, but only because this node had just started.
+   * - `established`: it is old enough for its changes to be reported.
    */
   standing: 'young' | 'found' | 'established';
 }
@@ -111,8 +113,8 @@ export class PresenceTracker {
   }
 
   /**
-   * Handles an item that has disappeared. The change gets the time at which the item was last seen, so that the change
-   * precedes any fault that it caused.
+   * Records that a unit, port or mount has disappeared. The change is dated to the last scan that still saw the item. A
+   * later date could put the change after the fault that it caused.
    */
   #onAbsent(tracked: Tracked, nowMs: number): JournalEntry[] {
     const { thing, isPresent: wasPresent, standing, lastSeenMs } = tracked;

@@ -37,8 +37,8 @@ export interface JournalEntry {
   /** What changed, such as a package name, or the text of a user's note. Empty if the node is set to hide names. */
   readonly subject: string;
   /**
-   * Depends on the type of change: a package's new version, a machine's previous name, or the machine that a user's
-   * note is about.
+   * Extra information about the change. For an upgrade, this is the new version. For a renamed machine, it is the old
+   * name. For a user's note, it is the machine that the note is about.
    */
   readonly detail: string;
   /** How many more packages the package manager changed, besides the packages named in `subject`. */
@@ -60,7 +60,7 @@ export const maxChanges = 40;
 export const maxSubjectBytes = 120;
 const maxDetailBytes = 64;
 export const maxJournalBytes = 2_400;
-/** The last time that a `Date` can hold, less a margin for calculations. */
+/** The latest timestamp that a JavaScript `Date` can represent, less a safety margin. */
 const maxTimeMs = 8e15;
 
 /** Creates a journal entry, with its texts truncated and its time rounded to fit the wire format. */

@@ -23,8 +23,8 @@ const passingUnitPattern =
 /** Matches one character of the random suffix in a pod's name. Kubernetes uses no vowels there. */
 const suffix = '[bcdfghjklmnpqrstvwxz2456789]';
 /**
- * Matches the pod name of a CronJob, which contains the scheduled time in minutes since 1970. A Deployment's pod name
- * cannot match, because its hash never has the digits 0 to 3.
+ * Matches the name of a Kubernetes CronJob's pod, which contains the scheduled time in minutes since 1970. The pods of
+ * a Deployment never match, because their names lack the digits 0 to 3.
  */
 const cronJobPod = new RegExp(`-[23]\\d{7}(?:-\\d+)?-${suffix}{5}$`);
 const deploymentPod = new RegExp(`^(.+)-(${suffix}{6,10})-${suffix}{5}$`);
@@ -119,7 +119,8 @@ function identifyPod(name: string | undefined): Identity | null | undefined {
   if (cronJobPod.test(name)) return null;
   const [, deployment, revision = ''] = deploymentPod.exec(name) ?? longDeploymentPod.exec(name) ?? [];
   if (deployment !== undefined) return { key: deployment, detail: revision, revisions: [revision], isPermanent: true };
-  // The pods of DaemonSets and of Jobs have names of the same form, so only their lifetime tells them apart.
+  // A Kubernetes pod name such as `web-x7k2p` may belong to a DaemonSet or to a short Job, so do not assume that the
+  // pod is permanent.
   const [, owner] = generatedPod.exec(name) ?? [];
   return owner === undefined ? { key: name, isPermanent: statefulPod.test(name) } : { key: owner };
 }

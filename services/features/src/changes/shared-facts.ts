@@ -14,8 +14,9 @@ export type SharedFact = NonNullable<Finding['shared']>;
 /** How far back to look for a change that all machines with the same fault have in common. */
 export const sharedWindowMs = 24 * 3_600_000;
 /**
- * How many machines must have a fault before a shared change or a shared property (trait) is reported. A property needs
- * more machines, because two machines often have the same kernel or label by chance.
+ * A finding says "only the affected machines have this change" or "only they have this property" if at least this many
+ * machines are affected. A property needs more machines, because two machines often have the same kernel or label by
+ * chance.
  */
 const minMachines = { change: 2, trait: 3 } as const;
 
@@ -27,8 +28,8 @@ interface Comparison {
 }
 
 /**
- * Takes the findings of one kind of fault, one for each machine. Returns a change or property that only these machines
- * have, or null.
+ * Given several machines with the same fault, returns a change or property that they all have and no other machine has.
+ * Returns null if there is none.
  */
 export function findSharedFact(
   findings: readonly Finding[],
@@ -39,7 +40,7 @@ export function findSharedFact(
   if (startsMs.size < minMachines.change) return null;
   const affected = view.nodes.filter(({ id }) => startsMs.has(id));
   const others = view.nodes.filter(({ id, state }) => !startsMs.has(id) && state === 'alive');
-  // Claim that no other machine had the change only if the change journal of every machine is known.
+  // Affected and healthy machines can be compared only if every machine has published its list of changes.
   const isKnown = ({ id }: NodeStatus): boolean => observedJournalOf(view, id) !== undefined;
   if (others.length === 0 || !affected.every(isKnown) || !others.every(isKnown)) return null;
   const comparison = { startsMs, affected, others };
@@ -56,7 +57,8 @@ function findSharedChange(
     return (changesByNode.get(id) ?? []).filter(({ atMs }) => atMs <= startMs && atMs >= startMs - sharedWindowMs);
   };
   const preceding = affected.map(precedingOf);
-  // An unaffected machine may have had the same change more than a day ago, so check its whole journal and its kernel.
+  // A healthy machine may have had the same change, only earlier. The change is then not to blame, so search that
+  // machine's older changes too.
   const hasHad = ({ id }: NodeStatus, change: PlacedChange): boolean => {
     const journal = observedJournalOf(view, id);
     if (change.type === 'kernel') return journal?.kernel === change.subject;
@@ -95,7 +97,8 @@ function isSameChange(a: Identity, b: Identity): boolean {
 }
 
 /**
- * Returns true if two changes may concern the same thing: they have a package in common, or the first has hidden names.
+ * Returns true if two changes may be the same change on different machines, such as two upgrades that have a package in
+ * common.
  */
 function overlaps(a: Identity, b: Identity): boolean {
   if (a.type !== b.type) return a.type === 'kernel' && b.type === 'boot';

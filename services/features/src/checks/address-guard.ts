@@ -35,7 +35,10 @@ export function isAllowedAddress(address: string): boolean {
   return !(forbidden ??= createBlockList()).check(address, family === 4 ? 'ipv4' : 'ipv6');
 }
 
-/** A `BlockList` applies its IPv4 networks to IPv4-mapped addresses by itself, but not to addresses behind NAT64. */
+/**
+ * Node.js's `BlockList` does not recognize an IPv4 address that is embedded in a NAT64 address, so block that form
+ * explicitly.
+ */
 function createBlockList(): BlockList {
   const list = new BlockList();
   for (const [network, prefix] of forbiddenIpv4) {

@@ -20,8 +20,8 @@ export type Assignment = ReadonlyMap<ServiceCheck, Probers>;
 export interface Probers {
   readonly regular: readonly NodeId[];
   /**
-   * A backup prober for a check. With two zones, one zone has two of the three probing nodes, so a second node of the
-   * other zone joins in while the zones disagree (verdicts.ts).
+   * An extra node that probes the service only while two zones disagree about it. Without this node, the zone that has
+   * two of the three regular probing nodes would always win the vote.
    */
   readonly standby?: NodeId | undefined;
 }
@@ -38,12 +38,12 @@ export class Assigner {
     { nodes, record }: Pick<FinderView, 'nodes' | 'record'>,
   ): Assignment {
     const able = nodes.filter(({ id, state }) => {
-      // Keep assigning checks to nodes that are only suspected of failure. Otherwise a node that has lost its network
-      // would consider itself the only prober, and decide every check alone.
+      // Keep assigning checks to nodes that are only suspected of being down. If this node loses its network, it
+      // suspects all other nodes, and must not then decide every check alone.
       if (state !== 'alive' && state !== 'suspect') return false;
       const status = record(policyStatusKind, id);
-      // Accept nodes with any version of the policy file. Kubernetes updates the file at a different time in each pod,
-      // and the first pod with the new version must not decide the checks alone.
+      // Assign checks to nodes whatever version of the policy file they have. Kubernetes updates the file at a
+      // different time in each pod, and the first updated pod must not decide all checks alone.
       return status?.runsChecks === true && (source === 'file' ? status.watchesFile : status.source === 'signed');
     });
     const last = this.#last;
@@ -91,7 +91,9 @@ function compareScores(a: ScoredNode, b: ScoredNode): number {
   return b.score - a.score || (a.id < b.id ? -1 : 1);
 }
 
-/** FNV-1a over the first `length` UTF-16 code units, followed by the final mix of MurmurHash3 (PROTOCOL 4.22). */
+/**
+ * Hashes the first `length` characters of a text with FNV-1a, and mixes the result as MurmurHash3 does (PROTOCOL 4.22).
+ */
 function hashText(text: string, length: number, seed: number): number {
   let hash = seed;
   for (let index = 0; index < length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);

@@ -153,7 +153,7 @@ function isProtocol(text: string): text is CheckTarget['protocol'] {
   return Object.hasOwn(defaultPorts, text);
 }
 
-/** Rejects fields that have no effect for the protocol, since the author of the check would rely on them. */
+/** Rejects options that do not apply to the check's protocol. Silently ignoring them would mislead the user. */
 function rejectForeignFields(fields: Fields, { protocol }: CheckTarget): void {
   if (protocol.startsWith('http')) return;
   for (const field of protocol === 'dns' ? ['status', 'redirects'] : ['status', 'redirects', 'contains']) {

@@ -12,8 +12,9 @@ import type { CheckPlace, CheckVerdict } from './verdicts.js';
 import { describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 
 /**
- * Warn about a TLS certificate when less than this share of its lifetime is left. ACME clients renew at a third, and a
- * fixed number of days would always fire for short-lived certificates.
+ * Warn when less than this fraction of a TLS certificate's lifetime is left. The limit is a fraction, because a fixed
+ * number of days would always warn about short-lived certificates. ACME clients normally renew earlier, when a third is
+ * left.
  */
 const expiringShare = 0.15;
 const maxExpiringMs = 30 * 86_400_000;
@@ -160,8 +161,8 @@ function certificateFindings(
       severity: 'warning',
       text: `${owner} ${hasExpired ? 'expired' : 'expires'} on ${formatTimestamp(certificate.notAfterMs / 1_000)}`,
       evidence: { ...evidenceOf(check, undefined), notAfter: new Date(certificate.notAfterMs).toISOString() },
-      // After expiry the check itself fails and sends a notification. Keep the expiry warning as a non-alerting
-      // finding, so that it is not announced as resolved.
+      // Once the certificate has expired, the check itself fails and sends a notification. Keep showing the expiry
+      // warning anyway, because removing it would send a false "resolved" message.
       isQuiet: hasExpired,
     },
   ];
@@ -201,7 +202,8 @@ function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): Node
     const name = given?.toLowerCase() ?? '';
     return name !== '' && (name === host || host.startsWith(`${name}.`) || name.startsWith(`${host}.`));
   };
-  // Any node could falsely claim to host a checked service, so trust such a claim only if the check names no machine.
+  // A node can announce that it has the checked IP address, but it might lie. Use that announcement only if the user
+  // has not said which machine runs the service.
   const takesClaims = check.machine === null && isIpAddress(host);
   const isHost = ({ id, name, labels }: NodeStatus): boolean =>
     isNamed(name) ||
@@ -212,9 +214,8 @@ function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): Node
 }
 
 /**
- * If a check is down because its machine is missing or shut down, returns a phrase that says so; only the machine's
- * finding then sends a notification. Returns null otherwise, also if the failure began long after the machine vanished,
- * since the address may have moved to another machine.
+ * If a service is down because its machine is down, returns a phrase that says so, and otherwise null. The user is then
+ * notified only about the machine. A failure that began long after the machine went down is not blamed on the machine.
  */
 function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: FinderView): string | null {
   const { check, failing, sinceMs } = verdict;
@@ -228,8 +229,8 @@ function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: Find
   if (machine.state === 'suspect' || machine.state === 'failed')
     return hasFailedWithMachine ? `its machine ${name} does not report` : null;
   if (machine.stopReason === 'shut-down') {
-    // Do not blame a shutdown for an outage that began earlier. Short shutdowns send no notification, so a reboot loop
-    // would hide the outage.
+    // If the service was already down before its machine was shut down, the shutdown is not the cause. Blaming it would
+    // suppress the service's notification.
     const isOlderOutage = sinceMs !== null && sinceMs < lastSeenMs - toleranceMs;
     return hasFailedWithMachine && !isOlderOutage ? `its machine ${name} was shut down` : null;
   }
@@ -239,7 +240,7 @@ function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: Find
   return hasJustReturned && firstFailureMs + 1_000 < stateSinceMs ? `its machine ${name} has just returned` : null;
 }
 
-/** The host comes from a parsed URL, so it is an IPv6 address if it has a colon. */
+/** Only an IPv6 address can contain a colon here, because the port was already removed. */
 function isIpAddress(host: string): boolean {
   return host.includes(':') || /^\d+\.\d+\.\d+\.\d+$/.test(host);
 }

@@ -1,10 +1,10 @@
 /**
- * Checks of services, decided by several nodes. A monitor that probes from one place cannot tell "the site is down"
- * from "I cannot reach the site".
+ * Health checks of services over HTTP, TCP, TLS and DNS (blackbox monitoring). A monitor that probes from one place
+ * cannot tell "the site is down" from "I cannot reach the site", so several nodes probe each service.
  *
- * The policy defines the checks. For each check, three nodes in different zones choose themselves by a hash
- * (assignment.ts), probe the target (probe.ts), and publish their votes in one record. Every node counts the fresh
- * votes (verdicts.ts):
+ * Users define the checks in the policy file. A hash assigns each check to three nodes in different zones
+ * (assignment.ts). These nodes probe the service (probe.ts) and publish their results. Every node then counts the
+ * results (verdicts.ts):
  *
  *     shop: down from 3 of 3 places: connection refused     a majority fails, so a notification is sent
  *     shop: fails only from zone-b: no connection within 5s  the web UI shows it, and nobody is paged
@@ -105,7 +105,8 @@ function ownAddresses(): string[] {
     const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
     return addresses.filter(({ internal }) => !internal).map(({ address }) => address);
   } catch {
-    // A sandbox may forbid listing the interfaces. Users can still name a check's host with its `machine` field.
+    // A sandbox may forbid listing the network interfaces. Ignore the error: the addresses only serve to guess which
+    // machine runs a checked service.
     return [];
   }
 }

@@ -65,11 +65,11 @@ export class OwnChecks {
       earlierVoteOf: (check) => this.#earlierVoteOf(check),
       onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
     });
-    // Announce at once which checked addresses this machine has. Other nodes can then attribute failing checks to this
-    // machine's restart.
+    // Tell the other nodes at once which checked services run on this machine. If these checks failed while the machine
+    // rebooted, the other nodes can then blame the reboot.
     this.#publishHostedChecks();
-    // Publish the results saved before the restart as `pending`. They decide nothing, but their certificate dates keep
-    // an expiry warning from resolving and firing again.
+    // Publish the check results that were saved before the restart, but mark them as outdated. Only their TLS
+    // certificate dates are used, so that an expiry warning does not resolve and then fire again.
     if (saved !== null && saved.votes.length > 0 && policy() !== null)
       publish(votesKind, { ...saved, votes: saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const })) });
   }
@@ -154,8 +154,8 @@ export class OwnChecks {
   }
 
   /**
-   * Returns the latest earlier result of a check, so that its history continues: either saved by this node before a
-   * restart, or published by the node in this zone that ran the check before.
+   * Returns the last known result of a check that this node is about to start, so that the check's history continues.
+   * The result was either saved before a restart, or published by the node that ran the check before.
    */
   #earlierVoteOf(check: ServiceCheck): EarlierVote | undefined {
     const { saved, network, self } = this.#options;

@@ -64,7 +64,7 @@ class ProbeFailure extends Error {
 
 /** Probes a service once. The promise resolves within the check's timeout, and never rejects. */
 export function probeCheck(check: ServiceCheck, options: CheckProbeOptions): Promise<CheckResult> {
-  // Loading the CAs takes a while, which must not count as the duration of the first probe.
+  // Load the CA certificates before starting the stopwatch, so that the loading time is not counted as response time.
   if (check.target.protocol === 'https' || check.target.protocol === 'tls') options.secureContext();
   return new Probe(check, options).run();
 }
@@ -112,7 +112,7 @@ class Probe {
 
   #outcomeOf(error: unknown): ProbeOutcome {
     if (error instanceof ProbeFailure) return error.outcome;
-    // A host with several addresses fails with one error for each address.
+    // If a host has several IP addresses, Node.js reports one error for each address.
     const errors = (error instanceof AggregateError ? error.errors : [error]) as NodeJS.ErrnoException[];
     const codes = errors.map(({ code = '' }) => code);
     if (codes.some((code) => localErrorCodes.has(code))) return 'pending';
@@ -155,8 +155,8 @@ class Probe {
 
   async #secure(plain: Socket, host: string): Promise<TLSSocket> {
     this.#step = 'tls';
-    // The handshake accepts any certificate, so that the dates of an expired one can be read. No request is sent to a
-    // server whose certificate failed the verification.
+    // Complete the TLS handshake even if the certificate is invalid, so that its expiry date can be read. The
+    // certificate is verified afterwards, before any request is sent.
     const socket = connectTls({
       socket: plain,
       host,
@@ -257,9 +257,9 @@ function redirectTargetOf(from: CheckTarget, location: string | undefined): Chec
 }
 
 /**
- * Returns the validity dates to report for a TLS chain. If a certificate failed the verification by its dates, these
- * dates are returned. Otherwise the earlier expiry of the server certificate and its issuer counts; servers often send
- * further certificates that nobody uses.
+ * Returns the validity dates to report for a TLS certificate chain. If a certificate is expired or not yet valid, its
+ * dates are returned. Otherwise the result comes from the server's certificate or its issuer, whichever expires first.
+ * Other certificates in the chain are ignored, because they are often unused.
  */
 function decisiveDates(
   leaf: DetailedPeerCertificate,

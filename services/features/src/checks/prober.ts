@@ -23,7 +23,7 @@ export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'guar
 interface Task {
   check: ServiceCheck;
   vote: Vote;
-  /** The time up to which the check's 24-hour pass/fail history has been advanced. */
+  /** The end time of the check's 24-hour pass/fail history. */
   stripAtMs: number;
   /**
    * True if the check's last result was a failure, even if that was before a restart; null if there has been no result.

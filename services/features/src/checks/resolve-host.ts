@@ -23,9 +23,9 @@ const machineSources: NameSources = {
 };
 
 /**
- * Resolves a host from /etc/hosts or by asking DNS directly. `getaddrinfo` is avoided, because two hanging lookups
- * would block its two threads and fail every other check. It is used only for short or local names and for names that
- * DNS does not know or rejects, since it applies the search domains.
+ * Resolves a host name from /etc/hosts or by querying DNS directly. The system resolver (`getaddrinfo`) is avoided,
+ * because two hanging lookups would block it for all other checks. It remains the fallback for names that may need a
+ * search domain.
  */
 export async function resolveHost(host: string, signal: AbortSignal, sources = machineSources): Promise<string[]> {
   if (isIP(host) !== 0) return [host];

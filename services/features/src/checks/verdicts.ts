@@ -37,8 +37,8 @@ export interface CheckVerdict {
    */
   readonly sinceMs: number | null;
   /**
-   * The earliest-expiring TLS certificate of the service. An early expiry counts only if as many probing nodes have
-   * seen it as are needed to declare the check down.
+   * The validity dates of the service's TLS certificate. If the probing nodes see different certificates, one node's
+   * report of an early expiry is not enough; a majority must confirm it.
    */
   readonly certificate: CertificateDates | null;
   /** True if the check fails only on nodes that cannot reach most of their other targets either. */
@@ -72,7 +72,8 @@ export function verdictsOf(
     const votedAtMs = record?.atMs ?? 0;
     const isFresh = Math.abs(nowMs - (votedAtMs - offsetMs)) <= maxVoteAgeMs;
     const hasResult = vote !== undefined && vote.outcome !== 'pending' && isFresh;
-    // A node that reaches no other node cannot tell a dead target from its own dead network.
+    // If this node has lost contact with all other nodes, its own network is probably down. Its failed probes then
+    // prove nothing about the service.
     const isCutOff = node.id === view.asOf.node && view.asOf.cutOffSince !== undefined && !check.isOnEachNode;
     const isUnknown = !hasResult || (isCutOff && isUnreached(vote.outcome) && vote.outcome !== 'refused');
     const state = isUnknown ? 'unknown' : isFailure(vote.outcome) ? 'down' : 'up';
@@ -108,7 +109,8 @@ function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdic
     places.filter((place) => place.state === state).sort((a, b) => a.sinceMs - b.sinceMs);
   const failing = inState('down');
   const passing = inState('up');
-  // If every node runs the check for itself (`each`), one failing node makes it down. Otherwise the majority decides.
+  // A check that every node runs for its own machine is down if any node fails. For all other checks, the majority
+  // decides.
   const votesForDown = check.isOnEachNode ? 1 : majorityOf(places);
   const votesForUp = check.isOnEachNode ? Math.max(1, places.length) : majorityOf(places);
   const certificates = places.flatMap(({ vote }) => vote?.certificate ?? []);
@@ -130,8 +132,8 @@ function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdic
 }
 
 /**
- * Returns true if all failures of a check are unanswered connections from one zone, whose firewall alone must not make
- * the service "down". Refused connections still count, so that one lying node cannot hide them.
+ * Returns true if the service is unreachable from only one zone, which suggests a firewall or routing problem instead
+ * of an outage. A refused connection does not count as unreachable.
  */
 function isOneZoneBlocked(failing: readonly CheckPlace[], places: readonly CheckPlace[]): boolean {
   const isUnanswered = ({ vote }: CheckPlace): boolean =>

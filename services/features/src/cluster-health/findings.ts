@@ -14,7 +14,10 @@ interface Wording {
   readonly subject: string;
   /** The verb of a cluster-wide finding, such as "fails on" in "cluster DNS fails on 4 of 5 machines". */
   readonly verb: string;
-  /** The usual workloads that provide the part. A finding about the whole cluster names their changes. */
+  /**
+   * The Kubernetes workloads that usually provide this component, such as CoreDNS. A cluster-wide finding mentions
+   * their recent changes.
+   */
   readonly workloads: string;
 }
 
@@ -41,8 +44,8 @@ const wordings: Readonly<Record<ClusterPart, Wording>> = {
   },
   'api-server': {
     cause: 'cluster-api-server',
-    // Use the id of the NotReady finding. A machine that loses the API server soon becomes NotReady, and that is one
-    // incident.
+    // A Kubernetes machine that cannot reach the API server soon becomes NotReady. Give both findings the same id, so
+    // that they form one incident.
     id: notReady,
     onMachine: 'cannot reach the API server',
     elsewhere: 'the other machines can',
@@ -64,9 +67,9 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
 }
 
 /**
- * Returns one cluster-wide finding if DNS, Services or the API server fail on most machines, and otherwise one finding
- * for each machine. Machines probe at different moments, so machines that have just begun to fail or have just
- * recovered count as affected too. A common fault thus causes no notifications about single machines.
+ * Reports a failure of Kubernetes DNS, Services or the API server. If most machines are affected, the result is one
+ * cluster-wide finding; otherwise each affected machine gets its own. Machines that have only just failed or recovered
+ * count as affected too, because machines probe at different moments.
  */
 function findingsOfPart(wording: Wording, all: readonly Observation[], scope: string, nowMs: number): FindingDraft[] {
   const failed = all.filter(({ state }) => state === 'failed');
@@ -76,7 +79,8 @@ function findingsOfPart(wording: Wording, all: readonly Observation[], scope: st
   const confirmed = affected.filter(({ state }) => state !== 'failing');
   if (isMajority(confirmed.length)) {
     const machines = affected.length === all.length ? 'all machines' : `${affected.length} of ${all.length} machines`;
-    // Date the fault by the median start, which ignores a machine that failed earlier or that states a false time.
+    // Use the median of the machines' start times as the start of the fault, so that one machine's wrong time has no
+    // effect.
     const middle = [...confirmed].sort((a, b) => failureStartOf(a) - failureStartOf(b))[confirmed.length >> 1];
     const { cause, subject, verb, workloads } = wording;
     return [

@@ -1,15 +1,13 @@
 /**
- * Finds faults of cluster DNS, of Service addresses and of the API server in Kubernetes (docs/kubernetes-health.md).
+ * Finds faults of cluster DNS, of Service routing and of the API server in Kubernetes (docs/kubernetes-health.md).
  *
- * Such a fault looks the same to a pod whether it affects one machine or all, but the remedy differs. Every node
- * therefore probes from its own pod: one DNS query, and one request to the API server through its Service. If the
- * request cannot connect, the node tries the API server's own address, which tells a broken Service path from a dead
- * API server. Each node publishes the state of the three parts, and every node compares these records:
+ * From inside one pod, nobody can tell whether such a fault affects one machine or the whole cluster. Every node
+ * therefore probes from its own pod: it sends one DNS query, and one request to the API server's Service address. If
+ * that request cannot connect, the node tries the API server's direct address. Success there means that only Service
+ * routing is broken. Each node publishes its results, and every node compares the results of all machines:
  *
  *     node-2: pods cannot resolve names; the other machines can
  *     cluster DNS fails on all machines
- *
- * A record is used instead of a rule, because the comparison also needs the failures that are too young for a finding.
  */
 import { readDuration, readText, setting } from '@starling/runtime';
 import type { Feature } from '../feature.js';

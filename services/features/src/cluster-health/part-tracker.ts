@@ -27,8 +27,8 @@ export class PartTracker {
   }
 
   /**
-   * Applies one round of probe results. New failures are discarded while the node has no peers (`isCutOff`): its whole
-   * network is probably down, and it would wrongly blame DNS and the API server once the network returns.
+   * Updates the states of Kubernetes DNS, Services and the API server with new probe results. New failures are ignored
+   * while this node reaches no other node, because its whole network is then probably down.
    */
   update(result: RoundResult, now: Now, windowMs: number, isCutOff: boolean): void {
     for (const part of clusterParts) {

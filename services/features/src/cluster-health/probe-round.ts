@@ -30,7 +30,8 @@ export async function runProbeRound(
   known: ProbeKnowledge,
 ): Promise<{ readonly result: RoundResult; readonly known: ProbeKnowledge }> {
   const [dnsAnswer, apiAnswer] = await Promise.all([queryDns(), apiServer?.request()]);
-  // If DNS answers "no such name" and the name has never resolved, the configured cluster domain is wrong. DNS is fine.
+  // If DNS answers "no such name" and the test name has never resolved, DNS itself works. The Kubernetes cluster domain
+  // is just configured wrongly, so report no DNS failure.
   const dns = dnsAnswer.ok || (dnsAnswer.isAnswered && !known.hasNameResolved) ? null : dnsAnswer.reason;
   const learned: ProbeKnowledge = {
     endpoints: apiAnswer?.ok === true ? apiAnswer.endpoints.slice(0, maxEndpoints) : known.endpoints,
@@ -42,8 +43,8 @@ export async function runProbeRound(
   if (!apiServer.usesServiceAddress) return { result, known: learned };
   if (apiAnswer.ok || apiAnswer.stage === 'answer') return { result: { ...result, services: null }, known: learned };
   const connections = await Promise.all(known.endpoints.map((endpoint) => apiServer.connectsTo(endpoint)));
-  // The API server is reachable directly but not through its Service, so Service routing is broken. That would also
-  // explain a DNS failure, so report only the Services.
+  // The Kubernetes API server answers at its direct address but not at its Service address, so Service routing is
+  // broken. Cluster DNS is reached through a Service too, so do not report its failure as a second fault.
   if (connections.includes(true)) return { result: { services: apiAnswer.reason }, known: learned };
   return { result, known: learned };
 }

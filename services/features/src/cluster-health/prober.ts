@@ -43,8 +43,9 @@ export class ClusterProber {
     const { probes, network, clock, random, file } = this.#options;
     const { result, known } = await runProbeRound(probes, this.#known);
     const minIntervalMs = (1_000 * network.nodeCount()) / maxRoundsPerSecond;
-    // In a large cluster, lengthen the time that a failure must last, so that every node probes within that time.
-    // Otherwise a cluster-wide fault would look like the fault of a few machines.
+    // In a large Kubernetes cluster, each node probes less often. Wait longer before reporting a failure, so that all
+    // nodes have probed by then. Otherwise a cluster-wide fault would look like a fault of the few machines that probed
+    // first.
     const windowMs = Math.max(this.#options.windowMs, 60_000 * Math.floor(minIntervalMs / 20_000));
     this.#known = known;
     this.#tracker.update(result, clock.now(), windowMs, network.asOf().cutOffSince !== undefined);

@@ -187,7 +187,8 @@ export class ConditionMonitor {
    * recovery.
    */
   #withdrawalReasonOf(condition: Condition): WithdrawalReason | null {
-    // A warning about the rules themselves has no metric. Its end means that the rules were corrected.
+    // An alert without a metric is a warning about a faulty rule. If it ends, the rule was corrected, which is a true
+    // recovery.
     if (condition.metric === '') return null;
     const isNoData = ruleOf(condition) === 'no-data';
     const name = isNoData ? condition.id.slice('no-data:'.length) : ruleOf(condition);

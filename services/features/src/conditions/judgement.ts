@@ -92,8 +92,8 @@ export class Judgement {
   }
 
   add(value: number, reason: string | undefined, now: Now): void {
-    // When the system clock jumps, shift the alert's start time too, since other nodes apply the current clock offset
-    // to it.
+    // When this machine's clock jumps, shift the alert's start time by the same amount, so that the alert's age stays
+    // correct.
     if (this.#condition !== null && this.#clockSteps !== null) {
       const stepMs = this.#clockSteps.take(now);
       if (stepMs !== 0)
@@ -132,8 +132,8 @@ export class Judgement {
     if (measure === 'increase' && this.#overSeconds === Number.POSITIVE_INFINITY)
       return this.#newest - (this.#baseline ?? this.#newest);
     if (measure === 'increase') {
-      // Before the time window is full, an increase above the threshold can already fire the alert, but a small
-      // increase cannot resolve it.
+      // While the rule's time window is still filling, the measured increase may be too low. It may therefore fire an
+      // alert, but must not resolve an alert.
       const { above } = this.#rule;
       const isEnough = above !== undefined && (this.#condition === null || window.increase > above);
       return window.isFull || isEnough ? rounded(window.increase) : null;

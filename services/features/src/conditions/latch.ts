@@ -3,8 +3,8 @@
 /** An alert resolves without delay only if its value has recovered by at least this fraction of the threshold. */
 const hysteresis = 0.02;
 /**
- * A value that is only just on the good side of the threshold resolves the alert after this time. Such a value may be
- * the best possible, such as 1 for `up`.
+ * If a value has only barely recovered, its alert still resolves, but only after this time. Some metrics cannot recover
+ * by a wide margin: `up` never exceeds 1.
  */
 const marginMs = 30_000;
 /**

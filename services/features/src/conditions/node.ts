@@ -1,12 +1,12 @@
 /**
  * Finds what is wrong with this machine, such as a full disk, without a central rule engine.
  *
- * Each node evaluates rules against its own readings (condition-monitor.ts). The default rules apply first, then the
- * policy, then the node's rules file (rules-source.ts). A series that crosses a threshold fires an alert (a condition);
- * hysteresis keeps the condition from flapping (latch.ts). The node logs its conditions, saves them across restarts and
- * publishes them as a record. Every node turns these records into findings (findings.ts):
+ * Each node checks its own metrics against threshold rules (condition-monitor.ts). The rules are the built-in defaults,
+ * changed by the network's policy file and by the node's rules file (rules-source.ts). A series that crosses a
+ * threshold fires an alert, which the code calls a "condition". Hysteresis keeps alerts from flapping (latch.ts). The
+ * node saves its alerts across restarts and sends them to all other nodes, which show them as findings (findings.ts):
  *
- *   db-1: /data is 97 % full
+ *     db-1: /data is 97 % full
  */
 import { isDeepStrictEqual } from 'node:util';
 import { findNodes, formatTimestamp, type NodeStatus, ProblemError, type RulesResponse } from '@starling/contract';
@@ -35,7 +35,8 @@ const settings = {
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 
 /**
- * The expiry warning fires at a quarter of a certificate's lifetime. Capping the lifetime makes that at most 90 days.
+ * A node warns when a quarter of its certificate's lifetime is left. Longer lifetimes are treated as this value, so
+ * that the warning never comes more than 90 days early.
  */
 const maxLifetimeMs = 360 * 86_400_000;
 export const certificateMetric: MetricDefinition = {
@@ -114,7 +115,8 @@ class OwnConditions {
       this.#updateNotices();
     }
     const changes = this.#monitor.update(all, isComplete, now);
-    // Publish why alerts were withdrawn before publishing that they ended, so that other nodes receive both together.
+    // If alerts have ended without a recovery, publish the reasons first. Other nodes could otherwise announce these
+    // alerts as resolved.
     const withdrawals = this.#withdrawals.update(changes?.withdrawn ?? [], changes?.begun ?? []);
     if (withdrawals !== null) publish(withdrawalsKind, withdrawals);
     if (changes !== null) {

@@ -7,8 +7,8 @@ export function ruleOf({ id }: Pick<Condition, 'id'>): string {
 }
 
 /**
- * Sorts alerts for publication, critical first. Within a severity the rules take turns, so that a rule with many series
- * cannot crowd out other rules. Within a rule, earlier alerts keep their order, and new alerts follow.
+ * Sorts alerts by which should be published first if not all fit. Critical alerts come first. Within a severity, the
+ * list alternates between rules, so that one rule with many alerts cannot crowd out the other rules.
  */
 export function worstFirst(conditions: readonly Condition[], previousIds: readonly string[]): Condition[] {
   const places = new Map(previousIds.map((id, place) => [id, place]));

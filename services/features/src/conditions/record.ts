@@ -27,7 +27,7 @@ export interface Condition {
 
 /** Maximum field sizes, in bytes of UTF-8. */
 const max = { idBytes: 192, metricBytes: 256, textBytes: 192 } as const;
-/** The last time that a `Date` can hold. */
+/** The latest timestamp that a JavaScript `Date` can represent. */
 const maxTimeMs = 8.64e15;
 const controlCharacter = /\p{Cc}/u;
 

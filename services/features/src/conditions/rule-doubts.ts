@@ -54,8 +54,9 @@ export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | und
 }
 
 /**
- * Returns true if the metric is a fraction from 0 to 1, so that a larger threshold was probably meant as a percentage.
- * A user's `_ratio` metric may exceed 1, so its threshold is questioned only from 20 upwards.
+ * Returns true if the metric is a fraction from 0 to 1, so that a threshold such as 90 was probably meant as a
+ * percentage. Custom metrics named `_ratio` may really exceed 1, so for them only thresholds of 20 or more are
+ * suspicious.
  */
 function isShare({ metric, measure }: Rule, threshold: number): boolean {
   if (measure === 'increase' && metric.includes('pressure')) return false;

@@ -20,7 +20,9 @@ type Change = Partial<Rule> & { readonly isOptional?: boolean };
  * A rule's fields as written in the file. A threshold such as "10GB" stays a string until the rule's metric is known.
  */
 type WrittenChange = Omit<Change, ThresholdField> & { readonly [Field in ThresholdField]?: number | string };
-/** The parser of one rule field, which returns null for an invalid value, and the description of a valid value. */
+/**
+ * How to read one field of a rule: a parser that returns null for an invalid value, and a text that says what is valid.
+ */
 type FieldReader = readonly [read: (value: unknown) => WrittenChange | null, expected: string];
 
 const defaults: ReadonlyMap<string, Rule> = new Map(Object.entries(defaultRules));

@@ -1,6 +1,6 @@
 /**
- * Provides the rules in force: the default rules, changed by the policy and then by the rules file. Follows changes of
- * the policy and the file.
+ * Provides this node's alert rules, and reloads them when they change. The network's policy file overrides the built-in
+ * rules, and the node's own rules file overrides both.
  */
 import type { MetricDefinition } from '@starling/gossip';
 import { loadTextFile, type Log, readTextFile } from '@starling/runtime';
@@ -26,7 +26,10 @@ export class RulesSource {
   /** Why the current content of the rules file was rejected; null if it is in force. */
   #error: string | null = null;
   #seriesDoubts: RuleSet['doubts'] = new Map();
-  /** The content of the rules file, or its read error: as last applied (`#applied`), and as last polled (`#seen`). */
+  /**
+   * The rules file is applied only after two polls have read the same content. These fields hold the content that was
+   * last applied and the content that was last read, or the read error instead.
+   */
   #applied = '';
   #seen = '';
   #isReadable = true;
@@ -45,8 +48,8 @@ export class RulesSource {
       throw new FeatureStartError(`STARLING_RULES cannot be read: ${(error as Error).message}`);
     }
     this.#applyFile(this.#applied);
-    // With a policy, an invalid rules file does not stop the start: the file may refer to a rule that a new policy has
-    // dropped.
+    // An invalid rules file stops the node from starting, unless the policy file defines rules too. The error may then
+    // come from a change of the policy, which must not keep nodes from starting.
     if (this.#error !== null && policyRules === undefined)
       throw new FeatureStartError(`STARLING_RULES, ${path}: ${this.#error}`);
   }

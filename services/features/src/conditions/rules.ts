@@ -35,7 +35,10 @@ export interface Rule {
   readonly below?: number;
   /** A second threshold, beyond which the alert is critical instead of a warning. */
   readonly critical?: number;
-  /** The evaluation window in seconds. The default is the newest value for a gauge, and one minute for a counter. */
+  /**
+   * The time window, in seconds, over which values are aggregated. By default, a rule uses only the newest value of a
+   * gauge, and the last minute of a counter.
+   */
   readonly overSeconds?: number;
   /**
    * How many seconds values must stay good before the alert resolves. By default, the delay grows if the alert flaps.
@@ -47,8 +50,8 @@ export interface Rule {
    */
   readonly expectsValues?: boolean;
   /**
-   * If the user has pointed a default rule at another metric, the original rule. It applies while the new metric is
-   * absent.
+   * If the user has changed the metric of a built-in rule, this is the unchanged rule. Machines that lack the user's
+   * metric use the unchanged rule.
    */
   readonly fallback?: Rule;
   /**

@@ -63,8 +63,8 @@ export function readThreshold(
 }
 
 /**
- * Reads the time unit from the end of a metric's name, and returns its count per second: 1,000 for `_ms`. Returns
- * undefined for seconds and for other names.
+ * Returns how many of a metric's time units make one second, judging by the metric's name: 1,000 for a name that ends
+ * in `_ms`. Returns undefined if the unit is seconds or unknown.
  */
 function unitsPerSecondOf(metric: string): number | undefined {
   const lastWord = /[._]([a-z]+)(?:_total|_sum)?$/.exec(metric)?.[1] ?? '';

@@ -7,11 +7,13 @@ interface Point {
   readonly atMs: number;
   value: number;
   /**
-   * The time-weighted sum of the values since the previous point; the weighting is needed because the sampling rate
-   * varies. Each point has its own sum, since one huge value would permanently ruin the precision of a running total.
+   * The sum of the values since the previous data point, each multiplied by the time that it covers. A running total is
+   * avoided, because one huge value would ruin its precision for ever.
    */
   readonly sum: number;
-  /** The milliseconds that `sum` covers. This is an integer, so that the mean of a constant integer is exact. */
+  /**
+   * The duration that this data point covers, in whole milliseconds. Fractions would cause rounding errors in the mean.
+   */
   readonly weight: number;
 }
 
@@ -66,8 +68,8 @@ export class TimeWindow {
   }
 
   /**
-   * The sustained growth per second, for forecasts. The window is split into quarters, and the flattest slope between
-   * neighbouring quarters counts, so that a single jump is not taken for a trend.
+   * The steady growth per second, used for forecasts. The window is split into quarters, and the smallest growth from
+   * one quarter to the next is returned. A single jump is therefore not mistaken for a trend.
    */
   get trend(): number {
     const last = this.#points.length - 1;

@@ -31,7 +31,10 @@ export interface WatchedSeries {
 const gapMs = 15_000;
 /** After the node starts, exporters and other metric sources get this long to deliver their first values. */
 const firstValueMs = 30_000;
-/** After a restart, how long to wait for a saved series of unknown origin while some metric source is still failing. */
+/**
+ * After a restart, a known series may be absent only because its exporter is not up yet. If some exporter is failing
+ * and the series' source is unknown, wait this long before reporting the series as missing.
+ */
 const unknownSourceMs = 300_000;
 /** Maximum number of missing series that one rule remembers, so that ever-changing labels cannot fill the memory. */
 const maxMissing = 1_000;
@@ -48,8 +51,8 @@ export class WatchedRule {
   #startedAtMs: number | null = null;
   #isSettled = false;
   /**
-   * True if the rule matched nothing before a restart or an edit. The warning about that then continues without the
-   * usual start-up delay, so that it does not resolve and fire again.
+   * True if the warning "this rule matches no series" was active before a restart or an edit. The warning then
+   * continues at once, so that it does not resolve and fire again.
    */
   #wasUnmatched: boolean;
 
@@ -210,8 +213,8 @@ export class WatchedRule {
   }
 
   /**
-   * Returns true if a reading must be ignored because it comes from the wrong exporter. When two exporters offer the
-   * same series, only the exporter that fired an alert may resolve that alert after a restart.
+   * Returns true if a value must be ignored because it comes from the wrong exporter. Two exporters may offer the same
+   * series. After a restart, only the exporter whose value fired an alert may resolve that alert.
    */
   #awaitsOtherSource(id: string, reading: Reading, failedSources: ReadonlySet<string>): boolean {
     const { isAwaited = false, judgement, sources: [source] = [] } = this.#series.get(id) ?? {};

@@ -72,7 +72,10 @@ export function withdrawalOf(id: string, record: readonly PublishedWithdrawal[] 
   return record.find(({ idHash }) => idHash === wanted)?.reason;
 }
 
-/** Keeps the list of this node's alerts whose last end was no recovery, for publication. */
+/**
+ * Tracks this node's alerts that ended without a recovery, for example because their rule was removed. The list is
+ * published, so that other nodes do not announce these alerts as resolved.
+ */
 export class RecentWithdrawals {
   /** The withdrawn alerts, newest first. */
   #entries: readonly Withdrawal[] = [];

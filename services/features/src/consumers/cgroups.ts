@@ -37,8 +37,8 @@ export interface Cgroups {
   limitBytes(path: string): number | null;
   memoryEvents(path: string): MemoryEvents;
   /**
-   * Reads only how often the group hit its memory limit. Cgroup v1 needs this on every scan, since its counter also
-   * grows without kills.
+   * Returns how often the cgroup has hit its memory limit. In cgroup v1 this count also grows without any OOM kill, so
+   * it must be read on every scan.
    */
   limitHits?(path: string): number;
 }

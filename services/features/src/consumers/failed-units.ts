@@ -47,8 +47,8 @@ export class FailedUnits {
       value,
       sources,
     }));
-    // Tolerate a few failed calls of systemctl, but not before its first answer: an empty list would then resolve the
-    // alerts that were restored after a restart.
+    // If systemctl fails, keep using its last answer for a few attempts. If it has never answered, report the error at
+    // once: an empty list of failed units would wrongly resolve their alerts.
     if (this.#failures <= (this.#hasAnswered ? toleratedFailures : 0)) return failed;
     // A machine without D-Bus is not faulty. Say that its units are not measured, instead of reporting a failed source.
     if (!this.#hasAnswered && lacksBusPattern.test(this.#error))

@@ -1,4 +1,6 @@
-/** Finds the process, container or service whose growth is using up the memory. This is often not the largest one. */
+/**
+ * Finds the process, container or service whose memory usage is growing. That is often not the largest user of memory.
+ */
 import { type Consumer, maxConsumers } from './record.js';
 
 interface Snapshot {
@@ -11,7 +13,10 @@ interface Snapshot {
  * memory.
  */
 const stepShare = 0.01;
-/** Growth is measured since the last time that memory usage was lower by this fraction of the machine's memory. */
+/**
+ * To find out whose memory has grown, compare with the last moment at which total memory utilization was lower by this
+ * much.
+ */
 const lookBackShare = 0.08;
 /** A workload is blamed only if it accounts for at least this fraction of the growth in memory usage. */
 const minExplained = 0.5;

@@ -80,8 +80,8 @@ describe.each([1, 2] as const)('with cgroups v%i', (version) => {
     tree.setKills(5);
     tree.setGroup(pod, { limit: 32 * MiB });
     measure(0);
-    // In cgroup v1, the kill count vanishes with the killed container. The other group hits its limit only with page
-    // cache.
+    // In cgroup v1, a container's OOM kill count disappears with the container. The second cgroup is a decoy: it
+    // reaches its memory limit only through page cache, and is not killed.
     tree.setGroup(pod, { limit: 32 * MiB, limitHits: 1, kills: version - 1 });
     tree.setGroup(reader, { limit: GiB, cache: GiB, limitHits: version === 1 ? 900 : 0 });
     tree.setKills(6);

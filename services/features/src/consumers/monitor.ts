@@ -50,7 +50,7 @@ export class ConsumerMonitor {
    * The `allocstall` lines of /proc/vmstat at the last reading. They change when the machine has had to reclaim memory.
    */
   #stalls: string | undefined;
-  /** The highest memory utilization since OOM kills were last counted; undefined if it is unknown. */
+  /** The highest memory utilization since the previous check for OOM kills; undefined if it is unknown. */
   #peakUtilization: number | undefined;
   #utilization: number | undefined;
 

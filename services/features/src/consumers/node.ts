@@ -1,14 +1,13 @@
 /**
- * Names the pod, container, service or process behind a shortage of CPU, memory or disk I/O.
+ * Names the pod, container, service or process that causes a shortage of CPU, memory or disk I/O.
  *
- * Every 30 s, and when a condition begins, the node reads the usage of its control groups and of the processes outside
- * them (scanner.ts). If one consumer explains a substantial part of the machine's usage, its name is appended to the
- * text of the condition (culprit.ts):
+ * Every 30 s, and when an alert fires, the node reads the resource usage of all cgroups and processes (scanner.ts). If
+ * one of them accounts for much of the machine's usage, the alert's text names it (culprit.ts):
  *
- *   db-1: 96 % of the memory is in use; most: shop/postgres-0, 11.0 GiB
+ *     db-1: 96 % of the memory is in use; most: shop/postgres-0, 11.0 GiB
  *
- * The feature also attributes OOM kills to workloads (oom-kills.ts) and reports failed systemd units (failed-units.ts).
- * The lists of the largest consumers are published as a record only while somebody looks at the node.
+ * The feature also finds the victims of OOM kills (oom-kills.ts) and reports failed systemd units (failed-units.ts). To
+ * save traffic, a node publishes its list of top consumers only while a user is looking at that node.
  */
 import { existsSync } from 'node:fs';
 import type { Feature } from '../feature.js';
@@ -18,7 +17,10 @@ import { consumersKind, type TopConsumers } from './record.js';
 import { consumerSettings as settings, publishesNames } from './setting.js';
 import { openSystemFiles } from './system-files.js';
 
-/** How long an OOM kill at a workload's limit stays reported, unless the rule `out-of-memory` sets its own window. */
+/**
+ * How long an OOM kill at a container's or service's memory limit is reported by default. The rule `out-of-memory` can
+ * override this time.
+ */
 const defaultKillSeconds = 3_600;
 const offReasons = {
   auto: 'the node runs in a container and sees only its own processes; mount /proc and /sys of the machine, and set STARLING_HOST_ROOT',

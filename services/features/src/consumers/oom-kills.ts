@@ -50,8 +50,8 @@ const maxCacheShare = 0.5;
  */
 const nearLimitShare = 0.5;
 /**
- * A vanished cgroup that used less than this fraction of the machine's memory is not taken for the victim of a
- * machine-wide OOM kill, because the kernel kills the largest process.
+ * When the machine runs out of memory, the kernel kills the largest process. So a vanished cgroup is suspected as the
+ * victim only if it used at least this fraction of the machine's memory.
  */
 const minVictimShare = 0.02;
 /**
@@ -79,8 +79,8 @@ export function attributeKills<Victim extends KillEvidence>(
     .map((victim) => ({ victim, count: victim.kills, isAtLimit: wasAtLimit(victim), isCertain: true }));
   const count = total - counted.reduce((sum, kill) => sum + kill.count, 0);
   if (count <= 0) return counted;
-  // No cgroup has counted the remaining kills, so guess: either the victim's cgroup is gone, or the victim was a plain
-  // process.
+  // Some OOM kills appear in no cgroup's counter, so their victims must be guessed. Either the victim's cgroup no
+  // longer exists, or the victim was a process outside any container or service.
   const others = workloads.filter(({ kills }) => kills === 0);
   const suspect = closestToLimit(others);
   const hasEvidence =

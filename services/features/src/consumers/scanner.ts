@@ -11,8 +11,8 @@ import { findWorkloads, PodNames, type Workload } from './workloads.js';
 
 export interface Victim extends KillEvidence {
   /**
-   * True for a pod that this machine's kubelet does not list. It belongs to another Kubernetes node on the same kernel,
-   * as with kind.
+   * True for a pod that belongs to another Kubernetes node. Such pods are visible when several Kubernetes nodes run on
+   * one kernel, as in a kind cluster.
    */
   readonly isForeign: boolean;
 }
@@ -103,9 +103,7 @@ export class Scanner {
     );
   }
 
-  /**
-   * Appends the main program's name to a container id, which users would not recognize. A name that was found is kept.
-   */
+  /** Appends the name of a container's main program to the container's id, because users do not recognize a bare id. */
   #nameOf({ path, name }: Workload, previous: Group | undefined): string {
     if (previous !== undefined && previous.name !== name) return previous.name;
     const program = name.startsWith('container ') ? mainProgramOf(this.#files, this.#cgroups.hierarchy + path) : null;

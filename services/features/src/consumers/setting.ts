@@ -19,8 +19,8 @@ export function publishesNames(consumers: 'auto' | 'true' | 'false', root: strin
 }
 
 /**
- * Detects a container. A node in a container sees the machine's memory but only its own processes, and would blame
- * itself.
+ * Returns true if this node runs in a container. There it sees the whole machine's memory usage but only its own
+ * processes, so it would wrongly name itself as the largest consumer.
  */
 function isInContainer(): boolean {
   return 'KUBERNETES_SERVICE_HOST' in process.env || existsSync('/.dockerenv') || existsSync('/run/.containerenv');

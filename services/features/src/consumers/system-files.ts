@@ -39,7 +39,8 @@ function readStart(path: string): string {
   const file = openSync(path, 'r');
   try {
     let length = 0;
-    // Keep reading while the chunks are large: the kernel returns at most a page at a time, cut at the end of a line.
+    // A short read does not prove the end of a /proc file, because the kernel returns at most one page per read. Read
+    // on as long as the last chunk was large.
     for (let count = buffer.length; count > 3_072 && length < buffer.length; length += count)
       count = readSync(file, buffer, length, buffer.length - length, null);
     return buffer.toString('utf8', 0, length);

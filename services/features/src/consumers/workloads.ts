@@ -2,7 +2,7 @@
 import type { SystemFiles } from './system-files.js';
 
 export interface Workload {
-  /** The cgroup's path below the root of the hierarchy. One workload never lies inside another. */
+  /** The cgroup's path, relative to the root of the cgroup hierarchy. */
   readonly path: string;
   readonly name: string;
   readonly podUid?: string;

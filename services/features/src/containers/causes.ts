@@ -1,5 +1,6 @@
 /**
- * The kinds of findings about crashing, throttled and evicted pods. They notify only with `STARLING_CONTAINERS=notify`.
+ * The kinds of findings about crashing, throttled and evicted pods. They send notifications only if the user has set
+ * `STARLING_CONTAINERS=notify`.
  */
 import type { Causes } from '../cause.js';
 

@@ -1,13 +1,14 @@
 /**
- * Shows the workloads that are in trouble on a Kubernetes machine (docs/kubernetes-health.md).
+ * Reports crashing, CPU-throttled and evicted pods on a Kubernetes machine (docs/kubernetes-health.md).
  *
- * Starling may not read the pods of other namespaces, because their specifications can hold secrets. The node therefore
- * looks at its own machine twice a minute: the kubelet's log links count the restarts of each container, and the
- * control groups count the throttled periods. Evictions come from the events that the feature `machines` watches.
+ * Starling has no permission to read pods from the Kubernetes API, because pod specifications can contain secrets. The
+ * node therefore inspects its own machine twice a minute. The names of the kubelet's log files show how often each
+ * container has restarted, and cgroups show CPU throttling. Evictions come from Kubernetes events.
  *
  *     node-2: shop/web-1 (main) crashes in a loop
  *
- * These troubles usually belong to the owner of the workload, so by default their findings send no notification.
+ * By default these findings send no notification, because they usually concern the application's owner and not the
+ * cluster's operator.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { openSystemFiles } from '../consumers/system-files.js';

@@ -15,7 +15,10 @@ export interface ContainerProblem {
 export interface ContainersRecord {
   /** Whether the findings about the containers of this machine cause notifications. */
   readonly isNotifying: boolean;
-  /** The crashing and the throttled containers. Within each of the two kinds, the oldest problems come first. */
+  /**
+   * The containers that crash or are CPU-throttled. Each of the two groups is sorted by the start of the problem,
+   * oldest first.
+   */
   readonly problems: readonly ContainerProblem[];
 }
 

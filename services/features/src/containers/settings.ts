@@ -1,8 +1,8 @@
 import { readOneOf, setting } from '@starling/runtime';
 
 /**
- * The setting for reporting container problems. The `machines` feature reads it too, because that feature lists
- * evictions.
+ * The setting that decides whether crashing, throttled and evicted pods are reported. The `machines` feature reads the
+ * setting too, because evictions are detected there.
  */
 export const containerSettings = {
   containers: setting(

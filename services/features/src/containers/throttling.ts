@@ -32,8 +32,8 @@ export class ThrottlingTracker {
   /** Returns the names of the CPU-throttled pods. A pod is added or removed only after two scans in a row agree. */
   scan(nowMs: number): string[] {
     const names = this.#podNames.read();
-    // Compare the throttled periods with all elapsed periods. The kernel's own ratio counts only busy periods, and
-    // would flag short bursts.
+    // Measure throttling as a share of all elapsed time. The kernel's own ratio ignores idle time, so a mostly idle pod
+    // with short bursts would look heavily throttled.
     const halfOfPeriods = (nowMs - this.#scannedAtMs) / periodMs / 2;
     const pods = new Map<string, Throttling>();
     for (const { path, podUid = '' } of findWorkloads(this.#files, this.#hierarchy)) {

@@ -13,11 +13,14 @@ const firstLookMs = 20_000;
 const stalledMs = 60_000;
 const minBetweenLooksMs = 30_000;
 /**
- * An accept queue this long counts as stalled even if no single connection is seen waiting twice. Connections that
- * their clients have reset stay in the queue, but vanish from the kernel's connection table.
+ * A listening port counts as stalled if at least this many connections wait in its accept queue, even if none of them
+ * can be identified. Connections that the client has reset stay in the queue, but /proc no longer lists them.
  */
 const longQueue = 16;
-/** Tolerance for connections that arrive between reading an accept queue's length and reading the connection table. */
+/**
+ * The accept queue's length and the kernel's connection table are read at slightly different moments. Their counts may
+ * differ by this many connections.
+ */
 const lateArrivals = 2;
 
 interface FirstLook {

@@ -1,7 +1,7 @@
 /**
- * Tells a container that keeps crashing from a container that somebody stopped. Both close their ports without a trace,
- * but only after a crash does the runtime start the same container again and again. A worker that restarts by design
- * explains no closed port, unless its restarts began when that port closed.
+ * Decides whether a container's port has closed because the container keeps crashing, or because somebody stopped it.
+ * Only a crashing container is started again and again. Some containers restart by design, so a closed port is blamed
+ * on a container only if it closed when the restarts began.
  */
 
 interface Series {
@@ -27,7 +27,8 @@ const minLoopChanges = 8;
  */
 const maxPauseMs = 150_000;
 /**
- * Tolerance when matching a port's closing with the start of a container's restarts, which need not coincide exactly.
+ * A closed port is blamed on a crashing container only if the port closed at most this long before or after the
+ * container's restarts began.
  */
 const togetherMs = 90_000;
 const maxContainers = 256;
@@ -56,7 +57,10 @@ export class ContainerLoops {
     }
   }
 
-  /** Returns true if the port closed when a container began to restart, and that container still restarts. */
+  /**
+   * Returns true if a crash-looping container explains this closed port: the port closed when the crash loop began, and
+   * the loop is still going on.
+   */
   explains(port: string): boolean {
     return [...this.#series.values()].some(({ changes, ports }) => changes >= minLoopChanges && ports.has(port));
   }

@@ -56,8 +56,8 @@ export function expectationHandlers(context: FeatureContext, requests: RetireReq
 }
 
 /**
- * Finds the expected ports, mounts or other items that the user means by `what`: an id, a name, a port's owner, or a
- * kind such as `route` if the machine has only one item of that kind.
+ * Finds the monitored ports, mounts or other items that match what the user typed. The user may type an id, a name or a
+ * port's owner. A kind such as `route` works too if the machine has only one such item.
  * @throws ProblemError
  */
 export function choose(nodeName: string, all: readonly Expectation[], what: string): Expectation[] {

@@ -1,7 +1,7 @@
 /** Shares this feature's latest list of ports and mounts with other features, so that /proc is read only once. */
 
 /**
- * The machine's lasting ports and mounts. Random ports, Starling's own ports, automounts, USB disks and container
+ * The machine's permanent ports and mounts. Ephemeral ports, Starling's own ports, automounts, USB disks and container
  * mounts are left out.
  */
 export interface MachineScan {

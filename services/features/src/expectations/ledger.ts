@@ -6,8 +6,8 @@ import { type Expectation, expectationId, type ExpectationKind, type Expectation
 
 const minuteMs = 60_000;
 /**
- * How long a new port or mount must exist before its disappearance is a fault: `managed` applies if the system started
- * it, and `casual` if a person did.
+ * How long a new port or mount must exist before its disappearance counts as a fault. There is one time for items that
+ * the system started (`managed`), and one for items that a person started by hand (`casual`).
  */
 export const earnMs = { managed: 60 * minuteMs, casual: 24 * 60 * minuteMs, never: Number.POSITIVE_INFINITY } as const;
 /** How long a port, mount or other item may be gone before that is a fault. A shorter gap is taken for a restart. */
@@ -26,7 +26,7 @@ const stoppedMs = 60 * minuteMs;
 /** A port or mount that may have been removed on purpose is shown as gone for this time, and then forgotten. */
 const ambiguousMs = 24 * 60 * minuteMs;
 /**
- * If a service opens a new port and closes its old port within this time, the service has moved, and no fault is
+ * If a service opens a new port and closes its old port within this time, it has just switched ports, and no fault is
  * reported.
  */
 const handoverMs = 15 * minuteMs;
@@ -81,7 +81,7 @@ export interface Entry {
   readonly name: string;
   traits: Traits;
   state: ExpectationState;
-  /** True if the item's failure or disappearance is exposed as a metric, so that a rule raises a finding about it. */
+  /** True if this port, mount or other item is currently reported as faulty. */
   isReported: boolean;
   fault: string;
   /** How long the port or mount has existed. Counting stops once it has existed long enough to be expected. */
@@ -93,8 +93,8 @@ export interface Entry {
 
 export interface SavedLedger {
   /**
-   * The kinds of items (ports, mounts and so on) that were scanned before. Whatever a first scan finds is expected at
-   * once.
+   * The kinds of items (ports, mounts and so on) that have been scanned at least once. Items found by the very first
+   * scan are monitored at once, without the usual waiting time.
    */
   readonly kinds: readonly ExpectationKind[];
   readonly entries: readonly Entry[];
@@ -169,8 +169,8 @@ export class Ledger {
   }
 
   /**
-   * Stops expecting a port, mount or other item. If the item still exists, it is ignored until it disappears, and
-   * counts as new if it returns. For a network link, the current speed becomes the expected speed.
+   * Stops monitoring a port, mount or other item at the user's request. If the item disappears and later returns, it is
+   * treated as new. For a network link, the current speed becomes the normal speed.
    */
   retire(id: string): void {
     const entry = this.#entries.get(id);
@@ -231,8 +231,8 @@ export class Ledger {
   #noteAbsence(entry: Entry, verdict: AbsenceVerdict, nowMs: number): void {
     const absentMs = nowMs - (this.#absentSinceMs.get(entry) ?? nowMs);
     const isOverdue = absentMs >= (entry.bootId === this.#bootId ? graceMs[entry.kind] : bootGraceMs);
-    // Once a disappearance was reported as "perhaps on purpose", keep it so. A later reboot must not turn it into an
-    // alert.
+    // If a missing port or mount was already classified as "perhaps removed on purpose", keep that classification. A
+    // later reboot must not turn it into an alert.
     const wasAmbiguous = entry.state === 'stopped' && entry.isReported;
     const isAmbiguous = verdict === 'ambiguous' || wasAmbiguous;
     const keptMs = isAmbiguous ? ambiguousMs : verdict === 'stopped' ? stoppedMs : Number.POSITIVE_INFINITY;
@@ -256,8 +256,8 @@ export class Ledger {
   }
 
   /**
-   * Handles a service that has moved to another port, as in a blue-green deployment: the new port becomes expected
-   * instead of the old port. Returns true if there is such a new port.
+   * Handles a service that has switched to another port, as in a blue-green deployment. The new port is then monitored
+   * instead of the old port. Returns true if the service has switched.
    */
   #handOver({ kind, traits: { service } }: Entry, absentMs: number): boolean {
     if (service === undefined) return false;

@@ -35,8 +35,8 @@ const programTimeoutMs = 5_000;
 
 /** Returns access to the machine's files and programs. `root` is prepended to every path. */
 export function openMachineAccess(root: string): MachineAccess {
-  // In a container, /proc/self shows the container's network and mounts, so try /proc/1 first, which shows the
-  // machine's.
+  // Prefer /proc/1 to /proc/self. In a container that can see the host's processes, /proc/1 shows the host's network
+  // and mounts, while /proc/self shows only the container's.
   const pathsOf = (path: string): string[] => {
     const ofFirstProcess = root === '' ? path : path.replace(/^\/proc\/(?:self\/(?=mountinfo)|(?=net\/))/, '/proc/1/');
     return [...new Set([root + ofFirstProcess, root + path])];

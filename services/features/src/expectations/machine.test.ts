@@ -134,7 +134,8 @@ describe('the network of a machine', () => {
 
   it('loses the resolver of a closed network, which has always refused public names', async () => {
     const machine = await start((first) => (first.dns = refused));
-    // A short connection to the internet, as for an upgrade, does not make public names expected.
+    // A machine in a closed network may get internet access briefly, such as for an upgrade. Losing that access again
+    // must not be reported as a DNS failure.
     machine.dns = { ok: true };
     await machine.run(1_800);
     machine.dns = refused;

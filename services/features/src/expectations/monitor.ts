@@ -36,15 +36,16 @@ const scanIntervalMs = 30_000;
 /** The shorter time between scans that applies while a missing item or a stalled port is still unconfirmed. */
 const hurriedIntervalMs = 10_000;
 /**
- * After a fault has ended, its metric is kept at 0 for this long, so that the rule's hysteresis can notice a relapse.
+ * After a fault has ended, its metric keeps being reported with the value 0 for this long. The alert rule needs these
+ * values to notice a fault that keeps coming back.
  */
 const afterFaultMs = 30 * 60_000;
 /** Maximum number of series for each fault metric. More would be useless, since a node publishes only 16 alerts. */
 const maxSeries = 32;
 
 /**
- * For each kind of watched item: the metrics that say "gone" and "present but broken", and the attribute with the
- * item's name.
+ * For each kind of monitored item, such as ports: the metric that reports a missing item, the metric that reports a
+ * broken item, and the attribute that holds the item's name.
  */
 const seriesByKind: Readonly<Record<ExpectationKind, { attribute: string; missing: string; failing: string }>> = {
   port: { attribute: 'port', missing: 'starling.port.closed', failing: 'starling.port.stalled' },

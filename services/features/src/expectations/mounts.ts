@@ -40,10 +40,7 @@ export class MountObserver implements Observer {
   readonly kind = 'mount';
   readonly #machine: MachineAccess;
   readonly #systemd: Systemd;
-  /**
-   * The mount points that were seen as ZFS datasets since this process started. A dataset lost in a reboot is not
-   * listed.
-   */
+  /** The mount points that have been seen as ZFS datasets since this process started. */
   #datasets: ReadonlySet<string> = new Set();
   /** The options of each mount point in /etc/fstab. Null if that file cannot be read. */
   #fstab: ReadonlyMap<string, string> | null = null;

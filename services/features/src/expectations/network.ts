@@ -20,7 +20,10 @@ export function routeObserver(machine: MachineAccess): Observer {
     (Number.parseInt(hexFlags, 16) & (routeFlags.up | routeFlags.reject)) === routeFlags.up;
   const hasIpv6Default = (table: string): boolean =>
     [...table.matchAll(ipv6Default)].some(([, flags = '', device = '']) => isUsable(device, flags));
-  /** Beside IPv4, only a static IPv6 route is expected. A route from router advertisements comes and goes. */
+  /**
+   * On a machine with IPv4, monitor the IPv6 default route only if it is static. Routes learned from router
+   * advertisements may disappear without any fault.
+   */
   const observeSecondFamily = (known: readonly Readonly<Entry>[]): Sighting[] => {
     let bytes = 0;
     const table = machine.read('/proc/net/ipv6_route', (chunk) => (bytes += chunk.length) > maxIpv6TableBytes) ?? '';
@@ -46,8 +49,8 @@ export function routeObserver(machine: MachineAccess): Observer {
 }
 
 /**
- * The name that is resolved to test DNS. Unlike a name under `.invalid`, a local cache must forward it upstream. The
- * answer "no such name" counts as success, so a network without internet access is healthy.
+ * The host name that is looked up to test DNS. It is chosen so that a local cache cannot answer it by itself. The
+ * answer "no such name" counts as success, so the test also passes without internet access.
  */
 const probeName = 'example.com';
 const probeIntervalMs = 60_000;

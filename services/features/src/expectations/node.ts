@@ -1,15 +1,14 @@
 /**
- * What has worked on a machine is expected to keep working, without configuration and without root.
+ * Alerts when something that used to work on a machine stops working. No configuration and no root access are needed.
  *
- * Every 30 s, observers list the listening ports, the mounts, the default route, the resolvers and the link speeds. The
- * ledger expects what the first scan found, and newcomers that have stayed long enough; it is stored, so a service that
- * does not return after a reboot is noticed. An absence that outlasts a grace period, and that systemd does not
- * explain, becomes a series such as `starling.port.closed{port="443"}`. A default rule turns the series into a finding:
+ * Every 30 s, the node lists its listening ports, mounts, default routes, DNS resolvers and link speeds. Whatever the
+ * first scan finds, and whatever appears later and stays, is "expected" from then on (ledger.ts). The list is saved, so
+ * a service that does not return after a reboot is noticed. If an expected item stays away and was not stopped on
+ * purpose, the node sets a metric such as `starling.port.closed{port="443"}`. A built-in rule then raises a finding:
  *
  *     web-1: port 443 (nginx) has stopped listening
  *
- * Each node publishes its expectations in a record. `starling retire web-1 443` makes any node publish a request, and
- * web-1 drops the expectation when the request reaches it.
+ * To stop expecting that port, a user runs `starling retire web-1 443` on any node.
  */
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
 import { consumerSettings } from '../consumers/setting.js';
@@ -87,10 +86,7 @@ function observedKinds({ settings: { expectations, probes }, machine: { root } }
   return expectationKinds.filter((kind) => kind !== 'dns' || probes);
 }
 
-/**
- * How many `starling retire` requests a node remembers as done, so as not to repeat them. One node can publish fewer
- * than this.
- */
+/** A node remembers this many completed `starling retire` requests, so that it does not carry out a request twice. */
 const maxRememberedRetirements = 128;
 
 class OwnExpectations {
@@ -149,8 +145,8 @@ class OwnExpectations {
   }
 
   /**
-   * On shutdown, saves how long the newer ports and mounts have existed, so that their probation continues after a
-   * restart.
+   * On shutdown, saves how long each new port and mount has existed. An item is monitored only once it has existed long
+   * enough, and a restart must not reset that time.
    */
   async stop(): Promise<void> {
     this.#isStopped = true;

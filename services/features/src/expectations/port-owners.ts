@@ -17,7 +17,10 @@ export interface PortOwner {
    * - `account`: unknown, but the program runs as a user who can log in.
    */
   readonly origin: 'system' | 'session' | 'container' | 'account';
-  /** True for a port of a container that has no unit of its own, so that systemd cannot tell a stop from a crash. */
+  /**
+   * True if the port belongs to a container that systemd does not manage. systemd then cannot say whether the container
+   * crashed or was stopped.
+   */
   readonly isUnmanagedContainer: boolean;
 }
 
@@ -58,13 +61,13 @@ export async function findOwners(
       const tellingProgram = genericProgram.test(program ?? '') ? undefined : program;
       const owner =
         tellingProgram ?? unit?.replace(/\.(?:service|socket)$/, '') ?? program ?? `user ${users.get(uid) ?? uid}`;
-      // A container runtime's ports belong to unrelated containers, so a new port must not count as replacing a closed
-      // port.
+      // Docker listens on behalf of many unrelated containers. So if one of its ports closes and another opens, do not
+      // assume that one service has switched ports.
       const isOfRuntime = isContainerRuntime(unit) || program === 'docker-proxy';
       const service = isOfRuntime ? undefined : (unit ?? tellingProgram);
       const origin = originOf(group, unit ?? '', program ?? '', Number(uid));
-      // If a port belongs to the node's own session or container, a logout or `docker stop` cannot explain its closing:
-      // the node would have ended too.
+      // If the port is in the same login session or container as this node, do not assume that a logout or `docker
+      // stop` closed it. Either would have ended this node too.
       const isOfOtherGroup = group !== ownGroup;
       const traits = {
         owner,

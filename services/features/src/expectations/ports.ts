@@ -139,8 +139,8 @@ export class PortObserver implements Observer {
         : 'unexplained';
     if (ActiveState !== 'inactive' || !['', '0'].includes(Job)) return 'starting';
     if (LoadState === 'not-found' || LoadState === 'masked') return 'removed';
-    // A unit that a socket, path or timer starts on demand, such as CUPS, may be inactive without a fault. Docker is
-    // the exception: its containers stay down until the daemon starts.
+    // A unit that systemd starts on demand, such as CUPS, may be inactive without a fault. Docker is the exception: its
+    // containers are down as long as its daemon is inactive.
     if (TriggeredBy !== '' && unit !== 'docker.service') return 'stopped';
     // An inactive unit was stopped on purpose, unless it was last seen before a reboot: then it has failed to come
     // back.

@@ -6,7 +6,8 @@ import { createHash, randomBytes } from 'node:crypto';
 import { type RetireRequest, retireRequestLimits } from './record.js';
 
 /**
- * How long a `starling retire` request stays published. A node that is down needs longer, to receive it on its return.
+ * How long a `starling retire` request stays published. The time is longer if the target node is down, so that the node
+ * still receives the request when it returns.
  */
 const lifetimesMs = { alive: 5 * 60_000, absent: 7 * 86_400_000 } as const;
 

@@ -14,8 +14,9 @@ export interface Listener {
 }
 
 /**
- * The UDP ports that are watched. UDP clients look like servers, so only well-known ports count: DNS, DHCP, TFTP, NTP,
- * SNMP, HTTP/3, IPsec, syslog, OpenVPN, RADIUS, SIP, Kerberos, STUN, NetFlow, sFlow, IPFIX, StatsD and GELF.
+ * The UDP ports that are monitored. /proc cannot tell a UDP client from a server, so only well-known server ports
+ * count: DNS, DHCP, TFTP, NTP, SNMP, HTTP/3, IPsec, syslog, OpenVPN, RADIUS, SIP, Kerberos, STUN, NetFlow, sFlow,
+ * IPFIX, StatsD and GELF.
  */
 const udpServicePorts: ReadonlySet<number> = new Set([
   53, 67, 69, 88, 123, 161, 162, 443, 500, 514, 547, 1194, 1514, 1812, 1813, 2055, 3478, 4500, 4739, 5060, 5140, 6343,

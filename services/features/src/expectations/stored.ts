@@ -7,8 +7,7 @@ import type { RestartLoop } from './unit-watcher.js';
 export interface StoredExpectations extends SavedLedger {
   readonly loops: readonly RestartLoop[];
   /**
-   * The `starling retire` requests that this node has already carried out, each as its target hash followed by its
-   * nonce.
+   * Identifies the `starling retire` requests that this node has already carried out, so that it does not repeat them.
    */
   readonly retirements: readonly string[];
 }

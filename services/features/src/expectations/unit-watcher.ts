@@ -12,7 +12,10 @@ const windowMs = 10 * 60_000;
  * service.
  */
 const minLoopMs = 50_000;
-/** A restart loop is over after three of its usual intervals without a restart, and after this time at the earliest. */
+/**
+ * A service's restart loop counts as over when no restart has happened for three times the usual interval, and for at
+ * least this long.
+ */
 const minCalmMs = 120_000;
 /** A service that ran for less than this time is taken for a one-off job, so its end explains no closed port. */
 const longRunningMs = 60_000;
@@ -25,14 +28,14 @@ const restartsByDesign = /getty@|^console-getty\./;
 const minWorkerRunMs = 20_000;
 const maxCleanUnits = 1_024;
 /**
- * How often systemd may be asked for a restarting service's exit result between two scans. Of two consecutive events,
- * one is an exit.
+ * Between two scans, ask systemd at most this many times why a restarting service exited. Two attempts are enough,
+ * because starts and exits alternate.
  */
 const maxResultQueries = 2;
 
 /**
- * Stands in for the exit result of a restarting service that may be a worker which exits by design. The real result is
- * often unknown, because systemd clears it at the next start.
+ * A placeholder for the unknown exit result of a restarting service, which may have crashed or may exit by design.
+ * systemd clears the real result at the next start.
  */
 export const ambiguousResult = 'unknown';
 
@@ -66,7 +69,10 @@ export class UnitWatcher {
   #changedAtMs: number | null = null;
   #endedServices: readonly string[] = [];
 
-  /** `looping` lists the units that were in a restart loop before this node itself restarted. */
+  /**
+   * Starts watching for restart loops. `looping` lists the units that were in such a loop before this node was
+   * restarted.
+   */
   constructor(systemd: Systemd, looping: readonly RestartLoop[], nowMs: number) {
     this.#systemd = systemd;
     for (const { unit, count, result } of looping) {
@@ -111,8 +117,8 @@ export class UnitWatcher {
   }
 
   /**
-   * Asks systemd for a restarting service's exit result right when it exits. The result is gone once the next run
-   * starts, by default after 100 ms, so a periodic scan would rarely see it.
+   * Asks systemd why a restarting service has exited, right at the moment of the exit. systemd clears that information
+   * at the next start, by default 100 ms later, so a periodic scan would miss it.
    */
   async onRunChange(unit: string): Promise<void> {
     const queries = this.#resultQueries.get(unit) ?? 0;
@@ -176,7 +182,10 @@ export class UnitWatcher {
   }
 }
 
-/** Returns true between two runs of a service, when `Result` tells how the last run ended. */
+/**
+ * Returns true if a service has exited and not yet been restarted. Only then does systemd's `Result` property say why
+ * it exited.
+ */
 function isWaiting({ SubState }: UnitProperties): boolean {
   return SubState?.startsWith('auto-restart') === true;
 }

@@ -14,8 +14,8 @@ const recapShare = 0.4;
 /** The shortest and longest time between two scheduled full snapshots of the history, in units of 30 seconds. */
 const recapPeriod = { min: 60, max: 2_400 } as const;
 /**
- * The time between incremental history updates, in units of 30 seconds. The maximum leaves no gap in charts, because
- * other nodes keep the last 15 minutes of live values.
+ * The shortest and longest time between two updates of the published history, in units of 30 seconds. Other nodes keep
+ * 15 minutes of live values, so a longer time would leave gaps in their charts.
  */
 const incrementPeriod = { min: 2, max: 20 } as const;
 /**
@@ -29,8 +29,8 @@ const minRecapGap = 20;
  */
 export const maxNodesForAllSeries = { withIncrements: 2_000, without: 500 } as const;
 /**
- * How many 30-second values a history snapshot keeps in a very large network: just enough to reach back to the last
- * complete 5-minute value.
+ * In a very large network, a published history keeps only this many of its 30-second values. They cover the time since
+ * the last 5-minute value.
  */
 const shortHour = 10;
 /** Encoding overhead of an incremental history update: once for the record, and once for each series. */
@@ -95,8 +95,8 @@ export class HistoryPublisher {
     const hasNewSeries = recap.series.some(({ metric }) => !last.base.metrics.includes(metric));
     const isOutdated = hasOldNodes || hasNewSeries || incidentsOf(recap) !== last.incidents;
     this.#outdatedAtStep = isOutdated ? Math.min(this.#outdatedAtStep, step) : Number.POSITIVE_INFINITY;
-    // Stagger full snapshots in case all nodes need to publish at once: over 30 seconds per 500 nodes, and at most 10
-    // minutes.
+    // All nodes may need to publish their full history at the same moment. Spread them out: over 30 seconds for every
+    // 500 nodes, and over at most 10 minutes.
     const delay = Math.floor(this.#options.phase * Math.min(nodeCount / 500, minRecapGap));
     const isScheduled = step >= last.step + last.share * periodOfRecap(last.bytes, nodeCount);
     if (step >= this.#earliestRecapStep && step >= this.#outdatedAtStep + delay) this.#publishRecap(step, recap, false);
@@ -118,8 +118,8 @@ export class HistoryPublisher {
     const wanted = recapDetailOf(recap);
     const lacksRoom = wanted.series.length > 0 && (roomBytes?.() ?? Infinity) < recapDetailKind.maxBytes;
     const detail = lacksRoom ? { ...wanted, series: [] } : wanted;
-    // When the high-precision copies are no longer needed, publish an empty record once, so that other nodes drop the
-    // old copies.
+    // When no history series needs extra precision any more, publish one empty record, so that other nodes delete the
+    // outdated high-precision data.
     const isDetailNeeded = detail.series.length > 0 || this.#hasPublishedDetail;
     this.#hasPublishedDetail = detail.series.length > 0;
     const bytes = encodeRecap(recap).length + (isDetailNeeded ? recapDetailKind.encode(detail).length : 0);

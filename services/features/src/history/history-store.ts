@@ -17,8 +17,8 @@ import { recapDetailKind, recapDetailOf, withDetail } from './recap-detail.js';
 import { decodeRecap, encodeRecap, type Incident, type Recap } from './record.js';
 
 /**
- * How often the two history files are written, in units of 30 seconds. After a crash, the last write of the small file
- * tells when the crash happened.
+ * How often the full history file and the small file of recent values are written, in units of 30 seconds. After a
+ * crash, the last write of the small file tells when the crash happened.
  */
 const savePeriod = { recent: 2, whole: 30 } as const;
 
@@ -29,7 +29,7 @@ export interface HistoryFiles {
 
 interface RecentHistory {
   readonly increment: Increment;
-  /** All recorded alerts and downtimes, including the entries that the full history file already has. */
+  /** All recorded alerts and downtimes, not only the entries added since the full history file was written. */
   readonly incidents: readonly Incident[];
 }
 
@@ -79,7 +79,7 @@ export class HistoryStore {
     this.#savedStep = step;
     const text = serializeHistory(encodeRecap(recap));
     const detail = recapDetailOf(recap);
-    // Append the high-precision copies after the checksum and the payload, where earlier releases ignore them.
+    // Append the high-precision values at the end of the file, where earlier releases ignore them.
     const wholeText =
       detail.series.length === 0 ? text : `${text.trimEnd()} ${serializeHistory(recapDetailKind.encode(detail))}`;
     await Promise.all([this.#files.whole.write(wholeText), this.#recentWrite]);

@@ -59,7 +59,8 @@ describe('a predecessor', () => {
     expect(node.shown?.predecessor).toEqual({ nodeId, ownSteps: 2 });
     const hour = node.shown?.series[0]?.hour.map((value) => value?.toFixed(2));
     expect(hour).toEqual(['0.25', '0.25', undefined, undefined, '0.50', '0.50']);
-    // After a restart, the node continues its saved history, which still names the node that it replaced.
+    // A node has inherited the history of a node that it replaced. After a restart, the history must still name that
+    // earlier node.
     node.runUntil(await node.start(), 120, steady);
     expect(node.shown?.predecessor).toMatchObject({ nodeId });
   });

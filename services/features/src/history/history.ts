@@ -58,8 +58,8 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
   let log = new IncidentLog(saved, version, start.wallMs);
   let publisher = new HistoryPublisher({ publish, phase, roomBytes });
   /**
-   * The last 30-second interval that was handled. Starting at -1 publishes a saved history at once, which is needed
-   * because a restart invalidates the node's earlier records.
+   * The number of the last 30-second interval that was handled. The initial -1 makes the node publish its saved history
+   * at once, because other nodes drop its old records when it restarts.
    */
   let step = saved === null ? 0 : -1;
   let oldNodes = new Set<NodeId>();
@@ -90,8 +90,8 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     return now;
   };
   const checkMembers = (): void => {
-    // Count a node as an old release only at the second check, since a node that has just connected has not yet
-    // announced what it supports.
+    // Treat a node as an old release only if it lacks support for history updates twice in a row. A node that has just
+    // connected has not yet announced what it supports.
     const present = options.oldNodes();
     hasOldNodes = present.some((id) => oldNodes.has(id));
     oldNodes = new Set(present);
@@ -112,7 +112,8 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     record: (readings) => {
       const now = readClock();
       continuePredecessor(now);
-      // Only some measurements include the file systems, so keep the choice of series when there are none.
+      // File systems are not part of every measurement. If this measurement has none, do not change which series are
+      // recorded.
       const fileSystems = fullestFileSystems(readings);
       if (fileSystems.length > 0) selectSeries(fileSystems);
       recorder.update(readings, now);

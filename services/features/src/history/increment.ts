@@ -7,9 +7,7 @@ import type { RecordKind } from '../record-kind.js';
 import { detailsOf, hasSameLengths, maxDetailsBytes, readDetails, writeDetails } from './recap-detail.js';
 import { maxOwnSteps, type Recap, type RecapSeries, recapSteps, type RecapValues } from './record.js';
 
-/**
- * One series in a history update. Each value may summarize several intervals, and all series have equally many values.
- */
+/** The new values of one series in a history update. To save space, one value may summarize several intervals. */
 export type IncrementSeries = Omit<RecapSeries, 'metric'>;
 
 export interface Increment {
@@ -32,14 +30,17 @@ export interface IncrementBase {
 
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 export const maxIncrementSteps = recapSteps.day.max * ratio;
-/** Maximum number of 30-second values (`hour`) and of 5-minute values (`day`) for one series in a history update. */
+/**
+ * Maximum number of values for one series in a history update. A series has a value every 30 seconds for the last hour,
+ * and a value every 5 minutes for the last day.
+ */
 const maxValuesOf = { hour: 90, day: 30 } as const;
 const maxTimeMs = 8.64e15;
 const maxByte = 254;
 const missingByte = 255;
 /**
- * A history update with fewer values than this gets no high-precision copies of its series (recap-detail.ts), because
- * it covers only minutes or must stay small.
+ * A history update is sent with extra precision only if it has at least this many values. A shorter update covers too
+ * little time to be worth the bytes.
  */
 const minValuesForDetails = 8;
 
@@ -91,8 +92,8 @@ function expand(values: RecapValues, intervals: number): RecapValues {
 }
 
 /**
- * Builds a history update with the values recorded since the snapshot `base`, which ended `steps` × 30 seconds ago.
- * Each list of values is downsampled to at most `maxValues`.
+ * Builds an update with the history values that were recorded since the last full snapshot (`base`). That snapshot is
+ * `steps` × 30 seconds old. Each list of values is downsampled to at most `maxValues` entries.
  */
 export function makeIncrement(base: IncrementBase, present: Recap, steps: number, maxValues: number): Increment {
   const intervals = intervalsSince(base.lag, steps);
@@ -163,8 +164,8 @@ export function continueRecap(recap: Recap, increment: Increment | null): Recap 
 }
 
 /**
- * Encodes a history update, with one byte for each value. If a peak makes that too coarse for a series, a
- * high-precision copy of the series is appended.
+ * Encodes a history update, with one byte for each value. If one byte is too coarse for a series, because the series
+ * has a high peak, the series is appended again with more precision.
  */
 function encodeIncrement({ recapEndMs, endMs, steps, series }: Increment): Uint8Array {
   const writer = new Writer().varint(recapEndMs).varint(endMs).varint(steps);

@@ -1,10 +1,12 @@
 /**
- * Keeps the last day of a machine's main metrics, so that its charts survive the machine, without a database.
+ * Keeps the last day of a machine's main metrics, without a database. The charts remain available after the machine
+ * dies.
  *
- * Each node records an hour at a resolution of 30 seconds and a day at 5 minutes (recorder.ts), and a week of
- * conditions and downtimes (incident-log.ts). It publishes all this as one signed record, the recap. Between two recaps
- * it publishes only small increments, within a traffic budget (history-publisher.ts). The history is also saved to disk
- * (history-store.ts), and a node without a file continues the recap of the node that it replaces.
+ * Each node records the last hour at a resolution of 30 seconds and the last day at 5 minutes (recorder.ts). It also
+ * records a week of alerts and downtimes (incident-log.ts). From time to time it sends all this to the other nodes as a
+ * full snapshot, which the code calls a "recap". In between it sends only the new values, called an "increment"
+ * (history-publisher.ts). The history is saved to disk too (history-store.ts). A reinstalled node gets its old history
+ * back from the other nodes.
  *
  * For example, if db-1 dies at night, a node that joins in the morning can still draw db-1's last hours.
  */
@@ -22,8 +24,8 @@ export const historyFeature: Feature = {
     const history = await openHistory({
       files: { whole: storage(historyFile), recent: storage(recentHistoryFile) },
       publish,
-      // Derive this node's publishing offset from its id. Skip the first byte, which already staggers other traffic
-      // (PROTOCOL 8.8).
+      // Derive from the node's id when this node publishes its history, so that nodes do not all publish at once. The
+      // id's first byte is skipped, because it already times other traffic (PROTOCOL 8.8).
       phase: Number.parseInt(self.id.slice(2, 6), 16) / 0x1_0000,
       roomBytes: () => roomForYieldingRecords({ network, self }),
       clock,

@@ -1,10 +1,10 @@
 /**
- * Writes a series with one byte for each value, so that a peak does not flatten the other values (PROTOCOL 4.20).
+ * Encodes a series with one byte for each value, on a logarithmic scale (PROTOCOL 4.20). On a linear scale, one high
+ * peak would round all small values to the same number.
  *
- * The byte counts steps on a logarithmic scale, and the steps are as fine as the range of the series allows: a disk
- * that fills from 50 to 90 % is exact to 0.2 %, and a rate beside a peak of 1,000 times its size to 2.2 %. Every step
- * is a power of two, so a value that is read and written again stays the same. A series with negative values has a
- * linear scale.
+ * The precision depends on the range of the series. A disk that fills from 50 to 90 % is exact to 0.2 %. A series whose
+ * peak is 1,000 times its usual value is exact to 2.2 %. Decoding and encoding again does not change the values. A
+ * series with negative values uses a linear scale.
  */
 import type { Reader, Writer } from '@starling/gossip/format';
 
@@ -16,8 +16,8 @@ const maxStepByte = 253;
 const zeroByte = 254;
 const missingByte = 255;
 /**
- * The range of step sizes on the logarithmic scale, as exponents of two. The coarsest step has an error of at most 4.5
- * %, and the finest keeps a Unix time exact to the second.
+ * The finest and the coarsest precision with which a series can be stored, as exponents of two. The coarsest has an
+ * error of at most 4.5 %, and the finest keeps a Unix time exact to the second.
  */
 const logExponents = { min: -32, max: -3 } as const;
 /** Maximum size in bytes of the header that precedes a series' encoded values. */

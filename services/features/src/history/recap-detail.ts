@@ -30,7 +30,8 @@ const maxRelativeError = 0.05;
 const minAbsoluteError = 0.000_5;
 
 /**
- * Picks the series that would lose the most precision if rounded to `steps` linear levels, and returns copies of them.
+ * Finds the series that lose the most precision when their values are rounded to `steps` equal levels. Returns these
+ * series, so that they can be sent again with more precision.
  */
 export function detailsOf(series: readonly SeriesValues[], steps: number): SeriesDetail[] {
   return series

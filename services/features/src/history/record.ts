@@ -72,13 +72,13 @@ export interface Recap {
 }
 
 export const maxMetricBytes = 256;
-/** The last time that a `Date` can hold. */
+/** The latest timestamp that a JavaScript `Date` can represent. */
 const maxTimeMs = 8.64e15;
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 const maxLag = ratio - 1;
 /**
- * After this many 30-second intervals, a little over a day, no inherited value of an earlier node is left in the
- * history.
+ * A node may inherit the history of a node that it replaces. After this many 30-second intervals, a little over a day,
+ * all inherited values have aged out.
  */
 export const maxOwnSteps = recapSteps.day.max * ratio + maxLag;
 /** Each history value is stored as one byte, where 0 stands for the minimum of its series and 254 for the maximum. */
@@ -190,8 +190,8 @@ export function decodeRecap(payload: Uint8Array): Recap | null {
 type Resolution = Exclude<keyof RecapSeries, 'metric'>;
 
 /**
- * A history series that decodes its values at the first read, since most callers need only one series. This is a class
- * because V8 keeps the getters of an object literal, and with them the values, alive until a major collection.
+ * A history series that decodes its values only when they are first read, since most callers need only one series. An
+ * object literal with getters would work too, but V8 frees such objects much later than class instances.
  */
 class LazySeries implements RecapSeries {
   static readonly #getters: PropertyDescriptorMap = Object.fromEntries(

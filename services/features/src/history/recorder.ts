@@ -79,11 +79,12 @@ export class Recorder {
     // Insert a gap for the downtime. If the clock was set back, insert no gap, so that the values stay in order.
     const missed = Math.max(0, Math.floor((now.wallMs - recap.endMs) / stepMs));
     for (let i = 0; i < Math.min(missed, recapSteps.day.max * ratio); i++) this.#endStep();
-    // When a history was just inherited, do not count the gap since its end as time that this node has measured.
+    // A history that was inherited from a replaced node ends before this node started. Do not count the time in between
+    // as measured by this node.
     if (recap.predecessor?.ownSteps === 0) this.#predecessor = recap.predecessor;
   }
 
-  /** Complete intervals of 30 seconds since this recorder began. */
+  /** The number of complete 30-second intervals since recording began. */
   get steps(): number {
     return this.#steps;
   }

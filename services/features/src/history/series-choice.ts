@@ -5,8 +5,8 @@ import type { Reading } from '../feature.js';
 import { maxMetricBytes, maxSeriesBytes, seriesBytes } from './record.js';
 
 /**
- * The main metrics of the machine. Starling's own process metrics are left out, so that series with an alert rank above
- * them.
+ * The machine's main metrics, which have the highest priority for the 24-hour history. Starling's own CPU and memory
+ * are not listed, because series with an alert matter more.
  */
 const machineMetrics = mainMetrics.filter((id) => !id.startsWith('process.'));
 const contextMetrics = [
@@ -20,7 +20,10 @@ const maxFileSystems = 5;
 export interface SeriesCandidates {
   /** The ids of the series that are firing an alert at present. */
   readonly judged: readonly string[];
-  /** The series that already have a history. They stay selected, so that their history outlasts their alert. */
+  /**
+   * The series that are already being recorded. They remain selected after their alert has ended, so that their history
+   * is not lost.
+   */
   readonly recorded: readonly string[];
   readonly fileSystems: readonly string[];
 }

@@ -5,8 +5,8 @@ import { withText } from '../finder.js';
 import type { LoggedIncident } from './incident.js';
 
 /**
- * The findings that have their own timeline event type, such as `failed` for a missing node. The node already streams
- * these events live, without the incident log.
+ * The kinds of findings that have their own type of timeline event, such as the event `failed` for a missing node. The
+ * node sends these events to clients directly.
  */
 const ownTypes: ReadonlyMap<string, TimelineEvent['type']> = new Map([
   ['missing', 'failed'],
@@ -29,10 +29,11 @@ export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
   const { finding, steps, startMs, lastMs, outcome } = incident;
   const { id, name, severity, subject } = finding;
   const type = startTypeOf(incident);
-  // If a briefly silent node went on to be missing, omit the "silent" event, so that one problem has one start event.
+  // If a node was first "silent" and then "missing", omit the "silent" event, so that the timeline shows the outage
+  // only once.
   if (type === 'suspect' && outcome !== 'open' && outcome !== 'resolved') return [];
-  // Events about a node's presence have no `conditions` field: clients read `recovered` without that field as "the node
-  // is back".
+  // Leave out the field `conditions` (the list of alerts) if the event is about a node going down or coming back.
+  // Clients take a `recovered` event without that field to mean that the node is back.
   const isPresence = type === 'cut-off' || (type !== 'condition' && isAbsence(finding));
   const isOfNetwork = subject.type !== 'node' || causeOf(finding.cause).class === 'network';
   const common = {

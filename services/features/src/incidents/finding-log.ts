@@ -16,13 +16,13 @@ export const incidentLimits = {
    */
   maxClosed: 2_000,
   /**
-   * When the log is full, nodes with more incidents than this lose theirs first, so that one noisy node cannot crowd
-   * out others.
+   * When the incident log is full, old incidents are dropped first from nodes that have more than this many. One noisy
+   * node thus cannot crowd out the other nodes.
    */
   closedSharePerNode: 200,
   /**
-   * An incident stays open while its alert cannot be observed. This limits such incidents for each node; the rest are
-   * closed with the outcome `unknown`.
+   * An incident stays open if it is unknown whether its alert still fires. Each node may have at most this many such
+   * incidents; the rest are closed with the outcome `unknown`.
    */
   maxHiddenPerNode: 100,
   /** Maximum number of open incidents. Further findings get an incident only after other incidents have closed. */
@@ -66,8 +66,8 @@ export class FindingLog {
   readonly #newestIds = new Map<string, string>();
   readonly #openIds = new Set<string>();
   /**
-   * The incidents whose timestamps this process has set, and must correct if the clock jumps: both the start and the
-   * end (`both`), or only the end (`last`).
+   * The incidents whose timestamps must be corrected if the system clock jumps, because this process wrote them. The
+   * value says whether it wrote the start and the end (`both`), or only the end (`last`).
    */
   readonly #datedHere = new Map<string, 'both' | 'last'>();
 
@@ -135,12 +135,14 @@ export class FindingLog {
     for (const id of vanishedIds) {
       const incident = this.#byId.get(id);
       if (incident === undefined) continue;
-      // If the same finding has a newer incident, the older incident ended while this node could not see it.
+      // If the same finding has opened a newer incident, close the older incident. It must have ended while this node
+      // was not watching.
       if (this.#newestIds.get(incident.finding.key) !== id) this.#change({ ...incident, outcome: 'unknown' });
       else {
         const outcome = this.isWithdrawn(incident.finding) ? 'withdrawn' : outcomeOf(incident.finding);
         if (outcome !== 'open') this.#change({ ...incident, outcome, lastMs: Math.max(incident.startMs, nowMs) });
-        // Limit the open incidents of alerts that a node no longer lists. One node could otherwise fill the whole log.
+        // A node publishes only a limited number of alerts, and the incidents of its unlisted alerts stay open. Limit
+        // their number, so that one node cannot fill the whole incident log.
         else if (incident.finding.isCondition) {
           const hidden = countUp(hiddenByNode, incident.finding.node);
           if (hidden > incidentLimits.maxHiddenPerNode) this.#change({ ...incident, outcome: 'unknown' });
@@ -181,8 +183,8 @@ export class FindingLog {
     const newest = this.#byId.get(this.#newestIds.get(finding.key) ?? '');
     if (newest === undefined || startMs <= newest.startMs + sameStartMs) return newest;
     if (newest.outcome === 'open' && finding.since === null) return newest;
-    // A finding with a later start may still continue the old incident, because most findings get a new start time when
-    // this node restarts. Alerts of rules and missing nodes keep their start time, so for them it is a new incident.
+    // Most findings get a new start time when this node restarts, so a later start alone does not mean a new incident.
+    // Rule alerts and missing nodes keep their start time, so for them a later start does mean a new incident.
     const mayHaveLasted =
       newest.outcome === 'open' || (newest.outcome === 'unknown' && !finding.isCondition && !isAbsence(finding));
     return mayHaveLasted && startMs <= newest.lastMs + newOccurrenceMs ? newest : undefined;
@@ -200,14 +202,15 @@ export class FindingLog {
   }
 
   #continue(known: LoggedIncident, finding: Finding, nowMs: number): void {
-    // Keep annotations, such as preceding changes, that the newer finding lacks. Only the muting (`silence`, `isQuiet`)
-    // always comes from the newer finding.
+    // Keep details that only the older finding has, such as the changes that preceded it. Whether the finding is muted
+    // is always taken from the newer finding.
     const { silence: _silence, isQuiet: _isQuiet, ...kept } = known.finding;
     const incident: LoggedIncident = {
       ...known,
       outcome: 'open',
       lastMs: Math.max(known.startMs, nowMs),
-      // Do not let a brief state, such as "no check result" during an outage, overwrite the incident's real finding.
+      // During a service outage, the check may briefly have no result. Such a transient finding must not replace the
+      // outage as the incident's description.
       finding:
         isTransient(finding) && !isTransient(known.finding)
           ? known.finding
@@ -268,8 +271,8 @@ function stepOf({ severity, text, evidence }: Finding, afterMs: number): Inciden
 }
 
 /**
- * Appends an entry to an incident's progression if the severity or the text has changed. If the list is full, the entry
- * that came soonest after its predecessor is dropped.
+ * Adds an entry to an incident's timeline if the severity or the text has changed. If the timeline is full, one of the
+ * two entries that are closest in time is dropped.
  */
 function withStep(steps: readonly IncidentStep[], step: IncidentStep): readonly IncidentStep[] {
   const last = steps.at(-1) ?? step;

@@ -1,11 +1,12 @@
 /**
- * Incidents give findings a past. A finder only knows the present, so the node compares successive lists of findings: a
- * new key opens an incident, and a key that vanishes closes the incident (finding-log.ts). No feature needs code for
- * that.
+ * An incident is the record of one finding from its start to its end. Features only report what is wrong now. The node
+ * therefore compares each list of findings with the previous list: a new finding opens an incident, and a finding that
+ * has vanished closes its incident (finding-log.ts).
  *
  * For example, `host-2: /srv is 91 % full` appears at 14:20, rises to 98 %, and vanishes at 14:50. The log then has one
  * incident from 14:20 to 14:50 with the worst value 0.98. `/v1/incidents`, `/v1/events` and `/v1/nodes?at=` all read
- * the log. For the time that a node did not see, recorded.ts converts the signed histories of the other nodes.
+ * the log. Incidents from a time when this node was not running are taken from the other nodes' histories
+ * (recorded.ts).
  */
 import { type Finding, type IncidentInfo, parseIncidentId } from '@starling/contract';
 import { causeOf } from '../causes.js';

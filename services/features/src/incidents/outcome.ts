@@ -22,8 +22,8 @@ export function outcomesIn(
   return (vanished) => {
     const others = presentByNode.get(vanished.node) ?? [];
     if (others.some(({ cause }) => causeOf(cause).replaces?.includes(vanished.cause))) return 'replaced';
-    // A machine's finding counts as replaced if a network-wide finding of the same cause exists. Service checks are
-    // exempt, because their findings are never merged.
+    // If a machine's finding has vanished and a network-wide finding of the same kind exists, the first was merged into
+    // the second and is not resolved. This does not apply to service checks, which are never merged.
     const canBeMerged = vanished.subject.type !== 'network' && vanished.evidence['check'] === undefined;
     if (canBeMerged && causesOfNetwork.has(vanished.cause)) return 'replaced';
     const subjects = vanished.subject.nodes.map((id) => nodesById.get(id));

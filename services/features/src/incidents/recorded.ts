@@ -9,8 +9,8 @@ import { defaultShutdownGraceMs, shutdownText } from '../membership/findings.js'
 import { endOf, type LoggedIncident } from './incident.js';
 
 /**
- * A recorded downtime must be this long to count as an incident. A crashed node dates its crash by its last save, up to
- * a minute early, so a quick restart can look like a minute's outage.
+ * A downtime must be at least this long to count as an incident. A crash is dated by the node's last save, which may be
+ * a minute earlier, so even an instant restart can look like a short outage.
  */
 const minOutageMs = 75_000;
 

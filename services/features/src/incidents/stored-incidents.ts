@@ -1,7 +1,7 @@
 /** The format of the files `incidents.json` and `incidents-recent.json`. */
 import type { LoggedIncident } from './incident.js';
 
-/** The last time that a `Date` can hold. */
+/** The latest timestamp that a JavaScript `Date` can represent. */
 const maxTimeMs = 8.64e15;
 
 export function formatIncidents(incidents: readonly LoggedIncident[]): string {

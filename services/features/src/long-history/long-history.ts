@@ -22,8 +22,8 @@ export const longHistoryFile = {
 
 const hourMs = 3_600_000;
 /**
- * How often the month and the year of history are published. Charts have no gap in between, because the next finer
- * history covers the time since the last publication.
+ * How often the month-long and the year-long history are published. Charts fill the time since the last publication
+ * from the shorter, more recent histories.
  */
 const publishPeriodsMs: Readonly<Record<LongSpan, number>> = { month: 4 * hourMs, year: 7 * 24 * hourMs };
 /**
@@ -31,7 +31,10 @@ const publishPeriodsMs: Readonly<Record<LongSpan, number>> = { month: 4 * hourMs
  * never loses a completed interval.
  */
 const savePeriodMs = hourMs / 2;
-/** The largest network in which nodes publish their month and year of history. The two limits give hysteresis. */
+/**
+ * Nodes publish their month-long and year-long history only in small networks. Publishing starts below one node count
+ * and stops above a higher count, so that it does not flap.
+ */
 const maxNodes = { toBegin: 200, toContinue: 220 } as const;
 /**
  * After a start, wait this long before judging the size of the network, since the node is still discovering other
