@@ -5,6 +5,7 @@ export const parts = [
   'delivery',
   'latency',
   'idle',
+  'crowd',
   'telemetry',
   'consumers',
   'expectations',

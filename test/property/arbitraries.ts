@@ -66,6 +66,11 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
     continueAt: fc.option(prefix, { nil: null }),
   }),
   fc.record({ type: fc.constant('join' as const), steps: fc.nat(255), address: utf8Text(64) }),
+  fc.record({
+    type: fc.constant('live' as const),
+    reader: prefix,
+    bundle: fc.record({ hops: fc.nat(255), ageMs: fc.nat(86_400_000), bytes: anyBytes(200) }),
+  }),
 );
 
 const record = fc.record({ kind: fc.nat(kinds.end - 1), payload: anyBytes(60) });

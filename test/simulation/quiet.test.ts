@@ -1,4 +1,4 @@
-/** A network that nobody looks at (PROTOCOL 8.15, 8.16), in virtual time. */
+/** A network that nobody looks at (PROTOCOL 8.15, 8.16, 8.17), in virtual time. */
 import { kinds, limits, type MemberState } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
 import { faultFreeLinks } from '../simulator/src/link-faults.js';
@@ -12,12 +12,14 @@ function quietNetwork(size: number, { seed = 1, loss = 0, explicit = 0 } = {}) {
   const nodes = Array.from({ length: size }, () => world.add());
   world.discovery = () => nodes.slice(0, 3).map(({ address }) => address);
   const changes: { atMs: number; node: SimulatedNode; origin: string; state: MemberState }[] = [];
-  let samples: { atMs: number; node: SimulatedNode; origin: string }[] = [];
+  let samples: { atMs: number; node: SimulatedNode; origin: string; path: string; ageMs: number }[] = [];
+  const reviews = new Set<SimulatedNode>();
   world.watch({
     onEvent: (node, event) => {
       if (event.type === 'member-changed') changes.push({ atMs: world.nowMs, node, ...event });
       if (event.type === 'bundle-merged' && event.kinds.includes(kinds.sample))
-        samples.push({ atMs: world.nowMs, node, origin: event.origin });
+        samples.push({ atMs: world.nowMs, node, ...event });
+      if (event.type === 'views-compared') reviews.add(node);
     },
   });
   const act = (action: () => void) => world.schedule(world.nowMs, action);
@@ -34,10 +36,12 @@ function quietNetwork(size: number, { seed = 1, loss = 0, explicit = 0 } = {}) {
       );
       world.start(node);
     });
-  run(150_000 + 1_000 * seed);
+  run(90_000 + 1_000 * seed);
   world.transport.faults = { ...faultFreeLinks, loss };
   changes.length = 0;
-  return { world, nodes, changes, act, run, quietCount: () => nodes.filter((one) => one.engine?.isQuiet()).length };
+  const read = (node: SimulatedNode) => act(() => world.give(node, { type: 'network-watched' }));
+  const quietCount = () => nodes.filter((one) => one.engine?.isQuiet()).length;
+  return { world, nodes, changes, reviews, act, run, read, quietCount };
 }
 
 describe('A quiet network', () => {
@@ -49,26 +53,80 @@ describe('A quiet network', () => {
     expect(changes).toEqual([]);
   });
 
-  it('delivers a new sample of every node within 2 s of a read, and is quiet again after the last one', () => {
-    const { world, nodes, act, run, quietCount } = quietNetwork(20);
-    const reader = nodes[7]!;
-    act(() => world.give(reader, { type: 'network-watched' }));
-    expect(new Set(run(2_000).flatMap(({ node, origin }) => (node === reader ? origin : []))).size).toBe(20);
-    for (let i = 0; i < repetitions(10); i++) {
-      act(() => world.give(reader, { type: 'network-watched' }));
-      run(20_000);
-      expect(quietCount()).toBe(0);
+  it.each([2, 24, 100])('of %i nodes gives a reader values at most 2 s old, which nobody else verifies', (size) => {
+    const { nodes, run, read, quietCount } = quietNetwork(size);
+    const reader = nodes[1]!;
+    const samples = [];
+    for (let i = 0; i < 15; i++) {
+      read(reader);
+      samples.push(...run(2_000));
     }
-    run(1.5 * limits.watchMs);
-    expect(quietCount()).toBe(20);
+    const startMs = samples[0]!.atMs;
+    for (const { key } of nodes) {
+      const own = samples.filter(({ node, origin }) => node === reader && origin === key.id);
+      const createdMs = [startMs, ...own.map(({ atMs, ageMs }) => atMs - ageMs)];
+      const agesMs = [...own.map(({ atMs }) => atMs), startMs + 29_000].map((atMs, i) => atMs - createdMs[i]!);
+      expect(Math.max(...agesMs)).toBeLessThanOrEqual(2_000);
+    }
+    const ofOthers = samples.filter(({ node, origin }) => node !== reader && origin !== node.key.id);
+    expect(ofOthers.length / (size - 1) ** 2).toBeLessThan(3);
+    expect(quietCount()).toBe(size);
   });
 
-  it('wakes for a new condition, but not for a new text or a scrape of one node', () => {
-    const { world, nodes, act, run, quietCount } = quietNetwork(10);
+  it('sends live samples for a few seconds after a single read, and for half a minute after many', () => {
+    const { nodes, run, read } = quietNetwork(10);
+    const liveCount = (milliseconds: number) => run(milliseconds).filter(({ path }) => path === 'live').length;
+    read(nodes[7]!);
+    expect([liveCount(limits.minLeaseMs) > 0, liveCount(60_000)]).toEqual([true, 0]);
+    for (let i = 0; i < 10; i++) {
+      read(nodes[7]!);
+      run(10_000);
+    }
+    expect([liveCount(2_000) > 0, liveCount(limits.maxLeaseMs) > 0, liveCount(60_000)]).toEqual([true, true, 0]);
+  });
+
+  it('keeps the values of a reader fresh when the peers of the reader die', () => {
+    const { world, nodes, act, run, read } = quietNetwork(24);
+    const reader = nodes[20]!;
+    const readFor = (seconds: number) => Array.from({ length: seconds / 2 }, () => (read(reader), run(2_000)));
+    readFor(10);
+    const dead = nodes.filter(({ key }) => reader.engine!.bundlesOf(key.id)[0]?.hops === 1).slice(0, 2);
+    act(() => dead.forEach((node) => world.crash(node)));
+    const heard = readFor(14)
+      .at(-1)!
+      .filter(({ node }) => node === reader);
+    expect([dead.length, new Set(heard.map(({ origin }) => origin)).size]).toEqual([2, 22]);
+  });
+
+  it('wakes while more nodes are read than live samples can serve', () => {
+    const { nodes, run, read, quietCount } = quietNetwork(10);
+    for (const reader of nodes.slice(0, limits.maxReaders + 1)) read(reader);
+    run(1_000);
+    expect(quietCount()).toBe(0);
+    run(limits.minLeaseMs + 1_000);
+    expect(quietCount()).toBe(10);
+  });
+
+  it('spreads a new condition at once, after which only its own node measures often', () => {
+    const { world, nodes, act, run, reviews } = quietNetwork(10);
     const node = nodes[4]!;
-    const record = { kind: kinds.conditions, payload: Uint8Array.of(0) };
+    const record = { kind: kinds.conditions, payload: Uint8Array.of(0), isUrgent: true };
+    reviews.clear();
     act(() => world.give(node, { type: 'records-submitted', records: [record] }));
-    run(20_000);
+    run(1_000);
+    const hasCondition = ({ engine }: SimulatedNode) =>
+      engine!.bundlesOf(node.key.id).some(({ bundle }) => bundle.has(kinds.conditions));
+    expect([nodes.filter(hasCondition).length, reviews.size]).toEqual([10, 10]);
+    const samples = run(59_000);
+    const count = (at: SimulatedNode, of: SimulatedNode) =>
+      samples.filter((one) => one.node === at && one.origin === of.key.id).length;
+    expect(count(node, node)).toBeGreaterThan(35);
+    expect(Math.max(...nodes.map((origin) => count(nodes[0]!, origin)))).toBeLessThanOrEqual(5);
+  });
+
+  it('publishes one sample for a scrape, but none for a second scrape at once', () => {
+    const { world, nodes, act, run } = quietNetwork(10);
+    const node = nodes[4]!;
     const scrape = () => {
       act(() => world.give(node, { type: 'sample-wanted' }));
       return run(100).filter((one) => one.node === node && one.origin === node.key.id).length;
@@ -76,10 +134,36 @@ describe('A quiet network', () => {
     scrape();
     run(2_000);
     expect([scrape(), scrape()]).toEqual([1, 0]);
-    expect(quietCount()).toBe(10);
-    act(() => world.give(node, { type: 'records-submitted', records: [{ ...record, isUrgent: true }] }));
-    run(1_000);
-    expect(quietCount()).toBe(0);
+  });
+
+  it('answers the roll call after a death with one sample of each node', () => {
+    const { world, nodes, act, run } = quietNetwork(24);
+    act(() => world.crash(nodes[23]!));
+    const own = run(60_000).filter(({ node, origin }) => origin === node.key.id);
+    expect(own.length / 23).toBeLessThanOrEqual(5);
+  });
+
+  it('gives a restarted node a sample of every member at once, and costs each of them two samples', () => {
+    const { world, nodes, act, run } = quietNetwork(24);
+    const node = nodes[23]!;
+    act(() => world.crash(node));
+    run(100);
+    act(() => world.start(node));
+    const first = run(4_000);
+    const fresh = first.filter((one) => one.node === node && one.ageMs < 3_000);
+    expect(new Set(fresh.map(({ origin }) => origin)).size).toBe(24);
+    const own = [...first, ...run(56_000)].filter((one) => one.node !== node && one.origin === one.node.key.id);
+    expect(own.length / 23).toBeLessThanOrEqual(6.5);
+  });
+
+  it('lets no node fail that answers late or not at all to the first call, because packets are lost', () => {
+    for (let seed = 1; seed <= repetitions(8); seed++) {
+      const { world, nodes, changes, act, run } = quietNetwork(20, { seed, loss: 0.1 });
+      act(() => world.crash(nodes[19]!));
+      run(40_000);
+      const failed = changes.filter(({ state }) => state === 'failed');
+      expect(new Set(failed.map(({ origin }) => origin))).toEqual(new Set([nodes[19]!.key.id]));
+    }
   });
 
   it.each([
@@ -106,7 +190,7 @@ describe('A quiet network', () => {
     }
   });
 
-  it('is woken by a node that lost all its peers for a moment, although none of them noticed', () => {
+  it('answers a node that lost all its peers for a moment, although none of them noticed', () => {
     const { world, nodes, changes, act, run } = quietNetwork(20);
     const node = nodes[9]!;
     const { reaches } = world.transport;

@@ -86,6 +86,7 @@ const messages: readonly (readonly [string, Message])[] = [
   ['digest-reply after a partial answer', { type: 'digest-reply', continueAt: bytes(8, 60), prefixes: [] }],
   ['join', { type: 'join', steps: 5, address: '192.0.2.1:9740' }],
   ['join by version 6', { type: 'join', steps: 0, address: '[2001:db8::1]:9740' }],
+  ['live', { type: 'live', reader: bytes(8), bundle: { hops: 2, ageMs: 300, bytes: bytes(3) } }],
 ];
 
 export function messageVectors(): Plain {
@@ -128,6 +129,7 @@ export function refusedMessageVectors(): Plain {
     ['a join with half of a surrogate pair', hex('09 05 03 eda080')],
     ['a join with an address of 65 bytes', join('1'.repeat(65))],
     ['a join with a trailing byte', `${join('192.0.2.1:9740')}00`],
+    ['a live sample of 2,049 bytes', hex(`10 ${prefix} 01 00 8110 ${'00'.repeat(2_049)}`)],
   ];
   return refused.map(([name, bytes]) => ({ name, bytes }));
 }

@@ -48,7 +48,7 @@ describe('messages', () => {
 
   it('cover every type', () => {
     expect(new Set(messages.map(({ message }) => message.type))).toEqual(
-      new Set(['hello', 'proof', 'push', 'ihave', 'graft', 'prune', 'digest', 'digest-reply', 'join']),
+      new Set(['hello', 'proof', 'push', 'ihave', 'graft', 'prune', 'digest', 'digest-reply', 'join', 'live']),
     );
   });
 

@@ -30,14 +30,17 @@ const names = ['node-1', 'node-2', 'node-3'];
 let nodes: FakeTarget[];
 let failover: Failover;
 let changes: number;
+let isWatched: boolean;
 
 beforeEach(() => {
   vi.useFakeTimers();
   changes = 0;
+  isWatched = true;
   nodes = names.map((name) => new FakeTarget(name));
   const targets = { designated: nodes[0] as unknown as Target, all: nodes as unknown as Target[] };
   const log = { info: () => undefined, warn: () => undefined };
-  failover = new Failover({ targets, random: () => 0.5, onChanged: () => (changes += 1), log });
+  const onChanged = () => (changes += 1);
+  failover = new Failover({ targets, random: () => 0.5, isWatched: () => isWatched, onChanged, log });
   void failover.check();
 });
 afterEach(() => {
@@ -62,6 +65,19 @@ it.each(['closed', 'hanging'] as const)(
     expect(failover.shown.name).toBe('node-2');
   },
 );
+
+it('contacts the node rarely while nobody uses the gateway, and checks before it answers the next request', async () => {
+  isWatched = false;
+  await pass(30);
+  const [designated] = nodes as [FakeTarget];
+  designated.checkedAtMs = [];
+  await pass(60);
+  expect(designated.checkedAtMs).toHaveLength(3);
+  setStates('closed', 'closed');
+  const answering = failover.onRequest().then(() => failover.shown.name);
+  await pass(1);
+  expect(await answering).toBe('node-3');
+});
 
 it('returns to the designated node only when that one has answered for long enough', async () => {
   setStates('closed', 'closed');

@@ -11,6 +11,8 @@ export interface FailoverOptions {
   readonly targets: Pick<Targets, 'designated' | 'all'>;
   /** Uniform in [0, 1). */
   readonly random: () => number;
+  /** Whether a page has an open stream. */
+  readonly isWatched: () => boolean;
   /** Called when `shown` or `fallback` changes. */
   readonly onChanged: () => void;
   readonly log: Pick<Log, 'info' | 'warn'>;
@@ -32,6 +34,10 @@ export class Failover {
   #designatedCheck: Promise<void> | null = null;
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
+  /** When the gateway last got a request, on the clock of `performance.now()`. */
+  #usedAtMs = performance.now();
+  /** Whether the next check is planned after the long interval. */
+  #isIdle = false;
 
   constructor(options: FailoverOptions) {
     this.#options = options;
@@ -57,11 +63,27 @@ export class Failover {
     this.#running ??= this.#check().finally(() => {
       this.#running = null;
       if (this.#isStopped) return;
-      const delayMs =
-        this.#failures === 0 ? gatewayLimits.checkIntervalMs : retryDelayMs(this.#failures, this.#options.random);
-      this.#timer = setTimeout(() => void this.check(), delayMs).unref();
+      this.#isIdle = this.#mayIdle();
+      this.#timer = setTimeout(() => void this.check(), this.#delayMs()).unref();
     });
     return this.#running;
+  }
+
+  /** Call it for each request. After an idle time, the promise resolves when `shown` is up to date. */
+  async onRequest(): Promise<void> {
+    this.#usedAtMs = performance.now();
+    if (this.#isIdle) await this.check();
+  }
+
+  /** A check each second would double the CPU time of an idle node, so the checks slow down while nobody needs them. */
+  #mayIdle(): boolean {
+    const isUnused = performance.now() - this.#usedAtMs >= gatewayLimits.idleCheckIntervalMs;
+    return isUnused && !this.#options.isWatched() && this.#failures === 0 && this.fallback === null;
+  }
+
+  #delayMs(): number {
+    if (this.#isIdle) return gatewayLimits.idleCheckIntervalMs;
+    return this.#failures === 0 ? gatewayLimits.checkIntervalMs : retryDelayMs(this.#failures, this.#options.random);
   }
 
   /** Call it after targets were removed. */

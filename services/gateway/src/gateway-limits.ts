@@ -58,6 +58,8 @@ export const gatewayLimits = {
   /** How often the node that is shown by default is contacted, and how long it may take to answer: another one is shown within 3 s. */
   checkIntervalMs: 1_000,
   checkTimeoutMs: 1_250,
+  /** How often that node is contacted while no page is open, and the last request is at least this old. */
+  idleCheckIntervalMs: 20_000,
   /** If an answer is this late, the gateway tests whether the machine accepts connections. If so, the node gets `busyTimeoutMs`. */
   lateAnswerMs: 500,
   busyTimeoutMs: 7_000,

@@ -100,6 +100,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
   const { random } = options;
   const failover = new Failover({
     ...{ targets, random, log },
+    isWatched: () => pages.size > 0,
     onChanged: () => {
       for (const relay of defaultRelays) {
         for (const page of relay.pages) page.send({ type: 'fallback', fallback: failover.fallback });
@@ -168,6 +169,7 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     done();
   });
   addAccessCheck(app, options.access);
+  app.addHook('preHandler', () => failover.onRequest());
   app.get(paths.gateway, { schema: { querystring } }, (request): GatewayStatus => {
     const { name, upstream } = selectedBy(request) ?? targets.designated;
     const { hint } = settings;

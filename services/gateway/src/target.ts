@@ -24,7 +24,7 @@ const isSelfResponse = compileValidator(schemas.selfResponse);
 /** Asks a node to omit the deprecated fields. Nodes of commit abbc974 would reject `?deprecated=false`. */
 const plainHeaders = { prefer: 'return=minimal' } as const;
 
-/** For what the gateway asks of its own accord, which must not keep the network awake. */
+/** For what the gateway asks of its own accord. Without this header, each asked node would request live samples. */
 const healthCheckHeaders = { [healthCheckHeader]: 'true' } as const;
 
 type Headers = Readonly<Record<string, string>>;
@@ -87,10 +87,10 @@ export class Target {
     return (await answered) && this.#upstream.state === 'up';
   }
 
-  /** Parses the answer to a GET request; null if there is none, or if it is unusable. */
-  async read(path: string, timeoutMs?: number, headers?: Headers): Promise<unknown> {
+  /** Asks for the gateway's own use, and parses the answer; null if there is none, or if it is unusable. */
+  async read(path: string, timeoutMs?: number): Promise<unknown> {
     try {
-      const answer = await this.request(path, 'GET', timeoutMs, true, headers);
+      const answer = await this.request(path, 'GET', timeoutMs, true, healthCheckHeaders);
       const chunks: Buffer[] = [];
       let bytes = 0;
       for await (const chunk of answer as AsyncIterable<Buffer>) {
@@ -106,7 +106,7 @@ export class Target {
 
   /** What the node says of itself; null if there is no usable answer. */
   async readSelf(): Promise<SelfResponse | null> {
-    const answer = await this.read(paths.self, gatewayLimits.checkTimeoutMs, healthCheckHeaders);
+    const answer = await this.read(paths.self, gatewayLimits.checkTimeoutMs);
     return isSelfResponse(answer) ? (answer as SelfResponse) : null;
   }
 

@@ -8,6 +8,7 @@ import type { EngineConfig } from './config.js';
 import { AntiEntropy } from './dissemination/anti-entropy.js';
 import { BroadcastTree } from './dissemination/broadcast-tree.js';
 import { HeldBundles } from './dissemination/held-bundles.js';
+import { bundlesWithLiveSample, dropSupersededLiveSample, LiveSamples } from './dissemination/live-samples.js';
 import { Outbox } from './dissemination/outbox.js';
 import { Publisher } from './dissemination/publisher.js';
 import { Quiet } from './dissemination/quiet.js';
@@ -22,7 +23,7 @@ import { Dismissals } from './membership/dismissals.js';
 import { FailureDetector } from './membership/failure-detector.js';
 import { LostPeers } from './membership/lost-peers.js';
 import { Overlay } from './membership/overlay.js';
-import { storeViewDigest } from './membership/view-digest.js';
+import { computeViewDigest, storeViewDigest, ViewComparison } from './membership/view-digest.js';
 import type { Output } from './output.js';
 import type { Capability } from './state/capabilities.js';
 import { Context } from './state/context.js';
@@ -65,12 +66,14 @@ export interface Engine {
   sampleIntervalMs(): number;
   /** Whether this node is watched, or publishes as often as if it were. */
   isWatched(): boolean;
-  /** Whether nobody looks and nothing happens, so that this node publishes rarely (PROTOCOL 8.15). */
+  /** Whether this node broadcasts a sample only every `quietIntervalMs` (PROTOCOL 8.15). */
   isQuiet(): boolean;
-  /** When to measure next: a whole number of measurements fits in a sample interval. */
+  /** The time until the next measurement. Not every measurement is published. */
   measurementIntervalMs(): number;
   /** The current bundles of an origin, newest first; empty when it is unknown. A live view, valid until the next step. */
   bundlesOf(origin: NodeId): readonly StoredBundle[];
+  /** The bundles to show to people: the result of `bundlesOf`, and the origin's live sample if it has one (PROTOCOL 8.17). */
+  shownBundlesOf(origin: NodeId): readonly StoredBundle[];
   /**
    * The other present members, and the peers, that have not announced this kind of record or capability (PROTOCOL 4.14). Empty
    * when the whole network has, as far as this node knows it.
@@ -102,12 +105,16 @@ class GossipEngine implements Engine {
   readonly #heldBundles: HeldBundles;
   readonly #publisher: Publisher;
   readonly #watchedNodes: WatchedNodes;
+  readonly #liveSamples: LiveSamples;
   readonly #quiet: Quiet;
+  readonly #viewComparison: ViewComparison;
 
   constructor(config: EngineConfig) {
     this.#context = new Context(config);
-    this.#quiet = new Quiet(this.#context);
     this.#outbox = new Outbox(this.#context);
+    this.#liveSamples = new LiveSamples(this.#context, this.#outbox);
+    this.#quiet = new Quiet(this.#context, this.#liveSamples);
+    this.#viewComparison = new ViewComparison(this.#context);
     this.#tree = new BroadcastTree(this.#context, this.#outbox);
     this.#antiEntropy = new AntiEntropy(this.#context, this.#outbox);
     this.#heldBundles = new HeldBundles(this.#context);
@@ -117,7 +124,9 @@ class GossipEngine implements Engine {
     });
     this.#admission = new Admission(this.#context, this.#credentials, {
       onMerged: (origin, stored, arrival, previousState, isHistorical) => {
-        if (stored.bundle.sequence === origin.sequence) storeViewDigest(origin, stored.bundle);
+        dropSupersededLiveSample(origin, stored);
+        if (stored.bundle.sequence === origin.sequence && origin.liveSample === null)
+          storeViewDigest(origin, stored.bundle);
         const isPushed = arrival.path === 'eager' || arrival.path === 'own';
         if (stored.currentKinds.includes(kinds.descriptor)) this.#context.zone.onDescriptor(origin);
         this.#detector.reportHeartbeat(origin, stored, previousState, {
@@ -126,10 +135,10 @@ class GossipEngine implements Engine {
           isRestored: arrival.path === 'restored',
         });
         this.#tree.broadcast(origin, stored, arrival, previousState);
-        this.#quiet.onMerged(stored, previousState);
         this.#dismissals.onMerged(stored.bundle);
         this.#lostPeers.onMerged(origin, stored);
         this.#watchedNodes.onMerged(origin, stored);
+        this.#quiet.onMerged(stored, previousState);
         if (previousState === null) for (const held of this.#heldBundles.take(origin.id)) this.#admission.receive(held);
       },
       onDuplicate: (via, { path, hops }, origin) => path === 'eager' && this.#tree.onDuplicate(via, origin, hops),
@@ -148,10 +157,7 @@ class GossipEngine implements Engine {
     });
     this.#overlay = new Overlay(this.#context, this.#outbox, this.#connections);
     this.#detector = new FailureDetector(this.#context, {
-      onSuspected: (origins) => {
-        this.#quiet.wake();
-        this.#tree.findParents(origins);
-      },
+      onSuspected: (origins) => this.#onSuspected(origins),
       onArchived: (origin) => this.#archive(origin),
       onExpired: (origin) => this.#forget(origin),
       isDismissed: (origin) => this.#dismissals.covers(origin),
@@ -160,19 +166,29 @@ class GossipEngine implements Engine {
     this.#lostPeers = new LostPeers(this.#context, {
       publish: (payload) => this.#publisher.publishNow(kinds.lostPeers, payload),
       onReported: (lost, reporter) => this.#detector.onReportedLost(lost, reporter),
-      onLoss: () => void this.#detector.callRoll(),
-      // The record wakes the others if this node reconnects before they have noticed anything.
+      onLoss: (atMs) => {
+        this.#detector.callRoll(atMs);
+        this.#publisher.planAnswer();
+      },
+      // The request reaches the others if this node reconnects before they have noticed anything.
       onCutOff: () => {
-        if (this.#detector.callRoll()) this.#watchedNodes.publish();
+        if (this.#detector.callRoll(this.#context.nowMs)) this.#watchedNodes.askForSamples();
       },
     });
     this.#watchedNodes = new WatchedNodes(this.#context, {
       publish: (payload) => this.#publisher.publishNow(kinds.watched, payload),
       onWatched: () => this.#publisher.requestSample(),
+      onLease: (reader, untilMs) => this.#liveSamples.setLease(reader, untilMs),
+      onAsked: () => this.#publisher.planAnswer(),
     });
-    this.#publisher = new Publisher(this.#context, this.#outbox, this.#watchedNodes, (bytes) =>
-      this.#admission.receive({ bytes, via: null, hops: 0, ageMs: 0, path: 'own' }),
-    );
+    this.#publisher = new Publisher(this.#context, this.#outbox, this.#watchedNodes, {
+      onPublished: (bytes) => this.#admission.receive({ bytes, via: null, hops: 0, ageMs: 0, path: 'own' }),
+      onLiveSample: (bytes) => this.#liveSamples.publish(bytes),
+      onConditionsChanged: () => {
+        this.#watchedNodes.watch(config.self);
+        this.#quiet.attend();
+      },
+    });
   }
 
   step(input: Input, now: Now): Output[] {
@@ -208,6 +224,11 @@ class GossipEngine implements Engine {
     return this.#context.origins.get(origin)?.bundles ?? noBundles;
   }
 
+  shownBundlesOf(id: NodeId): readonly StoredBundle[] {
+    const origin = this.#context.origins.get(id);
+    return origin === undefined ? noBundles : bundlesWithLiveSample(origin);
+  }
+
   nodesWithout(capability: Capability): NodeId[] {
     return this.#context.capabilities.nodesWithout(capability);
   }
@@ -235,6 +256,7 @@ class GossipEngine implements Engine {
   #dispatch(input: Input): void {
     switch (input.type) {
       case 'started':
+        this.#quiet.onJoining();
         this.#detector.start();
         this.#antiEntropy.start();
         return this.#overlay.start();
@@ -242,7 +264,8 @@ class GossipEngine implements Engine {
         return this.#runDueTimers();
       case 'sampled':
         this.#quiet.update();
-        return this.#publisher.onSampled(input.values, input.slowValues);
+        if (this.#publisher.isRunning) this.#publisher.onSampled(this.#compareViews(), input.values, input.slowValues);
+        return;
       case 'descriptor-changed':
         return this.#publisher.setDescriptor(input.descriptor);
       case 'records-submitted':
@@ -314,18 +337,42 @@ class GossipEngine implements Engine {
       case 'handshake':
         return this.#connections.closeExpiredHandshakes();
       case 'detect':
-        // As after a stall, the heartbeats of others may not have been merged yet (PROTOCOL 9.8).
-        if (this.#context.catchUpPhase.isActive) this.#detector.onStalled(0);
-        return this.#detector.checkDeadlines();
+        return this.#checkMembers();
       case 'lost-peers':
         return this.#lostPeers.publish();
       case 'refute':
         return this.#refute();
       case 'watched':
         return this.#watchedNodes.publish();
+      case 'answer':
+        return this.#publisher.answer();
       case 'farewell':
         return this.#publisher.completeLeave();
     }
+  }
+
+  #checkMembers(): void {
+    const { catchUpPhase, isQuiet, isAlert } = this.#context;
+    // As after a stall, the heartbeats of others may not have been merged yet (PROTOCOL 9.8).
+    if (catchUpPhase.isActive) this.#detector.onStalled(0);
+    this.#detector.checkDeadlines();
+    // The application reviews its findings after each comparison, and the next measurement of a quiet node may be far off.
+    if (isQuiet && isAlert) this.#compareViews();
+  }
+
+  /** Reports how many members agree with the view of this node, and returns the digest of that view. */
+  #compareViews(): Uint8Array {
+    const digest = computeViewDigest(this.#context);
+    this.#viewComparison.compare(digest);
+    return digest;
+  }
+
+  #onSuspected(origins: readonly Origin[]): void {
+    this.#quiet.onEvent();
+    this.#tree.findParents(origins);
+    // A called member may have answered before this node called it, and would not publish again in time (PROTOCOL 8.16).
+    if (origins.some((origin) => origin.awaitsRollCallAnswer && !this.#detector.isReportedLost(origin)))
+      this.#watchedNodes.askForSamples();
   }
 
   #onMessage({ connection, bytes }: Extract<Input, { type: 'message-received' }>): void {
@@ -365,6 +412,8 @@ class GossipEngine implements Engine {
         return this.#antiEntropy.onDigestReply(peer, message);
       case 'join':
         return this.#overlay.onJoin(peer, message);
+      case 'live':
+        return this.#liveSamples.onMessage(peer, message);
     }
   }
 
@@ -378,14 +427,22 @@ class GossipEngine implements Engine {
   }
 
   #onPeerUp(peer: PeerConnection): void {
-    this.#quiet.wake();
     this.#overlay.onPeerUp(peer);
     this.#tree.onPeerUp(peer);
     this.#antiEntropy.onPeerUp(peer);
+    if (this.#context.peers.connected().length === 1) this.#onFirstPeer();
+    this.#quiet.onEvent();
     for (const bytes of peer.earlyMessages.splice(0)) {
       const message = decodeMessage(bytes);
       if (message !== null && peer.phase === 'connected') this.#dispatchMessage(peer, message);
     }
+  }
+
+  #onFirstPeer(): void {
+    this.#detector.onFirstPeer();
+    this.#quiet.onJoining();
+    // Members that were restored from disk, or suspected while this node was alone, count as alive after their next bundle.
+    if (this.#context.config.isQuietEnabled === true) this.#watchedNodes.askForSamples();
   }
 
   /** Shows that this node is alive while others report it lost (PROTOCOL 8.12). */
@@ -397,7 +454,8 @@ class GossipEngine implements Engine {
   }
 
   #onPeerDown(peer: PeerConnection, isLost: boolean): void {
-    this.#quiet.wake();
+    if (this.#context.peers.connected().length === 0) this.#quiet.onJoining();
+    this.#quiet.onEvent();
     this.#tree.onPeerDown(peer);
     this.#overlay.onPeerDown(peer, isLost);
     if (isLost && peer.id !== null) this.#lostPeers.onLost(peer.id);

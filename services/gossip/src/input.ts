@@ -71,7 +71,7 @@ export type Input =
     }
   /** A person views `node`, which should publish more often. */
   | { readonly type: 'node-watched'; readonly node: NodeId }
-  /** A person or a program reads the state of the network, so no node should be quiet. */
+  /** A person or a program reads the state of the network, so this node wants live samples of the others. */
   | { readonly type: 'network-watched' }
   /** Somebody reads the values of this node alone. They should be no older than if it were awake. */
   | { readonly type: 'sample-wanted' }

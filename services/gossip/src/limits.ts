@@ -207,8 +207,29 @@ export const limits = {
   maxWatchedSamplesPerSecond: 20,
   /** How long a node is watched after somebody looked at it. */
   watchMs: 60_000,
-  /** How long a node stays awake after something has happened. */
+  /** How long a node stays awake after an event, while a member has not announced `live`. */
   awakeMs: 60_000,
+  /** How long a node stays awake after its start, its first peer, or the loss of its last peer. */
+  joiningMs: 10_000,
+  /** How long a quiet node reviews its view more often after an event. */
+  alertMs: 30_000,
+  /** From an event until a quiet node reviews its view. Events within this time share one review. */
+  reviewDelayMs: 250,
+  /** Between two live samples of a node, unless the size of the network lengthens the interval. */
+  liveIntervalMs: 1_500,
+  /** The shortest and the longest time for which a reader asks for live samples. */
+  minLeaseMs: 4_000,
+  maxLeaseMs: 30_000,
+  /** Reads of the API with at most this gap count as continuous, and lengthen the lease. */
+  maxReadGapMs: 12_000,
+  /** With more readers, all nodes are awake instead of sending live samples. */
+  maxReaders: 4,
+  /** Maximum size of the bundle of a live sample. */
+  maxLiveSampleBytes: 2_048,
+  /** A live sample is dropped after this many connections, since it must be in a loop. */
+  maxLiveHops: 16,
+  /** Rate limit of live samples from one peer. */
+  maxLiveSamplesPerSecond: 500,
   /** Between two records of watched nodes, when a node was added. */
   watchDelayMs: 1_000,
   /** Nodes whose lists of watched nodes are tracked. */
@@ -287,6 +308,7 @@ export const reportedLimits = [
   'maxBundlesPerSecond',
   'maxRejectedCredentialsPerSecond',
   'maxRecentLeaves',
+  'maxLiveSamplesPerSecond',
 ] as const satisfies readonly (keyof typeof limits)[];
 
 export type ReportedLimit = (typeof reportedLimits)[number];

@@ -59,7 +59,8 @@ export type EngineEvent =
       readonly hops: number;
       /** On arrival, from the time spent at each hop, so that no clocks need to be synchronized. */
       readonly ageMs: number;
-      readonly path: 'own' | 'eager' | 'graft' | 'anti-entropy' | 'restored';
+      /** A `live` sample is shown, but not stored with the other bundles (PROTOCOL 8.17). */
+      readonly path: 'own' | 'eager' | 'graft' | 'anti-entropy' | 'restored' | 'live';
     }
   /** A bundle was rejected or ignored. `origin` is what it claims; null if it could not be read. */
   | {

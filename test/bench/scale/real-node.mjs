@@ -30,7 +30,7 @@ function get(url, options) {
   return new Promise((resolve) => {
     const fail = () => resolve(null);
     const client = url.startsWith('https:') ? https : http;
-    const request = client.get(url, { ...options, agent: false, signal: AbortSignal.timeout(120_000) }, (response) => {
+    const request = client.get(url, { agent: false, ...options, signal: AbortSignal.timeout(120_000) }, (response) => {
       const chunks = [];
       response.on('data', (chunk) => chunks.push(chunk)).on('error', fail);
       response.on('end', () => resolve(response.statusCode === 200 ? Buffer.concat(chunks) : null));
@@ -78,6 +78,7 @@ export async function prepareNode({ folder, authority, name, seeds }) {
 export class RealNode {
   #process;
   #options;
+  #agent;
 
   /** `options`: `program`, `settings`, and `tls` of a client of the API. */
   constructor(options) {
@@ -100,11 +101,12 @@ export class RealNode {
     if (this.#process.kill()) await once(this.#process, 'exit');
   }
 
-  /** From the API or from the metrics port, by the path. */
-  get(path) {
+  /** From the API or from the metrics port, by the path. Requests with `isKeptAlive` share one connection. */
+  get(path, { isKeptAlive = false } = {}) {
     const { settings, tls } = this.#options;
+    const agent = isKeptAlive && (this.#agent ??= new https.Agent({ ...tls, keepAlive: true }));
     if (path.startsWith('/v1/stream')) return firstMessage(`wss://${settings.STARLING_API_LISTEN}${path}`, tls);
-    if (path.startsWith('/v1/')) return get(`https://${settings.STARLING_API_LISTEN}${path}`, tls);
+    if (path.startsWith('/v1/')) return get(`https://${settings.STARLING_API_LISTEN}${path}`, { ...tls, agent });
     const headers = { 'x-prometheus-scrape-timeout-seconds': '60' };
     return get(`http://${settings.STARLING_METRICS_LISTEN}${path}`, { headers });
   }

@@ -24,6 +24,7 @@ const shortest: { readonly [T in Message['type']]: Extract<Message, { type: T }>
   digest: { type: 'digest', ...everything, entries: [] },
   'digest-reply': { type: 'digest-reply', prefixes: [], continueAt: null },
   join: { type: 'join', steps: 0, address: '' },
+  live: { type: 'live', reader: nothing, bundle: { hops: 0, ageMs: 0, bytes: nothing } },
 };
 const pushes: Readonly<Record<Push['path'], string>> = {
   eager: 'push eager',

@@ -47,6 +47,8 @@ export class AntiEntropy {
     const start = randomBytes(this.#context.config.random, prefixBytes);
     peer.catchUp = { start, next: start, wrapped: false, continued: 0 };
     this.#continueCatchUp(peer);
+    const { timers, nowMs, isQuiet } = this.#context;
+    if (isQuiet) timers.setNoLaterThan('anti-entropy', nowMs + limits.antiEntropyIntervalMs);
   }
 
   /** Sends a digest to a random peer, and continues with those whose whole store is being compared (PROTOCOL 9.1). */
@@ -289,8 +291,10 @@ export class AntiEntropy {
   }
 
   #schedule(): void {
-    const { config, timers, nowMs, isQuiet } = this.#context;
-    const intervalMs = isQuiet ? limits.quietIntervalMs : limits.antiEntropyIntervalMs;
+    const { config, timers, nowMs, isQuiet, peers } = this.#context;
+    // The comparison with a new peer may have to continue in the next round.
+    const canWait = isQuiet && peers.connected().every(({ catchUp }) => catchUp === null);
+    const intervalMs = canWait ? limits.quietIntervalMs : limits.antiEntropyIntervalMs;
     timers.set('anti-entropy', nowMs + intervalMs * randomBetween(config.random, 0.8, 1.2));
   }
 }

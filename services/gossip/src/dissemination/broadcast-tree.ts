@@ -40,7 +40,7 @@ export class BroadcastTree {
   /** Origins to prune, collected for `pruneDelayMs`. */
   readonly #redundant = new Map<PeerConnection, Origin[]>();
   #announceIndex = 0;
-  /** A bundle that wakes the network must also reach nodes whose parent has died. */
+  /** An urgent record, and an answer to a roll call, must also reach nodes whose parent has died. */
   #announcesToAll = false;
 
   constructor(context: Context, outbox: Outbox) {
@@ -74,7 +74,8 @@ export class BroadcastTree {
     for (const peer of origin.eager) if (peer !== via) this.#outbox.queueBundle(peer, origin, stored);
     if (origin.eager.length + (via === null ? 0 : 1) >= peers.connected().length) return;
     this.#lazyQueue.add(origin);
-    this.#announcesToAll ||= this.#context.mayBecomeQuiet && !stored.bundle.has(kinds.sample);
+    const { mayBecomeQuiet, rollCallUntilMs } = this.#context;
+    this.#announcesToAll ||= nowMs < rollCallUntilMs || (mayBecomeQuiet && !stored.bundle.has(kinds.sample));
     timers.setNoLaterThan('announce', nowMs + limits.announceIntervalMs);
   }
 

@@ -7,6 +7,7 @@ import {
   appendSignature,
   type BundleRecord,
   encodeBundle,
+  isVolatileKind,
   kinds,
   signingInputOfUnsignedBundle,
 } from '../format/bundle.js';
@@ -16,7 +17,6 @@ import { encodeFarewell } from '../format/farewell.js';
 import { encodeSample, encodeSlowSample, toMultiple } from '../format/sample.js';
 import type { SubmittedRecord } from '../input.js';
 import { limits, republishIntervalMs } from '../limits.js';
-import { computeViewDigest, ViewComparison } from '../membership/view-digest.js';
 import { ownCapabilities } from '../state/capabilities.js';
 import type { Context } from '../state/context.js';
 import { totalBytes } from '../state/origin.js';
@@ -52,12 +52,20 @@ function toMultiples(values: MeasuredValues, metrics: readonly MetricDefinition[
   return metrics.map((metric, i) => toMultiple(values[i], metric));
 }
 
+export interface PublisherListener {
+  /** Takes a signed bundle to admission. */
+  onPublished(bytes: Uint8Array): void;
+  /** Takes a signed live sample to the readers (PROTOCOL 8.17). */
+  onLiveSample(bytes: Uint8Array): void;
+  /** A condition of this node has begun, has ended or has another severity. */
+  onConditionsChanged(): void;
+}
+
 export class Publisher {
   readonly #context: Context;
   readonly #outbox: Outbox;
   readonly #watchedNodes: WatchedNodes;
-  readonly #onPublished: (bytes: Uint8Array) => void;
-  readonly #viewComparison: ViewComparison;
+  readonly #listener: PublisherListener;
   #descriptor: Descriptor;
   /** Payloads by kind for the next bundle, in the order in which they became pending. */
   readonly #pending = new Map<number, Uint8Array>();
@@ -77,14 +85,14 @@ export class Publisher {
   #sampleDueAtMs = Number.POSITIVE_INFINITY;
   #phase: 'running' | 'leaving' | 'left' = 'running';
   #retires = false;
+  /** Whether the next measurement answers a roll call, and must therefore reach every node. */
+  #isAnswerDue = false;
 
-  /** `onPublished` takes each signed bundle to admission. */
-  constructor(context: Context, outbox: Outbox, watchedNodes: WatchedNodes, onPublished: (bytes: Uint8Array) => void) {
+  constructor(context: Context, outbox: Outbox, watchedNodes: WatchedNodes, listener: PublisherListener) {
     this.#context = context;
     this.#outbox = outbox;
     this.#watchedNodes = watchedNodes;
-    this.#onPublished = onPublished;
-    this.#viewComparison = new ViewComparison(context);
+    this.#listener = listener;
     this.#descriptor = context.config.descriptor;
     this.#republishAll();
   }
@@ -116,7 +124,7 @@ export class Publisher {
         this.#latestRecords.set(kind, payload);
         this.#pending.set(kind, payload);
         if (kind === kinds.conditions && (isUrgent || !this.#context.mayBecomeQuiet))
-          this.#watchedNodes.watch(this.#context.config.self);
+          this.#listener.onConditionsChanged();
         if (isUrgent) this.#publishUrgent(kind, payload);
       }
     }
@@ -129,20 +137,54 @@ export class Publisher {
     if (!this.#publish(kind, payload)) this.#pending.set(kind, payload);
   }
 
-  /** A whole number of measurements fits in a sample interval. */
+  /** Unless this node is live, a whole number of measurements fits in a sample interval. */
   get measurementIntervalMs(): number {
     const { sampleIntervalMs } = this.#watchedNodes;
+    if (this.#context.isLive) return Math.max(limits.liveIntervalMs, this.#watchedNodes.awakeIntervalMs);
     if (this.#context.isQuiet) return sampleIntervalMs;
     return sampleIntervalMs / Math.max(1, Math.ceil(sampleIntervalMs / limits.maxMeasurementIntervalMs));
   }
 
   /** Publishes the values if a sample is due, or if conditions changed. `slowValues` are undefined when they were not read. */
-  onSampled(values: MeasuredValues, slowValues?: MeasuredValues): void {
-    if (this.#phase !== 'running') return;
-    const viewDigest = computeViewDigest(this.#context);
-    this.#viewComparison.compare(viewDigest);
+  onSampled(viewDigest: Uint8Array, values: MeasuredValues, slowValues?: MeasuredValues): void {
     this.#slowValues = slowValues ?? this.#slowValues;
-    if (this.#isSampleDue || this.#pending.has(kinds.conditions)) this.#publishSample(values, viewDigest);
+    if (this.#isSampleDue || this.#hasNews) this.#publishSample(values, viewDigest);
+    else if (this.#context.isLive) this.#publishLiveSample(values, viewDigest);
+  }
+
+  get isRunning(): boolean {
+    return this.#phase === 'running';
+  }
+
+  /** Whether something waits that every node should get before the next sample is due (PROTOCOL 8.1, 8.17). */
+  get #hasNews(): boolean {
+    if (!this.#context.isLive) return this.#pending.has(kinds.conditions);
+    const hasRecord = [...this.#pending.keys()].some((kind) => !isVolatileKind(kind));
+    return hasRecord || this.#isAnswerDue || this.#slowValues !== undefined;
+  }
+
+  #publishLiveSample(values: MeasuredValues, viewDigest: Uint8Array): void {
+    if (this.#awaitingSignature.size >= limits.maxUnsigned) return;
+    const multiples = toMultiples(values, this.#descriptor.metrics);
+    const payload = encodeSample({ descriptorSequence: this.#descriptorSequence, viewDigest, multiples });
+    this.#context.sequence += 1;
+    this.#sign([{ kind: kinds.sample, payload }], (bytes) => this.#listener.onLiveSample(bytes));
+  }
+
+  /** Plans one sample as the answer of a quiet node to a roll call (PROTOCOL 8.16). */
+  planAnswer(): void {
+    const { isQuiet, nowMs, timers, config, sampleRoundMs, sampleIntervalMs } = this.#context;
+    if (this.#context.isSmallEnoughForQuiet)
+      this.#context.rollCallUntilMs = nowMs + sampleIntervalMs + limits.lossReportGraceMs;
+    if (!isQuiet) return;
+    // All nodes answer, and no number of calls may make them publish more often than awake nodes do.
+    const atMs = Math.max(nowMs + config.random() * sampleRoundMs, this.#sampledAtMs + sampleIntervalMs);
+    timers.setNoLaterThan('answer', atMs);
+  }
+
+  answer(): void {
+    this.#isAnswerDue = true;
+    this.#context.emit({ type: 'measure' });
   }
 
   get #isSampleDue(): boolean {
@@ -159,6 +201,8 @@ export class Publisher {
     const { metrics, slowMetrics } = this.#descriptor;
     const { nowMs } = this.#context;
     const slowValues = this.#takeSlowValues();
+    this.#isAnswerDue = false;
+    this.#context.timers.set('answer', Number.POSITIVE_INFINITY);
     // The current slow sample must name the current descriptor, or nodes that join later cannot read it.
     const canRepublish = slowValues !== undefined || slowMetrics.length === 0;
     const isFragmented = canRepublish && this.#uncompactedKinds.size === 0 && this.#isFragmented;
@@ -313,13 +357,21 @@ export class Publisher {
 
   /** Publishes a record, and as many pending ones as fit beside it. Returns false when too many bundles await their signature. */
   #publish(kind: number, payload: Uint8Array): boolean {
-    const { config, now } = this.#context;
     if (this.#awaitingSignature.size >= limits.maxUnsigned) {
       this.#context.reportLimitReached('maxUnsigned');
       return false;
     }
     this.#uncompactedKinds.delete(kind);
     this.#context.sequence += 1;
+    const records = [{ kind, payload }, ...this.#takePending(payload.length, kind === kinds.sample)];
+    records.sort((a, b) => a.kind - b.kind);
+    this.#sign(records, (bytes) => this.#listener.onPublished(bytes));
+    return true;
+  }
+
+  /** Encodes the records as a bundle with the current sequence, and has the bundle signed. */
+  #sign(records: readonly BundleRecord[], onSigned: (bytes: Uint8Array) => void): void {
+    const { config, now } = this.#context;
     const unsigned = encodeBundle({
       clusterTag: config.clusterTag,
       origin: config.self,
@@ -327,16 +379,13 @@ export class Publisher {
       sequence: this.#context.sequence,
       timeMs: Math.max(0, Math.round(now.wallMs)),
       lifetimeMs: this.#lifetimeMs,
-      records: [{ kind, payload }, ...this.#takePending(payload.length, kind === kinds.sample)].sort(
-        (a, b) => a.kind - b.kind,
-      ),
+      records,
     });
     this.#awaitingSignature.add(unsigned);
     this.#context.requests.sign(signingInputOfUnsignedBundle(unsigned), (signature) => {
       // After an identity conflict, bundles of the old incarnation are dropped.
-      if (this.#awaitingSignature.delete(unsigned)) this.#onPublished(appendSignature(unsigned, signature));
+      if (this.#awaitingSignature.delete(unsigned)) onSigned(appendSignature(unsigned, signature));
     });
-    return true;
   }
 
   /** Until the next bundle at the latest. */

@@ -1,6 +1,13 @@
 /**
- * Decides when this node is quiet (PROTOCOL 8.15): nobody looks and nothing happens, so it publishes rarely and its periodic work
- * slows down. Connections still notice a dead peer within seconds, and the record of that wakes every node.
+ * Decides how active this node is (PROTOCOL 8.15). A quiet node publishes a sample every 15 s, and its periodic work
+ * slows down. Neither an event nor a reader ends that state, because the cost of all nodes would multiply:
+ *
+ * - After an event, such as an urgent record or a lost peer, the node is alert: it reviews its view more often.
+ * - A roll call gets one sample as its answer (PROTOCOL 8.16).
+ * - While somebody reads the network, or after its own conditions have changed, the node is live: it measures often,
+ *   and sends these samples only to the readers (live-samples.ts).
+ *
+ * Nodes of 0.1.0 expect every node to wake for a minute after an event, so that still happens while one is a member.
  */
 import { kinds } from '../format/bundle.js';
 import { protocolCapabilities } from '../format/capabilities.js';
@@ -8,41 +15,91 @@ import { limits } from '../limits.js';
 import type { MemberState } from '../output.js';
 import type { Context } from '../state/context.js';
 import type { StoredBundle } from '../state/origin.js';
+import type { LiveSamples } from './live-samples.js';
 
 export class Quiet {
   readonly #context: Context;
+  readonly #liveSamples: LiveSamples;
+  #eventAtMs = Number.NEGATIVE_INFINITY;
   #awakeUntilMs = Number.NEGATIVE_INFINITY;
+  #liveUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(context: Context) {
+  constructor(context: Context, liveSamples: LiveSamples) {
     this.#context = context;
+    this.#liveSamples = liveSamples;
   }
 
   /** Only urgent records travel without a sample. `previousState` is null when the origin was unknown. */
   onMerged({ bundle, createdAtMs }: StoredBundle, previousState: MemberState | null): void {
-    if (previousState !== 'alive' || !bundle.has(kinds.sample)) this.wake(createdAtMs);
+    if (previousState === 'alive' && bundle.has(kinds.sample)) return;
+    // The renewal of a lease changes nothing in the view, so it needs no review.
+    if (previousState === 'alive' && bundle.has(kinds.watched)) this.#noteEvent(createdAtMs);
+    else this.onEvent(createdAtMs);
   }
 
-  /** Something happened at this time. */
-  wake(atMs: number = this.#context.nowMs): void {
-    this.#awakeUntilMs = Math.max(this.#awakeUntilMs, atMs + limits.awakeMs);
-    if (this.#awakeUntilMs > this.#context.nowMs) this.#end();
+  /** Makes this node alert, because something happened at this time. */
+  onEvent(atMs: number = this.#context.nowMs): void {
+    const { timers, nowMs } = this.#context;
+    this.#context.alertUntilMs = Math.max(this.#context.alertUntilMs, atMs + limits.alertMs);
+    this.#noteEvent(atMs);
+    if (this.#context.isQuiet && this.#context.isAlert) timers.setNoLaterThan('detect', nowMs + limits.reviewDelayMs);
   }
 
-  /** Call it with each measurement, before the sample is published. */
+  /** Call it when this node starts, gets its first peer or loses its last peer. Its broadcast tree must then be built anew. */
+  onJoining(): void {
+    this.#awakeUntilMs = this.#context.nowMs + limits.joiningMs;
+    this.attend();
+  }
+
+  /** Lets this node measure itself often for a while, for its own rules and history. */
+  attend(): void {
+    this.#liveUntilMs = this.#context.nowMs + limits.watchMs;
+    this.#speedUp();
+  }
+
+  /** Call it with each measurement, before the sample is published. Only then can a node promise a longer interval. */
   update(): void {
-    const { nowMs, mayBecomeQuiet, catchUpPhase, capabilities } = this.#context;
-    const isCalm = mayBecomeQuiet && nowMs >= this.#awakeUntilMs && !catchUpPhase.isActive;
-    if (isCalm && capabilities.nodesWithout(protocolCapabilities.wakes).length === 0) this.#context.isQuiet = true;
-    else this.#end();
+    if (this.#mayBeQuiet()) this.#context.isQuiet = true;
+    else this.#wake();
+    this.#context.isLive = this.#context.isQuiet && this.#shouldBeLive();
   }
 
-  #end(): void {
+  #noteEvent(atMs: number): void {
+    this.#eventAtMs = Math.max(this.#eventAtMs, atMs);
+    this.#speedUp();
+  }
+
+  /** Makes a quiet node awake or live at once, if it should be. */
+  #speedUp(): void {
+    const { isQuiet, isLive, sampleRoundMs } = this.#context;
+    if (!isQuiet) return;
+    if (!this.#mayBeQuiet()) return this.#wake();
+    if (isLive || !this.#shouldBeLive()) return;
+    this.#context.isLive = true;
+    this.#context.emit({ type: 'measure', withinMs: sampleRoundMs });
+  }
+
+  #mayBeQuiet(): boolean {
+    const { nowMs, mayBecomeQuiet, catchUpPhase, capabilities } = this.#context;
+    if (!mayBecomeQuiet || catchUpPhase.isActive || nowMs < this.#awakeUntilMs) return false;
+    // With many readers, one broadcast costs less than a copy for each reader.
+    if (this.#liveSamples.readers().length > limits.maxReaders) return false;
+    const isCalm = nowMs >= this.#eventAtMs + limits.awakeMs;
+    return capabilities.nodesWithout(isCalm ? protocolCapabilities.wakes : protocolCapabilities.live).length === 0;
+  }
+
+  #shouldBeLive(): boolean {
+    return this.#context.nowMs < this.#liveUntilMs || this.#liveSamples.readers().length > 0;
+  }
+
+  #wake(): void {
     const { isQuiet, timers, nowMs, sampleRoundMs } = this.#context;
     if (!isQuiet) return;
     this.#context.isQuiet = false;
+    this.#context.isLive = false;
     for (const timer of ['detect', 'overlay', 'anti-entropy'] as const)
       timers.setNoLaterThan(timer, nowMs + this.#context.protocolPeriodMs / 2);
-    // All nodes wake together, and must stay within the rate of samples.
+    // All nodes may wake together, and must stay within the rate of samples.
     this.#context.emit({ type: 'measure', withinMs: sampleRoundMs });
   }
 }

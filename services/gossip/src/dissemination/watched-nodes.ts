@@ -1,19 +1,26 @@
 /**
  * Lets some nodes of a large network publish samples more often than the others (PROTOCOL 8.13): those whose details are open on
  * a page, and those whose conditions changed. Their ids are published, so that each of them can compute its share of the rate.
+ * The same record asks quiet nodes for live samples (PROTOCOL 8.17), or for one sample each (PROTOCOL 8.16).
  */
 import type { NodeId } from '../format/bytes.js';
 import { kinds } from '../format/bundle.js';
-import { decodeNodeIds, encodeNodeIds } from '../format/node-lists.js';
+import { protocolCapabilities } from '../format/capabilities.js';
+import { decodeWatched, encodeWatched, type SampleDemand } from '../format/watched.js';
 import { limits } from '../limits.js';
 import { BoundedMap } from '../state/bounded-map.js';
 import type { Context } from '../state/context.js';
 import type { Origin, StoredBundle } from '../state/origin.js';
+import { ReadLease } from './read-lease.js';
 
 export interface WatchedNodesListener {
   publish(payload: Uint8Array): void;
   /** This node is watched from now on, and publishes too rarely for that. */
   onWatched(): void;
+  /** The reader wants live samples until this time. */
+  onLease(reader: Origin, untilMs: number): void;
+  /** Another node asks for one sample of this node. */
+  onAsked(): void;
 }
 
 interface Watcher {
@@ -27,7 +34,11 @@ export class WatchedNodes {
   /** Nodes that this node shows, and until when. */
   readonly #shown = new BoundedMap<NodeId, number>(limits.maxNodeIds);
   readonly #watchers = new BoundedMap<NodeId, Watcher>(limits.maxWatchers);
+  readonly #lease = new ReadLease();
   #publishedAtMs = Number.NEGATIVE_INFINITY;
+  #askedAtMs = Number.NEGATIVE_INFINITY;
+  /** Whether a request for samples waits for the first bundle of this node. */
+  #isAskDeferred = false;
 
   constructor(context: Context, listener: WatchedNodesListener) {
     this.#context = context;
@@ -43,10 +54,22 @@ export class WatchedNodes {
       this.#publishAfter(isNew ? limits.watchDelayMs : limits.watchMs / 2);
   }
 
-  /** Somebody reads the network. The record keeps it awake, whichever nodes it names (PROTOCOL 8.15). */
+  /** Somebody reads the network, so this node asks for live samples (PROTOCOL 8.17). */
   watchNetwork(): void {
-    // The first bundle must have the descriptor, and wakes the others anyway.
-    if (this.#context.isSmallEnoughForQuiet && this.#context.sequence > 0) this.#publishAfter(limits.awakeMs / 2);
+    if (this.#mayDemand && this.#lease.onRead(this.#context.nowMs)) this.#publishAfter(limits.watchDelayMs);
+  }
+
+  /** Asks every quiet node for one sample (PROTOCOL 8.16). */
+  askForSamples(): void {
+    this.#isAskDeferred = this.#context.sequence === 0;
+    if (!this.#mayDemand) return;
+    this.#askedAtMs = this.#context.nowMs;
+    this.publish();
+  }
+
+  /** The first bundle of this node must be a sample with the descriptor. */
+  get #mayDemand(): boolean {
+    return this.#context.isSmallEnoughForQuiet && this.#context.sequence > 0;
   }
 
   /** `waitMs` counts from the last record. */
@@ -58,14 +81,30 @@ export class WatchedNodes {
   publish(): void {
     const { nowMs } = this.#context;
     this.#publishedAtMs = nowMs;
-    this.#listener.publish(encodeNodeIds([...this.#shown].flatMap(([id, untilMs]) => (untilMs > nowMs ? [id] : []))));
+    const ids = [...this.#shown].flatMap(([id, untilMs]) => (untilMs > nowMs ? [id] : []));
+    this.#listener.publish(encodeWatched({ ids, demand: this.#demand() }));
+  }
+
+  /** Returns null while a node could find the longer record malformed (PROTOCOL 4.13). */
+  #demand(): SampleDemand | null {
+    const { nowMs, capabilities, isSmallEnoughForQuiet } = this.#context;
+    if (!isSmallEnoughForQuiet) return null;
+    if (capabilities.nodesWithout(protocolCapabilities.skipsUnknown).length > 0) return null;
+    const leaseMs = this.#lease.remainingMs(nowMs);
+    // A record repeats a recent request, since it may supersede the record with that request on the way.
+    return { leaseMs, asksForSamples: nowMs <= this.#askedAtMs + limits.watchDelayMs / 2 };
   }
 
   /** Handles the record in a merged bundle of this watcher, if it has one. */
   onMerged(watcher: Origin, { bundle, createdAtMs }: StoredBundle): void {
+    if (this.#isAskDeferred && watcher.isSelf) this.askForSamples();
     const payload = bundle.payload(kinds.watched);
-    const ids = payload && decodeNodeIds(payload);
-    if (ids === null) return;
+    const record = payload && decodeWatched(payload);
+    if (record === null) return;
+    const { ids, demand } = record;
+    if (demand !== null) this.#listener.onLease(watcher, createdAtMs + demand.leaseMs);
+    const isRecent = this.#context.nowMs < createdAtMs + limits.watchMs;
+    if (isRecent && !watcher.isSelf && demand?.asksForSamples !== false) this.#listener.onAsked();
     const wasWatched = this.#isWatched;
     if (ids.length === 0) this.#watchers.delete(watcher.id);
     else this.#watchers.set(watcher.id, { ids, untilMs: createdAtMs + limits.watchMs });
@@ -74,17 +113,21 @@ export class WatchedNodes {
 
   /** Interval of the samples of this node. */
   get sampleIntervalMs(): number {
-    const { config, sampleIntervalMs, isQuiet } = this.#context;
-    if (isQuiet) return limits.quietIntervalMs;
+    return this.#context.isQuiet ? limits.quietIntervalMs : this.awakeIntervalMs;
+  }
+
+  /** The interval that the samples of this node have while it is awake. */
+  get awakeIntervalMs(): number {
+    const { config, sampleIntervalMs } = this.#context;
     if (sampleIntervalMs <= config.sampleIntervalMs || !this.#isWatched) return sampleIntervalMs;
     const sharedMs = (1_000 * this.#watched().size) / limits.maxWatchedSamplesPerSecond;
     return Math.min(sampleIntervalMs, Math.max(config.sampleIntervalMs, sharedMs));
   }
 
-  /** In a small network nobody announces whom it watches, so every node that is awake counts as watched. */
+  /** In a small network nobody announces whom it watches, so every node that is awake or live counts as watched. */
   get isShownInFull(): boolean {
-    const { config, sampleIntervalMs, isQuiet } = this.#context;
-    return !isQuiet && (sampleIntervalMs <= config.sampleIntervalMs || this.#isWatched);
+    const { config, sampleIntervalMs, isQuiet, isLive } = this.#context;
+    return (!isQuiet || isLive) && (sampleIntervalMs <= config.sampleIntervalMs || this.#isWatched);
   }
 
   get #isWatched(): boolean {

@@ -25,6 +25,8 @@ export const protocolCapabilities = {
   keepsAbsent: 'keeps-absent',
   /** The node may be quiet, and publishes at once when it is woken. */
   quiet: 'quiet',
+  /** The node relays live samples, and does not expect the others to wake after an event (PROTOCOL 8.15, 8.17). */
+  live: 'live',
 } as const;
 
 const maxNameBytes = 64;

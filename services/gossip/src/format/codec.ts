@@ -17,8 +17,10 @@ const codes: Readonly<Record<MessageType, number>> = {
   digest: 7,
   'digest-reply': 8,
   join: 9,
+  live: 16,
 };
-const lastCode = Math.max(...Object.values(codes));
+/** Type 0 is malformed. Every other type that is not listed here belongs to a later release. */
+const knownCodes: ReadonlySet<number> = new Set([0, ...Object.values(codes)]);
 const paths: readonly Push['path'][] = ['eager', 'graft', 'anti-entropy'];
 export const prefixBytes = 8;
 const tagBytes = 8;
@@ -71,6 +73,9 @@ export function encodeMessage(message: Message, allocator?: Allocator): Uint8Arr
     case 'join':
       writer.u8(message.steps).text(message.address);
       break;
+    case 'live':
+      writeRelayedBundle(writer.bytes(message.reader), message.bundle);
+      break;
   }
   return writer.finish();
 }
@@ -81,9 +86,10 @@ function exactLength(message: Message): number | null {
   switch (message.type) {
     case 'push':
       bytes += 1;
-      for (const relayed of message.bundles)
-        bytes += 1 + varintBytes(ageOf(relayed)) + varintBytes(relayed.bytes.length) + relayed.bytes.length;
+      for (const relayed of message.bundles) bytes += relayedBundleBytes(relayed);
       return bytes;
+    case 'live':
+      return bytes + prefixBytes + relayedBundleBytes(message.bundle);
     case 'ihave':
       for (const iHave of message.iHaves) bytes += bundleIdBytes(iHave) + 1;
       return bytes;
@@ -96,6 +102,10 @@ function exactLength(message: Message): number | null {
     default:
       return null;
   }
+}
+
+function relayedBundleBytes(relayed: RelayedBundle): number {
+  return 1 + varintBytes(ageOf(relayed)) + varintBytes(relayed.bytes.length) + relayed.bytes.length;
 }
 
 function bundleIdBytes({ incarnation, sequence }: BundleId): number {
@@ -126,7 +136,7 @@ export function decodeMessage(bytes: Uint8Array): Message | null {
 
 /** Whether the bytes are a message of a type that a later release has added. */
 export function isUnknownMessage(bytes: Uint8Array): boolean {
-  return bytes.length <= limits.maxMessageBytes && (bytes[0] ?? 0) > lastCode;
+  return bytes.length <= limits.maxMessageBytes && !knownCodes.has(bytes[0] ?? 0);
 }
 
 function readMessage(reader: Reader): Message | null {
@@ -162,6 +172,8 @@ function readMessage(reader: Reader): Message | null {
       return readDigestReply(reader);
     case codes.join:
       return { type: 'join', steps: reader.u8(), address: reader.text(limits.maxAddressBytes) };
+    case codes.live:
+      return { type: 'live', reader: readPrefix(reader), bundle: readRelayedBundle(reader, limits.maxLiveSampleBytes) };
     default:
       return null;
   }
@@ -171,14 +183,12 @@ function readPush(reader: Reader): Message | null {
   const path = paths[reader.u8()];
   if (path === undefined) return null;
   const bundles: RelayedBundle[] = [];
-  while (reader.remaining > 0 && !reader.failed) {
-    bundles.push({
-      hops: reader.u8(),
-      ageMs: reader.varintUpTo(limits.maxAgeMs),
-      bytes: reader.blob(limits.maxMessageBytes),
-    });
-  }
+  while (reader.remaining > 0 && !reader.failed) bundles.push(readRelayedBundle(reader, limits.maxMessageBytes));
   return { type: 'push', path, bundles };
+}
+
+function readRelayedBundle(reader: Reader, maxBytes: number): RelayedBundle {
+  return { hops: reader.u8(), ageMs: reader.varintUpTo(limits.maxAgeMs), bytes: reader.blob(maxBytes) };
 }
 
 function readDigestReply(reader: Reader): Message | null {

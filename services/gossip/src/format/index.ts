@@ -46,5 +46,6 @@ export * from './signature.js';
 export * from './spiffe-id.js';
 export * from './trust.js';
 export { encodeUtf8, truncateText } from './utf8.js';
+export * from './watched.js';
 export { Writer } from './writer.js';
 export { limits } from '../limits.js';

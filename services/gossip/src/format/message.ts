@@ -94,5 +94,13 @@ export interface Join {
   readonly address: Address;
 }
 
-export type Message = Hello | Proof | Push | IHaveMessage | Graft | Prune | Digest | DigestReply | Join;
+/** A sample on its way to one reader (PROTOCOL 8.17). */
+export interface LiveSample {
+  readonly type: 'live';
+  /** The first 8 bytes of the reader's id. */
+  readonly reader: Uint8Array;
+  readonly bundle: RelayedBundle;
+}
+
+export type Message = Hello | Proof | Push | IHaveMessage | Graft | Prune | Digest | DigestReply | Join | LiveSample;
 export type MessageType = Message['type'];

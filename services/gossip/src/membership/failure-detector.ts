@@ -7,7 +7,7 @@ import { kinds } from '../format/bundle.js';
 import type { NodeId } from '../format/bytes.js';
 import { protocolCapabilities } from '../format/capabilities.js';
 import { isRetirement } from '../format/farewell.js';
-import { aliveForMs, limits, untilTickMs } from '../limits.js';
+import { aliveForMs, limits } from '../limits.js';
 import type { Context } from '../state/context.js';
 import type { Origin, StoredBundle } from '../state/origin.js';
 import { compareLossReport } from './lost-peers.js';
@@ -58,6 +58,11 @@ export class FailureDetector {
   start(): void {
     this.#checkedAtMs = this.#startedAtMs = this.#context.nowMs;
     this.#schedule();
+  }
+
+  /** A quiet node checks rarely, so its last check may have been long before the end of its time without peers. */
+  onFirstPeer(): void {
+    if (this.#context.isQuiet) this.#cutOffAtMs = this.#context.nowMs;
   }
 
   /** Call it before the records of these origins are restored. */
@@ -149,10 +154,10 @@ export class FailureDetector {
   }
 
   /**
-   * A lost peer wakes every node, so each quiet one publishes within an interval (PROTOCOL 8.16). This detects a dead node
-   * as quickly with one surviving peer, or none, as with two. Returns whether any node was called.
+   * Expects a bundle within an interval from each quiet node that has published nothing since `lossAtMs` (PROTOCOL 8.16).
+   * This detects a dead node as quickly with one surviving peer, or none, as with two. Returns whether any node was called.
    */
-  callRoll(): boolean {
+  callRoll(lossAtMs: number): boolean {
     const { nowMs, origins, capabilities, isSmallEnoughForQuiet, sampleRoundMs } = this.#context;
     if (!isSmallEnoughForQuiet) return false;
     const intervalMs = Math.max(limits.maxProtocolPeriodMs, sampleRoundMs);
@@ -161,7 +166,8 @@ export class FailureDetector {
     for (const origin of origins.all()) {
       const isQuiet = (origin.currentBundle(kinds.sample)?.bundle.lifetimeMs ?? 0) >= limits.quietIntervalMs;
       if (origin.isSelf || !origin.isPresent || origin.awaitsRollCallAnswer || !isQuiet) continue;
-      if (!capabilities.originHas(origin, protocolCapabilities.quiet)) continue;
+      if (origin.heartbeatCreatedAtMs > lossAtMs || !capabilities.originHas(origin, protocolCapabilities.quiet))
+        continue;
       origin.awaitsRollCallAnswer = hasCalled = true;
       const atMs = suspectAtMs + (origin.state === 'alive' ? 0 : limits.rollCallTimeoutMs);
       origin.deadlineMs = Math.min(origin.deadlineMs, atMs);
@@ -207,7 +213,7 @@ export class FailureDetector {
 
   /** A node without peers considers nobody failed, so there a suspicion is enough (PROTOCOL 8.10). */
   #forgetDismissed(): void {
-    const isAlone = this.#cutOffAtMs === this.#context.nowMs;
+    const isAlone = this.#context.peers.connected().length === 0;
     const isAbsent = ({ state, isSelf }: Origin): boolean =>
       !isSelf && (state === 'failed' || state === 'left' || (isAlone && state !== 'alive'));
     const dismissed = this.#context.origins.all().filter((one) => isAbsent(one) && this.#listener.isDismissed(one));
@@ -354,8 +360,17 @@ export class FailureDetector {
   }
 
   #schedule(): void {
-    const { timers, now, nowMs, isQuiet, protocolPeriodMs } = this.#context;
-    this.#checkIntervalMs = isQuiet ? untilTickMs(now.wallMs, limits.quietCheckMs) : protocolPeriodMs / 2;
+    const { timers, nowMs, isQuiet, protocolPeriodMs } = this.#context;
+    this.#checkIntervalMs = isQuiet ? this.#untilQuietCheckMs() : protocolPeriodMs / 2;
     timers.set('detect', nowMs + this.#checkIntervalMs);
+  }
+
+  /** A quiet node checks rarely, but an alert node does not miss a deadline. */
+  #untilQuietCheckMs(): number {
+    const { origins, nowMs, isAlert, untilQuietCheckMs } = this.#context;
+    let waitMs = untilQuietCheckMs;
+    for (const { isSelf, deadlineMs } of isAlert ? origins.all() : [])
+      if (!isSelf) waitMs = Math.min(waitMs, Math.max(deadlineMs - nowMs, limits.reviewDelayMs));
+    return waitMs;
   }
 }

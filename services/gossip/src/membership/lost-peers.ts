@@ -14,8 +14,8 @@ export interface LostPeersListener {
   publish(payload: Uint8Array): void;
   /** The record of this reporter names the other node. */
   onReported(lost: Origin, reporter: NodeId): void;
-  /** A node has just lost a peer, and others may have died with that one: time for a roll call (PROTOCOL 8.16). */
-  onLoss(): void;
+  /** A node has lost a peer at this time, and other nodes may have died too: time for a roll call (PROTOCOL 8.16). */
+  onLoss(atMs: number): void;
   /** This node has lost its last peer, and can tell nobody. */
   onCutOff(): void;
 }
@@ -71,11 +71,22 @@ export class LostPeers {
     if (!bundle.has(kinds.lostPeers)) return;
     const reported = lostPeersOf(reporter);
     const isRecent = this.#context.nowMs - createdAtMs < limits.lostPeersIntervalMs;
-    if (reported.length > 0 && isRecent) this.#listener.onLoss();
+    // All peers of a dead node report it, but one roll call is enough.
+    const newLosses = reported.filter((report) => isRecent && this.#noteLoss(report));
+    if (newLosses.length > 0) this.#listener.onLoss(createdAtMs - limits.lostPeersDelayMs);
     for (const { nodeId } of reported) {
       const lost = this.#context.origins.get(nodeId);
       if (lost !== undefined && lost !== reporter) this.#listener.onReported(lost, reporter.id);
     }
+  }
+
+  /** Returns whether the report names another bundle of the lost node than the last report did. */
+  #noteLoss({ nodeId, incarnation, sequence }: BundleReference): boolean {
+    const lost = this.#context.origins.get(nodeId);
+    if (lost === undefined) return false;
+    if (lost.reportedLostAt?.incarnation === incarnation && lost.reportedLostAt.sequence === sequence) return false;
+    lost.reportedLostAt = { incarnation, sequence };
+    return true;
   }
 }
 

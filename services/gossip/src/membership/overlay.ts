@@ -5,7 +5,7 @@
  */
 import type { Outbox } from '../dissemination/outbox.js';
 import type { Address, Join } from '../format/message.js';
-import { limits, untilTickMs } from '../limits.js';
+import { limits } from '../limits.js';
 import type { Context } from '../state/context.js';
 import type { PeerConnection } from '../state/peers.js';
 import { pick, pickMany, randomBetween } from '../state/random.js';
@@ -114,9 +114,9 @@ export class Overlay {
 
   /** Runs about once a second while the node is awake. */
   maintain(): void {
-    const { now, nowMs, timers, config, isQuiet } = this.#context;
+    const { nowMs, timers, config, isQuiet } = this.#context;
     const waitMs = isQuiet
-      ? untilTickMs(now.wallMs, limits.quietCheckMs)
+      ? this.#context.untilQuietCheckMs
       : limits.overlayIntervalMs * randomBetween(config.random, 0.8, 1.2);
     timers.set('overlay', nowMs + waitMs);
     this.addresses.forgetDeparted();

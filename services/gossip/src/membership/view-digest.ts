@@ -57,8 +57,7 @@ export class ViewComparison {
       const { viewKey } = origin;
       if (origin.state !== 'alive' || origin.isSelf) continue;
       total += 1;
-      if (viewKey === ownKey || this.#wasOwn(viewKey, origin.currentBundle(kinds.sample)?.createdAtMs ?? nowMs))
-        agreeing += 1;
+      if (viewKey === ownKey || this.#wasOwn(viewKey, sampledAtMs(origin) ?? nowMs)) agreeing += 1;
       else if (viewKey >= 0) views.add(viewKey);
     }
     this.#context.emit({ type: 'views-compared', agreeing, total, views: views.size });
@@ -69,6 +68,10 @@ export class ViewComparison {
     const replacedAtMs = this.#formerKeys.get(key) ?? Number.NEGATIVE_INFINITY;
     return replacedAtMs + limits.settledPeriods * this.#context.protocolPeriodMs > atMs;
   }
+}
+
+function sampledAtMs(origin: Origin): number | undefined {
+  return (origin.liveSample ?? origin.currentBundle(kinds.sample))?.createdAtMs;
 }
 
 /** Reads the digest, with which a sample begins, without decoding the rest. */

@@ -3,7 +3,7 @@ import type { EngineConfig } from '../config.js';
 import { type Allocator, SlabAllocator } from '../format/allocator.js';
 import { fromHex } from '../format/bytes.js';
 import type { Now } from '../input.js';
-import { limits, type ReportedLimit } from '../limits.js';
+import { limits, type ReportedLimit, untilTickMs } from '../limits.js';
 import type { Output } from '../output.js';
 import { AnnouncedCapabilities } from './capabilities.js';
 import { CatchUpPhase } from './catch-up-phase.js';
@@ -35,6 +35,8 @@ export class Context {
   sequence = 0;
   /** The newest credential of this node. */
   credential: Uint8Array;
+  /** Until this time, answers to the last roll call may still arrive. */
+  rollCallUntilMs = Number.NEGATIVE_INFINITY;
 
   // Written by failure-detector.ts.
   /** Origins that are alive or suspect, this node included. */
@@ -42,6 +44,9 @@ export class Context {
 
   // Written by quiet.ts.
   isQuiet = false;
+  /** Whether this node is quiet, but measures often (PROTOCOL 8.17). */
+  isLive = false;
+  alertUntilMs = Number.NEGATIVE_INFINITY;
 
   #outputs: Output[] = [];
 
@@ -93,6 +98,16 @@ export class Context {
   /** Whether this node becomes quiet once nothing happens, unless an older node is a member. */
   get mayBecomeQuiet(): boolean {
     return this.config.isQuietEnabled === true && this.isSmallEnoughForQuiet;
+  }
+
+  /** Whether something has happened in the last `alertMs`. */
+  get isAlert(): boolean {
+    return this.nowMs < this.alertUntilMs;
+  }
+
+  /** The time until the next periodic work of a quiet node. Such work shares the wake-ups of the keep-alives. */
+  get untilQuietCheckMs(): number {
+    return untilTickMs(this.now.wallMs, this.isAlert ? limits.quietCheckMs / 2 : limits.quietCheckMs);
   }
 
   /** The unit of the deadlines by which this node judges others (PROTOCOL 8.2). */

@@ -91,6 +91,14 @@ export class Origin {
   /** When the failure detector changes its state unless a heartbeat arrives. */
   deadlineMs = Number.POSITIVE_INFINITY;
 
+  // Written by lost-peers.ts.
+  /** The newest bundle of the origin that a report of its loss has named. Each such bundle causes one roll call. */
+  reportedLostAt: { readonly incarnation: number; readonly sequence: number } | null = null;
+
+  // Written by live-samples.ts.
+  /** The origin's newest live sample, until a stored sample supersedes it (PROTOCOL 8.17). */
+  liveSample: StoredBundle | null = null;
+
   // Written by view-digest.ts.
   /** The first 48 bits of the view digest in its newest sample; -1 when it has sent none. */
   viewKey = -1;

@@ -10,6 +10,8 @@ export class PeerQuota {
   readonly antiEntropyBytes: TokenBucket;
   /** Joins accepted from it (PROTOCOL 6.7). */
   readonly joins: TokenBucket;
+  /** Live samples accepted from the peer (PROTOCOL 8.17). */
+  readonly liveSamples: TokenBucket;
   /** Rejected credentials that it relayed (PROTOCOL 5.11). */
   rejectedCredentials: TokenBucket;
   /** Bundles from it whose verification is pending (PROTOCOL 5.2). */
@@ -20,9 +22,10 @@ export class PeerQuota {
   bannedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(nowMs: number) {
-    const { antiEntropyPeerBytesPerSecond, maxJoinsPerMinute } = limits;
+    const { antiEntropyPeerBytesPerSecond, maxJoinsPerMinute, maxLiveSamplesPerSecond } = limits;
     this.antiEntropyBytes = new TokenBucket(antiEntropyPeerBytesPerSecond, antiEntropyPeerBytesPerSecond, nowMs);
     this.joins = new TokenBucket(maxJoinsPerMinute / 60, maxJoinsPerMinute, nowMs);
+    this.liveSamples = new TokenBucket(maxLiveSamplesPerSecond, maxLiveSamplesPerSecond, nowMs);
     this.rejectedCredentials = rejectedCredentialBucket(nowMs);
   }
 

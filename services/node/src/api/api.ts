@@ -57,9 +57,6 @@ export interface Api {
   close(): Promise<void>;
 }
 
-/** Well below the minute for which a network stays awake, milliseconds. */
-const streamReadIntervalMs = 20_000;
-
 /** Rejects if it cannot listen on the address, if the certificates are unusable, and for plain HTTP beyond loopback. */
 export async function startApi(options: ApiOptions): Promise<Api> {
   const { cluster, version, clock, log } = options;
@@ -124,7 +121,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       },
       streams: () => {
         if (own === undefined)
-          streams.push((own = new Streams(view, options.findings, cluster, clock, options.deprecated)));
+          streams.push((own = new Streams(view, options.findings, cluster, clock, options.deprecated, options.onRead)));
         return own;
       },
     };
@@ -139,9 +136,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
     options.deprecated,
   );
   const countStreams = (): number => streams.reduce((sum, { size }) => sum + size, 0);
-  const reading = setInterval(() => countStreams() > 0 && options.onRead?.(), streamReadIntervalMs).unref();
   const close = async () => {
-    clearInterval(reading);
     await Promise.all(streams.map((one) => one.close()));
     connections.close();
     await app.close();

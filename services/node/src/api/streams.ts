@@ -30,6 +30,8 @@ export class Streams {
   /** Sequence numbers are valid only within a session. */
   readonly session = randomBytes(8).toString('hex');
   readonly #clock: { now(): Now };
+  /** Called with each frame that has a client. Such frames are at most `peerStatisticsIntervalMs` apart. */
+  readonly #onRead: (() => void) | undefined;
   readonly #journal: Journal;
   readonly #findings: FindingChanges;
   readonly #messages: StreamMessages;
@@ -46,7 +48,9 @@ export class Streams {
     cluster: string,
     clock: { now(): Now },
     deprecated?: DeprecatedFields,
+    onRead?: () => void,
   ) {
+    this.#onRead = onRead;
     this.#clock = clock;
     this.#journal = new Journal(() => this.#scheduleFrame(this.#frameIntervalMs));
     this.#findings = new FindingChanges(findings);
@@ -123,6 +127,7 @@ export class Streams {
 
   #sendFrame(): void {
     this.#timer = null;
+    if (this.#clients.size > 0) this.#onRead?.();
     const nowMs = this.#clock.now().monotonicMs;
     if (this.#clients.size > 0 && nowMs - this.#peersSentAtMs >= apiLimits.peerStatisticsIntervalMs) {
       this.#peersSentAtMs = nowMs;

@@ -205,7 +205,7 @@ export class Driver {
     }
     if (this.#roundTripsAtMs <= nowMs) {
       this.#measureRoundTrips();
-      this.#roundTripsAtMs = engine.isQuiet() ? this.#sampleAtMs : nowMs + roundTripIntervalMs;
+      this.#roundTripsAtMs = Math.max(nowMs + roundTripIntervalMs, engine.isQuiet() ? this.#sampleAtMs : 0);
     }
     if (this.#leaveByMs <= nowMs) this.#finishLeaving();
   }

@@ -97,7 +97,7 @@ function addGauges(registry: Registry, sources: MetricsSources): void {
   );
   gauge(
     'starling_sample_interval_seconds',
-    'Current interval between two samples; grows with the network, and is 15 while the node is quiet',
+    'Current interval between two samples; grows with the network, and is 15 while the node is idle and nobody reads the network',
     () => sources.sampleIntervalSeconds(),
   );
   gauge(
@@ -181,7 +181,7 @@ function createCounters(registry: Registry) {
 
 /** Creates the series in advance. If a series appeared with its first event, `rate()` would miss this event, and so would alerts. */
 function initializeLabels(counters: Counters): void {
-  for (const path of ['own', 'eager', 'graft', 'anti-entropy']) counters.merged.inc({ path }, 0);
+  for (const path of ['own', 'eager', 'graft', 'anti-entropy', 'live']) counters.merged.inc({ path }, 0);
   for (const reason of rejectionReasons) counters.rejected.inc({ reason }, 0);
   for (const state of ['alive', 'suspect', 'failed', 'left']) counters.memberChanges.inc({ state }, 0);
   for (const change of ['up', 'down', 'eager', 'lazy']) counters.peerChanges.inc({ change }, 0);
@@ -193,7 +193,7 @@ function count(counters: Counters, event: EngineEvent): void {
   switch (event.type) {
     case 'bundle-merged':
       counters.merged.inc({ path: event.path });
-      if (event.path === 'own') return;
+      if (event.path === 'own' || (event.path === 'live' && event.via === null)) return;
       counters.age.observe(event.ageMs / 1_000);
       return counters.hops.observe(event.hops);
     case 'bundle-rejected':

@@ -47,7 +47,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     firstStartedAtMs: identity.keyCreatedAtMs,
     clock,
     sampleIntervalMs: () => engine.sampleIntervalMs(),
-    bundlesOf: (id) => engine.bundlesOf(id),
+    bundlesOf: (id) => engine.shownBundlesOf(id),
     peerStatistics: (connection) => driver.transport?.statistics(connection) ?? null,
     areSeedsUnresolved: () => options.seeds.length > 0 && driver.discovered.size === 0,
     absenceOf: (podUid) => kubernetes?.absenceOf(podUid) ?? null,

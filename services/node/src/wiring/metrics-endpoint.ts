@@ -1,7 +1,7 @@
 /** The metrics port. It opens first, so that probes and scrapes get answers while the node waits for its certificate. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Finding } from '@starling/contract';
-import { type Engine, limits } from '@starling/gossip';
+import type { Engine } from '@starling/gossip';
 import { type MetricsPort, openMetricsPort } from '@starling/runtime/http';
 import type { Api } from '../api/api.js';
 import type { CertificateSource } from '../certificates/certificates.js';
@@ -63,7 +63,9 @@ export class MetricsEndpoint {
       transportGauges: () => this.#started?.driver.transport?.gauges() ?? null,
       certificate: () => this.#started?.certificates.current() ?? null,
       sampleIntervalSeconds: () =>
-        this.#started?.engine.isQuiet() === true ? limits.quietIntervalMs / 1_000 : this.#view.sampleIntervalSeconds(),
+        this.#started?.engine.isQuiet() === true
+          ? this.#started.engine.measurementIntervalMs() / 1_000
+          : this.#view.sampleIntervalSeconds(),
       clockOffsetSeconds: () => this.#view.self().clockOffsetSeconds ?? 0,
       unreadableRecords: () => this.#view.unreadable(),
       streams: () => this.#started?.api.streams ?? 0,

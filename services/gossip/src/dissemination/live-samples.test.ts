@@ -1,0 +1,151 @@
+/** Live samples at a reader and at a relay, and quiet nodes among nodes of 0.1.0 (PROTOCOL 8.15, 8.16, 8.17). */
+import { describe, expect, it } from 'vitest';
+import {
+  bundleOf,
+  CoreRig,
+  firstBundleOf,
+  lossReportOf,
+  messagesOfType,
+  sampleOf,
+  sampleRecord,
+  type ToyKey,
+  toyKey,
+} from '../../../../test/support/core-rig.js';
+import { kinds } from '../format/bundle.js';
+import { encodeCapabilities, protocolCapabilities } from '../format/capabilities.js';
+import { decodeWatched, encodeWatched } from '../format/watched.js';
+import { limits } from '../limits.js';
+
+const [left, right, far] = [1, 2, 3].map((i) => toyKey(21, i)) as [ToyKey, ToyKey, ToyKey];
+const allCapabilities: string[] = Object.values(protocolCapabilities);
+const quietSampleOf = (key: ToyKey, sequence: number) =>
+  bundleOf(key, { sequence, lifetimeMs: 600_000, records: [sampleRecord()] });
+
+/** A quiet node with the peers `left` and `right`. The bundles of `far` arrive through `right`. */
+function quietRig(capabilitiesOfFar = allCapabilities) {
+  const rig = new CoreRig({ isQuietEnabled: true });
+  const [toLeft, toRight] = [rig.connect(left), rig.connect(right)];
+  for (const key of [left, right, far]) {
+    const payload = encodeCapabilities({ kinds: [], names: key === far ? capabilitiesOfFar : allCapabilities });
+    const announcement = bundleOf(key, { sequence: 2, records: [{ kind: kinds.capabilities, payload }] });
+    for (const bundle of [firstBundleOf(key), announcement, quietSampleOf(key, 3)])
+      rig.push(key === left ? toLeft : toRight, [bundle]);
+  }
+  rig.feed({ type: 'sampled', values: [1] });
+  rig.advance(limits.awakeMs + 1);
+  rig.feed({ type: 'sampled', values: [1] });
+  expect(rig.engine.isQuiet()).toBe(true);
+  rig.clear();
+  const sendLive = (reader: ToyKey, bytes: Uint8Array, hops = 1) =>
+    rig.receive(toLeft, { type: 'live', reader: reader.publicKey.subarray(0, 8), bundle: { bytes, hops, ageMs: 0 } });
+  return { rig, toLeft, toRight, sendLive };
+}
+
+const watchedBy = (key: ToyKey, sequence: number, leaseMs: number, asksForSamples = false) =>
+  bundleOf(key, {
+    sequence,
+    records: [{ kind: kinds.watched, payload: encodeWatched({ ids: [], demand: { leaseMs, asksForSamples } }) }],
+  });
+
+describe('A reader', () => {
+  function readerRig() {
+    const parts = quietRig();
+    parts.rig.feed({ type: 'network-watched' });
+    parts.rig.advance(0);
+    const newest = () => parts.rig.engine.shownBundlesOf(far.id)[0]?.bundle.sequence;
+    return { ...parts, newest };
+  }
+
+  it('shows a live sample until a stored sample supersedes it, and neither stores nor relays it', () => {
+    const { rig, toRight, sendLive, newest } = readerRig();
+    rig.advance(1_000);
+    rig.clear();
+    sendLive(rig.key, sampleOf(far, 5));
+    rig.advance(100);
+    expect([newest(), rig.engine.bundlesOf(far.id)[0]?.bundle.sequence, rig.pushedTo(toRight)]).toEqual([5, 3, []]);
+    rig.push(toRight, [quietSampleOf(far, 4)]);
+    expect(newest()).toBe(5);
+    rig.push(toRight, [quietSampleOf(far, 6)]);
+    expect(rig.engine.shownBundlesOf(far.id)).toBe(rig.engine.bundlesOf(far.id));
+  });
+
+  it.each([
+    ['with a false signature', sampleOf(far, 5).map((byte, i, { length }) => (i === length - 64 ? ~byte : byte))],
+    ['that is older than a stored bundle', sampleOf(far, 2)],
+    ['of another incarnation', sampleOf(far, 5, 0, 2)],
+    ['with another record', watchedBy(far, 5, 0)],
+    ['of an unknown node', sampleOf(toyKey(21, 4), 5)],
+    ['that is no bundle', Uint8Array.of(1, 2, 3)],
+  ])('drops a live sample %s, and keeps the peer that relayed it', (_, bytes) => {
+    const { rig, sendLive, newest } = readerRig();
+    rig.clear();
+    sendLive(rig.key, bytes);
+    expect([newest(), rig.all('bundle-merged'), rig.closed]).toEqual([3, [], []]);
+  });
+});
+
+describe('A relay', () => {
+  it('sends a live sample to the peer that delivers the bundles of the reader, until the lease ends', () => {
+    const { rig, toRight, sendLive } = quietRig();
+    const relayedCount = () => messagesOfType(rig, toRight, 'live').length;
+    sendLive(far, sampleOf(left, 4));
+    expect(relayedCount()).toBe(0);
+    rig.push(toRight, [watchedBy(far, 4, 3_600_000)]);
+    expect(sendLive(far, sampleOf(left, 5)).map(({ type }) => type)).not.toContain('verify-signature');
+    sendLive(far, sampleOf(left, 6), limits.maxLiveHops);
+    expect(relayedCount()).toBe(1);
+    rig.advance(limits.maxLeaseMs);
+    sendLive(far, sampleOf(left, 7));
+    expect(relayedCount()).toBe(1);
+  });
+
+  it('takes a limited number of live samples from one peer', () => {
+    const { rig, toRight, sendLive } = quietRig();
+    rig.push(toRight, [watchedBy(far, 4, 10_000)]);
+    for (let i = 0; i <= limits.maxLiveSamplesPerSecond; i++) sendLive(far, sampleOf(left, 4));
+    expect(messagesOfType(rig, toRight, 'live')).toHaveLength(limits.maxLiveSamplesPerSecond);
+    expect(rig.all('limit-reached').map(({ limit }) => limit)).toEqual(['maxLiveSamplesPerSecond']);
+  });
+});
+
+describe('A quiet node', () => {
+  it.each([
+    ['stays quiet after an event if every member knows live samples', allCapabilities, true],
+    [
+      'wakes after an event while a node of 0.1.0 is a member',
+      allCapabilities.filter((name) => name !== 'live'),
+      false,
+    ],
+  ])('%s', (_, capabilities, isQuiet) => {
+    const { rig, toRight } = quietRig(capabilities);
+    const conditions = { kind: kinds.conditions, payload: Uint8Array.of(0) };
+    rig.push(toRight, [bundleOf(far, { sequence: 4, records: [conditions] })]);
+    expect(rig.engine.isQuiet()).toBe(isQuiet);
+  });
+
+  it('answers a flood of requests with one sample each second', () => {
+    const { rig, toRight } = quietRig();
+    let answers = 0;
+    for (let i = 0; i < 100; i++) {
+      rig.push(toRight, [watchedBy(far, 4 + i, 0, true)]);
+      rig.nowMs += 50;
+      if (!rig.feed({ type: 'wake-up' }).some(({ type }) => type === 'measure')) continue;
+      rig.feed({ type: 'sampled', values: [1] });
+      answers += 1;
+    }
+    expect(answers).toBe(5);
+  });
+
+  it('asks for samples when a called member stays silent that nobody has reported lost', () => {
+    const { rig, toLeft } = quietRig();
+    rig.push(toLeft, [lossReportOf(left, [{ nodeId: far.id, incarnation: 1, sequence: 3 }], 4)]);
+    const demand = () => {
+      const payload = rig.engine.bundlesOf(rig.key.id)[0]?.bundle.payload(kinds.watched);
+      return payload ? decodeWatched(payload)?.demand : undefined;
+    };
+    rig.advance(1_900);
+    expect(demand()).toBeUndefined();
+    rig.advance(400);
+    expect(demand()).toEqual({ leaseMs: 0, asksForSamples: true });
+  });
+});
