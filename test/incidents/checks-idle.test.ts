@@ -8,7 +8,6 @@ import { scrape, untilInterval } from './fleet/quiet.js';
 it.skipIf(!canMakeNamespaces || !isInstalled('nginx'))('a network with ten passing checks becomes idle', async () => {
   const { fleet, apply, untilChecks } = await startPolicyFleet({ hosts: 3 });
   await startNginx(fleet.hub, 80);
-  // One waking record keeps the network awake for 60 s. With a probe every 10 s, it would never become idle.
   const check = (index: number) => [`site-${index}`, { url: `http://198.18.0.254/${index}`, every: '10s' }];
   await apply({ checks: Object.fromEntries(Array.from({ length: 10 }, (_, index) => check(index))) });
   await untilChecks(Array<string>(10).fill('up from 3 of 3 places'));

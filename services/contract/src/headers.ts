@@ -1,7 +1,7 @@
 /** Responses of a node have it while `asOf.catchingUpSince` is set, so that a health check need not read the body. */
 export const catchingUpHeader = 'starling-catching-up';
 
-/** A request with this header does not wake a quiet network. */
+/** A request with this header does not make the node ask the others for live samples. */
 export const healthCheckHeader = 'starling-health-check';
 
 /** Carries the token of a gateway when `Authorization` is taken by the login of a reverse proxy. */

@@ -42,7 +42,7 @@ export interface FeatureContext<Settings = unknown> {
   readonly isWatched: () => boolean;
   /**
    * Returns true while the node saves CPU and traffic because nobody is looking (idle mode). Periodic work should then
-   * be rare. Publishing an urgent record ends idle mode (PROTOCOL 8.15).
+   * be rare. An urgent record spreads at once in idle mode too (PROTOCOL 8.15).
    */
   readonly isQuiet: () => boolean;
   /** Returns the current findings of all features. Do not call this from a `findings` hook, which would recurse. */

@@ -3,7 +3,7 @@ import { sumOfMetric } from '../../support/exposition.js';
 import type { Fleet } from './fleet.js';
 import type { Host } from './host.js';
 
-/** A series of the host's own /metrics. A scrape does not wake the network. */
+/** A series of the host's own /metrics. A scrape causes no live samples. */
 export async function scrape({ address, namespace }: Host, name: string, labels = ''): Promise<number> {
   const read = `fetch("http://${address}:9742/metrics").then((answer) => answer.text()).then(console.log)`;
   return sumOfMetric(await namespace.run(`${process.execPath} -e '${read}'`), name, labels);
