@@ -73,8 +73,8 @@ export interface FeatureContext<Settings = unknown> {
    */
   readonly explanations: (rule: string, metric: MetricDefinition) => readonly string[];
   /**
-   * Makes the whole network forget the given nodes. This works only for nodes that have failed or left, or that are
-   * silent while this node has no peers.
+   * Makes the whole network forget the given nodes. Running nodes cannot be forgotten: a node must have failed or left.
+   * If this node has no peers, a silent node can be forgotten too.
    */
   readonly retire: (nodes: readonly NodeId[]) => void;
   /**
@@ -109,7 +109,7 @@ export interface OwnNode {
   readonly name: string;
   readonly cluster: string;
   readonly version: string;
-  /** Returns the present labels. On Kubernetes, the zone and the pool may arrive after the start. */
+  /** Returns this node's current labels. On Kubernetes, the zone and pool labels may arrive after the start. */
   readonly labels: () => NodeStatus['labels'];
   /**
    * The bytes that identify this Starling network in every signed message, so that a signature is useless in another
@@ -139,7 +139,7 @@ export interface OwnMachine {
   readonly apiServer?: ApiServerProbe | undefined;
 }
 
-/** The network as this node sees it. This node is one of the nodes. */
+/** The network as this node sees it, including this node itself. */
 export interface KnownNetwork {
   asOf(): AsOf;
   statuses(): NodeStatus[];
@@ -155,8 +155,8 @@ export interface KnownNetwork {
   /** Calls `listener` whenever any node publishes a new record of this kind. */
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void;
   /**
-   * Registers the source of this machine's month and year of history. The API needs that source in large networks,
-   * where this history is not published.
+   * Registers a function that returns this machine's long-term history (a month and a year). In large networks that
+   * history is not published, so the API reads it through this function.
    */
   provideOwnLongHistory(read: (span: LongSpan) => LongRecap): void;
   /**
@@ -170,7 +170,7 @@ export interface StoredFileOptions {
   /** The file's name in the data directory. All later releases must be able to read the file's format. */
   readonly name: string;
   readonly maxBytes: number;
-  /** A description of the content for log messages, such as `history of this machine`. */
+  /** What the file contains, for log messages, such as `history of this machine`. */
   readonly content: string;
 }
 
@@ -181,7 +181,7 @@ export interface StoredFile {
    * it.
    */
   read<T>(parse: (text: string) => T): Promise<T | null>;
-  /** Replaces the content atomically. */
+  /** Replaces the file's content atomically. */
   write(text: string): Promise<void>;
 }
 
@@ -200,8 +200,7 @@ export interface Reading {
    */
   readonly identity?: string | undefined;
   /**
-   * True if the thing exists but cannot be measured at present. Such a reading keeps a known series alive, but starts
-   * no new series.
+   * True if the measured thing still exists but has no value at present. The series is then not reported as missing.
    */
   readonly isUnmeasurable?: boolean;
 }
@@ -231,7 +230,7 @@ export interface RunningFeature {
   readonly review?: (findings: readonly Finding[], view: FinderView) => readonly Finding[];
   /** The stage of post-processing in which this feature's `review` hook runs. The default is `merge`. */
   readonly reviewStage?: ReviewStage;
-  /** The routes of `apiRoutes` that this feature serves. */
+  /** The handlers for the HTTP API routes that this feature serves. */
   readonly handlers?: Partial<RouteHandlers>;
   /**
    * Called with each measurement of this machine. `isComplete` is true if the rarely measured metrics are included too.
@@ -266,7 +265,7 @@ export interface RunningFeature {
    * `views-compared` occurs with each measurement, and can serve as a tick.
    */
   readonly onEvent?: (event: EngineEvent, now: Now) => void;
-  /** Called after the node has left the network. */
+  /** Called at shutdown, after the node has left the network. */
   readonly stop?: () => void | Promise<void>;
 }
 

@@ -7,7 +7,10 @@ import type { FeatureContext } from './feature.js';
 import type { RecordKind } from './record-kind.js';
 import * as listedKinds from './record-kinds.js';
 
-/** These record types only refine or extend the history, so a node shortens or omits them when it is short of space. */
+/**
+ * The optional record types, which only add precision or length to the history. A node shortens or omits them when its
+ * records would exceed their total size limit.
+ */
 const historyKinds: readonly string[] = ['recap-detail', 'month', 'year'];
 /**
  * The record types that shrink when space is short. The list of expected ports and mounts has priority over the

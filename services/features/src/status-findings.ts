@@ -11,8 +11,8 @@ import { membershipFindings } from './membership/findings.js';
 export const statusFinders: readonly Finder[] = [membershipFindings, conditionFindings];
 
 /**
- * Computes findings from node statuses alone. This serves past moments, and nodes whose release does not compute
- * findings.
+ * Computes findings from node statuses alone. This is used to show a past moment, and when the queried node is too old
+ * to compute findings itself.
  */
 export function findingsOf(snapshot: NetworkSnapshot): Finding[] {
   return runFinders(statusFinders, finderViewOf(snapshot));

@@ -9,7 +9,10 @@ const ipv4Default = /^(\S+)\s+0{8}\s+\w{8}\s+(\w{4})(?:\s+-?\d+){3}\s+0{8}\s/gm;
 const ipv6Default = /^0{32} 00 0{32} 00 (?:\w+ ){4}(\w{8}) +(\S+)$/gm;
 /** Matches a default route with a gateway, the default metric and no lifetime, as a static configuration creates it. */
 const ipv6StaticDefault = /^0{32} 00 0{32} 00 \w{32} 00000400 \w+ \w+ 00000003 /m;
-/** Beside an IPv4 route, a table of IPv6 routes is read only up to this size, because a router's table is huge. */
+/**
+ * On a machine with an IPv4 default route, read at most this many bytes of the IPv6 routing table. A router's table is
+ * huge.
+ */
 const maxIpv6TableBytes = 32_768;
 const routeFlags = { up: 0x1, reject: 0x200 } as const;
 
@@ -57,7 +60,10 @@ const probeIntervalMs = 60_000;
 const retryIntervalMs = 15_000;
 /** The C library uses only this many name servers of /etc/resolv.conf. */
 const maxServers = 3;
-/** The name of resolvers that have always refused the public name, as in a closed network. They must keep answering. */
+/**
+ * The display name for DNS servers that answer but refuse public host names, as in a network without internet access.
+ * Only their silence is a fault.
+ */
 const internalResolvers = 'internal resolvers';
 
 export class ResolverObserver implements Observer {
@@ -87,7 +93,8 @@ export class ResolverObserver implements Observer {
       return [sighting(internalResolvers, earnMs.managed)];
     }
     if (this.#failure !== null) return [];
-    // Internal resolvers that begin to resolve public names stay expected as internal until they have earned more.
+    // These DNS servers used to refuse public names and now resolve them. Keep monitoring them as internal servers
+    // until public names have worked long enough to be expected.
     const wasInternal = known.some(({ name }) => name === internalResolvers);
     const internal = sighting(internalResolvers, isResolvingExpected ? earnMs.never : earnMs.managed);
     return [sighting('resolvers', earnMs.managed), ...(wasInternal ? [internal] : [])];

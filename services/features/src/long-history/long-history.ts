@@ -90,8 +90,8 @@ export class LongHistory {
   /** Takes over the month or year of history from an earlier node of the same name. */
   adopt(span: LongSpan, recap: LongRecap): void {
     this.#recorder.adopt(span, recap, this.#options.clock.now().wallMs);
-    // Publish the inherited history at once, before the old node's copy expires. That copy proves that the network is
-    // small enough.
+    // Publish the inherited history at once, before the other nodes delete the replaced node's copy. Only small
+    // networks publish this history, and the existence of that copy shows that this network is small.
     this.#isShared ||= recap.series.length > 0;
     this.#publishedPeriods.delete(span);
     void this.save();

@@ -15,7 +15,8 @@ interface Series extends Readonly<Record<LongSpan, Ring>> {
 }
 
 /**
- * A series that gets no more values keeps its slot in the history for this long, before a new series may take the slot.
+ * The long-term history holds a limited number of series. A series that gets no more values is kept for this long,
+ * before a new series may replace it.
  */
 const keepPlaceMs = 24 * 3_600_000;
 /** A measurement's weight in a mean is capped at this many seconds, so that a value after a pause does not dominate. */
@@ -100,8 +101,8 @@ export class LongRecorder {
   }
 
   /**
-   * Starts recording a new series if its category's quota allows that. A series that has ended can be evicted to make
-   * room, but a live series never is.
+   * Starts recording a new series, if the limit for its category (such as file systems) allows that. To make room, a
+   * series that no longer gets values may be dropped.
    */
   #admit(id: string, nowMs: number): Series | null {
     if (encodeUtf8(id).length > maxMetricBytes) return null;

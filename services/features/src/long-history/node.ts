@@ -1,10 +1,10 @@
 /**
  * Answers "is this normal?" with a month and a year of history, without a server.
  *
- * Each node keeps means and maxima of its main series in two rings, as RRDtool does: 30 days by 2 hours, and 366 days
- * by 1 day. It saves the rings in a file, and publishes each as one signed record. Anti-entropy brings these records to
- * every node, so a node that joins today can draw the year of a machine that died yesterday. Above 200 members the
- * records would take too much memory on every node, so each node then answers only for its own machine.
+ * Each node keeps the means and maxima of its main metrics in two ring buffers, as RRDtool does. One has a value every
+ * 2 hours for 30 days, and the other a value every day for 366 days. The node saves both to disk and sends them to all
+ * other nodes. So a node that joins today can draw the year of a machine that died yesterday. In a network of more than
+ * 200 nodes, these copies would take too much memory, so each node then keeps only its own.
  *
  *     starling history db-1 --since 1y --csv
  */
@@ -31,8 +31,8 @@ export const longHistoryFeature: Feature = {
     });
     network.provideOwnLongHistory((span) => history.recap(span));
 
-    // A node without a saved history may replace an earlier node of the same name. Wait for that node's month and year,
-    // which arrive separately.
+    // A node without a saved history may be the replacement of an earlier node with the same name. Watch for that
+    // node's month-long and year-long histories, in order to inherit them. The two may arrive at different times.
     const searchEndMs = clock.now().monotonicMs + limits.retentionMs;
     const awaitedSpans = new Set<LongSpan>(history.hadFile ? [] : ['month', 'year']);
     let predecessor: NodeId | undefined;

@@ -1,7 +1,6 @@
 /**
- * One series at one resolution, as in RRDtool: a ring with a slot for each interval. Each slot stores its interval
- * number, so a temporarily wrong clock overwrites only the slots that are written meanwhile, and never the whole
- * history.
+ * A ring buffer that stores one series at one resolution, as in RRDtool. Each slot remembers which time interval it
+ * holds. So if the clock is wrong for a while, only the slots written in that time are lost.
  */
 import type { Reader, Writer } from '@starling/gossip/format';
 import { readValues, type PackedValues, writeValues } from '../history/packed-values.js';
@@ -10,8 +9,8 @@ import type { LongSeries } from './record.js';
 export class Ring {
   readonly #count: number;
   /**
-   * For each slot, the pass through the ring in which it was written (interval number / ring size). This reveals stale
-   * slots.
+   * For each slot of the ring buffer, how often the buffer had wrapped around when the slot was written. A slot with an
+   * old count holds outdated data.
    */
   readonly #laps: Uint16Array;
   /** The mean of each slot; NaN where nothing was measured. */
@@ -55,7 +54,8 @@ export class Ring {
   write(writer: Writer): void {
     const { interval, sum, seconds, max } = this.#open;
     writer.varint(interval).float64(sum).float64(seconds).float64(max);
-    // Write the slots' pass numbers with run-length encoding, since neighbouring slots mostly have the same number.
+    // Write each slot's wrap-around count with run-length encoding, since neighbouring slots mostly have the same
+    // count.
     for (let start = 0, end = 0; start < this.#count; start = end) {
       while (end < this.#count && this.#laps[end] === this.#laps[start]) end++;
       writer.varint(end - start).varint(this.#laps[start] ?? 0);

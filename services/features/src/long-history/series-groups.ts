@@ -14,8 +14,8 @@ const fixedMetrics: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The maximum number of series in each category of the long-term history. If space is short, the last categories go
- * first.
+ * The maximum number of series in each category of the long-term history. If space is short, series are dropped from
+ * the last category first.
  */
 export const groupQuotas = { fixed: fixedMetrics.size, filesystem: 8, custom: 16, check: 24 } as const;
 export type SeriesGroup = keyof typeof groupQuotas;

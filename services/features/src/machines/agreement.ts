@@ -27,7 +27,8 @@ const clockToleranceMs = 60_000;
 export function agreeOnReports(members: readonly ScopeMember[], nowMs: number): AgreedReports {
   const elected = lowestIds(members.filter(({ node, record }) => node.state === 'alive' && record.isStarting !== true));
   const lastElected = elected[watcherCount - 1]?.node.id;
-  // When an API-watching node leaves, its lasting reports keep counting until another node has had time to take over.
+  // Only a few nodes watch the Kubernetes API. When one of them leaves, the problems that it has reported still count
+  // until another node has had time to take over.
   const departed = members.filter(
     ({ node: { id, state, ageSeconds } }) =>
       state !== 'alive' && ageSeconds < handoverSeconds && (lastElected === undefined || id < lastElected),

@@ -2,8 +2,8 @@
 import type { Causes } from '../cause.js';
 
 /**
- * The disk utilization at which the rule `kubelet-disk` fires. Healthy machines cross it too, as their image cache
- * grows.
+ * The default disk utilization above which the rule `kubelet-disk` fires. With this default the finding sends no
+ * notification, because cached container images fill the disks of healthy Kubernetes machines this far too.
  */
 export const imageCacheShare = 0.82;
 

@@ -4,8 +4,8 @@ import { conditionEffects, isCertainFault } from './node-conditions.js';
 import { append, type ReportedMachine } from './reported-machines.js';
 
 /**
- * A fault on this many machines counts as cluster-wide in a cluster of any size, because a report lists only about 100
- * machines.
+ * A fault that affects at least this many Kubernetes machines counts as cluster-wide, even if they are a minority. A
+ * majority cannot be counted in a large cluster, because at most about 100 faulty machines are reported.
  */
 const manyMachines = 50;
 
@@ -27,8 +27,8 @@ export function nodeConditionFindings(machines: readonly ReportedMachine[]): Fin
       const alive = machine.nodes.find(({ state }) => state === 'alive');
       if (alive === undefined) return [];
       const finding = machineFinding(machine, alive.id);
-      // Do not notify for a single machine if most machines have just got the same fault. A cluster-wide finding will
-      // follow.
+      // If most Kubernetes machines have just got the same fault, send no notification for a single machine. One
+      // notification for the whole cluster will follow.
       return isCommon(group.length) ? { ...finding, isQuiet: true } : finding;
     });
   });

@@ -9,8 +9,8 @@ import { unreachablePods } from './report.js';
 import { reportedMachines } from './reported-machines.js';
 
 /**
- * A planned removal of a machine excuses its problems for this long. The time runs from the announcement while the
- * machine still reports, and otherwise from its last report.
+ * When Kubernetes removes a machine on purpose, findings about the machine are suppressed for this long. The time
+ * counts from the announcement of the removal, or from the machine's last report once it has gone silent.
  */
 const maxRemovalSeconds = 1_800;
 
@@ -53,11 +53,12 @@ export function reviewAbsences(findings: readonly Finding[], view: FinderView): 
   const isLast = view.nodes.every(({ id, state }) => id === view.asOf.node || state === 'left' || removed.has(id));
   return findings.flatMap((finding) => {
     const { id, subject, node } = finding;
-    // Keep the finding that two processes share a key, because a planned removal cannot explain a stolen key.
+    // Even if the machine is being removed, keep the finding that two processes use its node key. The key may have been
+    // stolen.
     if (id === 'key-shared') return finding;
     if (id === 'cut-off' && isLast) return [];
-    // Drop the findings about a removed machine and its links. Keep its own alerts, such as a full disk, while it still
-    // runs.
+    // Kubernetes is removing this machine on purpose, so drop the findings about its absence and its network links.
+    // Alerts such as a full disk are kept while the machine still runs.
     const isOfRemoved = subject.nodes.length > 0 && subject.nodes.every((one) => removed.has(one));
     const isOfLink = subject.type === 'pair' && subject.nodes.some((one) => removed.has(one));
     if (isOfLink || (isOfRemoved && !finding.isCondition)) return [];

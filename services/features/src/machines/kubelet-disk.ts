@@ -15,8 +15,8 @@ const mountpointAttribute = 'system.filesystem.mountpoint';
  */
 const usualFolders = ['/var/lib/kubelet/', '/var/lib/containerd/'];
 /**
- * Further places for container images, which count only if they are mount points. They belong to CRI-O, Docker, K3s and
- * RKE2, Container-Optimized OS, and Bottlerocket.
+ * Other directories that may hold container images: the directories of CRI-O, Docker, K3s, RKE2, Container-Optimized OS
+ * and Bottlerocket. They are checked only if they are mount points.
  */
 const otherMountpoints = new Set([
   '/var/lib/containers',

@@ -36,8 +36,8 @@ export function badConditionsOf(machines: readonly ClusterMachine[]): ReadonlyMa
   const isBad = (type: string, isTrue: boolean): boolean => {
     if (informational.test(type)) return false;
     if (goodWhenTrue.test(type)) return !isTrue;
-    // An unknown Node condition that is true on all machines that have it, and on more than one, is a property and not
-    // a fault.
+    // If an unfamiliar Kubernetes Node condition is true on several machines and false on none, it is probably normal
+    // and not a fault.
     const { isTrue: trueCount = 0, isFalse: falseCount = 0 } = counts.get(type) ?? {};
     return isTrue && (namesFault.test(type) || trueCount === 1 || falseCount > 0);
   };

@@ -1,9 +1,10 @@
 /**
- * Compares what Kubernetes says about its machines with what gossip shows (docs/kubernetes-machines.md).
+ * Compares what Kubernetes says about its machines with what Starling's nodes see of each other
+ * (docs/kubernetes-machines.md).
  *
- * Gossip alone cannot tell a machine that an autoscaler removed from a dead machine, and never hears of a machine on
- * which no node starts. In a DaemonSet, the three nodes with the lowest ids therefore watch the Kubernetes API and
- * publish the machines that are not well. A report counts if two of these watchers agree:
+ * Without Kubernetes, Starling cannot tell a dead machine from a machine that an autoscaler has removed. Nor does it
+ * notice a machine on which its pod never starts. Three of the nodes therefore watch the Kubernetes API, and publish
+ * the machines that have a problem. A problem is reported if two of the three agree:
  *
  *     node-4: not monitored: its pod gets no certificate from cert-manager
  *     node-3: Kubernetes reports DiskPressure: the kubelet evicts pods to free disk space

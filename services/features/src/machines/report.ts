@@ -27,8 +27,8 @@ export interface ReportInput {
 type Problem = Pick<MachineReport, 'name' | 'state' | 'reason'>;
 
 /**
- * A machine that already runs gets only this fraction of the grace time, since it needs no time to boot or pull an
- * image.
+ * A new Kubernetes machine gets a grace period before its problems are reported. A machine that is already running gets
+ * only this fraction of that period, since it does not have to boot or pull an image.
  */
 const runningShare = 0.2;
 /** How long an eviction is shown. Kubernetes keeps events for the same time. */
@@ -61,8 +61,8 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   const reports = problems.map((problem) => {
     const sinceMs = began.get(keyOf(problem)) ?? Math.round(nowMs);
     const isOverdue = isLate(problem, sinceMs);
-    // Withhold "Kubernetes reports its pod as ready" during the grace time, since Kubernetes needs most of a minute to
-    // notice a dead machine.
+    // Kubernetes needs most of a minute to notice a dead machine. Until the grace period is over, do not tell the user
+    // that Kubernetes reports the machine's pod as ready.
     return { ...problem, sinceMs, isOverdue, reason: problem.reason === readyPod && !isOverdue ? '' : problem.reason };
   });
   const rankOf = ({ name, state, isOverdue }: MachineReport): number => {

@@ -30,12 +30,13 @@ export function reportedMachines(view: FinderView): readonly ReportedMachine[] {
   const machines = [...membersByScope].flatMap(([scope, members]) => {
     const { reports, isConfirmed } = agreeOnReports(members, Date.parse(view.asOf.time));
     const scopeSize = members.filter(({ node }) => node.state === 'alive').length;
-    // Any node could claim to be the only API watcher of its own cluster. So an unconfirmed report from another cluster
-    // applies only to nodes that say they belong to that cluster.
+    // A malicious node could invent its own Kubernetes cluster and report problems about other machines. So trust a
+    // report only if a second node confirms it, or if it comes from this node's own cluster.
     const isTrusted = isConfirmed || scopeOf(view.asOf.node) === scope;
     return reports.flatMap((report) => {
       const nodes = ((nodesByMachine ??= groupByMachine(view.nodes)).get(report.name) ?? []).filter(({ id }) =>
-        // A node of an earlier release does not say to which DaemonSet it belongs, so only trusted reports apply to it.
+        // A node of an earlier release does not say to which Kubernetes cluster it belongs. Apply only trusted reports
+        // to it, since any node could claim to speak for its cluster.
         scopeOf(id) === undefined ? isTrusted : scopeOf(id) === scope,
       );
       return isTrusted || nodes.length > 0 ? { ...report, scope, scopeSize, nodes } : [];

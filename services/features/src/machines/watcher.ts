@@ -18,13 +18,14 @@ export type WatcherContext = Pick<FeatureContext, 'publish' | 'retire' | 'clock'
 };
 
 /**
- * A node that is elected to watch the Kubernetes API gets this long for its first answer, before its empty report
- * counts.
+ * A node that has just begun to watch the Kubernetes API has no results yet. For this long, other nodes do not take its
+ * empty list of problems to mean "all is well".
  */
 const maxStartMs = 60_000;
 /**
- * A node watches the Kubernetes API only if it sees at least this fraction of the DaemonSet's pods. Otherwise, if
- * gossip failed, every node would elect itself and overload the API.
+ * The nodes with the lowest ids watch the Kubernetes API, but only if they are in contact with at least this fraction
+ * of Starling's pods. Otherwise, in a network outage, every node would consider its own id the lowest, and all would
+ * query the API.
  */
 const minVisibleShare = 1 / 8;
 const minIntervalMs = 2_000;
@@ -39,7 +40,10 @@ const reopenMs = 30_000;
  * node, so they must expire.
  */
 const maxOutageMs = 1_800_000;
-/** Maximum number of API requests in one pass for confirming that Node objects were deleted. */
+/**
+ * Before a machine is forgotten, the Kubernetes API is asked whether its Node object was really deleted. At most this
+ * many such requests are sent at a time.
+ */
 const maxLookups = 16;
 
 export class MachineWatcher {
@@ -49,8 +53,8 @@ export class MachineWatcher {
   readonly #watchesEvictions: boolean;
   readonly #inquiries: Inquiries;
   /**
-   * Until this time, or until the first answer of the Kubernetes API, this node tells others to ignore its empty
-   * report.
+   * Until this time, this node tells the others that it has no data from the Kubernetes API yet. The first answer of
+   * the API ends that state early.
    */
   #startEndsMs: number;
   #watch: ClusterWatch | null = null;
@@ -71,7 +75,8 @@ export class MachineWatcher {
     this.#context = context;
     this.#cluster = cluster;
     this.#graceMs = graceMs;
-    // Delay the first election of API watchers, because a node that has just started knows no other nodes yet.
+    // Wait before deciding whether this node should watch the Kubernetes API. The nodes with the lowest ids do that,
+    // and a node that has just started knows no other ids yet.
     this.#dueMs = context.clock.now().monotonicMs + 2 * minIntervalMs;
   }
 
@@ -148,8 +153,8 @@ export class MachineWatcher {
    */
   #lastKnown(): MachineReport[] {
     if (this.#context.clock.now().monotonicMs - this.#answeredAtMs >= maxOutageMs) return [];
-    // Append "(last known)" to each reason, except to the name of a Node condition, which also serves as the report's
-    // key.
+    // The Kubernetes API is down, so mark each problem's text with "(last known)". The names of Node conditions stay
+    // unchanged, because they also serve as keys.
     return this.#reports
       .filter(({ isOverdue }) => isOverdue)
       .map((report) => (report.state === 'condition' ? report : { ...report, reason: report.reason + lastKnownMark }));

@@ -55,7 +55,8 @@ export const membershipCauses: Causes = {
     rule: {
       metric: 'starling.name.shared',
       above: 0,
-      // Wait three minutes, since a new node may briefly run beside the node that it replaces, as in a rolling update.
+      // Report a duplicate node name only after three minutes. During a rolling update, the old and the new node
+      // briefly run with the same name.
       overSeconds: 180,
       text: 'another machine that runs has the same name: set STARLING_NAME on one of them',
     },

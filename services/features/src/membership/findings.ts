@@ -1,4 +1,7 @@
-/** Findings about nodes that are absent, have a wrong clock, share a key, or publish unreadable records. */
+/**
+ * Findings about nodes that are absent, have a wrong clock, use the same key as another process, or publish unreadable
+ * records.
+ */
 import { formatSpan, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 
@@ -58,8 +61,8 @@ function findingsOfNode(node: NodeStatus, missingText: string, { asOf, nameOf }:
   const findings: FindingDraft[] = [];
   const add = (cause: string, details: Details): void => void findings.push(draftOf(id, cause, details));
   const lastRecord = { incarnation: node.incarnation, sequence: node.sequence };
-  // Use the same finding id whatever the reason for the absence, so that nodes which know different reasons send only
-  // one notification.
+  // Use the same finding id for an absent node, whatever the reason for its absence. Different nodes may know different
+  // reasons, and different ids would cause duplicate notifications.
   const missing = { id: 'missing', severity: 'critical', since: missingSince, evidence: lastRecord } as const;
   if (node.stopReason === 'certificate-expired')
     add('certificate-expired', { ...missing, text: 'missing because its certificate expired' });

@@ -28,7 +28,7 @@ export const flappingLimits = {
   minOutages: 2,
 } as const;
 
-/** The last time that a `Date` can hold, less a margin for calculations. */
+/** The latest timestamp that a JavaScript `Date` can represent, less a safety margin. */
 const maxTimeMs = 8e15;
 
 export const outagesKind: RecordKind<Outages> = {
@@ -46,8 +46,8 @@ export const outagesKind: RecordKind<Outages> = {
 };
 
 /**
- * Words a flapping connection if only two nodes run. Both then lose their only peer and either may be at fault, so both
- * are named.
+ * Describes an unstable connection in a network of only two nodes. Nobody can tell which of the two is at fault, so the
+ * text names both.
  */
 export function flappingFindings(view: FinderView): FindingDraft[] {
   const findings = findingsOfNodes(view);
@@ -94,8 +94,8 @@ function findingsOfNodes({ asOf, nodes, record }: FinderView): FindingDraft[] {
 }
 
 /**
- * Hides the side effects of a flapping connection that the general inhibition rules miss: findings about a pair of
- * nodes, and this node's own "cut off" finding.
+ * While a node's connection is flapping, hides the findings that are merely side effects: faults between that node and
+ * a peer, and the finding that this node is cut off.
  */
 export function withoutFlappingSymptoms(findings: readonly Finding[]): readonly Finding[] {
   const flapping = new Set(

@@ -22,8 +22,8 @@ export class OutageCounter {
   /** The peers that disconnected last, with the time on the monotonic clock. */
   #lost: readonly { readonly peer: NodeId; readonly atMs: number }[] = [];
   /**
-   * The current loss of all peers. After a reconnection, it stays here until a peer's record shows that the peer kept
-   * running.
+   * The outage in which this node has lost all its peers. After a reconnection it is kept until it is clear whether the
+   * peers were running in the meantime.
    */
   #outage: Outage | null = null;
   #outages = noOutages;
@@ -59,8 +59,8 @@ export class OutageCounter {
   }
 
   /**
-   * Counts an outage as this node's own once a former peer proves that it kept running. Otherwise the peers were simply
-   * down.
+   * Counts a loss of all peers as this node's own network outage, as soon as one of these peers turns out to have been
+   * running all along.
    */
   #confirm({ origin, bundle, ageMs }: Extract<EngineEvent, { type: 'bundle-merged' }>, nowMs: number): Outages | null {
     const outage = this.#outage;

@@ -96,7 +96,8 @@ export interface RejectionSeries {
 export const rejectionMemoryMs = 10 * 60_000;
 
 /**
- * Rejections that mean that two processes share a key. They raise no finding here, because `key-shared` reports that.
+ * The reasons for rejecting a record that indicate two processes with the same node key. They are skipped here, because
+ * the finding `key-shared` reports that problem.
  */
 const sharedKeyReasons: ReadonlySet<RejectionReason> = new Set<RejectionReason>(['equivocation', 'own-identity']);
 

@@ -31,8 +31,8 @@ export interface Verdict {
 }
 
 /**
- * A rise in round-trip time counts only if it is this many times the event loop lag of both ends. Otherwise busy
- * processes may explain it.
+ * A link counts as slow only if its round-trip time has risen by this many times the event loop lag of its two ends. A
+ * smaller rise may come from busy processes instead of the network.
  */
 const lagFactor = 4;
 /**
@@ -41,8 +41,8 @@ const lagFactor = 4;
  */
 const maxProbeLagMs = 250;
 /**
- * The path between two zones is blamed only if, on each side, this fraction of the nodes with such links report the
- * fault.
+ * The network path between two zones is blamed only if, in each zone, at least this fraction of the nodes that are
+ * connected to the other zone report the fault.
  */
 const minZoneShare = 0.25;
 
@@ -100,8 +100,8 @@ function witnessesOf(evidence: readonly Testimony[]): Set<Reporter> {
 }
 
 /**
- * Counts the nodes that report a fault. Unless all are confirmed by the other end, the count is reduced by one, so that
- * a single lying node cannot tip the result.
+ * Counts the nodes that report a network fault. If some reports are not confirmed by the other end of the link, one is
+ * subtracted from the count, in case one node is lying.
  */
 function countWitnesses(evidence: readonly Testimony[]): number {
   const confirmed = witnessesOf(evidence.filter(isMutual)).size;
@@ -109,8 +109,8 @@ function countWitnesses(evidence: readonly Testimony[]): number {
 }
 
 /**
- * Locates one type of network fault, such as packet loss. Each blamed place takes away the reports that it explains,
- * until no report is left.
+ * Locates one type of network fault, such as packet loss. The method repeatedly picks a node or zone to blame and
+ * removes the bad links that it explains, until no bad link is left.
  */
 class Inquiry {
   readonly #fault: Fault;
@@ -143,8 +143,8 @@ class Inquiry {
   }
 
   /**
-   * Blames the whole network, or a whole zone, if over two thirds of its nodes report all their links within their zone
-   * as bad (or as many links as a report can hold).
+   * Blames the whole network, or a whole zone, if more than two thirds of its nodes report that all their links within
+   * the zone are bad.
    */
   #blameAreas(): void {
     const near = [...this.#open].filter(({ from, to }) => isNear(from, to));
@@ -197,8 +197,8 @@ class Inquiry {
   }
 
   #blameRest(): void {
-    // Both ends measure loss and delay. So discard a report that the other end does not confirm, unless that end's list
-    // was full.
+    // Real packet loss or delay is seen by both ends of a link, so discard a fault that only one end reports. Keep it
+    // if the other end already reports the maximum number of bad links.
     const isContradicted = (one: Testimony): boolean =>
       (one.fault === 'loss' || one.fault === 'delay') &&
       !isMutual(one) &&

@@ -97,8 +97,8 @@ function sorted(names: readonly string[]): string[] {
 }
 
 /**
- * Formats a loss ratio no more exactly than it was measured: in tenths below 1 %, whole percents up to 7 %, then steps
- * of 5 %.
+ * Formats a packet loss ratio with no more precision than the measurement has. It is rounded to 0.1 % below 1 %, to 1 %
+ * up to 7 %, and to 5 % above that.
  */
 function aboutPercent(ratio: number): string {
   const percent = 100 * ratio;

@@ -15,8 +15,8 @@ export class LagWindow {
   #ticks: readonly { readonly lateMs: number; readonly activeMs: number; readonly atMs: number }[] = [];
 
   /**
-   * Measure the lag over half the window of the link checks, so that peers learn of a lag before they blame the network
-   * for it.
+   * Measure the event loop lag over a shorter window than the network delay. Peers then learn that this process is slow
+   * before they would blame the network.
    */
   constructor(windowMs: number) {
     this.#spanMs = windowMs / 2;
@@ -32,10 +32,7 @@ export class LagWindow {
     this.#ticks = [...recent, { lateMs: Math.max(0, lateMs), activeMs, atMs: nowMs }];
   }
 
-  /**
-   * The process's event loop lag, as the lower quartile of recent values. Occasional lag does not distort the measured
-   * round trips.
-   */
+  /** The process's typical event loop lag: the lower quartile of the recent values, which ignores occasional spikes. */
   get lagMs(): number {
     const [first, last] = [this.#ticks[0], this.#ticks.at(-1)];
     if (first === undefined || last === undefined) return 0;

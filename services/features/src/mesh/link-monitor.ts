@@ -16,24 +16,26 @@ export interface Thresholds {
   readonly findsMtu: boolean;
 }
 
-/** How often the link monitor's `tick` and `burst` methods are called during one evaluation window. */
+/** How many times the link monitor's periodic methods run in the time window over which a link is judged. */
 export const ticksPerWindow = 30;
 export const burstsPerWindow = 600;
 
 export const monitorLimits = {
-  /** Maximum number of links that get an echo request in one call of `burst`. */
+  /** Maximum number of peers that are pinged at once while packet loss is being measured. */
   burstLinks: 3,
   /** Maximum number of reachability probes, and separately of MTU probes, that start in one tick. */
   probesPerTick: 2,
   /**
-   * How many disconnected peers are still probed: peers whose address discovery still returns, and other former peers.
+   * The maximum numbers of disconnected peers that are still probed. There is one limit for peers that discovery (such
+   * as DNS) still lists, and one for all others.
    */
   discoveredPaths: 32,
   formerPaths: 8,
 } as const;
 
 /**
- * For how many evaluation windows a node keeps announcing that a peer has a new IP address, in case a message is lost.
+ * When a peer gets a new IP address, this node tells the others repeatedly, in case a message is lost. This is for how
+ * many measurement windows it does so.
  */
 const movedWindows = 2;
 
@@ -98,8 +100,8 @@ export class LinkMonitor {
     const known = this.#paths.get(peer);
     const path = known?.address === address ? known : this.#newPath(peer, address);
     if (known !== undefined && hostOf(known.address) !== hostOf(address)) this.#moved.set(peer, this.#tickedAtMs);
-    // Forget the peer's old path, and disconnected peers that had the same address. Connected peers can share an
-    // address behind a NAT.
+    // A peer has connected, so discard the measurements of its previous connection. Also forget disconnected peers that
+    // had the same IP address, since the address now belongs to this peer.
     for (const other of this.#paths.values())
       if (other.peer === peer || (other.address === address && other.connection === null)) this.forget(other.peer);
     path.connection = connection;
@@ -114,8 +116,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Handles a peer's restart. The peer may have a new address, so the old address must answer once before its silence
-   * counts as a fault. A fault that is already reported stays while discovery returns the address.
+   * Handles the restart of a peer, which may now have a new IP address. Failed probes of the old address are therefore
+   * not reported until that address has answered once more. A fault that was already reported remains.
    */
   onRestarted(peer: NodeId): void {
     const path = this.#paths.get(peer);
@@ -125,8 +127,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Handles another node's report that a peer has a new IP address. Silence at the old address is then no fault, unless
-   * the address answers again first, or was already unreachable before the move.
+   * Handles the news that a peer has a new IP address. Failed probes of its old address are then no longer a fault,
+   * unless that address was already unreachable well before the change.
    */
   onMoved(peer: NodeId): void {
     const path = this.#paths.get(peer);
@@ -177,8 +179,8 @@ export class LinkMonitor {
   }
 
   /**
-   * A fingerprint of the links' states. It changes when a link appears, disappears, fails or recovers, and when a peer
-   * moves.
+   * A summary of the states of all links, used to detect changes. It changes when a link appears, disappears, fails or
+   * recovers, and when a peer gets a new IP address.
    */
   get outline(): string {
     return this.#counted()
@@ -256,8 +258,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Starts a close loss measurement on all links if their combined loss is suspicious. The sum shows loss sooner than
-   * any one link.
+   * If the packet loss of all links together looks too high, starts an exact measurement on each link. The total
+   * reveals a low loss rate sooner than any single link does.
    */
   #poolLoss(paths: readonly Path[], threshold: number | null, nowMs: number): void {
     const good = paths.filter(({ isLossMeasured, loss }) => isLossMeasured && !loss.isBad);

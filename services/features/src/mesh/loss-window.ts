@@ -1,13 +1,14 @@
 /**
- * Measures one link's packet loss. Ordinary traffic is too sparse for that, so it only raises a suspicion. Bursts of
- * echo packets then decide: two lossy bursts in a row make the link bad, and two clean bursts make it good again.
+ * Measures the packet loss of one link. Ordinary traffic has too few packets for an exact figure, so when it suggests
+ * loss, the node sends bursts of pings. Two lossy bursts in a row mark the link as bad, and two clean bursts mark it as
+ * good again.
  */
 import type { LossReading, PacketCount } from './links.js';
 import type { LinkFault } from './record.js';
 
 /**
- * The number of echo packets in each direction for one loss measurement. Two measurements reliably tell 5 % loss from 1
- * %.
+ * The number of pings in each direction for one measurement of packet loss. With this many, two measurements are enough
+ * to tell 5 % loss from 1 %.
  */
 export const burstEchoes = 200;
 /** The loss ratio is averaged over at most this many recent bursts of echo packets. */

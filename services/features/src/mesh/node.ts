@@ -1,12 +1,13 @@
 /**
- * Finds packet loss, delay, cuts and MTU problems between machines, and says where the fault is (docs/network.md).
+ * Finds packet loss, delay, unreachable peers and MTU problems between machines, and says where the fault is
+ * (docs/network.md).
  *
- * One bad link does not show which end is at fault. So each node measures the links to its own peers with echoes and
- * probes (link-monitor.ts), and publishes totals and its few bad links in a record. Every node reads all these records
- * and finds the fewest places that explain them: a node, a pair of nodes, a zone, a pair of zones or the whole network
- * (blame.ts). A located fault becomes a finding once it has been stable for a while (verdicts.ts):
+ * One bad link does not show which end is at fault. So each node measures the links to its own peers (link-monitor.ts),
+ * and publishes which of them are bad. Every node then looks for the simplest explanation of all bad links: one node, a
+ * pair of nodes, a zone, a pair of zones or the whole network (blame.ts). The result becomes a finding once it has been
+ * stable for a while (verdicts.ts):
  *
- *   host-4: loses about 10 % of its packets, as 4 peers see it
+ *     host-4: loses about 10 % of its packets, as 4 peers see it
  */
 import { performance } from 'node:perf_hooks';
 import {
@@ -41,7 +42,8 @@ const settings = {
 type Context = FeatureContext<{ readonly networkWindowMs: number }>;
 
 /**
- * While the network is idle, links are checked less often, but only if an evaluation window still has this many checks.
+ * To save CPU, links are checked less often while no user is looking. Even then, each link is checked at least this
+ * many times per measurement window.
  */
 const minQuietTicks = 8;
 
@@ -194,7 +196,7 @@ class Mesh {
    * this record.
    */
   #publishIfDue(nowMs: number): void {
-    // Treat each doubling of the event loop lag as a change worth publishing. A lag of a few milliseconds is ignored.
+    // Publish the event loop lag again whenever it has doubled. A lag of a few milliseconds is ignored.
     const outline = `${this.#monitor.outline} ${Math.floor(Math.log2(1 + this.#lag.lagMs / 8))}`;
     const { atMs, repeats } = this.#published;
     const isChanged = outline !== this.#published.outline;

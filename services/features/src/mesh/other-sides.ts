@@ -30,8 +30,8 @@ export function withOtherSides(
   const own = findings.flatMap((finding) => rewordIfRunning(finding, running, nameOf(view.asOf.node), nameOf));
   const byKey = new Map(own.map((finding) => [finding.key, finding]));
   const states = new Map(view.nodes.map(({ id, state }) => [id, state]));
-  // Take over another side's finding only if this side cannot see its nodes. Skip "silent" findings, since an isolated
-  // node considers every other node silent.
+  // During a network partition, use a finding from the other side only if it is about nodes that this side cannot see.
+  // Skip findings that a node is "silent", since an isolated node says that about every other node.
   const isNews = (finding: Finding): boolean =>
     finding.cause !== 'silent' &&
     finding.subject.nodes.every((id) =>

@@ -28,14 +28,14 @@ export class ReachCheck {
   }
 
   get isCut(): boolean {
-    // A dead node also fails the probes. So blame the path only if the node has published something since they began to
-    // fail.
+    // Probes also fail if the peer is dead. So blame the network path only if news from the peer has arrived through
+    // other nodes since the probes began to fail.
     return (
       this.#hasAnswered && this.#failures >= minFailures && this.#publishedAtMs > this.#failingSinceMs + ageErrorMs
     );
   }
 
-  /** Whether the address stopped answering before this time, and has not answered since. */
+  /** Returns true if the peer's address stopped answering probes before the given time, and has not answered since. */
   wasFailingBefore(atMs: number): boolean {
     return this.#failures > 0 && this.#failingSinceMs < atMs;
   }
@@ -70,8 +70,8 @@ export class ReachCheck {
       if (this.#pending === pending) this.#onResult(result, nowMs);
     };
     links.probe(address, 'connect', (result) => {
-      // Fall back to UDP only for an address that has answered before or comes from discovery. Other addresses may be a
-      // NAT, which passes UDP only while a connection exists.
+      // If the TCP probe fails, try UDP, but only if the address has answered before or comes from discovery. Any other
+      // address may belong to a NAT gateway, which would drop the probe.
       const canUseUdp = this.#hasAnswered || links.isDiscovered(address);
       if (result === 'lost' && canUseUdp) links.probe(address, 'packet', finish);
       else finish(result);

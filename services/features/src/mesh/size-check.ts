@@ -1,6 +1,6 @@
 /**
- * Detects MTU problems on the path to one address. A cheap, large UDP packet raises the suspicion, and a TCP probe
- * decides, because MSS clamping may make the path work for most programs.
+ * Detects MTU problems on the path to one address. A large UDP packet serves as a cheap first test. If it is lost, a
+ * TCP probe decides, because MSS clamping may still make the path work for TCP.
  */
 import type { Address, NodeId } from '@starling/gossip';
 import type { Links, ProbeResult } from './links.js';
@@ -14,7 +14,8 @@ export class SizeCheck {
   readonly #windowMs: number;
   #failures = 0;
   /**
-   * True if small UDP packets passed and large packets did not. A stalled TLS handshake then counts as an MTU failure.
+   * True if small UDP packets arrive but large packets do not. If a TLS handshake then hangs too, the MTU is taken to
+   * be the cause.
    */
   #isUdpLimited = false;
   #hasStalled = false;
@@ -57,8 +58,8 @@ export class SizeCheck {
     this.#probedAtMs = nowMs;
     this.#isUdpLimited = false;
     const probeTcp = (): void => links.probe(address, 'large-frame', (result) => this.#onResult(result, nowMs));
-    // For a path that already looks faulty, probe only with TCP. But confirm a stalled TCP probe with UDP, since a slow
-    // peer also causes stalls.
+    // If the path already seems to have an MTU problem, a TCP probe is enough. If that probe hangs, check with UDP too,
+    // because the peer may just be slow.
     if (this.isSuspect && !this.#hasStalled) return probeTcp();
     links.probe(address, 'large-packet', (large) => {
       if (large === 'passed' || nowMs < this.#pausedUntilMs) {
@@ -86,8 +87,8 @@ export class SizeCheck {
 }
 
 /**
- * Returns a predicate for the links that may share an MTU fault which another node has reported, because they end at
- * the same node or join the same zones. Probing these links at once shows the fault's true extent sooner.
+ * Another node has reported an MTU problem. Returns a predicate for this node's links that may have the same problem,
+ * because they lead to the same node or connect the same zones. These links are then probed at once.
  */
 export function mtuSuspicion(
   reports: Iterable<readonly [NodeId, LinkReport]>,

@@ -1,7 +1,7 @@
 /**
- * Debounces located network faults, so that one fault gives one finding. The reports about a bad node's links arrive
- * and end one by one, and the first and last alone would look like a fault between two nodes. So a fault is shown only
- * once it is stable, and stays a little after its reports end.
+ * Debounces network faults, so that one fault gives one finding. When a node's network goes bad, its peers report that
+ * one after another, and the first report alone looks like a fault between just two nodes. So a fault is shown only
+ * once its location is stable, and is kept briefly after the reports end.
  */
 import type { Now } from '@starling/gossip';
 import { isCauseOf, type Verdict } from './blame.js';
@@ -59,8 +59,8 @@ export class Verdicts {
     for (const [id, entry] of this.#entries) {
       if (present.has(id)) continue;
       const { fault, place } = entry.verdict;
-      // Keep a fault while at least two of its links are still bad. Gossip replaces bad connections by new ones, which
-      // have not been measured yet, so the evidence shrinks although the fault remains.
+      // Keep reporting a fault while at least two of its links are still bad. Nodes replace bad connections with new
+      // ones that are not measured yet, so the number of bad links falls even though the fault remains.
       const remaining = narrow.filter((one) => one.fault === fault && isCauseOf(place, one));
       const links = new Set(remaining.map(({ from, to }) => [from.id, to.id].sort().join()));
       if (links.size > 1) entry.seenAtMs = nowMs;

@@ -28,8 +28,8 @@ export interface Sink extends NamedAddress {
 const types = receivers.filter((receiver) => receiver !== listedReceivers.mail).map(({ type }) => type);
 const nextAddress = `(?:${types.join('|')}):|(?:[\\w-]+:)+/`;
 /**
- * Matches the separator in a list of notification addresses. A comma inside an address, as in `?tags=a,b`, is no
- * separator. A space or `;` before a URL is, so that the second URL and its secret are never sent to the first server.
+ * Matches the separators in a list of notification URLs. A comma inside a URL, as in `?tags=a,b`, does not count. A
+ * space or `;` before a URL does count, so that two URLs are never mistaken for one.
  */
 const separator = new RegExp(`,(?=\\s|,|$|${nextAddress})|\\n|[\\s;](?=(?:[\\w-]+:)?(?:http|smtp)s?://)`);
 
@@ -87,9 +87,9 @@ const pathWithFolder = /^\/[^/?#@]+\/[^#]*$/;
 const pathOfMailbox = /^\/[\w.+-]*@[\w:-]+(?:\.[a-z][a-z\d-]*)+(?:\?[^#]*)?$/i;
 
 /**
- * Detects a URL whose password has an unescaped "/", "?" or "#". In `https://user:2024#Pw@host/x`, a parser takes
- * `user:2024` for the host, so part of the secret would be published. An "@" is accepted in a query value, after an IP
- * address or a usual port, after a folder, and in a mailbox at the end of the path.
+ * Detects a URL whose password contains an unescaped "/", "?" or "#". In `https://user:2024#Pw@host/x`, a parser takes
+ * `user:2024` for the host and port, and this part of the secret would then be shown to users. The sign of this mistake
+ * is an "@" in an unusual place after the host.
  */
 function hasUnescapedPassword(address: string): boolean {
   const [, host = '', port = '', rest = ''] =

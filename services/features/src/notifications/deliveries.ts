@@ -1,18 +1,18 @@
-/**
- * Tells who was notified of a finding. Every node reads the notifications records of the senders, and the incident log keeps
- * the answer after the finding has ended.
- */
+/** Works out who was notified about each finding, from what the notifying nodes publish about their sent messages. */
 import { type Finding, printable } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
 import type { FinderView } from '../finder.js';
 import type { Notified } from './record.js';
 import { keysOf, maxProblems } from './told-counts.js';
 
-/** A finding names at most this many receivers. */
+/** Maximum number of notification destinations that are listed on one finding. */
 const maxReceivers = 8;
 
 export class Deliveries {
-  /** The highest count of each key, with the first sender that published the count. Other senders only repeat it. */
+  /**
+   * For each problem, the number of messages sent so far, and the node that sent the last message. That is the first
+   * node to publish this number, since the others only repeat it.
+   */
   readonly #newest = new Map<string, { readonly count: number; readonly sender: NodeId }>();
   readonly #receiversOf: (sender: NodeId) => readonly string[];
 
@@ -30,7 +30,10 @@ export class Deliveries {
     }
   }
 
-  /** Returns the findings with their field `notified`. An odd count means that a problem was notified as firing. */
+  /**
+   * Adds to each finding which node has sent its notification, and to which destinations. A finding stays unchanged if
+   * no notification about it is outstanding.
+   */
   annotate(findings: readonly Finding[], { nameOf }: Pick<FinderView, 'nameOf'>): readonly Finding[] {
     if (this.#newest.size === 0) return findings;
     const bySender = new Map<NodeId, NonNullable<Finding['notified']>>();

@@ -135,8 +135,9 @@ export class DeliveryQueue {
     const overtaken = [...this.#items].filter(([, { announcement }]) => isOvertaken(announcement));
     for (const [id] of overtaken) this.#items.delete(id);
     if (overtaken.length === 0 || this.#items.size > 0 || this.#failure === null) return;
-    // If the other node also took long to deliver, the service was down for everybody and is back, so clear the
-    // failure. Otherwise this node's own connection may be at fault.
+    // Another node has delivered the message. If it took long too, the service was down for everybody and is now back,
+    // so clear this node's delivery error. Otherwise keep the error, since only this node may be unable to reach the
+    // service.
     const wasOutage = overtaken.some(([, { queuedAtMs }]) => wallMs - queuedAtMs >= queueLimits.retryMs[0]);
     if (wasOutage) this.#failure = null;
     else if (this.#failure.error.retryAfterMs === undefined) this.#failure = { ...this.#failure, retryAtMs: 0 };
@@ -231,8 +232,8 @@ function compareItems({ announcement: a }: QueuedItem, { announcement: b }: Queu
 
 function messageItemOf({ announcement, isMissed }: QueuedItem): MessageItem {
   const { counts, ...item } = announcement;
-  // Work out which occurrence of the problem this is. Its message counter rises by one on firing and by one on
-  // resolving.
+  // Work out how many times this problem has fired. Each time causes two messages, "firing" and "resolved", so halve
+  // the message count.
   const occurrence = Math.ceil((counts[keysOf(item.finding).begun] ?? 0) / 2);
   return { ...item, occurrence, note: isMissed ? 'missed' : item.note };
 }

@@ -8,8 +8,8 @@ export interface MessageItem {
   /** The availability zone of the affected machines. */
   readonly zone?: string | undefined;
   /**
-   * A remark on why the problem is announced as firing or ended. For example, `missed` means that the problem was over
-   * before its alert could be delivered.
+   * An optional remark that qualifies the notification. For example, `missed` means that the problem was over before
+   * its alert could be delivered.
    */
   readonly note?:
     'flapping' | 'silence-ended' | 'silenced' | 'removed' | 'missed' | 'test' | WithdrawalReason | undefined;
@@ -40,7 +40,10 @@ export interface MessageContext {
   /** The name of this node. */
   readonly sender: string;
   readonly pageUrl: string | null;
-  /** True if some notifying node runs an old release, whose Alertmanager alerts have fewer labels (PROTOCOL 4.10). */
+  /**
+   * True if a node of an old release also sends notifications. Alerts for Alertmanager must then have only the labels
+   * that the old release sets, or they would appear twice (PROTOCOL 4.10).
+   */
   readonly hasOldSenders: boolean;
   readonly now: Date;
 }
@@ -116,9 +119,8 @@ export function chatTextOf(message: Notification, context: MessageContext, forma
 }
 
 /**
- * Returns a notification's link to the web UI, or null if no UI address is configured. The link leads to the incident
- * for a single problem, and otherwise to the affected node or the overview. An older web UI shows the node instead of
- * the incident.
+ * Returns the link to the web UI for a notification, or null if the UI's address is not configured. A message about one
+ * problem links to its incident. Other messages link to the affected node or to the overview.
  */
 export function linkOf({ items }: Pick<Notification, 'items'>, { pageUrl, now }: MessageContext): string | null {
   if (pageUrl === null) return null;

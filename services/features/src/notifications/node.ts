@@ -1,13 +1,14 @@
 /**
- * Sends one notification for each problem, although several nodes can send and no central server coordinates them.
+ * Sends notifications, and deduplicates them without a central server: several nodes can send, but each problem causes
+ * one message.
  *
- * Every node with `STARLING_NOTIFY` is a sender. The senders see the same findings, and take turns in an order that
- * they derive from the cause (turns.ts). After a delivery, a sender publishes a count for the problem, which tells the
- * other senders not to repeat the message (told-counts.ts). notification-plan.ts decides when a problem fires or
- * resolves, and each receiver has its own queue with retries (delivery-queue.ts).
+ * Every node with `STARLING_NOTIFY` can send. These nodes all see the same findings, and take turns in an agreed order
+ * (turns.ts). A node that has delivered a message tells the others, so that they do not repeat it (told-counts.ts).
+ * notification-plan.ts decides when a problem fires or resolves. Each destination has its own queue with retries
+ * (delivery-queue.ts).
  *
- * For example, db-1 goes missing and the first sender is down too. The second sender posts "db-1: missing" one turn (5
- * s) later. The third sender sees the new count and sends nothing.
+ * For example, db-1 goes missing, and the node whose turn is first is down too. The second node posts "db-1: missing" 5
+ * s later. The third node learns of that and sends nothing.
  */
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
@@ -56,7 +57,7 @@ const settings = {
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 
 const tickMs = 1_000;
-/** A sender has one series of this metric for each of its receivers. */
+/** A node that sends notifications has one series of this metric for each destination. */
 const failingMetric = 'starling.notifications.failing';
 
 export const notificationsFeature: Feature<typeof settings> = {
@@ -121,8 +122,8 @@ async function startSender(context: Context): Promise<RunningFeature> {
     onEvent: (event) => {
       if (event.type === 'bundle-merged' && event.path === 'eager')
         notifier.onPushed(event.origin, event.bundle.timeMs);
-      // Skip this update if a message is already due, and leave it to the timer. All nodes measure at the same moment,
-      // so two nodes would otherwise send the message at once.
+      // If a notification is already due, leave it to the timer instead of sending it now. This code runs at the same
+      // moment on all nodes, so two nodes could send the same message.
       if (event.type === 'views-compared' && !notifier.isWaiting) notifier.update();
     },
     handlers: {

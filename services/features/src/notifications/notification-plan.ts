@@ -40,8 +40,8 @@ export interface NetworkProblems {
 /** The news that one problem has fired or ended, ready to be queued for delivery. */
 export interface Announcement extends MessageItem {
   /**
-   * The values that the problem's message counters will have once this news is delivered. Nodes share the counters to
-   * avoid duplicates.
+   * What the problem's counts of sent messages will be once this notification is delivered. Nodes compare these counts
+   * to avoid sending duplicates.
    */
   readonly counts: CountsByKey;
 }
@@ -71,8 +71,8 @@ interface Problem {
   state: 'active' | 'unknown' | 'over';
   changedAtMs: number;
   /**
-   * The messages that are wanted for this problem (fired, became critical, silence ended), each with the time since
-   * when.
+   * The events of this problem that call for a notification, each with its time. The events are: it fired, it became
+   * critical, and its silence ended.
    */
   readonly wanted: Map<string, number>;
   /** The recent times at which this problem was announced as firing, for flap detection. */
@@ -86,8 +86,9 @@ interface Problem {
 
 export const notificationTimes = {
   /**
-   * A node that has just started delays its notifications by this time, to learn what other nodes have already sent and
-   * what is silenced. The delay is no multiple of the 5-second turns, so that two nodes never send at the same moment.
+   * A node that has just started waits this long before sending notifications, to learn what other nodes have already
+   * sent and what is silenced. Nodes send in turns of 5 s, and this value is deliberately not a multiple of that, so
+   * that two nodes do not send at the same moment.
    */
   startMs: 17_500,
   /**
@@ -95,8 +96,8 @@ export const notificationTimes = {
    */
   settleMs: 3_000,
   /**
-   * A notification about missing nodes waits up to this long while other nodes are late, so that one message names all
-   * nodes that failed together.
+   * If one node is missing and others are late, the notification waits up to this long. Nodes that failed together are
+   * then named in one message.
    */
   maxSuspectWaitMs: 10_000,
   /**
@@ -166,7 +167,7 @@ export class NotificationPlan {
       } else if (isObsolete(problem, nowMs)) this.#problems.delete(id);
     }
     this.#updateSilences(network, nowMs);
-    // When one problem is due, send all waiting problems of the same cause with it, so that they share one message.
+    // When the notification for one problem is due, include all waiting problems of the same kind in that message.
     const dueGroups = new Set(waiting.filter(({ dueMs }) => dueMs <= nowMs).map(({ group }) => group));
     const later = waiting.filter(({ group }) => !dueGroups.has(group));
     this.nextDueMs = later.reduce((soonest, { dueMs }) => Math.min(soonest, dueMs), Number.POSITIVE_INFINITY);
@@ -191,8 +192,8 @@ export class NotificationPlan {
     const known = { finding, zone: zoneOf(finding, network), incarnation: network.nodeOf(finding.node)?.incarnation };
     const problem = existing ?? this.#add(known, nowMs);
     const { keys, wanted } = problem;
-    // For a new problem, clear any old "already notified" mark. Such a mark remains if no node was running to announce
-    // the last recovery, and would suppress the new alert.
+    // A new problem may still be marked as "already notified" from its last occurrence, if no node was running when
+    // that occurrence ended. Clear the mark, or the new alert would never be sent.
     if (existing === undefined)
       for (const key of [keys.begun, keys.critical]) this.#counts.reset(key, nowMs, nowMs - notificationTimes.maxLagMs);
     const before = existing?.known.finding;
@@ -209,8 +210,8 @@ export class NotificationPlan {
     }
     want(keys.begun);
     if (wasSilenced) want(keys.unsilenced);
-    // Announce a rise to critical. Earlier releases track this only for rule alerts, so other findings need an
-    // announced warning first.
+    // Send another notification when a warning becomes critical. For a finding that does not come from a threshold
+    // rule, do so only if the warning itself was sent, to stay compatible with earlier releases.
     const hasWorsened = finding.isCondition || (before?.severity === 'warning' && problem.wasTold);
     if (finding.severity === 'critical' && hasWorsened) want(keys.critical);
   }
@@ -294,8 +295,8 @@ export class NotificationPlan {
 /** Returns the worst value and the duration of a problem that ended at this Unix time. */
 function summaryOf({ known: { finding, worst = finding }, wasSeen }: Problem, endMs: number): Partial<MessageItem> {
   const durationMs = endMs - Date.parse(finding.since ?? '');
-  // Take the text and values from the worst moment, but keep the last severity: services match "resolved" to the alert
-  // by it.
+  // The "resolved" message shows the text and values of the problem's worst moment. It keeps the last severity, because
+  // notification services use the severity to find the alert that has ended.
   const { text, sentence, evidence } = worst;
   const isPeak = measuredValueOf(worst) !== measuredValueOf(finding);
   return {
@@ -359,8 +360,8 @@ function endDelayMs(problem: Problem, network: NetworkProblems): number {
   const { finding, incarnation } = problem.known;
   if (isRemoved(problem.known, network)) return 0;
   const hasRestarted = finding.isCondition && network.nodeOf(finding.node)?.incarnation !== incarnation;
-  // Do not wait for a rule with a very long window. Such a rule looks for a past event, and will not fire again after a
-  // restart.
+  // After a node restarts, its alerts are normally not called resolved until their rule has had time to fire again.
+  // Skip that wait for a rule with a very long window, which reports a past event and will not fire again.
   const ruleMs = network.ruleWindowMs(finding.cause);
   const windowMs = ruleMs <= notificationTimes.maxRuleWindowMs ? ruleMs : 0;
   return Math.max(

@@ -236,8 +236,9 @@ export class Notifier {
   }
 
   /**
-   * Returns true if a queued notification is obsolete, because another node has delivered it or later news about the
-   * problem. Once this node has delivered it to one destination, only later news makes it obsolete for the others.
+   * Returns true if a queued notification is no longer needed, because another node has sent it or has sent newer news
+   * about the problem. If this node has already sent it to one destination, it still owes it to the other destinations,
+   * unless there is newer news.
    */
   #isOvertaken(announcement: Announcement): boolean {
     const leads = Object.entries(announcement.counts).map(([key, count]) => this.#counts.deliveredCount(key) - count);
@@ -268,8 +269,8 @@ export class Notifier {
   }
 
   /**
-   * Before sending, a node tells the others that it is about to send. Returns true while that notice is still
-   * spreading. A failing destination does not wait, because its retries use separate time slots.
+   * Before sending a notification, a node tells the other nodes, so that they do not send it too. Returns true while
+   * this node is still waiting for that notice to reach them. Retries do not wait.
    */
   #waitsForClaim({ queue }: Outlet, announcement: Announcement): boolean {
     const needsClaim = queue.isProgressing && !this.#delivered.has(announcement);
@@ -367,8 +368,8 @@ export class Notifier {
 }
 
 /**
- * Returns false for the finding that this very destination is failing, since that message could only arrive after the
- * failure.
+ * Returns false if the finding says that this destination is unreachable. Such a message could only be delivered once
+ * it is no longer true.
  */
 function isFor({ name }: Sink, { id }: Finding): boolean {
   return id !== `${failureRule}:${name}`;

@@ -1,20 +1,21 @@
 /**
- * Measures how long gossip from the other notifying nodes takes. On overloaded machines, "I am sending this" can take
- * seconds to arrive, and a node that waited only the usual second would send a duplicate (PROTOCOL 8.11).
+ * Measures how long messages from the other notifying nodes take to arrive. A node announces a notification to the
+ * others before sending it, and normally waits one second for objections. On overloaded machines that is too short, and
+ * duplicates would be sent (PROTOCOL 8.11).
  */
 import type { NodeId, Now } from '@starling/gossip';
 
 export const senderDelayLimits = {
-  /** The longest measured gossip delay is remembered for one to two periods of this length. */
+  /** The longest measured delay between nodes is remembered for at least this long, and at most twice as long. */
   periodMs: 60_000,
   /**
-   * Delays are measured against the fastest recent message. That baseline expires after one to two such periods, since
-   * clocks may be set.
+   * A message's delay is measured relative to the fastest recent message. That reference is forgotten after about this
+   * time, in case somebody has set a clock.
    */
   referencePeriodMs: 600_000,
   /**
-   * The cap on the measured gossip delay. A clock that is set back looks like a delay, and must not hold notifications
-   * back for long.
+   * A measured delay between nodes is capped at this value. A clock that is set back looks like a long delay, and must
+   * not hold notifications back for long.
    */
   maxDelayMs: 15_000,
 } as const;
@@ -45,8 +46,8 @@ class RecentMaximum {
 
 export class SenderDelay {
   /**
-   * For each notifying node, the largest recent value of (its timestamp - our arrival time). This is the baseline for
-   * delays, and includes the clock offset.
+   * For each notifying node, the timestamp of its fastest recent message minus the time at which that message arrived.
+   * Delays are measured relative to this value, which cancels out the difference between the two clocks.
    */
   readonly #leads = new Map<NodeId, RecentMaximum>();
   readonly #delays = new RecentMaximum(senderDelayLimits.periodMs);

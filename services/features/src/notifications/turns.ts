@@ -23,17 +23,21 @@ const claimAheadMs = 900;
  * notifications.
  */
 const maxClaimMs = 90_000;
-/** A node that is not among the first three in line delays its retries by this time for each node ahead of it. */
+/**
+ * Three nodes are mainly responsible for retrying a failed notification. Every other node delays its retry by this time
+ * for each node that comes before it.
+ */
 const retryStepMs = 60_000;
 /**
- * Each node retries failed notifications in its own time slot, so that nodes which failed together do not all succeed
- * together. The gap between slots lets news of a delivery spread.
+ * Each node retries failed notifications in its own time slot. Otherwise, when the service comes back, several nodes
+ * would deliver the same message at once. The slots are this far apart, so that the others hear of a delivery before
+ * their turn.
  */
 const retrySlots = { count: 4, lengthMs: 3_000, openMs: 2_000 } as const;
 
 /**
- * Returns the key that decides which node notifies first about a finding. All kinds of absence map to `missing`, as in
- * older releases.
+ * Returns the key from which the nodes derive their order for sending a notification. The key is normally the kind of
+ * finding. All findings about absent nodes use the key `missing`, as older releases do.
  */
 export function turnCauseOf({ id, cause }: Finding): string {
   return id === 'missing' ? id : cause;
@@ -92,8 +96,8 @@ export class Turns {
   }
 
   /**
-   * Returns true if this node has said that it is sending this kind of finding, and no node earlier in line has said so
-   * too.
+   * Returns true if this node has told the others that it is sending notifications for this kind of finding, and no
+   * node with a higher priority has said the same.
    */
   holdsClaim(cause: string): boolean {
     const rival = this.#claimants.get(cause);
@@ -101,8 +105,8 @@ export class Turns {
   }
 
   /**
-   * After saying that it will send a notification, a node waits in case another node has said so at the same moment.
-   * Returns true during that wait. All nodes but the first in line also wait for a gossip round trip.
+   * Before sending a notification, a node tells the other nodes and waits briefly, in case another node is about to
+   * send it too. Returns true during that wait.
    */
   isClaimPending(cause: string, nowMs: number, recordDelayMs: number): boolean {
     const waitMs = claimAheadMs + (this.rank(cause) === 0 ? 0 : 2 * recordDelayMs);

@@ -1,13 +1,14 @@
 /**
- * One policy gives all nodes their rules and checks, so that a threshold is changed once instead of on every host.
+ * The policy is one file with the rules and checks for all nodes, so that a threshold is changed once instead of on
+ * every host.
  *
- * On hosts, `starling apply` signs the text with the operator key. The signed text is a replicated entry: gossip
- * spreads it, every node stores it, and a node that joins later receives it. On Kubernetes, the same text arrives as a
- * file. Each node publishes the version that it received, the version that it applied, and any error. From these
- * records, `starling apply` reports "applied by 48 of 50; too old: a, b".
+ * On hosts, `starling apply` signs the file with the operator's key. The nodes pass it on to each other and store it,
+ * so a node that joins later receives it too. On Kubernetes, the file is mounted into each pod instead. Each node
+ * publishes which version it has applied, and any error. `starling apply` uses this to report "applied by 48 of 50; too
+ * old: a, b".
  *
- * Other features read the result through `context.policy()`. This feature starts first, so the stored policy is in
- * force before the rules restore their conditions.
+ * Other features read the policy through `context.policy()`. This feature starts first, so that the saved policy is in
+ * force before any rule is evaluated.
  */
 import { type PolicyResponse, ProblemError } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';

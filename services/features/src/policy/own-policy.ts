@@ -73,8 +73,8 @@ export class OwnPolicy {
   }
 
   /**
-   * The policy file wins only if it defines something. The Helm chart always mounts a file, and an empty file must not
-   * override a signed policy.
+   * A local policy file takes precedence over a policy from `starling apply`, but only if the file is not empty. The
+   * Helm chart always mounts a file, even if the user has configured no policy.
    */
   get #source(): Source {
     const { policy } = this.#received.file;
@@ -86,9 +86,9 @@ export class OwnPolicy {
     const read = content.ok ? await readPolicy(content.value) : content;
     const error = read.ok ? read.value.errors.join('; ') : read.reason;
     const previous = this.#received[source].policy;
-    // Decide whether to use a policy with errors. A file with errors is not used, unless there is no previous policy. A
-    // signed policy was validated before signing, so its unreadable items come from a later release, and only these
-    // items are skipped.
+    // Decide whether to use a policy that has errors. A local file with errors is used only if there is no earlier
+    // policy to keep. A policy from `starling apply` is always used without its invalid items: it was validated before
+    // signing, so these items must come from a newer release.
     const isUsable = read.ok && (error === '' || source === 'signed' || previous === null);
     this.#received[source] = {
       version: policyVersionOf(content.ok ? content.value : content.reason),

@@ -128,8 +128,8 @@ class PolicyReader {
   #readRule(name: string, node: DocumentNode): void {
     if (itemsOf(node).length === 0) throw new InvalidValue('the list is empty', node);
     const changes = itemsOf(node).map((item) => ({ name, ...splitRuleChange(item) }));
-    // Validate each override only on top of the earlier overrides that apply to all nodes, so that no node ends up with
-    // an incomplete rule.
+    // Each override of a rule must be valid by itself, combined only with the earlier overrides that apply to all
+    // nodes. It cannot rely on an override for selected nodes, because other nodes would get an incomplete rule.
     let common = defaultRuleSet;
     for (const { on, change } of changes) {
       const changed = changeRule(common, name, change, this.#lineAt);

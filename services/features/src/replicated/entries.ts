@@ -85,8 +85,8 @@ export function signingInputOfEntry(
 }
 
 /**
- * Signs a new version of an entry. The new version expires no earlier than `previous`, because a returning node could
- * otherwise bring the old version back.
+ * Signs a new version of a replicated entry, such as a silence. The new version must not expire before the old version.
+ * Otherwise a node that still has the old version could spread it again.
  */
 export function signEntry(
   scope: EntryScope,
@@ -115,8 +115,8 @@ export function fittingEntries(kind: ReplicatedKind, entries: readonly Replicate
     bytesBySigner.set(entry.signer, signerBytes);
     return { entry, bytes, signerBytes };
   });
-  // Order the entries so that the signers take turns. When the list is cut, each signer then keeps at least an equal
-  // share.
+  // Interleave the entries of different signers. If the list has to be cut short, one signer then cannot crowd out the
+  // others.
   if (kind.isSharedFairly === true) ranked.sort((a, b) => a.signerBytes - b.signerBytes);
   let totalBytes = 1;
   const fitting = ranked.slice(0, maxEntries).filter(({ bytes }) => (totalBytes += bytes) <= kind.maxBytes);

@@ -53,8 +53,8 @@ export class EntrySet {
   }
 
   /**
-   * Merges the replicated entries that another node publishes. If the store overflows, the lowest keys stay, so that
-   * all nodes keep the same entries; `isFull` is then true.
+   * Adds the replicated entries, such as silences, that another node publishes. If there are too many, the entries with
+   * the lowest keys are kept, so that all nodes keep the same entries.
    */
   merge(entries: readonly ReplicatedEntry[], nowMs: number): { readonly isFull: boolean } {
     return { isFull: entries.map((entry) => this.#insert(entry, nowMs, true)).includes('full') };
@@ -75,7 +75,7 @@ export class EntrySet {
       all.every((one) => one.signer !== entry.signer || fitting.includes(one));
     const isStored = !isFull || isWithinShare || (mayDisplace && fitting.includes(entry));
     if (isStored) this.#entries = fitting;
-    // During a merge, also report when another entry was pushed out, so that the node logs the loss.
+    // Also tell the caller if an existing entry was dropped to make room, so that the loss is logged.
     return isFull && (mayDisplace || !isStored) ? 'full' : null;
   }
 
@@ -85,8 +85,8 @@ export class EntrySet {
     if (!maySign(entry.signer)) return 'signer-not-allowed';
     if (isExpired(entry, nowMs)) return 'expired';
     if (kind.maxLifetimeMs !== null) {
-      // Also reject a signing time in the future. Such an entry would outlast the limit, and no newer version could
-      // replace it.
+      // Reject an entry that is dated in the future. It would live longer than allowed, and no honest update could
+      // replace it, since the later date wins.
       const lifetimeMs = (entry.expiresAtMs ?? Number.POSITIVE_INFINITY) - entry.version;
       if (lifetimeMs > kind.maxLifetimeMs || entry.version > nowMs + clockToleranceMs) return 'lasts-too-long';
     }

@@ -1,12 +1,12 @@
 /**
- * Keeps signed entries, such as silences, revocations and the policy, available after their author has gone.
+ * Keeps data such as silences, revocations and the policy available after the node that created it has gone.
  *
- * An ordinary record disappears with its node. An entry has its own signature (entries.ts), so any node can repeat it.
- * Every node merges the entries that it sees, keeps the highest version of each key (entry-set.ts), and stores the
- * result on disk. To save traffic, only about three nodes publish the entries, and other nodes step in when these nodes
- * disappear (repeaters.ts). A feature calls `replicate` in its `start`.
+ * An ordinary record disappears with its node. This data is stored as "entries" instead, each with its own signature,
+ * so that any node can pass it on (entries.ts). Every node saves all entries, and keeps the newest version of each
+ * (entry-set.ts). To save traffic, only about three nodes publish the entries; if they disappear, other nodes take over
+ * (repeaters.ts).
  *
- * For example, a silence that web-1 signed still applies after web-1 has been shut down for repair.
+ * For example, a silence that was created on web-1 still applies after web-1 has been shut down for repair.
  */
 import { createPublicKey, verify } from 'node:crypto';
 import { fromHex, isSignatureWellFormed, type NodeId, toHex } from '@starling/gossip/format';

@@ -9,8 +9,8 @@ import { compareEntries } from './entry-set.js';
 /** How many nodes should publish each replicated entry, such as a silence. */
 const copies = 3;
 /**
- * How often a node decides whether to publish the replicated entries. While too few nodes do, twice as many join in
- * each time.
+ * How often a node checks whether enough nodes publish the replicated entries, such as silences. If too few do, more
+ * nodes start publishing at each check.
  */
 export const repeatRoundMs = 5_000;
 
@@ -21,8 +21,9 @@ export interface AliveNode {
 }
 
 /**
- * Returns how many rounds this node should wait before it publishes the replicated entries, or null if enough other
- * nodes do. Only nodes with lower ids count, so that two nodes never rely on each other.
+ * Returns how many rounds this node should wait before it starts publishing the replicated entries, such as silences.
+ * Returns null if enough other nodes publish them. Only nodes with lower ids are counted, so that two nodes never both
+ * stop because of each other.
  */
 export function roundsBeforeRepeating(
   self: NodeId,

@@ -1,10 +1,10 @@
 /**
- * Estimates when a share (a utilization from 0 to 1) will reach 100 %. The same test runs over windows from three
- * minutes to half a day:
- * - The share must have grown in every part of the window, so one large file predicts nothing.
- * - The growth must not slow down, so a cache that levels off predicts nothing.
- * - The forecast reaches only twice as far ahead as the window reaches back, so a short burst predicts nothing.
- * - The share must exceed the peaks from which it has fallen by itself, so a sawtooth predicts nothing.
+ * Forecasts when a resource's utilization will reach 100 %. The recent values are examined over several time windows,
+ * from three minutes to half a day. To avoid false alarms, all of the following must hold:
+ * - The utilization has grown in every part of the window, unlike after writing one large file.
+ * - The growth is not slowing down, unlike a cache that is warming up.
+ * - The forecast looks ahead at most twice the window's length, so a short burst is not extrapolated far.
+ * - The utilization is above its earlier peaks, unlike a disk that is cleaned up every night.
  */
 
 export interface TimedShare {
@@ -13,20 +13,22 @@ export interface TimedShare {
 }
 
 const hourMs = 3_600_000;
-/** Forecasts keep their data at four resolutions. These are the milliseconds for each data point. */
+/**
+ * A forecast keeps its past values at four resolutions. These are the intervals between two values, in milliseconds.
+ */
 const stepsMs = [9_000, 60_000, 300_000, 1_200_000];
 const parts = 6;
 /**
- * A forecast splits its window into six parts. These are the numbers of data points per part to try, longest (least
- * noisy) first.
+ * A forecast splits its time window into six equal parts. These are the sizes of a part that are tried, in data points.
+ * The largest comes first, because it has the least noise.
  */
 const partSizes = [8, 6, 4, 3, 2];
 const maxPoints = parts * 8;
 const minWindowMs = 140_000;
 const maxHorizonMs = 12 * hourMs;
 /**
- * Growth that began less than `youngGrowthMs` ago is forecast only a short time ahead, because backups and warm-ups
- * grow steadily for an hour or two and then stop.
+ * If a resource has been filling for less than this time, a warning is given only shortly before it is full. Backups
+ * and warm-ups also grow steadily for an hour or two, and then stop.
  */
 const youngGrowthMs = 2.75 * hourMs;
 const youngHorizonMs = 20 * 60_000;
@@ -38,8 +40,8 @@ const minSteadiness = 0.5;
  */
 const minMomentum = 0.8;
 /**
- * A fall in utilization by this much marks a harmless peak, below which no forecast is made. A peak is remembered for
- * just over a week, to cover weekly backups.
+ * If a resource's utilization falls by this much, the peak before the fall is remembered as harmless. No forecast is
+ * made below that peak for just over a week, so that weekly backups cause no false alarm.
  */
 const peakDrop = 0.05;
 const peakMemoryMs = 8 * 24 * hourMs;
@@ -133,8 +135,8 @@ export class Forecast {
     this.#rise = Math.max(this.#rise, share);
     if (this.#rise - share < peakDrop) return;
     if (this.#rise >= exhaustedShare) {
-      // After near exhaustion, wait until the utilization has fallen far, so that the rest of this fall is not taken
-      // for a harmless peak.
+      // The resource was nearly full, and its utilization is now falling. Wait for the fall to end before looking for
+      // peaks again, so that no level on the way down is remembered as a harmless peak.
       if (share < exhaustedShare - 4 * peakDrop) this.#rise = share;
       return;
     }

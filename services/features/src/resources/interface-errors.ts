@@ -4,8 +4,8 @@ import type { Reading } from '../feature.js';
 /** The columns of /proc/net/dev that count errors, by direction. */
 const errorColumns: Readonly<Record<string, number>> = { receive: 2, transmit: 10 };
 /**
- * An interface's earlier errors are multiplied by this factor whenever new errors occur, so that recent errors weigh
- * most.
+ * When new network errors occur, each interface's older errors are multiplied by this factor. The interface with the
+ * most recent errors is thus the one to be blamed.
  */
 const decay = 0.5;
 
@@ -41,8 +41,8 @@ export class InterfaceErrors {
   }
 
   /**
-   * Returns a phrase such as `on eth1` for the interface with the most errors. Up to three are named, since a bond
-   * repeats its links' errors.
+   * Returns a phrase such as `on eth1` that names the network interface with the most errors. Up to three interfaces
+   * are named, because a bonded interface also counts the errors of its members.
    */
   describe(direction: string): string | undefined {
     const interfaces = [...(this.#seen.get(direction)?.interfaces ?? [])];

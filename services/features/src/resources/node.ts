@@ -1,14 +1,13 @@
 /**
- * Says how long the resources of a machine will last, and which process is near a limit of its own.
+ * Forecasts when a machine will run out of a resource, and finds processes that are near their own limits.
  *
- * The collectors measure the utilization of memory, disks, swap and kernel limits. This feature adds the open files and
- * tasks of single processes, and keeps a forecast for each utilization (forecast.ts). While a utilization grows
- * steadily towards 100 %, the series `starling.time_left` exists, and the default rule `running-out` turns the series
- * into a finding:
+ * The node already measures the utilization of memory, disks, swap and kernel limits. This feature adds the open files
+ * and threads of single processes, and watches each utilization for steady growth (forecast.ts). During such growth it
+ * reports the metric `starling.time_left`, on which the built-in rule `running-out` fires:
  *
  *     shop-1: memory will run out in about 12 minutes; growing: shop.service
  *
- * causes.ts also has the default rules for the collectors `kernel-limits`, `swap` and `hardware`.
+ * causes.ts also has the built-in rules about kernel limits, swap and hardware.
  */
 import { consumerSettings } from '../consumers/setting.js';
 import { openSystemFiles } from '../consumers/system-files.js';

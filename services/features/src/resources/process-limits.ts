@@ -28,8 +28,8 @@ const notableShare = 0.5;
  */
 const minLimit = 32;
 /**
- * Programs that are never reported for open files. PostgreSQL's file cache grows by design until it is ten below the
- * limit.
+ * Programs that are never reported as near their limit of open files. PostgreSQL deliberately keeps almost as many
+ * files open as its limit allows.
  */
 const fillsLimitByDesign = /^(?:postgres|postmaster)$/;
 const maxSeries = 8;

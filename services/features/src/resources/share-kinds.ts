@@ -5,8 +5,8 @@ export interface ShareKind {
   /** Returns the resource's name for the sentence "... will run out", such as `space on /data`. */
   readonly resource: (attributes: MetricDefinition['attributes']) => string;
   /**
-   * A forecast can begin only while the utilization is between `from` and `until`. Below, growth is normal; above, the
-   * ordinary threshold alert fires.
+   * The range of utilization in which a "will run out" warning may begin. Below the range, growth is normal. Above it,
+   * the ordinary threshold alert fires instead.
    */
   readonly from: number;
   readonly until: number;

@@ -42,8 +42,8 @@ export class TimeLeft {
   }
 
   /**
-   * Returns each resource's highest harmless utilization, for saving. A stable current level counts too, so that
-   * growing back to it after a reboot raises no forecast.
+   * Returns, for each resource, the highest utilization that has proved harmless, so that it can be saved. The current
+   * utilization counts too if it is stable. After a reboot, growing back to that level then causes no warning.
    */
   peaks(): Peak[] {
     const current = [...this.#tracked].flatMap(([resource, { forecast, estimate: last }]): Peak[] => {

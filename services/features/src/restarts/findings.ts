@@ -7,11 +7,11 @@ import { type Restart, restartsKind } from './record.js';
 const minuteMs = 60_000;
 /** Three crashes of a node within this time count as a crash loop. */
 const loopWindowMs = 15 * minuteMs;
-/** Two crashes of the process within this time already count as a crash loop, if the machine did not reboot. */
+/** If the machine did not reboot, two crashes of the node within this time are enough to count as a crash loop. */
 const quickLoopMs = minuteMs;
 /**
- * A crash loop stays reported for this many times the last interval between crashes, because service managers lengthen
- * their restart delay.
+ * A crash loop counts as over when no crash has happened for this many times the last interval between crashes. A fixed
+ * time would not work, because service managers wait longer before each restart.
  */
 const holdPeriods = 3;
 const minHoldMs = 2 * minuteMs;

@@ -13,7 +13,7 @@ export interface Restart {
 
 export const maxRestarts = 16;
 const flags = { crash: 1, boot: 2 } as const;
-/** The last time that a `Date` can hold, less a margin for calculations. */
+/** The latest timestamp that a JavaScript `Date` can represent, less a safety margin. */
 const maxTimeMs = 8e15;
 
 /**

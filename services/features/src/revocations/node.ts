@@ -1,12 +1,12 @@
 /**
  * Shuts a stolen or discarded node out of the network, without replacing the certificate authority (PROTOCOL 5.14).
  *
- * An operator runs `starling revoke`, which signs a list of nodes and certificate keys with the operator key. The list
- * spreads as a replicated entry, and a node accepts it only if `STARLING_OPERATOR_KEYS` contains the signer. From then
- * on, the node's engine, transport and API reject the revoked nodes and keys.
+ * An operator runs `starling revoke`, which signs a list of banned nodes and certificate keys. The list spreads to all
+ * nodes. A node accepts it only if the signing key is in its `STARLING_OPERATOR_KEYS`. From then on, the node rejects
+ * all records, connections and API requests from the banned nodes and keys.
  *
- * Each node publishes a digest of the revocations that it applies. The API compares these digests, and so can report,
- * for example, that one node has not applied a revocation because that node is absent or too old.
+ * Each node publishes a hash of the revocations that it applies. The API compares these hashes, and so can report which
+ * nodes have not applied a revocation yet.
  */
 import { createHash } from 'node:crypto';
 import { ProblemError, type RevocationsResponse } from '@starling/contract';

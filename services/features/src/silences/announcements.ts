@@ -8,7 +8,8 @@ import type { FindingDraft } from '../finder.js';
 /** The cause of the finding that announces a network-wide silence. This finding cannot be silenced itself. */
 export const announcementCause = 'silenced-everywhere';
 /**
- * The notice about a network-wide silence alerts for this long, enough for one message. Afterwards it is only shown.
+ * When somebody silences a rule on all nodes, a finding announces that. The finding may send a notification only during
+ * this time; afterwards it is merely displayed.
  */
 const alertingMs = 120_000;
 

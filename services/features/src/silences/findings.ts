@@ -83,8 +83,8 @@ function jointSilenceOf(
  * work on a machine disturbs its links. For a zone or the network, all nodes must be silenced.
  */
 function mutes(selector: Selector, { cause, id, subject }: Finding, nodes: ReadonlyMap<string, NamedNode>): boolean {
-  // Silencing `missing` also silences related causes such as `shut-down`, since the user cannot know in advance which
-  // will occur. Crash loops still alert.
+  // A silence for the finding `missing` also covers other kinds of absence, such as `shut-down`, since the user cannot
+  // know in advance which will occur. It does not cover crash loops.
   const rules = isAbsence({ cause }) && cause !== 'crash-loop' ? [cause, id, 'missing'] : [cause, id];
   if (selector.rule !== null && !rules.includes(selector.rule)) return false;
   if (selector.node === null && selector.label === null) return true;

@@ -1,12 +1,13 @@
 /**
- * Silences mute the notifications about some findings for a time, for example during planned work:
+ * Silences mute the notifications about some findings for a time, for example during a maintenance window:
  *
- *   starling silence web-1 --for 2h --reason "new disk"
+ *     starling silence web-1 --for 2h --reason "new disk"
  *
- * The node that is asked signs the silence as a replicated entry, so the silence outlasts that node. Every node
- * attaches the silences to its findings, and senders skip the silenced findings. Any member can add a silence.
- * Therefore a silence records the certificate that asked for it and ends when that certificate is revoked, and each
- * signer keeps a share of the list.
+ * The node that receives the command signs the silence, and all nodes store it. The silence therefore remains if that
+ * node goes down. Silenced findings are still shown, but send no notification.
+ *
+ * Any node can add a silence, so there are two safeguards. A silence ends when the certificate that requested it is
+ * revoked. And no single node can fill the whole list of silences.
  */
 import { randomBytes } from 'node:crypto';
 import { ProblemError, type RouteHandlers, type Silence, type SilencesResponse } from '@starling/contract';
@@ -54,15 +55,15 @@ export const silencesFeature: Feature<typeof settings> = {
 async function openReplica(context: FeatureContext): Promise<Replica> {
   const { self, network, clock } = context;
   /**
-   * The signers of the stored silences. They stay trusted, because they were checked on arrival. Null while the file is
-   * loading.
+   * The nodes that signed the silences which this node has stored. They remain trusted, because they were checked when
+   * the silences arrived. Null while the file is loading.
    */
   let accepted: ReadonlySet<string> | null = null;
   let admitted = { signers: new Set<string>() as ReadonlySet<string>, atMs: Number.NEGATIVE_INFINITY };
   const isAdmitted = (signer: string): boolean => {
     const { monotonicMs } = clock.now();
-    // Cache the list of trusted signers for a second. A silence that the stale list rejects is tried again within
-    // seconds.
+    // Cache for a second which nodes may sign silences. A silence that is wrongly rejected because of the cache is
+    // checked again a few seconds later.
     if (monotonicMs - admitted.atMs >= 1_000) {
       const members = network.statuses().map(({ id }) => ({ id, entries: network.record(silencesKind, id) ?? [] }));
       admitted = { signers: admittedSigners(members), atMs: monotonicMs };

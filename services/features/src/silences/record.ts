@@ -15,7 +15,10 @@ export const silencesKind = replicatedKind({
   isSharedFairly: true,
 });
 
-/** The content of a silence. A finding is muted if it matches each of `node`, `label` and `rule` that is not empty. */
+/**
+ * The content of a silence. `node`, `label` and `rule` are filters: a finding is muted if it matches all three. An
+ * empty filter matches everything.
+ */
 export interface SilenceValue {
   /** The name or id of the node to silence. A name still matches after the machine is reinstalled with a new id. */
   readonly node: string;

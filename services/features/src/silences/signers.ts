@@ -12,8 +12,8 @@ export interface Member {
 }
 
 /**
- * A silence from an unknown signer is accepted only if this many known nodes publish it, so that one node cannot invent
- * a signer.
+ * A silence that was signed by an unknown node is accepted only if this many known nodes pass it on. One malicious node
+ * therefore cannot make up a signer.
  */
 const witnesses = 2;
 

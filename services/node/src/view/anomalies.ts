@@ -26,8 +26,8 @@ export class Anomalies {
   }
 
   /**
-   * Checks for wrong clocks, and clears old warnings about shared keys. Call this method with each measurement of this
-   * node.
+   * Checks for wrong clocks, and ends outdated warnings that two processes use the same node key. Call this method with
+   * each measurement of this node.
    */
   update(now: Now): void {
     this.#compareClocks(now);
@@ -42,8 +42,8 @@ export class Anomalies {
   /** Notes a sign that two processes use the same node key. `isProof` is true if the sign is conclusive by itself. */
   onKeyConflict(id: NodeId, now: Now, isProof = false): void {
     const use = this.#sharedKeys.report(id, now.monotonicMs, isProof);
-    // Report a first, inconclusive sign of a shared key only for this node's own key. For other nodes, it may be just a
-    // delayed record.
+    // One conflict does not prove that two processes use the same node key. Report it anyway if the key is this node's
+    // own. For another node, the cause may just be a delayed message.
     if (use === 'shared' || (use === 'unclear' && id === this.#table.options.self)) this.#reportKeyUse(id, use, now);
   }
 

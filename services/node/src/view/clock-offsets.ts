@@ -11,22 +11,20 @@ export const clockLimits = {
    */
   comparisons: 3,
   /**
-   * An overloaded machine can delay records by up to this time. A smaller clock offset is therefore reported only after
-   * it has lasted `steadyMs`.
+   * An overloaded machine can delay its messages by up to this time, which looks like a slow clock. A clock error
+   * smaller than this is therefore reported only if it persists for a while.
    */
   maxDelayMs: 60_000,
   steadyMs: 60_000,
   /**
-   * Repeated measurements of a clock offset must agree within this time, plus the fraction `driftShare` of the offset.
-   * Network delays vary more than that; a wrong clock does not.
+   * A clock counts as wrong only if repeated measurements give nearly the same offset, because a varying offset comes
+   * from network delays. Two measurements may differ by this many milliseconds, plus a small fraction of the offset.
    */
   jitterMs: 500,
   driftShare: 0.05,
   /** Minimum time between two reports about one node, so that nobody can flood the log by changing timestamps. */
   reportIntervalMs: 60_000,
-  /**
-   * Comparing clocks means sorting all of them, so it is repeated only after new measurements of a tenth of the clocks.
-   */
+  /** To save CPU, the nodes' clocks are compared again only after about a tenth of them have been measured anew. */
   clocksPerMeasurement: 10,
 } as const;
 
@@ -37,7 +35,10 @@ interface Clock {
   /** How far this clock is ahead of the median of the other clocks, as last reported; 0 for a correct clock. */
   reportedMs: number;
   reportedAtMs: number;
-  /** The serial number of this clock's latest measurement, counted across all clocks. */
+  /**
+   * A sequence number for this clock's latest measurement, which shows whether the clock was measured since the last
+   * comparison.
+   */
   measurement: number;
   doubt: Doubt | null;
 }
@@ -45,8 +46,8 @@ interface Clock {
 /** A suspected change of a clock's offset, which is reported once enough consistent measurements confirm it. */
 interface Doubt {
   /**
-   * The clock against which a suspected offset is confirmed: the median clock when the suspicion arose. A fixed
-   * reference keeps the jitter of delayed records visible.
+   * The clock with which a possibly wrong clock is compared until the error is confirmed. The reference stays the same
+   * throughout, so that network delays show up as a varying offset.
    */
   readonly reference: Clock;
   /** How far the suspect clock was ahead of the reference clock when the suspicion arose. */
@@ -112,8 +113,8 @@ export class ClockOffsets {
 }
 
 /**
- * Returns the clock with the median offset among all clocks but the given clock. If there are two middle clocks, the
- * result is the value between them that is closest to the given clock.
+ * Returns the median of all other clocks, as the reference for judging the given clock. If the given clock lies between
+ * the two middle clocks, it is returned itself, so that it counts as correct.
  */
 function medianOfOthers(sorted: readonly Clock[], self: number): Clock {
   const own = sorted[self] as Clock;
@@ -136,8 +137,8 @@ function update(clock: Clock, median: Clock, nowMs: number): boolean {
   const isContradicted = changeMs >= clockLimits.reportedOffsetMs || (isRight && clock.reportedMs !== 0);
   const doubt = (clock.doubt = isContradicted ? continuedDoubt(clock, median, changeMs, nowMs) : null);
   if (doubt === null) return false;
-  // Count a confirmation only if both clocks have new measurements, so that one late record is not counted several
-  // times.
+  // A comparison of two clocks counts as new evidence only if both were measured again. Otherwise one delayed message
+  // would be counted several times.
   if (Math.min(clock.measurement, doubt.reference.measurement) <= doubt.measurement) return false;
   doubt.measurement = Math.max(clock.measurement, doubt.reference.measurement);
   doubt.comparisons += 1;

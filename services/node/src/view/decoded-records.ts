@@ -3,8 +3,8 @@ import type { RecordKind } from '@starling/features';
 import type { NodeId } from '@starling/gossip';
 
 /**
- * Maximum number of distinct payloads per record type whose decoded value is shared among nodes that publish identical
- * bytes.
+ * Nodes often publish identical records, so one decoded copy is reused for all of them. This limits the number of such
+ * copies for each record type.
  */
 const maxSharedValues = 64;
 

@@ -20,7 +20,7 @@ const noMetrics = Uint8Array.of(0, 0);
 
 export class DescriptorReader {
   readonly #registry: MetricRegistry;
-  /** The shared metric lists, by the hash of their encoding. */
+  /** The decoded metric lists, by the hash of their bytes. Nodes with identical lists use the same object. */
   readonly #shared = new Map<string, MetricLists>();
   readonly #uses = new Map<MetricLists, { readonly key: string; count: number }>();
 
@@ -61,8 +61,8 @@ export class DescriptorReader {
   #register(key: string, { metrics, slowMetrics }: Descriptor): MetricLists {
     const registry = this.#registry;
     const lists = { metrics: registry.addList(metrics, false), slowMetrics: registry.addList(slowMetrics, true) };
-    // Do not cache a list if one of its metrics was renamed because nodes disagree on its unit or type. The renaming
-    // must end with the disagreement.
+    // If two nodes define one metric with different units or types, one of the metrics gets a different id. Do not
+    // cache a list with such a metric, because the id must change back once the conflict ends.
     if (![...lists.metrics, ...lists.slowMetrics].some(({ id }) => registry.isQualified(id)))
       this.#shared.set(key, lists);
     return lists;

@@ -12,8 +12,8 @@ export const isolationGraceMs = 10_000;
 const resolutionGraceMs = 90_000;
 
 /**
- * Whether this node is cut off: it has no peers, although it knows of nodes that should be there. A network of one node
- * is not cut off, nor is a node that all others have left gracefully.
+ * Decides whether this node is cut off from the network: it has no peers, although other nodes should be running. A
+ * node is not cut off if it is the only node, or if all others were shut down cleanly.
  */
 export class Isolation {
   /** Since when this node has had no peers. */
@@ -37,13 +37,13 @@ export class Isolation {
     if (event.type === 'peer-up') this.#openedAtMs.set(event.connection, now.monotonicMs);
     if (event.type !== 'dial-failed' && event.type !== 'peer-down') return;
     if (event.type === 'peer-down') {
-      // If a connection lasted a while, the node was not alone until now, even if the connection ends with a rejection.
+      // A connection that lasted a while proves that this node was not isolated. Count its time without peers from now.
       const openedAtMs = this.#openedAtMs.get(event.connection) ?? now.monotonicMs;
       this.#openedAtMs.delete(event.connection);
       if (now.monotonicMs - openedAtMs >= isolationGraceMs) this.#aloneSince = now;
     }
-    // Count a rejected connection as a failed dial: this end may complete the handshake just before the other end
-    // rejects it.
+    // If the other end has rejected the connection, count a failed attempt to connect, even though the handshake seemed
+    // to succeed.
     if (event.type === 'dial-failed' || describeRefusal(event.reason) !== null) {
       this.#hasDialFailed = true;
       return;

@@ -10,7 +10,7 @@ const { now, core, view, apply } = createView();
 const deathMs = Date.UTC(2027, 1, 5, 14);
 const startMs = deathMs - 400 * dayMs;
 const peakMs = startMs + 200 * dayMs;
-/** The machine was switched off for 8 hours, ten days before its death. */
+/** The simulated machine was switched off for 8 hours, ten days before it failed for good. */
 const outage = { fromMs: deathMs - 10 * dayMs - 8 * hourMs, toMs: deathMs - 10 * dayMs };
 
 /** Returns a simulated traffic rate in bytes per second: a weekly and a yearly wave, and a single peak. */
@@ -42,7 +42,7 @@ describe('a node that joins after a host with 400 days of history has died', () 
       );
       host.run(endMs - host.wallMs, 2 * hourMs, read);
       if (endMs === deathMs) break;
-      // Save the history before only every second restart. The other restarts simulate a power cut.
+      // Every second restart simulates a power cut, so the history is not saved before it.
       if (restarts % 2 === 0) await history.save();
       if (endMs === outage.fromMs) host.wallMs = outage.toMs;
       history = await host.start();

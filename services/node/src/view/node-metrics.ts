@@ -24,8 +24,8 @@ import type { MetricList } from './metric-registry.js';
 import type { NodeSources } from './node-sources.js';
 
 /**
- * How many versions of a node's metric list are kept. Values can be decoded only with the version that they refer to,
- * and may arrive just after a newer version.
+ * How many versions of a node's list of metrics are kept. Published values can be decoded only with the list that they
+ * were written for, and delayed values may need an older list.
  */
 const maxDescriptors = 2;
 

@@ -57,7 +57,8 @@ export class NodeRecord {
   #via: NodeId | null = null;
   #createdAtMs = 0;
   /**
-   * When the node last published before its latest restart, on the monotonic clock. Null once checked for a shared key.
+   * When the node last published a message before its latest restart, on the monotonic clock. This is used once, to
+   * check whether the "restart" is really a second process with the same key, and is then set to null.
    */
   #previousCreatedAtMs: number | null = null;
   #hasUntoldRestart = false;
@@ -131,8 +132,8 @@ export class NodeRecord {
   }
 
   /**
-   * Returns true if an apparent restart is really a second process with the same key: by its uptime, the "new" process
-   * was already running while the old process still published. Returns true only once for each restart.
+   * Returns true if what looked like a restart of the node is really a second process with the same key. That is the
+   * case if the uptime of the "new" process shows that both ran at the same time.
    */
   isTakeover(): boolean {
     if (this.#previousCreatedAtMs === null) return false;
@@ -193,7 +194,8 @@ export class NodeRecord {
     if (this.state !== 'failed' && this.state !== 'left') return {};
     const since = dateOf(now, this.#createdAtMs);
     if (this.state === 'left') return { stopReason: this.isRetired ? 'retired' : 'shut-down', leftSince: since };
-    // Blame an expired certificate only if it had expired when the node fell silent.
+    // Give an expired certificate as the reason for the node's absence only if it had already expired when the node
+    // fell silent.
     const overdueMs = Date.parse(since) + (newest?.bundle.lifetimeMs ?? 0) + expiryToleranceMs;
     const isExpired = this.facts !== null && this.facts.notAfterMs <= Math.min(overdueMs, now.wallMs);
     return { stopReason: isExpired ? 'certificate-expired' : 'stopped-answering', missingSince: since };

@@ -55,8 +55,8 @@ export class NodeTable {
   }
 
   /**
-   * Returns the reason from Kubernetes for a node's absence. Returns null for a live node, even if Kubernetes has a
-   * reason.
+   * Returns the reason that Kubernetes gives for a node's absence, such as an eviction. Always returns null for a live
+   * node.
    */
   absenceOf(node: NodeRecord): Absence | null {
     const podUid = node.state === 'alive' ? undefined : node.labels[podUidLabel];

@@ -33,8 +33,8 @@ export class PeerList {
     if (event.type === 'peer-down') return this.#connections.delete(event.connection);
     if (event.type === 'peer-up') {
       const { peer, direction } = event;
-      // A new connection starts as lazy: the peer gets only announcements of new records, not the records themselves
-      // (PROTOCOL 7.5).
+      // A new connection starts in "lazy" mode: the peer is only told which new records exist, and asks for the records
+      // that it lacks (PROTOCOL 7.5).
       this.#connections.set(event.connection, { peer, direction, sinceMs: now.monotonicMs, push: 'lazy' });
       return true;
     }

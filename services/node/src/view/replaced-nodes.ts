@@ -1,4 +1,7 @@
-/** Finds the nodes that this node replaces: they had its name, and have published nothing since its first start. */
+/**
+ * Finds earlier nodes that this node has replaced, as after a reinstallation. Such a node has the same name as this
+ * node, and has been silent since this node first started.
+ */
 import type { Absence } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { Recap } from '@starling/features';
@@ -18,8 +21,8 @@ const takeoverIntervals = 3;
 export class ReplacedNodes {
   readonly #table: NodeTable;
   /**
-   * When this node first started, on the monotonic clock. A node of the same name that published after that is another
-   * machine.
+   * When this node first started, on the monotonic clock. If a node of the same name was still active after that time,
+   * it is a different machine and not this node's predecessor.
    */
   readonly #startedAtMs: number;
 
@@ -39,8 +42,8 @@ export class ReplacedNodes {
     const replaced = new Set(this.#list().filter(({ stateSinceMs }) => stateSinceMs <= untilMs));
     const isObsolete = (node: NodeRecord): boolean => {
       if (node.state === 'failed') return replaced.has(node) || removalReasons.has(absenceOf(node)?.reason);
-      // Keep expecting a pod that was deleted or updated until its successor appears, since the successor may never
-      // start.
+      // If Kubernetes has deleted or updated a pod, forget its node only once a new node has replaced it. If the new
+      // pod never starts, the old node must still be reported as missing.
       return (
         node.state === 'left' && !node.isRetired && (replaced.has(node) || absenceOf(node)?.reason === 'scaled-down')
       );

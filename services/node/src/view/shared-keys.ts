@@ -1,8 +1,8 @@
 import type { NodeId } from '@starling/gossip';
 
 /**
- * Two conflicting uses of a node key within this time show that two processes have the key. The warning ends after this
- * long without a conflict.
+ * If a node key is involved in two conflicts within this time, two processes are using the key. The warning about that
+ * ends after the same time without a conflict.
  */
 export const keyConflictWindowMs = 60_000;
 
@@ -30,7 +30,10 @@ export class SharedKeys {
     return use === before?.use ? null : use;
   }
 
-  /** Returns the nodes whose key is no longer shared. Call it regularly. */
+  /**
+   * Ends the warnings that two processes use the same node key, if no conflict has been seen for a while. Returns the
+   * nodes whose warning has ended. Call this method regularly.
+   */
   expire(nowMs: number): NodeId[] {
     const expired = [...this.#conflicts].filter(([, { lastAtMs }]) => nowMs - lastAtMs >= keyConflictWindowMs);
     for (const [id] of expired) this.#conflicts.delete(id);

@@ -20,8 +20,8 @@ import type { RecentSamples } from './past/recent-samples.js';
 import { PeerList } from './peer-list.js';
 
 /**
- * Reasons for rejecting a record that get no timeline event: they are normal in gossip (PROTOCOL 5), or reported as a
- * shared key.
+ * The reasons for rejecting a record that are left out of the timeline. They are either normal (PROTOCOL 5), or already
+ * reported as two processes using the same node key.
  */
 const routineRejections: ReadonlySet<RejectionReason> = new Set<RejectionReason>([
   'superseded',
@@ -147,10 +147,10 @@ export class ViewUpdater {
       const featureKind = featureKinds.get(kind);
       if (featureKind !== undefined) this.#onFeatureRecord(node, featureKind, payload, now);
     }
-    // Check only other nodes for a shared key here. The gossip engine reports a second use of this node's own key as an
-    // event.
+    // Check whether two processes use this node key, but only for other nodes. For this node's own key, the gossip
+    // engine does the check.
     if (node.isTakeover() && !isSelf) this.anomalies.onKeyConflict(origin, now);
-    // Do not measure a clock from a message that was loaded from disk, whose age is only an estimate.
+    // Skip the clock comparison for a message that was loaded from disk, because its age is only an estimate.
     if (event.path !== 'restored') this.anomalies.measureClock(origin, isSelf ? 0 : bundle.timeMs + ageMs - now.wallMs);
     // Add the restart to the timeline here only if the node never appeared to be down. Otherwise the event for its
     // return says so.
@@ -229,7 +229,8 @@ export class ViewUpdater {
   #onCredential({ origin, facts, credential }: EventOf<'credential-admitted'>, now: Now): void {
     const node = this.#table.getOrCreate(origin, now);
     if (node === undefined) return;
-    // Compare fingerprints, because a restarted node announces its unchanged certificate again.
+    // Compare the certificates' fingerprints to see whether the certificate is really new. A node also announces its
+    // old certificate again after each restart.
     const isNewCertificate = node.facts !== null && !equalBytes(node.facts.leafFingerprint, facts.leafFingerprint);
     node.facts = facts;
     node.credential = credential;
@@ -276,7 +277,8 @@ export class ViewUpdater {
   #onPeer(event: EventOf<'peer-up' | 'peer-down' | 'peer-push-changed'>, now: Now): void {
     if (!this.peers.onEvent(event, now)) return;
     this.#table.notify((listener) => listener.onPeersChanged());
-    // Add no connection events while two processes share a key, because they keep taking over each other's connections.
+    // While two processes use the same node key, they keep disconnecting each other. Leave these connection events out
+    // of the timeline.
     if (this.anomalies.isKeyShared(event.peer) || this.anomalies.isKeyShared(this.#table.options.self)) return;
     const name = this.#table.timeline.displayName(event.peer);
     if (event.type === 'peer-up') {

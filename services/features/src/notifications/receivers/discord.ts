@@ -8,7 +8,8 @@ const suppressEmbeds = 4;
 
 export const discord: Receiver = {
   type: 'discord',
-  // Leave a Discord URL that ends with `/slack` to the generic webhook, whose `text` field that endpoint accepts.
+  // Do not treat a Discord URL that ends with `/slack` as Discord. That endpoint expects Slack's format, which the
+  // generic webhook sends.
   recognizes: ({ hostname, pathname }) =>
     /(^|\.)discord(app)?\.com$/.test(hostname) && /^\/api\/(v\d+\/)?webhooks\/[^/]+\/[^/]+\/?$/.test(pathname),
   paceMs: 2_000,

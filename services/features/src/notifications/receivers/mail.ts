@@ -69,8 +69,9 @@ function threadHeadersOf({ items }: Notification, context: MessageContext): Reco
 }
 
 /**
- * Returns two Message-IDs for a problem. The first mail's id includes the date, because mail servers drop a mail whose
- * id they have seen before. The root id has no date, and keeps the thread together if nodes disagree on the date.
+ * Returns two Message-IDs for the mails about a problem. The id of the first mail includes the date, because mail
+ * servers drop a mail whose id they have seen before. The id of the thread has no date, so that all nodes compute the
+ * same id.
  */
 function threadIdsOf(
   { finding, occurrence = 0 }: MessageItem,

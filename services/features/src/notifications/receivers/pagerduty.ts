@@ -30,8 +30,8 @@ export const pagerDuty: Receiver = {
         dedup_key: `starling/${context.cluster}/${keysOf(finding).begun}/${severity}`,
         ...fields,
       });
-    // Also resolve the alert of the other severity. This is harmless, since PagerDuty drops the event if no such alert
-    // is open.
+    // A problem may have two PagerDuty alerts, a warning and a critical alert, so resolve both. PagerDuty ignores the
+    // event for an alert that is not open.
     const resolveOther = eventOf('resolve', finding.severity === 'critical' ? 'warning' : 'critical');
     if (status === 'ended') return { ...eventOf('resolve', finding.severity), next: resolveOther };
     const key = note === 'test' ? `test-${context.now.getTime()}` : finding.severity;

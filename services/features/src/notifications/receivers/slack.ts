@@ -6,7 +6,8 @@ import { jsonRequest, type Receiver } from '../receiver.js';
 
 export const slack: Receiver = {
   type: 'slack',
-  // Leave Slack's workflow triggers, which share these hosts, to the generic webhook, whose JSON they accept.
+  // Slack's workflow triggers use the same host names as its webhooks, but need a different format. Treat them as
+  // generic webhooks.
   recognizes: ({ hostname, pathname }) =>
     /^hooks\.slack(-gov)?\.com$/.test(hostname) && pathname.startsWith('/services/'),
   paceMs: 1_000,

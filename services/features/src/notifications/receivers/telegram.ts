@@ -6,7 +6,8 @@ import { jsonRequest, type Receiver } from '../receiver.js';
 
 export const telegram: Receiver = {
   type: 'telegram',
-  // Leave a Telegram URL with `parse_mode` to the generic webhook, which escapes its text as HTML.
+  // If the user has put `parse_mode` in a Telegram URL, treat the URL as a generic webhook, because that sender escapes
+  // HTML.
   recognizes: ({ hostname, searchParams }) => hostname === 'api.telegram.org' && !searchParams.has('parse_mode'),
   paceMs: 3_000,
   completeUrl: (url) => {

@@ -25,8 +25,8 @@ import { RecentSamples } from './recent-samples.js';
 import { maxQuietGapMs } from './resample.js';
 
 /**
- * Look back this many publishing intervals for a node's last value. A node publishes each metric at least once in that
- * time.
+ * When looking up a metric's value at a past moment, search back at most this many publishing intervals. A running node
+ * publishes every metric at least once in that time.
  */
 const sampleMargin = 12;
 
@@ -126,8 +126,8 @@ export class NetworkPast {
       // the reason.
       for (const incident of observed)
         if (outageTypes.has(startTypeOf(incident)) && isDuringOutage(outages, incident.startMs)) told.add(incident);
-      // At startup, every other node appears to join. Drop that event if the node's published history has its real
-      // start time.
+      // When this node starts, all other nodes seem to join the network at that moment. Drop such a "joined" event if
+      // the other node's history tells when it really started.
       const seenTypes = history.recap(now) === null ? ['left', 'joined'] : ['left'];
       return [
         ...recordedIncidents(node, records, observed, node.records.read(withdrawalsKind))

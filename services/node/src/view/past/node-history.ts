@@ -29,7 +29,9 @@ type Outage = Pick<Incident, 'type' | 'sinceMs' | 'untilMs'>;
 
 /** A gap in a node's history can be this much wider than the recorded downtime, because values are 30-second means. */
 const gapToleranceMs = 60_000;
-/** The first value after a node's start can appear to be this much older than the start itself. */
+/**
+ * A node's first recorded value can be dated up to this much before the node's start, because timestamps are inexact.
+ */
 const startToleranceMs = 1_000;
 
 export class NodeHistory {
@@ -93,8 +95,8 @@ export class NodeHistory {
     const newestMs = now.wallMs - now.monotonicMs + this.#node.createdAtMs;
     const periods = recap === null ? [] : measuredPeriods(recap);
     const { fromMs = newestMs } = periods.pop() ?? {};
-    // Extend the last measured period up to the node's newest message, because the node has been alive since it
-    // published its history.
+    // A node publishes its history only occasionally. Treat the node as running from the end of that history up to its
+    // newest message.
     const period = [...periods, { fromMs, toMs: newestMs }].filter((one) => one.fromMs <= atMs).at(-1);
     if (period === undefined) return null;
     const values = [...this.#past(now, metrics, recent)].map(
@@ -235,8 +237,8 @@ function covers({ sinceMs, untilMs }: Outage, atMs: number, marginMs = 0): boole
 }
 
 /**
- * Corrects the start of a crash outage to the last value received from the node. The node itself knows only its last
- * save, which is earlier.
+ * A crashed node dates its crash by the last time that it saved its state, which is too early. Move the start of the
+ * outage to the last value that was received from the node.
  */
 function afterLastSample(outage: Outage, now: Now, recent: Samples = new Map()): Outage {
   if (outage.type !== 'lost' || outage.untilMs === null) return outage;

@@ -58,8 +58,8 @@ export function sampledValues(
   });
   return {
     endMs: (timesMs.at(-1) ?? 0) + offsetMs,
-    // Let each value stand for a quarter more than the usual interval, so that slightly irregular values leave no gaps
-    // in a chart.
+    // Treat each value as covering 25 % more than the usual time between values, so that a slightly late value leaves
+    // no gap in a chart.
     stepMs: 1.25 * usualInterval(timesMs),
     timesMs: timesMs.map((atMs) => atMs + offsetMs),
     means,

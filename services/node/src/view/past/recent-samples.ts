@@ -35,7 +35,10 @@ interface Selection {
   readonly metrics: readonly (SampledValues & { readonly exponent: number })[];
   /** The positions of the queried metrics in the node's metric list, ascending. */
   readonly indexes: readonly number[];
-  /** Measurements before this time are skipped, which thins them out to the query's interval. */
+  /**
+   * The earliest time of the next measurement to return. Earlier measurements are skipped, so that the result has no
+   * more points than the query asked for.
+   */
   nextMs: number;
 }
 
@@ -95,7 +98,8 @@ export class RecentSamples {
   ): Promise<SamplesByNode> {
     const chunks = this.#chunks.filter(({ newestMs }) => newestMs >= fromMs);
     /**
-     * Index each node's measurements by a single number: block index times block size, plus the offset in the block.
+     * Encode the position of each stored measurement as one number: its block's index times the block size, plus its
+     * offset in the block.
      */
     const positions = new Map<NodeId, number[]>();
     await forEachInSlices(chunks.entries(), ([index, { bytes, length, nodes }]) => {

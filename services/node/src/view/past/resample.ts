@@ -26,9 +26,9 @@ export interface Resampled {
 export const maxQuietGapMs = 1.2 * limits.quietIntervalMs;
 
 /**
- * Combines history of several resolutions into a chart's points. Each point's mean comes from the best-fitting source
- * that has data: the coarsest source that is at least as fine as the chart, or else the finest source. Each point's
- * maximum considers all sources that are at least as fine as the chart.
+ * Builds the points of a chart from histories of several resolutions. Each point's mean comes from the history whose
+ * resolution best fits the chart, among the histories that have data for that time. Each point's maximum also takes all
+ * finer histories into account.
  */
 export function resample(range: TimeRange, sources: readonly PastValues[]): Resampled {
   const isCoarse = ({ stepMs }: PastValues) => stepMs > range.stepMs;
@@ -100,8 +100,8 @@ export function valueAt(sources: readonly PastValues[], atMs: number): number | 
 }
 
 /**
- * Returns the range of chart points whose centres lie in a time interval. An interval without any centre maps to the
- * point that contains it.
+ * Returns the range of chart points that a time interval covers. If the interval is too short to cover the centre of
+ * any point, returns the point in which it lies.
  */
 function stepsOf({ fromMs, stepMs }: TimeRange, atMs: number, lengthMs: number): { first: number; last: number } {
   const first = Math.ceil((atMs - fromMs) / stepMs - 0.5);
