@@ -1,7 +1,7 @@
 /** One real node in a large network, which `scale/feeder.mjs` plays: what it costs to join, to rest and to be read. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,8 +11,10 @@ import { freePorts } from '../../services/cli/dist/cluster/free-ports.js';
 import { root } from '../../services/cli/setup.mjs';
 import { recentSampleLimits } from '../../services/node/dist/view/past/recent-samples.js';
 import { cluster } from './bench-node.mjs';
+import { policyText } from './scale/fleet-records.mjs';
 import { templateId } from './scale/machines.mjs';
 import { issue, prepareNode, RealNode } from './scale/real-node.mjs';
+import { checkMs } from './signature-check.mjs';
 
 const reads = [
   ...['/metrics', '/metrics/network', '/v1/nodes', '/v1/findings', '/v1/network'],
@@ -20,6 +22,8 @@ const reads = [
   ...['/v1/stream?deprecated=false', '/v1/stream'],
 ];
 const patienceMs = 600_000;
+/** A sample with its signature. */
+const usualBundleBytes = 250;
 
 export async function measure({ quick, machines: wanted, program = join(root, 'services/node/dist/bundle.js') }) {
   const machines = quick ? 20 : wanted;
@@ -38,9 +42,12 @@ export async function measure({ quick, machines: wanted, program = join(root, 's
     feeder.send({ machines, ports, nodeId: id, bundles, authority });
     const { storedBytes } = await fromFeeder();
     node = new RealNode({ program, settings, tls });
+    const joining = await measureJoin(node, machines, storedBytes);
+    feeder.send('relay');
+    const { peers } = await fromFeeder();
     const figures = [
-      ...(await measureJoin(node, machines, storedBytes)),
-      ...(await measureRest(node, machines, quick ? 1_000 : 20_000)),
+      ...joining,
+      ...(await measureRest(node, { machines, peers, quick })),
       ...(await measureReads(node, machines)),
     ];
     return [...figures, peakMemory(node, machines)];
@@ -56,8 +63,16 @@ async function prepare(folder, machines) {
   const ports = await freePorts(Math.ceil(Math.log2(machines)) + 1);
   const seeds = ports.map((port) => `127.0.0.1:${port}`);
   const template = await issue({ folder, authority, name: 'template', path: `node/${templateId}` });
+  const { settings, tls } = await prepareNode({ folder, authority, name: 'real', seeds });
+  writeFileSync(join(folder, 'policy.json'), policyText);
   return {
-    ...(await prepareNode({ folder, authority, name: 'real', seeds })),
+    settings: {
+      ...settings,
+      STARLING_POLICY: join(folder, 'policy.json'),
+      STARLING_CHANGES: 'true',
+      STARLING_EXPECTATIONS: 'true',
+    },
+    tls,
     ports,
     authority: { rootKeyPem: readFileSync(join(folder, 'ca.key'), 'utf8'), template },
   };
@@ -112,24 +127,48 @@ async function measureJoin(node, machines, storedBytes) {
   ];
 }
 
-async function measureRest(node, machines, durationMs) {
-  // The first sample of each machine arrives from several peers, until the node has pruned their links.
-  await sleep(Math.max(durationMs / 2, (1_100 * machines) / limits.maxSamplesPerSecond));
+async function measureRest(node, { machines, peers, quick }) {
+  // Some work recurs only once in each sample interval, and V8 needs some time to compile the code that relays.
+  const durationMs = quick ? 1_000 : Math.max(40_000, (1_000 * machines) / limits.maxSamplesPerSecond);
+  await sleep(quick ? 200 : 30_000);
   const [first, before, startMs] = [await node.scrape(), node.usage(), performance.now()];
-  await sleep(durationMs);
-  const [after, last, elapsedMs] = [node.usage(), await node.scrape(), performance.now() - startMs];
+  // The speed of the CPU changes with the other work of the machine, so the check is timed throughout.
+  const checksMs = [];
+  while (performance.now() < startMs + durationMs) {
+    checksMs.push(checkMs(usualBundleBytes, 100));
+    await sleep(1_000);
+  }
+  const [after, elapsedMs, last] = [node.usage(), performance.now() - startMs, await node.scrape()];
   const added = (...series) => last(...series) - first(...series);
+  const perSecond = (...series) => ((1_000 * added(...series)) / elapsedMs).toFixed(0);
   const ipBytes =
     added('starling_transport_bytes_total', 'received') + 28 * added('starling_transport_packets_total', 'received');
-  const records = (1_000 * added('starling_record_hops_count')) / elapsedMs;
+  const bundles = Math.max(1, added('starling_record_hops_count'));
+  const relayed = added('starling_message_records_total', 'sent');
+  const cpuMs = Math.max(1, after.cpuMs - before.cpuMs);
+  const meanCheckMs = checksMs.reduce((sum, ms) => sum + ms, 0) / checksMs.length;
+  const packets = (direction) => perSecond('starling_transport_packets_total', direction);
   return [
-    { name: 'received at rest', value: ipBytes / elapsedMs, unit: 'kB/s', atMost: 60, from: 'with IP headers' },
     {
-      name: 'CPU at rest',
-      value: (100 * Math.max(1, after.cpuMs - before.cpuMs)) / elapsedMs,
-      unit: '% of a core',
-      atMost: 5,
-      from: `${records.toFixed(0)} bundles/s, ${last('starling_member_changes_total', 'failed')} false failures so far, ${after.peakMiB.toFixed(0)} MiB`,
+      name: 'received at rest',
+      value: ipBytes / elapsedMs,
+      unit: 'kB/s',
+      atMost: 60,
+      from: `with IP headers; ${packets('received')} packets/s received and ${packets('sent')} sent, ${peers} peers`,
+    },
+    {
+      name: 'received bundles against relayed bundles',
+      value: bundles / Math.max(1, relayed),
+      unit: 'x',
+      atMost: 1.1,
+      from: `${perSecond('starling_record_hops_count')} bundles/s and ${perSecond('starling_records_repeated_total')} duplicates/s, ${last('starling_member_changes_total', 'failed')} false failures so far`,
+    },
+    {
+      name: 'CPU time of a received bundle',
+      value: cpuMs / bundles / meanCheckMs,
+      unit: 'signature checks',
+      atMost: 3,
+      from: `${((100 * cpuMs) / elapsedMs).toFixed(1)} % of a core, ${(1_000 * meanCheckMs).toFixed(0)} us a check, ${after.peakMiB.toFixed(0)} MiB`,
     },
   ];
 }

@@ -6,8 +6,10 @@ import { encodeMessage, limits, viewDigestBytes } from '@starling/gossip';
 import { TrustedRoots } from '@starling/runtime/certificates';
 import { clusterTagOf, verifyCredential } from '../../../services/node/dist/certificates/credential.js';
 import { cluster } from '../bench-node.mjs';
+import { assignChecks, featureSources, labelsOf } from './fleet-records.mjs';
 import { createIdentities, Machine, modelOf } from './machines.mjs';
 import { openPeer } from './peer.mjs';
+import { routeOf } from './routes.mjs';
 
 process.on('disconnect', () => process.exit());
 process.send('started');
@@ -23,13 +25,21 @@ const network = {
   viewDigest: viewDigestOf([nodeId, ...identities.map((one) => one.nodeId)]),
 };
 const played = identities.slice(ports.length);
-const machines = played.map((identity) => new Machine(identity, network));
+const checks = await assignChecks(played);
+const machines = played.map((identity, i) => {
+  const sources = featureSources(i, played, checks.get(identity.nodeId));
+  return new Machine(identity, network, { labels: labelsOf(i), sources });
+});
+/** The route of each machine. Until the node has joined, every peer gets every bundle from the feeder. */
+const routes = new Map();
 
 const roots = new TrustedRoots([new X509Certificate(authority.template.rootsPem)]);
 const verdicts = new Map();
 const peers = [];
-for (const [i, port] of ports.entries())
-  peers.push(await openPeer({ identity: identities[i], port, model, verifyCredential: verifyOnce }));
+for (const [i, port] of ports.entries()) {
+  const records = featureSources(i, []).map(({ changedAt, recordAt }) => recordAt(changedAt(Date.now())));
+  peers.push(await openPeer({ identity: identities[i], port, model, records, verifyCredential: verifyOnce }));
+}
 for (const peer of peers) peer.connect(played[0]);
 
 // The machines publish in turn, a group on each second (PROTOCOL 8.1). Their bundles take routes of different lengths.
@@ -41,13 +51,24 @@ const startMs = Date.now();
 for (const [i, machine] of machines.entries()) {
   const past = machine.past(startMs - intervalMs + i * turnMs);
   storedBytes += past.reduce((sum, { bytes }) => sum + bytes.length, 0);
-  for (const bundle of past.sort((a, b) => b.hasCredential - a.hasCredential)) deliver('anti-entropy', [bundle]);
+  for (const bundle of past.sort((a, b) => b.hasCredential - a.hasCredential)) deliver('anti-entropy', bundle, peers);
   if (i % 100 === 0) await setImmediate();
 }
 publishDue();
-setInterval(publishDue, limits.batchMs);
+setInterval(publishDue, waveMs / limits.maxSamplesPerSecond);
 for (const peer of peers) for (const other of played.slice(1, ports.length - 1)) peer.connect(other);
 process.send({ storedBytes });
+
+await once(process, 'message');
+const connected = peers.filter((peer) => peer.isConnected());
+for (const [i, machine] of machines.entries()) routes.set(machine, routeOf(i, connected));
+for (const peer of connected)
+  peer.setTrees({
+    all: machines,
+    isDelivered: (machine) => routes.get(machine).parent === peer,
+    isRelayed: (machine) => routes.get(machine).children.includes(peer),
+  });
+process.send({ peers: connected.length });
 
 function publishDue() {
   const nowMs = Date.now();
@@ -56,16 +77,20 @@ function publishDue() {
   // After a long pause, each machine publishes once.
   turn = Math.max(turn, dueTurns - machines.length);
   while (turn < dueTurns) {
-    const batch = [];
-    while (turn < dueTurns && batch.length < 4) batch.push(machines[turn++ % machines.length].publish(nowMs));
-    deliver('eager', batch);
+    const machine = machines[turn++ % machines.length];
+    const children = routes.get(machine)?.children ?? [];
+    const receivers = peers.filter((peer) => !children.includes(peer));
+    deliver('eager', machine.publish(nowMs), receivers);
   }
 }
 
-function deliver(path, published) {
-  const relayed = published.map(({ atMs, bytes }) => ({ hops: 3, ageMs: Math.round(Date.now() - atMs), bytes }));
-  const message = encodeMessage({ type: 'push', path, bundles: relayed });
-  for (const peer of peers) peer.deliver(message);
+function deliver(path, { atMs, bytes }, receivers) {
+  const message = encodeMessage({
+    type: 'push',
+    path,
+    bundles: [{ hops: 3, ageMs: Math.round(Date.now() - atMs), bytes }],
+  });
+  for (const peer of receivers) peer.deliver(message);
 }
 
 /** One verification serves all peers. The end of a credential is its signature. */

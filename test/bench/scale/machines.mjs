@@ -2,8 +2,10 @@
 import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 import * as gossip from '@starling/gossip';
 import { chooseSeries } from '../../../services/features/dist/history/series-choice.js';
+import { rulesKind } from '../../../services/features/dist/record-kinds.js';
 import { clusterTagOf, makeCredential } from '../../../services/node/dist/certificates/credential.js';
 import { cluster } from '../bench-node.mjs';
+import { every } from './fleet-records.mjs';
 import { historyCycle, recordAt } from './history-cycle.mjs';
 
 const { kinds, limits } = gossip;
@@ -51,7 +53,7 @@ export function modelOf(bundles, nodeCount) {
     capabilities: gossip.decodeCapabilities(payloadOf(kinds.capabilities)),
     multiples: gossip.decodeSample(payloadOf(kinds.sample)).multiples,
     slowMultiples: gossip.decodeSlowSample(payloadOf(kinds.slowSample)).multiples,
-    repeated: [kinds.trust, kinds.capabilities].map((kind) => ({ kind, payload: payloadOf(kind) })),
+    repeated: [kinds.trust, kinds.capabilities, rulesKind.number].map((kind) => ({ kind, payload: payloadOf(kind) })),
     history: historyCycle(series, nodeCount),
   };
 }
@@ -59,80 +61,74 @@ export function modelOf(bundles, nodeCount) {
 export class Machine {
   #sequence = 1_000;
   #descriptorSequence = 0;
-  /** When a cycle of its history began. */
-  #historyBeganMs;
   #sampledAtMs = 0;
-  /** The time to which the cycles refer at first. */
-  #createdAtMs;
+  #republishedAt;
+  /** The sources of all records except the sample, in the form of `fleet-records.mjs`. */
+  #sources;
 
   /** `network`: the model, the number of members, the interval of samples, and the view digest of all members. */
-  constructor({ name, nodeId, privateKey, tls }, network) {
+  constructor({ name, nodeId, privateKey, tls }, network, { labels, sources }) {
     const { model, members, intervalMs } = network;
-    const labels = { machine: name, pool: `pool-${nodeId[0]}` };
     Object.assign(this, { nodeId, privateKey, network });
-    this.credential = makeCredential({ clusterTag, nodeId, ...tls });
-    this.descriptor = gossip.encodeDescriptor({ ...model.descriptor, name, labels });
+    const descriptor = { ...model.descriptor, name, labels: { machine: name, pool: `pool-${nodeId[0]}`, ...labels } };
+    const constants = [
+      { kind: kinds.credential, payload: makeCredential({ clusterTag, nodeId, ...tls }) },
+      { kind: kinds.descriptor, payload: gossip.encodeDescriptor(descriptor) },
+      ...model.repeated,
+    ];
+    const slowSample = () =>
+      gossip.encodeSlowSample({ descriptorSequence: this.#descriptorSequence, multiples: model.slowMultiples });
     // PROTOCOL 4.7, 4.11 and 8.8. The machine is at a random point of each cycle.
-    this.#createdAtMs = Date.now() - intervalMs;
-    const cycle = (periodMs) => ({ periodMs, lastMs: this.#createdAtMs - Math.random() * periodMs });
-    this.cycles = {
-      slow: cycle(slowEvery * Math.min(intervalMs, limits.maxMeasurementIntervalMs)),
-      republish: cycle(gossip.republishIntervalMs(members) * (0.5 + Math.random() / 2)),
-    };
-    this.#historyBeganMs = Math.floor(cycle(model.history.periodMs).lastMs);
+    this.#republishedAt = every(Math.round(gossip.republishIntervalMs(members) * (0.5 + Math.random() / 2)));
+    this.#sources = [
+      ...constants.map((record) => ({ changedAt: () => 0, recordAt: () => record, isRepublished: true })),
+      {
+        changedAt: every(slowEvery * Math.min(intervalMs, limits.maxMeasurementIntervalMs)),
+        recordAt: () => ({ kind: kinds.slowSample, payload: slowSample() }),
+        isRepublished: true,
+      },
+      ...historySources(model.history),
+      ...sources,
+    ];
   }
 
   /** The bundles that are current if the last sample was taken at this time, oldest first. */
   past(sampledAtMs) {
-    const { republish, slow } = this.cycles;
-    for (const cycle of [republish, slow])
-      cycle.lastMs = Math.min(sampledAtMs, cycle.lastMs + sampledAtMs - this.#createdAtMs);
-    slow.lastMs = Math.max(slow.lastMs, republish.lastMs);
+    const { intervalMs } = this.network;
     this.#sampledAtMs = sampledAtMs;
-    const history = this.#historyAt(sampledAtMs);
-    const times = [republish.lastMs, slow.lastMs, sampledAtMs, ...history.map(({ dueMs }) => dueMs)];
-    return [...new Set(times.sort((a, b) => a - b))].map((atMs) =>
-      this.#bundle(
-        atMs,
-        ({ lastMs }) => lastMs === atMs,
-        history.filter(({ dueMs }) => dueMs === atMs),
-      ),
-    );
+    const nextSampleAt = (atMs) => sampledAtMs - intervalMs * Math.floor((sampledAtMs - atMs) / intervalMs);
+    const sourcesByTime = new Map([[sampledAtMs, []]]);
+    for (const source of this.#sources) {
+      const atMs = nextSampleAt(this.#dueAt(source, sampledAtMs));
+      sourcesByTime.set(atMs, [...(sourcesByTime.get(atMs) ?? []), source]);
+    }
+    return [...sourcesByTime].sort(([a], [b]) => a - b).map(([atMs, sources]) => this.#bundle(atMs, sources));
   }
 
   publish(atMs) {
-    const due = Object.values(this.cycles).filter(({ lastMs, periodMs }) => atMs >= lastMs + periodMs);
-    for (const cycle of due) cycle.lastMs = atMs;
-    const history = this.#historyAt(atMs).filter(({ dueMs }) => dueMs > this.#sampledAtMs);
+    const due = this.#sources.filter((source) => this.#dueAt(source, atMs) > this.#sampledAtMs);
     this.#sampledAtMs = atMs;
-    return this.#bundle(atMs, (cycle) => due.includes(cycle), history);
+    return this.#bundle(atMs, due);
   }
 
-  /** The current recap, and its newest increment if it has one. */
-  #historyAt(nowMs) {
-    const { periodMs, records } = this.network.model.history;
-    const beganMs = this.#historyBeganMs + periodMs * Math.floor((nowMs - this.#historyBeganMs) / periodMs);
-    const current = new Set([records[0], records.findLast(({ atMs }) => beganMs + atMs <= nowMs)]);
-    return [...current].map((record) => ({ record, beganMs, dueMs: beganMs + record.atMs }));
+  /** When the record of the source last had to be published. It travels with the next sample. */
+  #dueAt({ changedAt, isRepublished }, nowMs) {
+    return Math.max(changedAt(nowMs), isRepublished ? this.#republishedAt(nowMs) : 0);
   }
 
-  #bundle(atMs, isDue, history) {
+  #bundle(atMs, sources) {
     const { model, intervalMs, viewDigest } = this.network;
-    const { republish, slow } = this.cycles;
     const sequence = ++this.#sequence;
-    if (isDue(republish)) this.#descriptorSequence = sequence;
+    const hasCredential = sources.includes(this.#sources[0]);
+    if (hasCredential) this.#descriptorSequence = sequence;
     const descriptorSequence = this.#descriptorSequence;
-    const records = [];
-    const add = (kind, payload) => records.push({ kind, payload });
-    add(kinds.sample, gossip.encodeSample({ descriptorSequence, viewDigest, multiples: model.multiples }));
-    if (isDue(slow) || isDue(republish))
-      add(kinds.slowSample, gossip.encodeSlowSample({ descriptorSequence, multiples: model.slowMultiples }));
-    records.push(...history.map(({ record, beganMs }) => recordAt(record, beganMs)));
-    if (isDue(republish)) {
-      add(kinds.credential, this.credential);
-      add(kinds.descriptor, this.descriptor);
-      records.push(...model.repeated);
-    }
+    const records = [
+      {
+        kind: kinds.sample,
+        payload: gossip.encodeSample({ descriptorSequence, viewDigest, multiples: model.multiples }),
+      },
+      ...sources.map(({ changedAt, recordAt }) => recordAt(changedAt(atMs))),
+    ];
     const unsigned = gossip.encodeBundle({
       clusterTag,
       origin: this.nodeId,
@@ -143,6 +139,20 @@ export class Machine {
       records: records.sort((a, b) => a.kind - b.kind),
     });
     const signature = sign(null, gossip.signingInputOfUnsignedBundle(unsigned), this.privateKey);
-    return { atMs, hasCredential: isDue(republish), bytes: gossip.appendSignature(unsigned, signature) };
+    return { atMs, hasCredential, bytes: gossip.appendSignature(unsigned, signature) };
   }
+}
+
+/** One source for each kind of record in the cycle of the history. */
+function historySources({ periodMs, records }) {
+  const beganAt = every(periodMs);
+  return [...new Set(records.map(({ kind }) => kind))].map((kind) => {
+    const ofKind = records.filter((record) => record.kind === kind);
+    const changedAt = (nowMs) => {
+      const newest = ofKind.findLast(({ atMs }) => beganAt(nowMs) + atMs <= nowMs);
+      return beganAt(nowMs) + (newest?.atMs ?? ofKind.at(-1).atMs - periodMs);
+    };
+    const recordOf = (changedAtMs) => ofKind.findLast(({ atMs }) => beganAt(changedAtMs) + atMs <= changedAtMs);
+    return { changedAt, recordAt: (atMs) => recordAt(recordOf(atMs), beganAt(atMs)), isRepublished: false };
+  });
 }

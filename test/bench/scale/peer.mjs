@@ -3,7 +3,15 @@
  * only in memory. They deliver the bundles of the machines, and take their share of digests and announcements.
  */
 import { createHash, sign, X509Certificate } from 'node:crypto';
-import { createEngine, decodeMessage, encodeMessage, fromHex, fromMultiple, SlabAllocator } from '@starling/gossip';
+import {
+  createEngine,
+  decodeMessage,
+  encodeMessage,
+  fromHex,
+  fromMultiple,
+  limits,
+  SlabAllocator,
+} from '@starling/gossip';
 import { clusterTagOf, makeCredential } from '../../../services/node/dist/certificates/credential.js';
 import { createRandom, systemClock } from '../../../services/node/dist/clock.js';
 import { Driver } from '../../../services/node/dist/driver/driver.js';
@@ -24,7 +32,8 @@ class SharingAllocator extends SlabAllocator {
   }
 }
 
-export async function openPeer({ identity, port, model, verifyCredential }) {
+/** `records` are those of its features. */
+export async function openPeer({ identity, port, model, records, verifyCredential }) {
   const { name, nodeId, privateKey, tls } = identity;
   const random = createRandom();
   const valuesOf = (multiples, metrics) => multiples.map((one, i) => one && fromMultiple(one, metrics[i]));
@@ -32,6 +41,7 @@ export async function openPeer({ identity, port, model, verifyCredential }) {
   const slowValues = valuesOf(model.slowMultiples, model.descriptor.slowMetrics);
   const receive = (connection, bytes) =>
     driver.feed({ type: 'message-received', connection, channel: 'stream', bytes });
+  let nodeConnection;
   const driver = new Driver({
     engine: createEngine({
       clusterTag,
@@ -75,11 +85,15 @@ export async function openPeer({ identity, port, model, verifyCredential }) {
     persistIncarnation: async () => {},
     clock: systemClock,
     random,
-    onEvent: () => {},
+    onEvent: (event) => {
+      if (event.type === 'peer-up' && event.connection > 0) nodeConnection = event.connection;
+      if (event.type === 'peer-down' && event.connection === nodeConnection) nodeConnection = undefined;
+    },
     onFatalError: (error) => {
       throw error;
     },
   });
+  driver.feed({ type: 'records-submitted', records });
   await driver.start();
   let connections = 0;
   return {
@@ -103,5 +117,25 @@ export async function openPeer({ identity, port, model, verifyCredential }) {
     },
     /** Over the first connection in memory. */
     deliver: (bytes) => receive(-1, bytes),
+    isConnected: () => nodeConnection !== undefined,
+    /** Makes this peer push the machines for which `isDelivered` holds, and get those for which `isRelayed` holds. */
+    setTrees({ all, isDelivered, isRelayed }) {
+      for (const bytes of treeMessages(all, isDelivered)) receive(nodeConnection, bytes);
+      for (const bytes of treeMessages(all, isRelayed)) driver.transport.send(nodeConnection, 'stream', bytes);
+    },
   };
+}
+
+/** Returns the messages that graft the trees of the `wanted` machines, and prune those of all other machines. */
+function treeMessages(all, wanted) {
+  const messages = [];
+  for (let from = 0; from < all.length; from += limits.maxRequestedOrigins) {
+    const part = all.slice(from, from + limits.maxRequestedOrigins);
+    const prefixesOf = (machines) => machines.map(({ nodeId }) => fromHex(nodeId.slice(0, 16)));
+    // A sequence beyond all bundles asks for no bundle of the past.
+    const grafts = prefixesOf(part.filter(wanted)).map((prefix) => ({ prefix, incarnation: 1, sequence: 2 ** 30 }));
+    const prefixes = prefixesOf(part.filter((machine) => !wanted(machine)));
+    messages.push(encodeMessage({ type: 'graft', wanted: grafts }), encodeMessage({ type: 'prune', prefixes }));
+  }
+  return messages;
 }

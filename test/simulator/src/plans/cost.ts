@@ -1,5 +1,6 @@
 import { startNetwork } from '../distant-nodes.js';
 import type { Plan } from '../plan.js';
+import { RelayStatistics } from '../relay-statistics.js';
 
 /** The cost of a node, whatever the size of the network. */
 const maxBytesPerSecond = 60_000;
@@ -13,6 +14,8 @@ export const cost: Plan = {
   run(run) {
     const running = startNetwork(run);
     run.measure();
+    const relays = new RelayStatistics();
+    run.world.watch(relays);
     const steps = run.world.steps;
     run.advance(run.options.seconds - run.world.nowMs / 1_000);
     const { deliveries, duplicates, bytesByKind, nodeHours } = run.deliveryStatistics;
@@ -22,6 +25,7 @@ export const cost: Plan = {
       'nodes that run': running,
       'records received per node and second': (deliveries + duplicates) / nodeSeconds,
       'steps per node and second': (run.world.steps - steps) / nodeSeconds,
+      ...relays.figures(deliveries),
     });
     if (bytes > maxBytesPerSecond) run.invariants.fail(`a node sends ${Math.round(bytes)} bytes per second`);
     run.checkNoFalseDeaths();
