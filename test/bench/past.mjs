@@ -2,6 +2,9 @@
  * What the journal of changes and the long history cost ten idle nodes. One network has a full journal and a full year on
  * every node; the other has no journal, and no long history yet. The records are too rare for a measurement of minutes,
  * so their bytes are counted over a week in virtual time, and added to the measured difference.
+ *
+ * Most traffic of an idle node is keep-alives, so one connection more in a network would outweigh the result. Both
+ * networks therefore connect every node with every other node, and the difference is stated in bytes.
  */
 import { JournalPublisher } from '../../services/features/dist/changes/journal-publisher.js';
 import { LongHistory } from '../../services/features/dist/long-history/long-history.js';
@@ -13,6 +16,8 @@ const hourMs = 3_600_000;
 const weekHours = 7 * 24;
 /** QUIC and IP add about 60 bytes to each packet of 1,200, and the receiver acknowledges the packets. */
 const transportFactor = 1.15;
+/** 5 % of what an idle node sends with the default number of connections (`idle.mjs`). */
+const maxAddedBytesPerSecond = 31;
 
 export async function measure({ quick, minutes }) {
   const recordBytesPerSecond = await countRecordBytes();
@@ -20,20 +25,20 @@ export async function measure({ quick, minutes }) {
     name: 'records of journal, month and year',
     value: recordBytesPerSecond,
     unit: 'B/s sent',
-    atMost: 31,
+    atMost: maxAddedBytesPerSecond,
   };
   if (quick) return [counted];
-  const times = { onlyQuiet: true, settleMs: 45_000 * minutes, observationMs: 30_000 * minutes };
-  const [{ quiet: full }, { quiet: none }] = await Promise.all([
+  const times = { onlyQuiet: true, settleMs: 90_000, observationMs: 60_000 * minutes };
+  const [{ quiet: full, connections }, { quiet: none, connections: otherConnections }] = await Promise.all([
     runContestant({ ...times, past: 'full' }),
     runContestant({ ...times, past: 'none' }),
   ]);
   const traffic = {
     name: 'added traffic',
-    value: (100 * (full.bytesPerSecond + recordBytesPerSecond - none.bytesPerSecond)) / none.bytesPerSecond,
-    unit: '%',
-    atMost: 5,
-    from: `${full.bytesPerSecond.toFixed(0)} and ${recordBytesPerSecond.toFixed(0)} against ${none.bytesPerSecond.toFixed(0)} B/s`,
+    value: full.bytesPerSecond + recordBytesPerSecond - none.bytesPerSecond,
+    unit: 'B/s sent',
+    atMost: maxAddedBytesPerSecond,
+    from: `${full.bytesPerSecond.toFixed(0)} and ${recordBytesPerSecond.toFixed(0)} against ${none.bytesPerSecond.toFixed(0)} B/s, with ${connections} and ${otherConnections} connections`,
   };
   const memory = {
     name: 'added memory',

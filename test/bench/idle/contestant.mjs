@@ -44,7 +44,10 @@ async function measureNodes() {
     const authority = await openAuthority(folder, cluster);
     const seeds = [];
     for (let i = 0; i < (quick ? 3 : 10); i++) {
-      const options = await prepareNode({ folder, authority, name: `node-${i}`, seeds: seeds.slice(0, 3) });
+      const ownSeeds = past === undefined ? seeds.slice(0, 3) : seeds;
+      const options = await prepareNode({ folder, authority, name: `node-${i}`, seeds: ownSeeds });
+      // Each connection adds keep-alives, so two networks can be compared only if both have every connection.
+      if (past !== undefined) options.settings.STARLING_CONNECTION_RATIO = '1';
       seeds.push(options.settings.STARLING_LISTEN);
       options.settings.STARLING_CHANGES = String(past !== 'none');
       if (past === 'full') storeFullPast(options.settings.STARLING_DATA_DIR, Date.now());
@@ -57,7 +60,10 @@ async function measureNodes() {
     await untilAll(nodes, 'starling_members', 'alive', nodes.length);
     await sleep(settleMs);
     const quiet = await observe(pids, observationMs);
-    if (onlyQuiet) return { quiet };
+    if (onlyQuiet) {
+      const scrapes = await Promise.all(nodes.map((node) => node.scrape()));
+      return { quiet, connections: scrapes.reduce((sum, scraped) => sum + scraped('starling_peers'), 0) / 2 };
+    }
 
     const read = async () => JSON.parse(await nodes[0].get('/v1/nodes')).nodes;
     const wakeSeconds = await timed(() =>
