@@ -2,9 +2,9 @@
 
 /**
  * The shares of the trees in which a node has 0, 1, 2, ... children, as the simulator shows them
- * (`npm run sim -- --nodes 1000 --plan cost`). The mean is 1, since every node receives each bundle once.
+ * (`npm run sim -- --nodes 1000 --plan cost`). The mean is about 1, since every node receives each bundle once.
  */
-const childrenShares = [0.6, 0.15, 0.09, 0.06, 0.04, 0.03, 0.02, 0.01];
+const childrenShares = [0.5, 0.26, 0.11, 0.05, 0.03, 0.02, 0.01, 0.02];
 
 /** Returns the peer that delivers the bundles of the machine with this index, and the peers that get them from the node. */
 export function routeOf(index, peers) {
