@@ -35,26 +35,23 @@ const smallOrderY = [
 export function isSignatureWellFormed(publicKey: Uint8Array, signature: Uint8Array): boolean {
   if (publicKey.length !== 32 || signature.length !== 64) return false;
   return (
-    isLessThan(signature.subarray(32), order) &&
+    compare(signature.subarray(32), order, 0xff) < 0 &&
     isPointWellFormed(publicKey) &&
     isPointWellFormed(signature.subarray(0, 32))
   );
 }
 
 function isPointWellFormed(point: Uint8Array): boolean {
-  // Not `slice`, which shares the memory of a Buffer.
-  const y = Uint8Array.from(point);
-  y[31] = (y[31] as number) & 0x7f;
-  return isLessThan(y, prime) && !smallOrderY.some((small) => small.every((byte, i) => byte === y[i]));
+  // The highest bit is the sign of x, and no part of y.
+  const compareY = (other: Uint8Array): number => compare(point, other, 0x7f);
+  return compareY(prime) < 0 && smallOrderY.every((small) => compareY(small) !== 0);
 }
 
-/** Little-endian comparison of 32 bytes. */
-function isLessThan(a: Uint8Array, b: Uint8Array): boolean {
-  for (let i = 31; i >= 0; i--) {
-    const difference = (a[i] as number) - (b[i] as number);
-    if (difference !== 0) return difference < 0;
-  }
-  return false;
+/** Compares 32 bytes, little-endian. Of the highest byte of `a`, only the bits of `highMask` count. */
+function compare(a: Uint8Array, b: Uint8Array, highMask: number): number {
+  let difference = ((a[31] as number) & highMask) - (b[31] as number);
+  for (let i = 30; i >= 0 && difference === 0; i--) difference = (a[i] as number) - (b[i] as number);
+  return difference;
 }
 
 function bytesOf(hex: string): Uint8Array {

@@ -1,5 +1,8 @@
 /** UTF-8 without `TextEncoder`, which the language does not have; names and labels are short. */
 
+/** The arguments of a call must fit on the stack. */
+const maxArguments = 4_096;
+
 export function encodeUtf8(text: string): Uint8Array {
   const bytes: number[] = [];
   for (const character of text) {
@@ -20,17 +23,20 @@ function continuation(code: number): number {
 /** Truncates to `maxBytes` in UTF-8, and replaces control characters with spaces. */
 export function truncateText(text: string, maxBytes: number): string {
   let kept = text.replaceAll(/\p{Cc}/gu, ' ');
+  // One UTF-16 code unit takes at most three bytes.
+  if (3 * kept.length <= maxBytes) return kept;
   while (encodeUtf8(kept).length > maxBytes) kept = [...kept].slice(0, -1).join('');
   return kept;
 }
 
 /** Null for malformed UTF-8: overlong forms, surrogates, code points beyond U+10FFFF, truncation. */
 export function decodeUtf8(bytes: Uint8Array): string | null {
-  let text = '';
+  // Appending to a string would build a rope, which takes 32 bytes of memory for each character.
+  const codes: number[] = [];
   for (let at = 0; at < bytes.length;) {
     const first = bytes[at++] as number;
     if (first < 0x80) {
-      text += String.fromCharCode(first);
+      codes.push(first);
       continue;
     }
     const continuationBytes = first >= 0xf0 ? 3 : first >= 0xe0 ? 2 : first >= 0xc2 ? 1 : 0;
@@ -43,7 +49,10 @@ export function decodeUtf8(bytes: Uint8Array): string | null {
     }
     const min = continuationBytes === 1 ? 0x80 : continuationBytes === 2 ? 0x800 : 0x10000;
     if (code < min || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff)) return null;
-    text += String.fromCodePoint(code);
+    codes.push(code);
   }
+  let text = '';
+  for (let from = 0; from < codes.length; from += maxArguments)
+    text += String.fromCodePoint(...codes.slice(from, from + maxArguments));
   return text;
 }

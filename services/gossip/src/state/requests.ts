@@ -26,7 +26,8 @@ export class PendingRequests {
     onVerified: (valid: boolean) => void,
   ): void {
     this.#signatureCallbacks.set(++this.#lastId, onVerified);
-    this.#emit({ type: 'verify-signature', request: this.#lastId, ...signed });
+    const { publicKey, message, signature } = signed;
+    this.#emit({ type: 'verify-signature', request: this.#lastId, publicKey, message, signature });
   }
 
   /** `wallMs`: when it must be valid. */
