@@ -5,22 +5,15 @@
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
+import { groupBy } from '../mesh/statistics.js';
 import type { PlacedChange } from './change-types.js';
-import { type JournalRecord, journalKind } from './record.js';
+import { type JournalEntry, type JournalRecord, journalKind } from './record.js';
 
 export type JournalView = Pick<FinderView, 'nodes' | 'record'>;
 
 /** Returns the changes of all machines, including users' notes, between two Unix times and in no particular order. */
-export function changesBetween({ nodes, record }: JournalView, fromMs: number, toMs: number): PlacedChange[] {
-  const placed: PlacedChange[] = [];
-  for (const { id, clockOffsetSeconds = 0 } of nodes)
-    for (const change of record(journalKind, id)?.changes ?? []) {
-      const atMs = change.atMs - 1_000 * clockOffsetSeconds;
-      if (atMs < fromMs || atMs > toMs) continue;
-      const places = change.type === 'mark' ? machinesOfMark(change.detail, nodes) : [id];
-      for (const node of places) placed.push({ ...change, atMs, node, signer: id });
-    }
-  return withRollouts(placed);
+export function changesBetween(view: JournalView, fromMs: number, toMs: number): PlacedChange[] {
+  return new NetworkChanges(view, fromMs, toMs).between(fromMs, toMs);
 }
 
 /**
@@ -29,23 +22,82 @@ export function changesBetween({ nodes, record }: JournalView, fromMs: number, t
 const rolloutMs = 15 * 60_000;
 
 /**
- * Marks the pod starts that belong to the rollout of a Kubernetes Deployment. One machine cannot always tell a rollout
- * from a plain start. So the function also checks whether, at about the same time, another machine rolled out that
- * version or stopped an older pod.
+ * The changes of all machines between two Unix times. A large network has 100,000 changes, and its findings need few of
+ * them, so this class copies only the changes that a caller asks for.
  */
-function withRollouts(changes: readonly PlacedChange[]): PlacedChange[] {
-  const evidence = new Map<string, PlacedChange[]>();
-  for (const change of changes)
-    if ((change.type === 'rollout' || change.type === 'stopped') && change.detail !== '') {
-      if (!evidence.has(change.subject)) evidence.set(change.subject, []);
-      evidence.get(change.subject)?.push(change);
-    }
-  return changes.map((change) => {
+export class NetworkChanges {
+  readonly #view: JournalView;
+  readonly #fromMs: number;
+  readonly #toMs: number;
+  readonly #byNode = new Map<NodeId | null, readonly PlacedChange[]>();
+  #statuses: ReadonlyMap<NodeId | null, NodeStatus> | undefined;
+  #marks: ReadonlyMap<NodeId | null, readonly PlacedChange[]> | undefined;
+  /** The rollouts and the stopped pods, by workload. */
+  #rolloutEvidence: ReadonlyMap<string, readonly PlacedChange[]> | undefined;
+
+  constructor(view: JournalView, fromMs: number, toMs: number) {
+    this.#view = view;
+    this.#fromMs = fromMs;
+    this.#toMs = toMs;
+  }
+
+  /** Returns the changes of one machine. With null, returns the users' notes for the whole network. */
+  get(node: NodeId | null): readonly PlacedChange[] {
+    const known = this.#byNode.get(node);
+    if (known !== undefined) return known;
+    const { nodes } = this.#view;
+    this.#statuses ??= new Map(nodes.map((status) => [status.id, status]));
+    this.#marks ??= groupBy(this.#select(nodes, isMark), (mark) => mark.node);
+    const status = this.#statuses.get(node);
+    const own = status === undefined ? [] : this.#select([status], (change) => !isMark(change));
+    const changes = [...own.map((change) => this.#withRollout(change)), ...(this.#marks.get(node) ?? [])];
+    this.#byNode.set(node, changes);
+    return changes;
+  }
+
+  /** Returns the changes of all machines in a part of the time range. */
+  between(fromMs: number, toMs: number): PlacedChange[] {
+    const changes = this.#select(this.#view.nodes, (_change, atMs) => atMs >= fromMs && atMs <= toMs);
+    return changes.map((change) => this.#withRollout(change));
+  }
+
+  /** Reads the journals of the `signers`. `isWanted` gets the time of a change after the clock correction. */
+  #select(signers: readonly NodeStatus[], isWanted: (change: JournalEntry, atMs: number) => boolean): PlacedChange[] {
+    const { nodes, record } = this.#view;
+    const placed: PlacedChange[] = [];
+    for (const { id, clockOffsetSeconds = 0 } of signers)
+      for (const change of record(journalKind, id)?.changes ?? []) {
+        const atMs = change.atMs - 1_000 * clockOffsetSeconds;
+        if (atMs < this.#fromMs || atMs > this.#toMs || !isWanted(change, atMs)) continue;
+        // Spreading the change and adding fields takes Node.js 20 many times as long as naming each field.
+        const { type, subject, detail, others } = change;
+        for (const node of isMark(change) ? machinesOfMark(detail, nodes) : [id])
+          placed.push({ type, atMs, subject, detail, others, node, signer: id });
+      }
+    return placed;
+  }
+
+  /**
+   * Marks a pod start that belongs to the rollout of a Kubernetes Deployment. One machine cannot always tell a rollout
+   * from a plain start. So the method also checks whether, at about the same time, another machine rolled out that
+   * version or stopped an older pod.
+   */
+  #withRollout(change: PlacedChange): PlacedChange {
+    if (change.type !== 'started') return change;
+    this.#rolloutEvidence ??= groupBy(this.#select(this.#view.nodes, isRolloutEvidence), ({ subject }) => subject);
     const showsRollout = ({ type, detail, atMs }: PlacedChange): boolean =>
       Math.abs(atMs - change.atMs) <= rolloutMs && (detail === change.detail) === (type === 'rollout');
-    const isRollout = change.type === 'started' && evidence.get(change.subject)?.some(showsRollout) === true;
+    const isRollout = this.#rolloutEvidence.get(change.subject)?.some(showsRollout) === true;
     return isRollout ? { ...change, type: 'rollout' } : change;
-  });
+  }
+}
+
+function isMark({ type }: JournalEntry): boolean {
+  return type === 'mark';
+}
+
+function isRolloutEvidence({ type, detail }: JournalEntry): boolean {
+  return (type === 'rollout' || type === 'stopped') && detail !== '';
 }
 
 /**

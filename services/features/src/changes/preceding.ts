@@ -3,10 +3,9 @@
  * only on the published journals, so all nodes agree.
  */
 import type { Finding } from '@starling/contract';
-import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import { type PlacedChange, toListedChange, typeDefinitions } from './change-types.js';
-import { changesBetween } from './network-journal.js';
+import { NetworkChanges } from './network-journal.js';
 import { findSharedFact, type SharedFact, sharedWindowMs } from './shared-facts.js';
 
 /** A finding mentions only changes that happened at most this long before the finding began. */
@@ -23,8 +22,6 @@ const toleranceMs = 1_000;
  */
 const minRelatedLength = 3;
 
-type ChangesByNode = ReadonlyMap<NodeId | null, readonly PlacedChange[]>;
-
 /**
  * Adds to each finding the changes that preceded it (`changes`), and what only the affected machines have in common
  * (`shared`).
@@ -33,8 +30,8 @@ export function withPrecedingChanges(findings: readonly Finding[], view: FinderV
   const startsMs = findings.flatMap(({ since }) => (since === null ? [] : Date.parse(since)));
   if (startsMs.length === 0) return findings;
   const firstStartMs = startsMs.reduce((a, b) => Math.min(a, b));
-  const changes = changesBetween(view, firstStartMs - sharedWindowMs, Date.parse(view.asOf.time) + toleranceMs);
-  const byNode = groupBy(changes, ({ node }) => node);
+  const byNode = new NetworkChanges(view, firstStartMs - sharedWindowMs, Date.parse(view.asOf.time) + toleranceMs);
+  const changes = changesBeforeNetworkFindings(findings, byNode);
   const machineFindings = findings.filter(({ node }) => node !== '');
   const sharedByCause = new Map<string, SharedFact | null>();
   for (const [cause, group] of groupBy(machineFindings, (finding) => finding.cause))
@@ -55,6 +52,15 @@ export function withPrecedingChanges(findings: readonly Finding[], view: FinderV
   });
 }
 
+/** Returns the changes of all machines that may have preceded a finding without a machine of its own. */
+function changesBeforeNetworkFindings(findings: readonly Finding[], changes: NetworkChanges): PlacedChange[] {
+  const startsMs = findings.flatMap(({ node, since }) => (node === '' && since !== null ? Date.parse(since) : []));
+  if (startsMs.length === 0) return [];
+  const firstStartMs = startsMs.reduce((a, b) => Math.min(a, b));
+  const lastStartMs = startsMs.reduce((a, b) => Math.max(a, b));
+  return changes.between(firstStartMs - precedingWindowMs, lastStartMs + toleranceMs);
+}
+
 /**
  * Returns the recent changes that may have caused a finding. These are the changes on the affected machines, and users'
  * notes for the whole network. If the finding is not about a machine, changes of anything that its text names count
@@ -63,14 +69,14 @@ export function withPrecedingChanges(findings: readonly Finding[], view: FinderV
 function candidatesFor(
   finding: Finding,
   all: readonly PlacedChange[],
-  byNode: ChangesByNode,
+  byNode: NetworkChanges,
   { nameOf }: FinderView,
 ): PlacedChange[] {
   const startMs = Date.parse(finding.since ?? '');
   const isInWindow = ({ atMs }: PlacedChange): boolean =>
     atMs >= startMs - precedingWindowMs && atMs <= startMs + toleranceMs;
   const places = new Set([null, ...finding.subject.nodes]);
-  if (finding.node !== '') return [...places].flatMap((node) => byNode.get(node) ?? []).filter(isInWindow);
+  if (finding.node !== '') return [...places].flatMap((node) => byNode.get(node)).filter(isInWindow);
   const words = wordsOf([finding.sentence, ...Object.values(finding.evidence)].join(' '));
   const isMentioned = ({ node, subject }: PlacedChange): boolean =>
     (subject.includes('/') && words.has(subject.toLowerCase())) ||

@@ -7,7 +7,7 @@ import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import { type PlacedChange, typeDefinitions } from './change-types.js';
 import { isPackageRun } from './journal.js';
-import { observedJournalOf } from './network-journal.js';
+import { type NetworkChanges, observedJournalOf } from './network-journal.js';
 
 export type SharedFact = NonNullable<Finding['shared']>;
 
@@ -33,7 +33,7 @@ interface Comparison {
  */
 export function findSharedFact(
   findings: readonly Finding[],
-  changesByNode: ReadonlyMap<NodeId | null, readonly PlacedChange[]>,
+  changesByNode: NetworkChanges,
   view: FinderView,
 ): SharedFact | null {
   const startsMs = new Map(findings.map(({ node, since }) => [node, Date.parse(since ?? '')]));
@@ -49,12 +49,12 @@ export function findSharedFact(
 
 function findSharedChange(
   { startsMs, affected, others }: Comparison,
-  changesByNode: ReadonlyMap<NodeId | null, readonly PlacedChange[]>,
+  changesByNode: NetworkChanges,
   view: FinderView,
 ): SharedFact | null {
   const precedingOf = ({ id }: NodeStatus): PlacedChange[] => {
     const startMs = startsMs.get(id) ?? Number.NaN;
-    return (changesByNode.get(id) ?? []).filter(({ atMs }) => atMs <= startMs && atMs >= startMs - sharedWindowMs);
+    return changesByNode.get(id).filter(({ atMs }) => atMs <= startMs && atMs >= startMs - sharedWindowMs);
   };
   const preceding = affected.map(precedingOf);
   // A healthy machine may have had the same change, only earlier. The change is then not to blame, so search that
@@ -62,7 +62,7 @@ function findSharedChange(
   const hasHad = ({ id }: NodeStatus, change: PlacedChange): boolean => {
     const journal = observedJournalOf(view, id);
     if (change.type === 'kernel') return journal?.kernel === change.subject;
-    if (isPackageRun(change) && changesByNode.get(id)?.some(hasUnnamedPackages) === true) return true;
+    if (isPackageRun(change) && changesByNode.get(id).some(hasUnnamedPackages)) return true;
     const changes = change.detail === '' || change.type === 'mark' ? changesByNode.get(id) : journal?.changes;
     return changes?.some((other) => overlaps(other, change)) === true;
   };

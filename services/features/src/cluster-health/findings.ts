@@ -1,7 +1,7 @@
 /** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
 import type { Finding } from '@starling/contract';
 import { completeFinding, type FinderView, type FindingDraft } from '../finder.js';
-import { type Observation, observationsOf, failureStartOf } from './observations.js';
+import { hasFailedProbe, type Observation, observationsOf, failureStartOf } from './observations.js';
 import { clusterHealthKind, type ClusterPart, clusterParts } from './record.js';
 
 interface Wording {
@@ -56,6 +56,7 @@ const wordings: Readonly<Record<ClusterPart, Wording>> = {
 };
 
 export function clusterHealthFindings(view: FinderView): FindingDraft[] {
+  if (!hasFailedProbe(view)) return [];
   const observations = observationsOf(view);
   const failed = observations.filter(({ state }) => state === 'failed');
   return [...new Set(failed.map(({ scope }) => scope))].flatMap((scope) =>

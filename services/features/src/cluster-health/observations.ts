@@ -10,13 +10,21 @@ export interface Observation extends PublishedPart, Pick<ClusterHealth, 'windowM
   readonly scope: string;
 }
 
+/** Returns whether a probe has failed on any live node, at a fraction of the cost of `observationsOf`. */
+export function hasFailedProbe({ nodes, record }: FinderView): boolean {
+  return nodes.some(
+    ({ id, state }) =>
+      state === 'alive' && record(clusterHealthKind, id)?.parts.some((part) => part.state === 'failed'),
+  );
+}
+
 export function observationsOf(view: FinderView): Observation[] {
   return view.nodes.flatMap((node) => {
     const record = node.state === 'alive' ? view.record(clusterHealthKind, node.id) : undefined;
     if (record === undefined) return [];
     const { windowMs, atMs, parts } = record;
     const scope = view.record(machinesKind, node.id)?.scope ?? '';
-    return parts.map((part) => ({ ...part, node, scope, windowMs, atMs }));
+    return parts.map((part) => ({ node, scope, windowMs, atMs, ...part }));
   });
 }
 

@@ -46,6 +46,8 @@ type Context = FeatureContext<{ readonly networkWindowMs: number }>;
  * many times per measurement window.
  */
 const minQuietTicks = 8;
+/** The least time between two searches for the location of faults is half of a large network's sample interval. */
+const blamePauseMsPerNode = 500 / limits.maxSamplesPerSecond;
 
 export const meshFeature: Feature<typeof settings> = {
   settings,
@@ -172,9 +174,11 @@ class Mesh {
     if (monitor.isBursting) this.#burstTimer ??= setInterval(burst, this.#windowMs / burstsPerWindow);
     else this.#burstTimer = void clearInterval(this.#burstTimer);
     this.#publishIfDue(now.monotonicMs);
-    // Locate faults at most ten times in each evaluation window, because that work visits every node.
+    // Locating faults visits every node, so it runs at most ten times in each evaluation window, and less often in a
+    // large network, whose link reports arrive less often too.
     if (now.monotonicMs < this.#blameAtMs) return;
-    this.#blameAtMs = now.monotonicMs + this.#windowMs / 10;
+    const pauseMs = complaints.length > 0 ? blamePauseMsPerNode * this.#context.network.nodeCount() : 0;
+    this.#blameAtMs = now.monotonicMs + Math.max(this.#windowMs / 10, pauseMs);
     this.verdicts.update(complaints.length > 0 ? blame(this.#members()) : [], now);
   }
 
@@ -217,7 +221,7 @@ class Mesh {
       const report = state === 'alive' ? network.record(linksKind, id) : undefined;
       if (report === undefined) return [];
       const bad = report.bad.filter(({ fault }) => rule(`network-${fault}`) !== undefined);
-      return { id, zone: shortZoneOf(labels), report: { ...report, bad } };
+      return { id, zone: shortZoneOf(labels), report: bad.length === report.bad.length ? report : { ...report, bad } };
     });
   }
 }

@@ -120,14 +120,16 @@ function encode(report: LinkReport): Uint8Array {
 function decode(payload: Uint8Array): LinkReport | null {
   const reader = new Reader(payload);
   const lagMs = reader.varintUpTo(linkLimits.durationMs * perMs) / perMs;
-  const totals = readTotals(reader);
+  const { links, lossLinks, lossRatio, roundTripMs } = readTotals(reader);
   const zones = Array.from({ length: reader.varintUpTo(linkLimits.zones) }, () => ({
     zone: reader.text(linkLimits.zoneBytes),
     ...readTotals(reader),
   }));
   const bad = Array.from({ length: reader.varintUpTo(linkLimits.badLinks) }, () => readBadLink(reader)).flat();
   const moved = readMoved(reader);
-  return reader.failed ? null : { ...totals, lagMs, zones, bad, ...(moved.length > 0 && { moved }) };
+  if (reader.failed) return null;
+  const report = { links, lossLinks, lossRatio, roundTripMs, lagMs, zones, bad };
+  return moved.length === 0 ? report : { ...report, moved };
 }
 
 export const noLinks: LinkReport = {

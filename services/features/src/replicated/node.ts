@@ -60,6 +60,7 @@ export class Replica {
   #writing: Promise<void> = Promise.resolve();
   #roundsWaited = 0;
   #wasFull = false;
+  #hasReceivedEntries = false;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(context: ReplicaContext, options: ReplicaOptions) {
@@ -114,6 +115,7 @@ export class Replica {
   }
 
   #merge(entries: readonly ReplicatedEntry[]): void {
+    this.#hasReceivedEntries ||= entries.length > 0;
     const { isFull } = this.#set.merge(entries, this.#nowMs);
     const { name, maxBytes } = this.#options.kind;
     if (isFull && !this.#wasFull)
@@ -123,6 +125,8 @@ export class Replica {
   }
 
   #round(): void {
+    // A round visits every node, and most networks never have an entry of this kind.
+    if (!this.#hasReceivedEntries && this.#saved.length + this.#published.length === 0) return;
     const { network, self } = this.#context;
     const { kind } = this.#options;
     const alive = network.statuses().filter(({ state }) => state === 'alive');
