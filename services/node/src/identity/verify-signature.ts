@@ -4,10 +4,13 @@
  * a burst does not block the event loop.
  */
 import { createPublicKey, type KeyObject, verify } from 'node:crypto';
-import { BoundedMap, isSignatureWellFormed, type NodeId, toHex } from '@starling/gossip';
+import { BoundedMap, isSignatureWellFormed, limits, type NodeId, toHex } from '@starling/gossip';
 
-/** Imported keys that are cached; each takes a few hundred bytes and saves a tenth of a verification. */
-const maxKeys = 4_096;
+/**
+ * Imported keys that are cached; each takes under a kilobyte and saves a tenth of a verification. Nodes publish in turn,
+ * so a cache that is smaller than the network would never have the next key.
+ */
+const maxKeys = limits.maxOrigins;
 
 /** Each takes about a tenth of a millisecond. */
 const maxSyncChecksPerTurn = 32;

@@ -77,8 +77,10 @@ export class ClockOffsets {
   measure(id: NodeId, offsetMs: number): void {
     const measurement = ++this.#measurements;
     const clock = this.#clocks.get(id);
-    if (clock !== undefined) Object.assign(clock, { measuredMs: offsetMs, measurement });
-    else
+    if (clock !== undefined) {
+      clock.measuredMs = offsetMs;
+      clock.measurement = measurement;
+    } else
       this.#clocks.set(id, {
         id,
         measuredMs: offsetMs,

@@ -14,6 +14,7 @@ import {
   fromMultiple,
   kinds,
   type NodeId,
+  pickMultiples,
   type SlowSample,
   toHex,
   viewDigestBytes,
@@ -138,11 +139,11 @@ export class NodeMetrics {
       const bundle = this.#sources.storedWith(this.#id, kind)?.bundle;
       if (bundle === undefined && kind === kinds.sample) return null;
       const sample = bundle && this.sampleOf(kind, bundle.payload(kind) ?? new Uint8Array());
-      const multiples = sample && decodeSlowSample(sample.values)?.multiples;
-      if (!bundle || !sample || !multiples) continue;
-      sample.metrics.forEach((metric, i) => {
-        const multiple = multiples[i];
-        if (multiple !== undefined && only.has(metric.id))
+      if (!bundle || !sample) continue;
+      const wanted = selectMetrics(sample.metrics, only);
+      pickMultiples(sample.values, wanted).forEach((multiple, i) => {
+        const metric = sample.metrics[wanted[i] as number] as MetricList[number];
+        if (multiple !== undefined)
           found.push({ metric: metric.id, value: fromMultiple(multiple, metric), atMs: bundle.timeMs });
       });
     }
@@ -192,4 +193,16 @@ export class NodeMetrics {
 function timeOf(bundle: DecodedBundle | undefined): string | null {
   const time = new Date(bundle?.timeMs ?? Number.NaN);
   return Number.isNaN(time.getTime()) ? null : time.toISOString();
+}
+
+/** The last selection for each list. Similar machines share one list, so a selection serves many samples. */
+const selections = new WeakMap<MetricList, { readonly only: ReadonlySet<string>; readonly indexes: number[] }>();
+
+/** Returns the positions in the list of the metrics in `only`. */
+function selectMetrics(metrics: MetricList, only: ReadonlySet<string>): readonly number[] {
+  const known = selections.get(metrics);
+  if (known?.only === only) return known.indexes;
+  const indexes = metrics.flatMap(({ id }, index) => (only.has(id) ? index : []));
+  selections.set(metrics, { only, indexes });
+  return indexes;
 }
