@@ -52,8 +52,8 @@ export async function assignChecks(identities) {
   const nodes = identities.map(({ nodeId, name }, i) => ({ id: nodeId, name, labels: labelsOf(i), state: 'alive' }));
   const assignment = new Assigner().assign({ checks, source: 'file' }, { nodes, record: () => policyStatus });
   const checksByNode = new Map();
-  for (const [check, probers] of assignment)
-    for (const id of probers) checksByNode.set(id, [...(checksByNode.get(id) ?? []), check]);
+  for (const [check, { regular }] of assignment)
+    for (const id of regular) checksByNode.set(id, [...(checksByNode.get(id) ?? []), check]);
   return checksByNode;
 }
 
