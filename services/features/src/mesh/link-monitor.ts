@@ -59,7 +59,7 @@ interface Path {
 
 /** What the link monitor needs to know about the rest of the network. */
 export interface Surroundings {
-  /** True while the network is idle because nobody is looking. A healthy link is then pinged a third as often. */
+  /** True while the network is in its power-saving idle mode. A healthy link is then pinged a third as often. */
   readonly isQuiet?: boolean;
   isAlive(node: NodeId): boolean;
   /** Returns true if other nodes report an MTU problem on their paths to this peer. */

@@ -42,7 +42,7 @@ const settings = {
 type Context = FeatureContext<{ readonly networkWindowMs: number }>;
 
 /**
- * To save CPU, links are checked less often while no user is looking. Even then, each link is checked at least this
+ * In the network's power-saving idle mode, links are checked less often. Even then, each link is checked at least this
  * many times per measurement window.
  */
 const minQuietTicks = 8;
@@ -209,8 +209,8 @@ class Mesh {
     this.#zones = new Map(this.#context.network.statuses().map(({ id, labels }) => [id, shortZoneOf(labels)]));
     const report = this.report();
     const faults = [...report.bad.map(({ peer, fault }) => `${peer} ${fault}`), ...(report.moved ?? [])].join();
-    // If a link fault begins or ends while the network is idle, publish at once, so that the notification is not
-    // delayed.
+    // In the power-saving idle mode, records are sent with a delay. If a link fault has begun or ended, publish at
+    // once, so that the notification is not late.
     this.#context.publish(linksKind, report, { isUrgent: faults !== this.#faults && this.#context.isQuiet() });
     this.#faults = faults;
   }

@@ -45,8 +45,8 @@ export class Heartbeat {
       this.#failuresInRow = 0;
       return;
     }
-    // Schedule the next call from the due time instead of from now, to avoid drift: an idle node checks only every 15
-    // s.
+    // Schedule the next call from the time at which this call was due, not from now. This code may run up to 15 s late,
+    // and the delays would add up.
     this.#dueMs = (nowMs - this.#dueMs < intervalMs / 2 ? this.#dueMs : nowMs) + intervalMs;
     this.#call().then(
       () => (this.#failuresInRow = 0),

@@ -22,7 +22,7 @@ export interface Resampled {
   readonly maxima: (number | null)[];
 }
 
-/** The longest normal time between two published values of a node, which occurs while the network is idle. */
+/** The longest normal time between two published values of a node. Nodes publish this rarely to save CPU when idle. */
 export const maxQuietGapMs = 1.2 * limits.quietIntervalMs;
 
 /**
@@ -72,10 +72,7 @@ function endOf({ endMs, stepMs, timesMs, means }: PastValues, index: number): nu
   return timesMs?.[index] ?? endMs - (means.length - 1 - index) * stepMs;
 }
 
-/**
- * Returns the length of time that one value stands for. Live values may be a second apart, or 15 s while the network is
- * idle.
- */
+/** Returns the length of time that one value stands for. Recent values may be between 1 and 15 seconds apart. */
 function lengthOf({ stepMs, timesMs }: PastValues, index: number): number {
   if (timesMs === undefined || index === 0) return stepMs;
   const gapMs = (timesMs[index] as number) - (timesMs[index - 1] as number);
