@@ -61,6 +61,7 @@ async function setUp() {
   });
   return {
     ...{ folder, answers, list, mute },
+    url,
     /** What the present operator key has signed. */
     signed: () => revocationsIn([...entries.values()].filter(({ signer }) => signer === folder.signer().id)),
     invite: async (): Promise<string> => {
@@ -161,4 +162,14 @@ it('The spare key signs a revocation that a copy of the folder has made only wit
   expect(signed().map(({ node }) => node)).toEqual([stolen]);
   await revoke(stolen, '--adopt');
   expect(signed().map(({ node }) => node)).toEqual([stolen, honest]);
+});
+
+it('the list of invitations names the senders of notifications that have not joined', async () => {
+  const { folder, url } = await setUp();
+  const nodeKey = publicKeyInfoOf(makeLeafKey());
+  await folder.invite({ name: 'web-4', labels: '', days: 1, notify: 'https://ntfy.sh/a', nodeKey, pageKey: null });
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  await main(['invitations', '--url', url, '--dir', folder.path]);
+  expect(write).toHaveBeenCalledWith(expect.stringContaining('but have not joined: web-4.'));
 });
