@@ -65,6 +65,8 @@ export const verify = defineCommand({
     const trust = roots?.trust ?? (await fetchFrom<TrustResponse>(base, paths.trust + query, schemas.trustResponse));
     const cluster = clusterOf(record, given.cluster ?? host['STARLING_CLUSTER'], roots);
     // The certificate library is loaded only now, because it would slow down the start of every command.
+    // In the bundle, the library's chunk would run before the polyfill that it needs.
+    await import('reflect-metadata');
     const { checkRecord } = await import('@starling/verification');
     const verification = await checkRecord({
       nodeId: only.id,
