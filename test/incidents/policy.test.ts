@@ -42,7 +42,7 @@ it.skipIf(!canMakeNamespaces || !isInHistory('0.1.0'))(
         await expect.poll(() => ruleOn(host), poll).toBe(`queue_length above ${above}`);
     };
     const policyWith = (above: number) => ({ rules: { queue: { metric: 'queue_length', above, optional: true } } });
-    await apply(policyWith(10));
+    await expect.poll(async () => (await apply(policyWith(10))).output, poll).toContain('applied by');
     await untilAllHave(10);
 
     const startedAtMs = Date.now();

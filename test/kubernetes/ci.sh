@@ -23,24 +23,31 @@ for target in node ui; do
   "$cluster" build -t "localhost/starling-$target:$version" --target "$target" . >"$results/build.log" 2>&1 || { tail -n 40 "$results/build.log"; broken "the image $target cannot be built"; }
 done
 export STARLING_TEST_VALUES=$PWD/test/kubernetes/first-machine.yaml
-run_tests() { # arguments of vitest; adds the results to the sums
+run_tests() { # name, then arguments of vitest; writes the report NAME.json
+  local name=$1; shift
+  "$cluster" run -- npx vitest run --project kubernetes "$@" --reporter=default --reporter=json --outputFile.json="$results/$name.json"
+}
+add_results() { # name of a report; adds its results to the sums
   local counts
-  rm -f "$results/tests.json"
-  "$cluster" run -- npx vitest run --project kubernetes "$@" --reporter=default --reporter=json --outputFile.json="$results/tests.json"
   # A file that could not run has no tests that failed; it counts as one.
   read -ra counts <<<"$(node -e '
     const report = JSON.parse(require("node:fs").readFileSync(process.argv[1], "utf8"));
     const broken = report.testResults.filter((file) => file.status === "failed" && file.assertionResults.every((test) => test.status !== "failed"));
     console.log(report.numPassedTests, report.numFailedTests + broken.length, report.numPendingTests + report.numTodoTests);
-  ' "$results/tests.json" || echo 0 1 0)"
+  ' "$results/$1.json" || echo 0 1 0)"
   passed=$((passed + counts[0])) failed=$((failed + counts[1])) skipped=$((skipped + counts[2]))
 }
 # This file stops DNS, cert-manager and the API server for the whole cluster, so it runs alone.
 alone=test/kubernetes/health.test.ts
-STARLING_TEST_ALONE=true run_tests "$alone"
-# This file bounds the delay of records, which the pods of other files would lengthen on a machine with two cores.
+STARLING_TEST_ALONE=true run_tests alone "$alone"
+# This file takes as long as all others together and mostly waits, so it runs beside them.
+longest=test/kubernetes/machines.test.ts
+run_tests longest "$longest" &
+# This file bounds the delay of records, which the pods of further files would lengthen on a machine with two cores.
 timed=test/kubernetes/disturbances.test.ts
-run_tests "$timed"
-run_tests --maxWorkers 3 --exclude "$alone" --exclude "$timed"
+run_tests timed "$timed"
+run_tests rest --maxWorkers 2 --exclude "$alone" --exclude "$longest" --exclude "$timed"
+wait
+for name in alone longest timed rest; do add_results "$name"; done
 
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

@@ -1,4 +1,5 @@
 /** Pods are scaled, deleted and restarted. A node that is stopped on purpose leaves and is never judged failed. */
+import { limits } from '@starling/gossip';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isReady, kubectl, nodePods, run } from './support/kubectl.js';
 import { type Forward, portForward } from './support/port-forward.js';
@@ -19,8 +20,7 @@ import { waitUntil } from './support/wait-until.js';
 import { NetworkWatch } from './support/watch.js';
 
 const namespace = 'starling-disturbed';
-const sampleIntervalMs = 1_000;
-const gapBoundMs = 3 * sampleIntervalMs;
+const gapBoundMs = 3 * limits.liveIntervalMs;
 
 beforeAll(async () => {
   await createNamespace(namespace);

@@ -23,7 +23,8 @@ export async function startPolicyFleet(options: FleetOptions): Promise<PolicyFle
   const fleet = await Fleet.start({ ...options, settings });
   const apply: PolicyFleet['apply'] = (policy) => {
     writeFileSync(operator.file('policy.json'), JSON.stringify(policy, null, 2));
-    return fleet.starling('apply', operator.file('policy.json'), '--dir', operator.path);
+    // On a busy machine, the gateway may show another node for a while, which may be too old for policies.
+    return fleet.starling('apply', operator.file('policy.json'), '--dir', operator.path, '--from', 'host-1');
   };
   const untilChecks: PolicyFleet['untilChecks'] = (summaries) => {
     let seen = '';

@@ -85,11 +85,13 @@ export class WatchedNodes {
     this.#listener.publish(encodeWatched({ ids, demand: this.#demand() }));
   }
 
-  /** Returns null while a node could find the longer record malformed (PROTOCOL 4.13). */
+  /** Returns null while a member could find the longer record malformed (PROTOCOL 4.13). */
   #demand(): SampleDemand | null {
-    const { nowMs, capabilities, isSmallEnoughForQuiet } = this.#context;
-    if (!isSmallEnoughForQuiet) return null;
-    if (capabilities.nodesWithout(protocolCapabilities.skipsUnknown).length > 0) return null;
+    const { nowMs, origins, capabilities, isSmallEnoughForQuiet } = this.#context;
+    // Only members count. A peer that has just connected has announced nothing yet, and must not interrupt the lease.
+    const isOld = (origin: Origin): boolean =>
+      origin.isPresent && !capabilities.originHas(origin, protocolCapabilities.skipsUnknown);
+    if (!isSmallEnoughForQuiet || origins.all().some(isOld)) return null;
     const leaseMs = this.#lease.remainingMs(nowMs);
     // A record repeats a recent request, since it may supersede the record with that request on the way.
     return { leaseMs, asksForSamples: nowMs <= this.#askedAtMs + limits.watchDelayMs / 2 };
