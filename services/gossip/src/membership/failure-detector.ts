@@ -202,27 +202,29 @@ export class FailureDetector {
     const lateMs = nowMs - this.#checkedAtMs - Math.max(protocolPeriodMs, this.#checkIntervalMs);
     if (lateMs > 2 * protocolPeriodMs) this.onStalled(lateMs);
     this.#checkedAtMs = nowMs;
-    this.#forgetDismissed();
-    const due = origins.all().filter(({ deadlineMs, isSelf }) => deadlineMs <= nowMs && !isSelf);
+    // One pass over all origins serves the three steps below, since each pass fetches every origin from memory.
+    const unusual = origins.all().filter(({ state, deadlineMs }) => state !== 'alive' || deadlineMs <= nowMs);
+    const isKnown = (origin: Origin): boolean => origins.get(origin.id) === origin;
+    this.#forgetDismissed(unusual);
+    const due = unusual.filter((origin) => origin.deadlineMs <= nowMs && !origin.isSelf && isKnown(origin));
     for (const origin of due) this.#onDeadline(origin);
     const suspects = due.filter(({ state, stateSinceMs }) => state === 'suspect' && stateSinceMs === nowMs);
     if (suspects.length > 0) this.#listener.onSuspected(suspects);
-    this.#limitArchive();
+    this.#limitArchive(unusual.filter((origin) => origin.isArchived && isKnown(origin)));
     this.#schedule();
   }
 
   /** A node without peers considers nobody failed, so there a suspicion is enough (PROTOCOL 8.10). */
-  #forgetDismissed(): void {
+  #forgetDismissed(candidates: readonly Origin[]): void {
     const isAlone = this.#context.peers.connected().length === 0;
     const isAbsent = ({ state, isSelf }: Origin): boolean =>
       !isSelf && (state === 'failed' || state === 'left' || (isAlone && state !== 'alive'));
-    const dismissed = this.#context.origins.all().filter((one) => isAbsent(one) && this.#listener.isDismissed(one));
+    const dismissed = candidates.filter((one) => isAbsent(one) && this.#listener.isDismissed(one));
     for (const origin of dismissed) this.#listener.onExpired(origin);
   }
 
   /** Forgets the members that failed longest ago beyond `maxFailedOrigins`. */
-  #limitArchive(): void {
-    const archived = this.#context.origins.all().filter(({ isArchived }) => isArchived);
+  #limitArchive(archived: Origin[]): void {
     if (archived.length <= limits.maxFailedOrigins) return;
     this.#context.reportLimitReached('maxFailedOrigins');
     archived.sort((a, b) => b.heartbeatCreatedAtMs - a.heartbeatCreatedAtMs);
