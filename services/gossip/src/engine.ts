@@ -166,10 +166,8 @@ class GossipEngine implements Engine {
     this.#lostPeers = new LostPeers(this.#context, {
       publish: (payload) => this.#publisher.publishNow(kinds.lostPeers, payload),
       onReported: (lost, reporter) => this.#detector.onReportedLost(lost, reporter),
-      onLoss: (atMs) => {
-        this.#detector.callRoll(atMs);
-        this.#publisher.planAnswer();
-      },
+      onLoss: (atMs) => void this.#detector.callRoll(atMs),
+      onAnswerExpected: () => this.#publisher.planAnswer(),
       // The request reaches the others if this node reconnects before they have noticed anything.
       onCutOff: () => {
         if (this.#detector.callRoll(this.#context.nowMs)) this.#watchedNodes.askForSamples();
@@ -344,6 +342,8 @@ class GossipEngine implements Engine {
         return this.#refute();
       case 'watched':
         return this.#watchedNodes.publish();
+      case 'ask':
+        return this.#watchedNodes.askForSamples();
       case 'answer':
         return this.#publisher.answer();
       case 'farewell':
@@ -372,7 +372,7 @@ class GossipEngine implements Engine {
     this.#tree.findParents(origins);
     // A called member may have answered before this node called it, and would not publish again in time (PROTOCOL 8.16).
     if (origins.some((origin) => origin.awaitsRollCallAnswer && !this.#detector.isReportedLost(origin)))
-      this.#watchedNodes.askForSamples();
+      this.#watchedNodes.planRequest();
   }
 
   #onMessage({ connection, bytes }: Extract<Input, { type: 'message-received' }>): void {

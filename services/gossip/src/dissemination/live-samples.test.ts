@@ -148,4 +148,24 @@ describe('A quiet node', () => {
     rig.advance(400);
     expect(demand()).toEqual({ leaseMs: 0, asksForSamples: true });
   });
+
+  it('answers a report of a loss whatever age its sender states', () => {
+    const { rig, toLeft } = quietRig();
+    rig.advance(5_000);
+    const report = lossReportOf(left, [{ nodeId: far.id, incarnation: 1, sequence: 3 }], 4);
+    rig.push(toLeft, [report], 'eager', { ageMs: 65_000 });
+    rig.nowMs += 100;
+    expect(rig.feed({ type: 'wake-up' })).toContainEqual({ type: 'measure' });
+  });
+
+  it('calls the roll for a dead member although an earlier report has named the last bundle of that member', () => {
+    const { rig, toLeft, toRight } = quietRig();
+    const lost = [{ nodeId: far.id, incarnation: 1, sequence: 4 }];
+    rig.push(toLeft, [lossReportOf(left, lost, 4)]);
+    rig.push(toRight, [quietSampleOf(far, 4), quietSampleOf(right, 4)]);
+    rig.advance(10_000);
+    rig.push(toLeft, [lossReportOf(left, lost, 5)]);
+    rig.advance(6_000);
+    expect(rig.all('member-changed')).toContainEqual(expect.objectContaining({ origin: far.id, state: 'failed' }));
+  });
 });

@@ -67,6 +67,19 @@ export class WatchedNodes {
     this.publish();
   }
 
+  /** Asks for samples after a random delay, since many nodes may want the same samples at the same moment. */
+  planRequest(): void {
+    const { nowMs, timers, config, sampleRoundMs } = this.#context;
+    timers.setNoLaterThan('ask', nowMs + config.random() * Math.min(sampleRoundMs, limits.watchDelayMs));
+  }
+
+  /** The answers to a recent request of another node reach this node too, so they replace a planned request. */
+  #onRequest(createdAtMs: number): void {
+    const { nowMs, timers } = this.#context;
+    if (nowMs - createdAtMs < limits.watchDelayMs) timers.set('ask', Number.POSITIVE_INFINITY);
+    this.#listener.onAsked();
+  }
+
   /** The first bundle of this node must be a sample with the descriptor. */
   get #mayDemand(): boolean {
     return this.#context.isSmallEnoughForQuiet && this.#context.sequence > 0;
@@ -105,8 +118,7 @@ export class WatchedNodes {
     if (record === null) return;
     const { ids, demand } = record;
     if (demand !== null) this.#listener.onLease(watcher, createdAtMs + demand.leaseMs);
-    const isRecent = this.#context.nowMs < createdAtMs + limits.watchMs;
-    if (isRecent && !watcher.isSelf && demand?.asksForSamples !== false) this.#listener.onAsked();
+    if (!watcher.isSelf && demand?.asksForSamples !== false) this.#onRequest(createdAtMs);
     const wasWatched = this.#isWatched;
     if (ids.length === 0) this.#watchers.delete(watcher.id);
     else this.#watchers.set(watcher.id, { ids, untilMs: createdAtMs + limits.watchMs });

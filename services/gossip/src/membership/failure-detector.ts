@@ -169,7 +169,7 @@ export class FailureDetector {
       if (origin.heartbeatCreatedAtMs > lossAtMs || !capabilities.originHas(origin, protocolCapabilities.quiet))
         continue;
       origin.awaitsRollCallAnswer = hasCalled = true;
-      const atMs = suspectAtMs + (origin.state === 'alive' ? 0 : limits.rollCallTimeoutMs);
+      const atMs = suspectAtMs + (origin.state === 'alive' ? 0 : this.#rollCallTimeoutMs);
       origin.deadlineMs = Math.min(origin.deadlineMs, atMs);
     }
     return hasCalled;
@@ -277,8 +277,13 @@ export class FailureDetector {
   #suspicionMs(origin: Origin): number {
     if (this.isReportedLost(origin)) return limits.refutationTimeoutMs;
     return origin.awaitsRollCallAnswer
-      ? limits.rollCallTimeoutMs
+      ? this.#rollCallTimeoutMs
       : limits.failurePeriods * this.#context.protocolPeriodMs;
+  }
+
+  /** A suspect gets time to answer a second request. Above 100 members, the answers of all nodes take longer. */
+  get #rollCallTimeoutMs(): number {
+    return limits.rollCallTimeoutMs + Math.max(0, this.#context.sampleRoundMs - limits.maxProtocolPeriodMs);
   }
 
   /** An origin that is expected back is kept as long as a failed one (PROTOCOL 8.7). */

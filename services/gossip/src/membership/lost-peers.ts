@@ -16,6 +16,8 @@ export interface LostPeersListener {
   onReported(lost: Origin, reporter: NodeId): void;
   /** A node has lost a peer at this time, and other nodes may have died too: time for a roll call (PROTOCOL 8.16). */
   onLoss(atMs: number): void;
+  /** Other nodes may have called this node. */
+  onAnswerExpected(): void;
   /** This node has lost its last peer, and can tell nobody. */
   onCutOff(): void;
 }
@@ -68,25 +70,19 @@ export class LostPeers {
 
   /** Handles the record in a merged bundle of this reporter, if it has one. */
   onMerged(reporter: Origin, { bundle, createdAtMs }: StoredBundle): void {
+    if (bundle.sequence === reporter.sequence) reporter.hasCausedRollCall = false;
     if (!bundle.has(kinds.lostPeers)) return;
-    const reported = lostPeersOf(reporter);
+    const reported = lostPeersOf(reporter).flatMap(({ nodeId }) => this.#context.origins.get(nodeId) ?? []);
     const isRecent = this.#context.nowMs - createdAtMs < limits.lostPeersIntervalMs;
     // All peers of a dead node report it, but one roll call is enough.
-    const newLosses = reported.filter((report) => isRecent && this.#noteLoss(report));
-    if (newLosses.length > 0) this.#listener.onLoss(createdAtMs - limits.lostPeersDelayMs);
-    for (const { nodeId } of reported) {
-      const lost = this.#context.origins.get(nodeId);
-      if (lost !== undefined && lost !== reporter) this.#listener.onReported(lost, reporter.id);
+    const newlyLost = reported.filter(({ hasCausedRollCall }) => !hasCausedRollCall);
+    // Answer an old report too: a peer may have stated a lower age to other nodes, which now wait for the answer.
+    if (newlyLost.length > 0) this.#listener.onAnswerExpected();
+    if (newlyLost.length > 0 && isRecent) {
+      for (const lost of newlyLost) lost.hasCausedRollCall = true;
+      this.#listener.onLoss(createdAtMs - limits.lostPeersDelayMs);
     }
-  }
-
-  /** Returns whether the report names another bundle of the lost node than the last report did. */
-  #noteLoss({ nodeId, incarnation, sequence }: BundleReference): boolean {
-    const lost = this.#context.origins.get(nodeId);
-    if (lost === undefined) return false;
-    if (lost.reportedLostAt?.incarnation === incarnation && lost.reportedLostAt.sequence === sequence) return false;
-    lost.reportedLostAt = { incarnation, sequence };
-    return true;
+    for (const lost of reported) if (lost !== reporter) this.#listener.onReported(lost, reporter.id);
   }
 }
 

@@ -92,8 +92,8 @@ export class Origin {
   deadlineMs = Number.POSITIVE_INFINITY;
 
   // Written by lost-peers.ts.
-  /** The newest bundle of the origin that a report of its loss has named. Each such bundle causes one roll call. */
-  reportedLostAt: { readonly incarnation: number; readonly sequence: number } | null = null;
+  /** Whether a report of the origin's loss has caused a roll call, and the origin has published nothing since. */
+  hasCausedRollCall = false;
 
   // Written by live-samples.ts.
   /** The origin's newest live sample, until a stored sample supersedes it (PROTOCOL 8.17). */

@@ -11,6 +11,7 @@ const timerNames = [
   'lost-peers',
   'refute',
   'watched',
+  'ask',
   'answer',
   'farewell',
 ] as const;
