@@ -7,10 +7,16 @@ import { fitLongRecap, longKinds, type LongRecap, type LongSpan, longSpans, maxL
 
 export interface LongHistoryOptions extends Pick<FeatureContext, 'publish' | 'clock'> {
   readonly file: StoredFile;
-  /** A per-node offset from 0 to 1, which keeps the nodes from all publishing at the same moment. */
+  /**
+   * This node's offset in the publishing period, as a fraction from 0 to 1. Each node has a different offset, so that
+   * the nodes do not all publish their history at once.
+   */
   readonly phase: number;
   readonly nodeCount: () => number;
-  /** Returns how many bytes this node may still publish, for its month and its year of history together. */
+  /**
+   * Returns how many bytes this node may use to publish its long-term history. The month-long history and the year-long
+   * history share these bytes.
+   */
   readonly roomBytes: () => number;
 }
 
@@ -37,8 +43,8 @@ const savePeriodMs = hourMs / 2;
  */
 const maxNodes = { toBegin: 200, toContinue: 220 } as const;
 /**
- * After a start, wait this long before judging the size of the network, since the node is still discovering other
- * nodes.
+ * The long-term history is published only in small networks. A node that has just started waits this long before it
+ * counts the nodes, because it is still discovering them.
  */
 const settleMs = 60_000;
 const spans = Object.keys(longSpans) as LongSpan[];
@@ -54,7 +60,10 @@ export class LongHistory {
   readonly #startedAtMs: number;
   /** True if the network is small enough for every node to store the month and year of history of every machine. */
   #isShared: boolean;
-  /** For the month and for the year, the number of the publishing period in which that history was last published. */
+  /**
+   * The month-long and the year-long history are each published once per period. This map holds the index of the period
+   * in which each was last published.
+   */
   readonly #publishedPeriods = new Map<LongSpan, number>();
   readonly #spansWithValues = new Set<LongSpan>();
   #savedPeriod: number;
@@ -90,8 +99,9 @@ export class LongHistory {
   /** Takes over the month or year of history from an earlier node of the same name. */
   adopt(span: LongSpan, recap: LongRecap): void {
     this.#recorder.adopt(span, recap, this.#options.clock.now().wallMs);
-    // Publish the inherited history at once, before the other nodes delete the replaced node's copy. Only small
-    // networks publish this history, and the existence of that copy shows that this network is small.
+    // This node has inherited the history of a node that it replaces. Publish that history at once, before the other
+    // nodes delete the old node's copy. There is no need to check the network's size first: the old node would not have
+    // published its history in a large network.
     this.#isShared ||= recap.series.length > 0;
     this.#publishedPeriods.delete(span);
     void this.save();
@@ -110,8 +120,8 @@ export class LongHistory {
   }
 
   /**
-   * Publishes the month and the year of history when they are due. That includes the first call after a restart,
-   * because a restart invalidates the node's earlier records.
+   * Publishes the month-long and the year-long history when they are due. Both are also due after a restart, because a
+   * restart invalidates everything that the node has published.
    */
   #publishIfDue({ monotonicMs, wallMs }: Now): void {
     const { phase, nodeCount, roomBytes, publish } = this.#options;

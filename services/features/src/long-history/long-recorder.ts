@@ -15,8 +15,8 @@ interface Series extends Readonly<Record<LongSpan, Ring>> {
 }
 
 /**
- * The long-term history holds a limited number of series. A series that gets no more values is kept for this long,
- * before a new series may replace it.
+ * The long-term history holds a limited number of series. A new series may replace an old series only if the old series
+ * has had no value for this long.
  */
 const keepPlaceMs = 24 * 3_600_000;
 /** A measurement's weight in a mean is capped at this many seconds, so that a value after a pause does not dominate. */
@@ -30,7 +30,8 @@ export class LongRecorder {
   #names = recordedNames([]);
 
   /**
-   * Records the custom metrics with these names or ids from now on. A metric that is no longer listed keeps its past.
+   * Sets which custom metrics, by name or id, are recorded from now on. If a metric is removed from the list, its
+   * recorded values are kept.
    */
   selectCustom(custom: readonly string[]): void {
     if (custom === this.#custom) return;
@@ -85,7 +86,7 @@ export class LongRecorder {
     return writer.finish();
   }
 
-  /** Restores the recorder from its saved bytes. Returns null if the bytes are invalid. */
+  /** Restores the long-term history from its saved bytes. Returns null if the bytes are invalid. */
   static decode(payload: Uint8Array): LongRecorder | null {
     const reader = new Reader(payload);
     if (reader.u8() !== formatVersion) return null;
@@ -101,8 +102,9 @@ export class LongRecorder {
   }
 
   /**
-   * Starts recording a new series, if the limit for its category (such as file systems) allows that. To make room, a
-   * series that no longer gets values may be dropped.
+   * Adds a new series to the long-term history. Each category of series, such as file systems, has a quota. If the
+   * quota is used up, the new series replaces a series that no longer gets values. Returns null if the series cannot be
+   * added.
    */
   #admit(id: string, nowMs: number): Series | null {
     if (encodeUtf8(id).length > maxMetricBytes) return null;

@@ -31,8 +31,9 @@ export const longHistoryFeature: Feature = {
     });
     network.provideOwnLongHistory((span) => history.recap(span));
 
-    // A node without a saved history may be the replacement of an earlier node with the same name. Watch for that
-    // node's month-long and year-long histories, in order to inherit them. The two may arrive at different times.
+    // A node without a saved history may be replacing an earlier node with the same name. In that case it inherits the
+    // earlier node's month-long and year-long history. Wait for each separately, since gossip may deliver them at
+    // different times.
     const searchEndMs = clock.now().monotonicMs + limits.retentionMs;
     const awaitedSpans = new Set<LongSpan>(history.hadFile ? [] : ['month', 'year']);
     let predecessor: NodeId | undefined;

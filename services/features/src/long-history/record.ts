@@ -7,7 +7,8 @@ import { maxMetricBytes } from '../history/record.js';
 import type { RecordKind } from '../record-kind.js';
 
 /**
- * The resolution of the month and of the year: the length and number of intervals. Intervals are aligned to Unix time.
+ * The length and number of the intervals in the month-long and the year-long history. Intervals start at multiples of
+ * their length in Unix time.
  */
 export const longSpans = {
   month: { stepMs: 2 * 3_600_000, count: 360 },

@@ -13,10 +13,12 @@ export class Ring {
    * old count holds outdated data.
    */
   readonly #laps: Uint16Array;
-  /** The mean of each slot; NaN where nothing was measured. */
+  /** The mean value in each slot of the ring buffer; NaN if nothing was measured in the slot's time interval. */
   readonly #means: Float32Array;
   readonly #maxima: Float32Array;
-  /** The interval that is still being filled. `sum` is weighted by the seconds that each value covers. */
+  /**
+   * The running totals of the current time interval. `sum` adds up each value multiplied by its duration in seconds.
+   */
   #open = { interval: 0, sum: 0, seconds: 0, max: 0 };
 
   constructor(count: number) {
@@ -26,7 +28,7 @@ export class Ring {
     this.#maxima = new Float32Array(count).fill(Number.NaN);
   }
 
-  /** Adds a measurement to the given interval, with a weight of `seconds`. */
+  /** Adds a measured value to the time interval with this index. In the mean, the value is weighted by `seconds`. */
   add(interval: number, value: number, seconds: number): void {
     if (interval !== this.#open.interval || this.#open.seconds === 0)
       this.#open = { interval, sum: 0, seconds: 0, max: value };
@@ -37,12 +39,18 @@ export class Ring {
     this.#set(interval, open.sum / open.seconds, open.max);
   }
 
-  /** Sets an interval's mean and maximum from an inherited history, unless the interval already has a value. */
+  /**
+   * Stores a mean and a maximum that were inherited from a replaced node. Does nothing if this node already has a value
+   * for that time interval.
+   */
   fill(interval: number, mean: number, max: number): void {
     if (interval >= 0 && this.#get(this.#means, interval) === undefined) this.#set(interval, mean, max);
   }
 
-  /** Returns the ring's means and maxima before `endInterval`, from the first interval that has a value. */
+  /**
+   * Returns the stored means and maxima, oldest first, up to but excluding `endInterval`. Empty intervals at the start
+   * are left out.
+   */
   before(endInterval: number): Omit<LongSeries, 'metric'> {
     let start = endInterval - this.#count;
     while (start < endInterval && this.#get(this.#means, start) === undefined) start++;
@@ -54,8 +62,8 @@ export class Ring {
   write(writer: Writer): void {
     const { interval, sum, seconds, max } = this.#open;
     writer.varint(interval).float64(sum).float64(seconds).float64(max);
-    // Write each slot's wrap-around count with run-length encoding, since neighbouring slots mostly have the same
-    // count.
+    // Each slot records how often the ring buffer had wrapped around when the slot was written. Neighbouring slots
+    // mostly have the same count, so save the counts with run-length encoding.
     for (let start = 0, end = 0; start < this.#count; start = end) {
       while (end < this.#count && this.#laps[end] === this.#laps[start]) end++;
       writer.varint(end - start).varint(this.#laps[start] ?? 0);
@@ -63,7 +71,7 @@ export class Ring {
     writeValues(writeValues(writer, [...this.#means]), [...this.#maxima]);
   }
 
-  /** Restores the ring from the bytes that `write` produced. */
+  /** Restores the ring buffer from the bytes that `write` produced. */
   read(reader: Reader): void {
     this.#open = { interval: reader.varint(), sum: reader.float64(), seconds: reader.float64(), max: reader.float64() };
     for (let start = 0; start < this.#count && !reader.failed;) {

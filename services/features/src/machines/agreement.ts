@@ -18,7 +18,7 @@ export interface AgreedReports {
 
 /** How many nodes watch the Kubernetes API. The live nodes with the lowest ids are chosen. */
 export const watcherCount = 3;
-/** The suffix for a machine's problem text when the Kubernetes API is down and the text may be outdated. */
+/** While the Kubernetes API is down, this suffix marks the description of a machine's problem as possibly outdated. */
 export const lastKnownMark = ' (last known)';
 const handoverSeconds = 60;
 const clockToleranceMs = 60_000;

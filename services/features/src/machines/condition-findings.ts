@@ -4,8 +4,8 @@ import { conditionEffects, isCertainFault } from './node-conditions.js';
 import { append, type ReportedMachine } from './reported-machines.js';
 
 /**
- * A fault that affects at least this many Kubernetes machines counts as cluster-wide, even if they are a minority. A
- * majority cannot be counted in a large cluster, because at most about 100 faulty machines are reported.
+ * A fault counts as cluster-wide if it affects most Kubernetes machines, or at least this many. The fixed number is
+ * needed for large clusters: only about 100 faulty machines can be reported, which may never be a majority.
  */
 const manyMachines = 50;
 
@@ -27,8 +27,8 @@ export function nodeConditionFindings(machines: readonly ReportedMachine[]): Fin
       const alive = machine.nodes.find(({ state }) => state === 'alive');
       if (alive === undefined) return [];
       const finding = machineFinding(machine, alive.id);
-      // If most Kubernetes machines have just got the same fault, send no notification for a single machine. One
-      // notification for the whole cluster will follow.
+      // If the same fault has just appeared on most Kubernetes machines, do not notify about each machine separately.
+      // One notification for the whole cluster will follow.
       return isCommon(group.length) ? { ...finding, isQuiet: true } : finding;
     });
   });

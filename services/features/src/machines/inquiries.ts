@@ -33,8 +33,9 @@ export class Inquiries {
   }
 
   /**
-   * Starts the API requests that are due, and returns what is known so far about each silent pod, by machine name.
-   * @param pods the running Starling pods on Ready machines from which nothing is heard
+   * Asks the Kubernetes API why some Starling pods do not report. Returns the diagnoses known so far, by machine name,
+   * without waiting for new answers.
+   * @param pods the Starling pods that run on Ready machines, but do not report
    */
   update(pods: readonly ClusterPod[], nowMs: number): ReadonlyMap<string, Diagnosis> {
     const before = this.#byMachine;

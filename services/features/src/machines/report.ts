@@ -15,7 +15,10 @@ export interface ReportInput {
   readonly nodes: readonly LabelledNode[];
   /** The names of the machines whose Kubernetes Node object is confirmed to be deleted. */
   readonly deleted: ReadonlySet<string>;
-  /** Earlier reports about machines. A problem that is still present keeps the earliest start time found here. */
+  /**
+   * The earlier reports about Kubernetes machines. A problem that is listed here and still exists keeps its earliest
+   * start time.
+   */
   readonly previous: readonly MachineReport[];
   /** For each machine with a silent Starling pod, the reason that was found, by machine name. */
   readonly diagnoses: ReadonlyMap<string, Diagnosis>;
@@ -27,8 +30,9 @@ export interface ReportInput {
 type Problem = Pick<MachineReport, 'name' | 'state' | 'reason'>;
 
 /**
- * A new Kubernetes machine gets a grace period before its problems are reported. A machine that is already running gets
- * only this fraction of that period, since it does not have to boot or pull an image.
+ * A machine without a Starling node is reported only after a grace period, in which it can boot and pull the image.
+ * Problems that do not depend on booting, such as NotReady or a missing certificate, wait only this fraction of the
+ * grace period.
  */
 const runningShare = 0.2;
 /** How long an eviction is shown. Kubernetes keeps events for the same time. */
@@ -74,7 +78,10 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   return reports.sort((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1));
 }
 
-/** Truncates the machine reports to fit in a record, and appends an entry that counts the omitted lasting problems. */
+/**
+ * Truncates the list of machine reports to fit in one gossip record. If that cuts off machines whose problem has
+ * outlasted its grace period, appends an entry "N more machines".
+ */
 export function selectReports(reports: readonly MachineReport[]): MachineReport[] {
   const count = countFitting(reports);
   const omitted = reports.slice(count).filter(({ state, isOverdue }) => isOverdue && state !== 'condition');
@@ -102,7 +109,8 @@ function problemsOf({ cluster, diagnoses }: ReportInput, running: ReadonlySet<st
   const { machines, pods, desiredPods } = cluster;
   const podsByMachine = new Map(pods.map((pod) => [pod.machine, pod]));
   const badConditions = badConditionsOf(machines);
-  // If the DaemonSet does not select all machines, a machine without a pod may be excluded on purpose.
+  // A machine without a Starling pod is certainly faulty only if the DaemonSet should run on every machine. Otherwise
+  // the machine may be excluded on purpose.
   const isEverywhere = desiredPods >= machines.length;
   const problems = machines.flatMap((machine): Problem | Problem[] => {
     const { name, isBeingRemoved, notReady } = machine;

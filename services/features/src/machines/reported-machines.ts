@@ -9,7 +9,7 @@ import { type MachineReport, machinesKind } from './record.js';
 
 export interface ReportedMachine extends MachineReport {
   readonly scope: string;
-  /** The number of live Starling nodes in the DaemonSet that covers this machine. */
+  /** How many Starling nodes of this machine's DaemonSet are alive. */
   readonly scopeSize: number;
   /** The known Starling nodes that run or ran on this machine. */
   readonly nodes: readonly NodeStatus[];
@@ -30,13 +30,13 @@ export function reportedMachines(view: FinderView): readonly ReportedMachine[] {
   const machines = [...membersByScope].flatMap(([scope, members]) => {
     const { reports, isConfirmed } = agreeOnReports(members, Date.parse(view.asOf.time));
     const scopeSize = members.filter(({ node }) => node.state === 'alive').length;
-    // A malicious node could invent its own Kubernetes cluster and report problems about other machines. So trust a
-    // report only if a second node confirms it, or if it comes from this node's own cluster.
+    // A malicious node could claim to be in a Kubernetes cluster that does not exist, and report false problems from
+    // there. So trust a report only if a second node confirms it, or if it comes from this node's own cluster.
     const isTrusted = isConfirmed || scopeOf(view.asOf.node) === scope;
     return reports.flatMap((report) => {
       const nodes = ((nodesByMachine ??= groupByMachine(view.nodes)).get(report.name) ?? []).filter(({ id }) =>
-        // A node of an earlier release does not say to which Kubernetes cluster it belongs. Apply only trusted reports
-        // to it, since any node could claim to speak for its cluster.
+        // A node of an earlier release does not say which Kubernetes cluster it is in, so a report from any cluster
+        // could match that node. Link only trusted reports to such a node.
         scopeOf(id) === undefined ? isTrusted : scopeOf(id) === scope,
       );
       return isTrusted || nodes.length > 0 ? { ...report, scope, scopeSize, nodes } : [];

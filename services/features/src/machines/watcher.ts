@@ -18,14 +18,14 @@ export type WatcherContext = Pick<FeatureContext, 'publish' | 'retire' | 'clock'
 };
 
 /**
- * A node that has just begun to watch the Kubernetes API has no results yet. For this long, other nodes do not take its
- * empty list of problems to mean "all is well".
+ * A node that has just begun to watch the Kubernetes API has no results yet. It marks its empty list of problems as
+ * "starting" for at most this long, so that other nodes do not conclude that all machines are healthy.
  */
 const maxStartMs = 60_000;
 /**
- * The nodes with the lowest ids watch the Kubernetes API, but only if they are in contact with at least this fraction
- * of Starling's pods. Otherwise, in a network outage, every node would consider its own id the lowest, and all would
- * query the API.
+ * The nodes with the lowest ids watch the Kubernetes API. A node does so only if it is in contact with at least this
+ * fraction of Starling's pods. Without this limit, a network outage would make all nodes query the API, because each
+ * isolated node has the lowest id that it can see.
  */
 const minVisibleShare = 1 / 8;
 const minIntervalMs = 2_000;
@@ -36,8 +36,8 @@ const minIntervalMs = 2_000;
 const intervalMsPerNode = { watching: 2, idle: 20 } as const;
 const reopenMs = 30_000;
 /**
- * How long reports about machines are kept while the Kubernetes API is unreachable. The outage may affect only this
- * node, so they must expire.
+ * While the Kubernetes API is unreachable, this node keeps its last reports about machines for this long. The reports
+ * must expire, because other nodes may still reach the API and have newer results.
  */
 const maxOutageMs = 1_800_000;
 /**
@@ -53,8 +53,8 @@ export class MachineWatcher {
   readonly #watchesEvictions: boolean;
   readonly #inquiries: Inquiries;
   /**
-   * Until this time, this node tells the others that it has no data from the Kubernetes API yet. The first answer of
-   * the API ends that state early.
+   * Until this time, this node tells the other nodes that it is still waiting for its first data from the Kubernetes
+   * API. The time is reset to 0 when the data arrives.
    */
   #startEndsMs: number;
   #watch: ClusterWatch | null = null;
@@ -81,7 +81,8 @@ export class MachineWatcher {
   }
 
   /**
-   * Compares Kubernetes with the gossip state if that is due. Call this method with each measurement. Never rejects.
+   * Compares the machines that Kubernetes lists with the nodes that gossip knows, if a comparison is due. Call this
+   * method each time the node measures its machine. The promise never rejects.
    */
   async update(): Promise<void> {
     if (this.#published === null) this.#publish([]);
@@ -148,13 +149,13 @@ export class MachineWatcher {
   }
 
   /**
-   * Returns the lasting machine problems from before an outage of the Kubernetes API, so that the outage does not
-   * resolve them.
+   * Returns the machine problems that were being reported when the Kubernetes API became unreachable. Without them, an
+   * API outage would look as if all problems were resolved.
    */
   #lastKnown(): MachineReport[] {
     if (this.#context.clock.now().monotonicMs - this.#answeredAtMs >= maxOutageMs) return [];
-    // The Kubernetes API is down, so mark each problem's text with "(last known)". The names of Node conditions stay
-    // unchanged, because they also serve as keys.
+    // The Kubernetes API is down, so append "(last known)" to each problem's reason. Skip Node conditions: their reason
+    // is the condition's name, which identifies the problem and must not change.
     return this.#reports
       .filter(({ isOverdue }) => isOverdue)
       .map((report) => (report.state === 'condition' ? report : { ...report, reason: report.reason + lastKnownMark }));

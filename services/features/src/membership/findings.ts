@@ -76,7 +76,8 @@ function findingsOfNode(node: NodeStatus, missingText: string, { asOf, nameOf }:
       isQuiet: true,
     });
   if (isKeyShared) add('key-shared', { severity: 'critical', text: 'two processes use its key: stop one of them' });
-  // The remaining findings rely on the node's records, which may be outdated unless the node is alive.
+  // The findings below are based on what the node has published. Skip them unless the node is alive, because its data
+  // may be outdated.
   if (state !== 'alive') return findings;
   if (clockOffsetSeconds !== 0) {
     const offset = `${Math.abs(clockOffsetSeconds)} s ${clockOffsetSeconds > 0 ? 'ahead of' : 'behind'}`;
@@ -111,7 +112,10 @@ function findLostTogether(nodes: readonly NodeStatus[]): ReadonlySet<string> {
   );
 }
 
-/** Words the finding of a node that has lost all its peers. Nodes that were already missing are not named. */
+/**
+ * Returns the text of the finding that this node has lost all its peers. The text does not name nodes that were already
+ * missing.
+ */
 function cutOffText({ asOf, nodes, nameOf }: FinderView): string {
   const others = nodes.filter(({ id, state }) => id !== asOf.node && state !== 'left');
   const lost = others.filter(({ state }) => state !== 'failed');

@@ -1,7 +1,7 @@
 /**
- * Reports a flapping connection, as when another device takes a host's IP address, as a single problem. Each node
- * publishes how often it has lost all its peers. From the second outage on, one finding replaces the repeated
- * "missing".
+ * Reports a flapping network connection as one problem. A connection flaps, for example, when two devices use the same
+ * IP address. Each node publishes how often it has lost all its peers. From the second outage on, a single finding
+ * about the flapping replaces the repeated "missing" findings.
  */
 import { type Finding, listOf, type NodeStatus } from '@starling/contract';
 import { Reader, Writer } from '@starling/gossip/format';
@@ -21,7 +21,7 @@ export const noOutages: Outages = { count: 0, sinceMs: 0 };
 export const flappingLimits = {
   /** A node must be without peers for this long to count an outage. A shorter gap is an ordinary reconnection. */
   minOutageMs: 3_000,
-  /** A flapping node that stays away for this long is reported as missing or cut off instead. */
+  /** If one outage of a flapping node lasts this long, the node is reported as missing or cut off, not as flapping. */
   maxOutageMs: 120_000,
   /** A flapping connection counts as stable again once the node has had peers for this long. */
   stableMs: 300_000,

@@ -43,7 +43,7 @@ export const membershipFeature: Feature<typeof settings> = {
     const outageCounter = new OutageCounter(
       (ids) => new Map(network.statuses().flatMap(({ id, incarnation }) => (ids.has(id) ? [[id, incarnation]] : []))),
     );
-    /** Why this node's last connection attempt was rejected. Receiving any record from a peer clears the reason. */
+    /** Why a peer rejected this node's last attempt to connect. Reset to null when any record arrives from a peer. */
     let refusal: string | null = null;
     return {
       findings: (view) => [

@@ -19,11 +19,11 @@ const lostTogetherMs = 10_000;
 export class OutageCounter {
   readonly #incarnationsOf: (nodes: ReadonlySet<NodeId>) => ReadonlyMap<NodeId, number | undefined>;
   readonly #connections = new Set<number>();
-  /** The peers that disconnected last, with the time on the monotonic clock. */
+  /** The most recently disconnected peers, each with the time of its disconnection on the monotonic clock. */
   #lost: readonly { readonly peer: NodeId; readonly atMs: number }[] = [];
   /**
-   * The outage in which this node has lost all its peers. After a reconnection it is kept until it is clear whether the
-   * peers were running in the meantime.
+   * The latest period in which this node had no peers. After reconnecting, the node keeps this value until it knows
+   * whether the peers were down or only unreachable.
    */
   #outage: Outage | null = null;
   #outages = noOutages;
@@ -59,8 +59,8 @@ export class OutageCounter {
   }
 
   /**
-   * Counts a loss of all peers as this node's own network outage, as soon as one of these peers turns out to have been
-   * running all along.
+   * Decides whether this node lost all its peers because its own network failed. If a message shows that one of these
+   * peers kept running, the outage is counted and the new total is returned. Otherwise returns null.
    */
   #confirm({ origin, bundle, ageMs }: Extract<EngineEvent, { type: 'bundle-merged' }>, nowMs: number): Outages | null {
     const outage = this.#outage;

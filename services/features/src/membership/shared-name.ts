@@ -4,7 +4,10 @@ import type { Reading } from '../feature.js';
 
 const metric = { name: 'starling.name.shared', attributes: {}, unit: '', type: 'gauge', exponent: 0 } as const;
 
-/** Returns no reading while the name is unique, so that a healthy node publishes no further series. */
+/**
+ * Measures how many other running nodes have this node's name. Returns no reading if there are none, so that a healthy
+ * node does not publish an extra series.
+ */
 export function sharedNameReadings(self: Pick<NodeStatus, 'id' | 'name'>, nodes: readonly NodeStatus[]): Reading[] {
   const namesakes = nodes.filter(
     ({ id, name, state }) => name === self.name && id !== self.id && (state === 'alive' || state === 'suspect'),

@@ -31,18 +31,18 @@ export interface Verdict {
 }
 
 /**
- * A link counts as slow only if its round-trip time has risen by this many times the event loop lag of its two ends. A
- * smaller rise may come from busy processes instead of the network.
+ * Busy processes also lengthen round trips. So a link counts as slow only if the rise in its round-trip time is at
+ * least this multiple of the event loop lag of its two nodes.
  */
 const lagFactor = 4;
 /**
- * Ignore an MTU report if the event loop lag of both ends adds up to more than this, since a slow process alone can
- * fail the probe.
+ * A slow process can make an MTU probe fail. So a reported MTU fault is ignored if the event loop lags of the link's
+ * two nodes add up to more than this.
  */
 const maxProbeLagMs = 250;
 /**
- * The network path between two zones is blamed only if, in each zone, at least this fraction of the nodes that are
- * connected to the other zone report the fault.
+ * The network path between two zones is blamed only if enough nodes in both zones report the fault. This is the
+ * required fraction of a zone's nodes, counting only nodes that have a link to the other zone.
  */
 const minZoneShare = 0.25;
 
@@ -85,7 +85,7 @@ function countLinks({ report }: Reporter, fault: Fault, zone: string | null = nu
   return (fault === 'loss' ? totals?.lossLinks : totals?.links) ?? 0;
 }
 
-/** Returns true if `other` is in the same zone as `member`, or if `member` has no zone. */
+/** Returns true if the two nodes are in the same zone. Also returns true if the node `member` has no zone. */
 function isNear(member: Reporter, other: Reporter): boolean {
   return member.zone === null || member.zone === other.zone;
 }
@@ -100,8 +100,8 @@ function witnessesOf(evidence: readonly Testimony[]): Set<Reporter> {
 }
 
 /**
- * Counts the nodes that report a network fault. If some reports are not confirmed by the other end of the link, one is
- * subtracted from the count, in case one node is lying.
+ * Counts the nodes that report a network fault. One node may be lying, so the count is reduced by one unless every
+ * reporting node is confirmed by the other end of a link.
  */
 function countWitnesses(evidence: readonly Testimony[]): number {
   const confirmed = witnessesOf(evidence.filter(isMutual)).size;
@@ -143,8 +143,8 @@ class Inquiry {
   }
 
   /**
-   * Blames the whole network, or a whole zone, if more than two thirds of its nodes report that all their links within
-   * the zone are bad.
+   * Blames a whole zone if more than two thirds of its nodes report that all their links inside the zone are bad.
+   * Blames the whole network if more than two thirds of all nodes report that.
    */
   #blameAreas(): void {
     const near = [...this.#open].filter(({ from, to }) => isNear(from, to));
@@ -164,7 +164,10 @@ class Inquiry {
         this.#convict({ type: 'zone', names: [zone] });
   }
 
-  /** Blames single nodes, clearest case first, so that a bad node's links no longer count against its peers. */
+  /**
+   * Blames individual nodes, starting with the node that has the largest share of bad links. A blamed node's links are
+   * then set aside, so that its healthy peers are not blamed for them.
+   */
   #blameNodes(needsNearLinks: boolean): void {
     const cases = [...groupBy([...this.#open], ({ to }) => to)]
       .map(([member, against]) => ({ member, against, share: this.#badShare(against, member, null) }))
@@ -197,8 +200,8 @@ class Inquiry {
   }
 
   #blameRest(): void {
-    // Real packet loss or delay is seen by both ends of a link, so discard a fault that only one end reports. Keep it
-    // if the other end already reports the maximum number of bad links.
+    // Both ends of a link see real packet loss or delay, so discard a fault that only one end reports. The exception is
+    // when the other end's list of bad links is full, and so had no room for this link.
     const isContradicted = (one: Testimony): boolean =>
       (one.fault === 'loss' || one.fault === 'delay') &&
       !isMutual(one) &&

@@ -15,8 +15,8 @@ export class LagWindow {
   #ticks: readonly { readonly lateMs: number; readonly activeMs: number; readonly atMs: number }[] = [];
 
   /**
-   * Measure the event loop lag over a shorter window than the network delay. Peers then learn that this process is slow
-   * before they would blame the network.
+   * `windowMs` is the time window over which network delay is evaluated. The event loop lag uses half of that window,
+   * so that peers learn that this process is slow before they blame the network.
    */
   constructor(windowMs: number) {
     this.#spanMs = windowMs / 2;
@@ -27,7 +27,8 @@ export class LagWindow {
    * far.
    */
   add(lateMs: number, activeMs: number, nowMs: number): void {
-    // Always keep the previous tick, however old, because computing the utilization needs two ticks.
+    // Always keep the previous timer tick, however old, because the event loop utilization is computed between two
+    // ticks.
     const recent = this.#ticks.filter(({ atMs }, i, all) => atMs >= nowMs - this.#spanMs || i === all.length - 1);
     this.#ticks = [...recent, { lateMs: Math.max(0, lateMs), activeMs, atMs: nowMs }];
   }

@@ -16,7 +16,7 @@ export interface Thresholds {
   readonly findsMtu: boolean;
 }
 
-/** How many times the link monitor's periodic methods run in the time window over which a link is judged. */
+/** A link's health is evaluated over a time window. The link monitor runs this many times in each window. */
 export const ticksPerWindow = 30;
 export const burstsPerWindow = 600;
 
@@ -34,8 +34,8 @@ export const monitorLimits = {
 } as const;
 
 /**
- * When a peer gets a new IP address, this node tells the others repeatedly, in case a message is lost. This is for how
- * many measurement windows it does so.
+ * When a peer gets a new IP address, this node repeats that news for this many evaluation windows, in case a message is
+ * lost.
  */
 const movedWindows = 2;
 
@@ -43,10 +43,7 @@ interface Path {
   readonly peer: NodeId;
   readonly address: Address;
   connection: ConnectionId | null;
-  /**
-   * True if the peer has connected from this address since its last restart. After a restart, it may have another
-   * address.
-   */
+  /** False if the peer has restarted since it last connected, because the stored IP address may then be outdated. */
   isAddressCurrent: boolean;
   isAlive: boolean;
   isLossMeasured: boolean;
@@ -69,7 +66,7 @@ export interface Surroundings {
 export class LinkMonitor {
   readonly #links: Links;
   readonly #windowMs: number;
-  /** The network path to each peer, ordered by when the peer last connected. */
+  /** The network path to each peer. The peer that connected most recently comes last. */
   readonly #paths = new Map<NodeId, Path>();
   /** The peers that have reconnected from a new IP address, with the approximate time of the move. */
   readonly #moved = new Map<NodeId, number>();
@@ -116,8 +113,9 @@ export class LinkMonitor {
   }
 
   /**
-   * Handles the restart of a peer, which may now have a new IP address. Failed probes of the old address are therefore
-   * not reported until that address has answered once more. A fault that was already reported remains.
+   * Handles the restart of a peer. The peer may now have a new IP address, so its old address is not reported as
+   * unreachable until that address has answered a probe again. If the address was already reported as unreachable, that
+   * report stays.
    */
   onRestarted(peer: NodeId): void {
     const path = this.#paths.get(peer);
@@ -127,8 +125,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Handles the news that a peer has a new IP address. Failed probes of its old address are then no longer a fault,
-   * unless that address was already unreachable well before the change.
+   * Handles the news that a peer has a new IP address. The move explains why probes of the old address fail, so these
+   * failures are forgotten. They are kept if the old address was already unreachable long before the move.
    */
   onMoved(peer: NodeId): void {
     const path = this.#paths.get(peer);
@@ -158,8 +156,8 @@ export class LinkMonitor {
     for (const path of paths) {
       const { reach, size } = path;
       path.isAlive = surroundings.isAlive(path.peer);
-      // Ignore failed probes to a node that is down. Keep a fault that was confirmed earlier, since it still applies
-      // when the node returns.
+      // Probes to a node that is down always fail, so ignore these failures. But keep a network fault that was
+      // confirmed before the node went down, since the fault will still be there when the node returns.
       if (!thresholds.findsCuts || (!path.isAlive && !reach.isCut)) reach.forgive();
       if (!thresholds.findsMtu || (!path.isAlive && !size.isBad)) size.forgive();
     }
@@ -168,7 +166,10 @@ export class LinkMonitor {
     if (thresholds.findsMtu) this.#probeSize(alive, surroundings, nowMs);
   }
 
-  /** Sends the next echo requests on the links whose packet loss is being measured closely. The links take turns. */
+  /**
+   * Sends the next pings on the links that are being tested for packet loss. If there are many such links, they take
+   * turns.
+   */
   burst(): void {
     const paths = this.#bursting;
     for (let i = 0; i < Math.min(paths.length, monitorLimits.burstLinks); i++) {
@@ -190,8 +191,8 @@ export class LinkMonitor {
   }
 
   /**
-   * Builds this node's link report. Links within the node's own zone come first, to survive truncation: they are needed
-   * to tell a bad node from a bad path between zones.
+   * Builds the report that this node publishes about its network links. The report has a size limit, so links inside
+   * the node's own zone are listed first. These links show whether a fault lies in one node or between two zones.
    */
   report(self: NodeId, zoneOf: (node: NodeId) => string | null, lagMs: number): LinkReport {
     const paths = this.#counted();

@@ -8,8 +8,8 @@ export interface PacketCount {
 }
 
 /**
- * Packet loss on one connection. `sent` and `received` count echo packets, which give exact figures. `traffic` counts
- * all packets sent, whose losses are only partly noticed.
+ * The packet loss on one connection. `sent` and `received` count only pings, for which every loss is detected.
+ * `traffic` counts all outgoing packets, for which some losses go undetected.
  */
 export type LossReading = Readonly<Record<'traffic' | 'sent' | 'received', PacketCount>>;
 

@@ -7,8 +7,8 @@ import type { LossReading, PacketCount } from './links.js';
 import type { LinkFault } from './record.js';
 
 /**
- * The number of pings in each direction for one measurement of packet loss. With this many, two measurements are enough
- * to tell 5 % loss from 1 %.
+ * How many pings are sent in each direction to measure packet loss once. Two measurements of this size are enough to
+ * distinguish 5 % loss from 1 % loss.
  */
 export const burstEchoes = 200;
 /** The loss ratio is averaged over at most this many recent bursts of echo packets. */
@@ -36,7 +36,10 @@ function addCounts(a: PacketCount, b: PacketCount): PacketCount {
   return b === noPackets ? a : { packets: a.packets + b.packets, lost: a.lost + b.lost };
 }
 
-/** Returns true if one direction lost at least `minLost` packets, and its loss ratio is above half of the threshold. */
+/**
+ * Returns true if a link may be losing packets: in one direction, at least `minLost` packets were lost, and the loss
+ * ratio exceeds half of `threshold`.
+ */
 export function isSuspicious({ traffic, sent, received }: LossReading, threshold: number, minLost = 2): boolean {
   const isHigh = (count: PacketCount): boolean => count.lost >= minLost && ratioOf(count) > threshold / 2;
   return isHigh(traffic) || isHigh(sent) || isHigh(received);
@@ -60,7 +63,8 @@ export class LossWindow {
   #lossyBursts: LossReading[] = [];
   #wasBurstClean = false;
   /**
-   * The link counts as lossy until this time, unless a new measurement confirms the loss. Null while the link is good.
+   * The link counts as lossy until this time. Each measurement that confirms the packet loss extends the time. Null
+   * while the link is good.
    */
   #badUntilMs: number | null = null;
   /** The packet and loss counts of the current and the previous evaluation window, added up. */
@@ -85,8 +89,8 @@ export class LossWindow {
   }
 
   /**
-   * Adds new packet counts. `reading` is null while loss cannot be measured, and `threshold` is null while the loss
-   * rule is off.
+   * Updates the link's packet loss with new packet counts. `reading` is null if loss cannot be measured. `threshold` is
+   * null if the alert rule for packet loss is switched off.
    */
   update(reading: LossReading | null, threshold: number | null, nowMs: number): void {
     if (nowMs >= this.#currentUntilMs) {

@@ -42,11 +42,14 @@ const settings = {
 type Context = FeatureContext<{ readonly networkWindowMs: number }>;
 
 /**
- * In the network's power-saving idle mode, links are checked less often. Even then, each link is checked at least this
- * many times per measurement window.
+ * In the power-saving idle mode, links are checked less often, but still at least this many times in each evaluation
+ * window.
  */
 const minQuietTicks = 8;
-/** The least time between two searches for the location of faults is half of a large network's sample interval. */
+/**
+ * The pause between two runs of fault localization grows by this much for each node. In a large network, the pause is
+ * then half the time between two measurements of a node.
+ */
 const blamePauseMsPerNode = 500 / limits.maxSamplesPerSecond;
 
 export const meshFeature: Feature<typeof settings> = {
@@ -174,8 +177,8 @@ class Mesh {
     if (monitor.isBursting) this.#burstTimer ??= setInterval(burst, this.#windowMs / burstsPerWindow);
     else this.#burstTimer = void clearInterval(this.#burstTimer);
     this.#publishIfDue(now.monotonicMs);
-    // Locating faults visits every node, so it runs at most ten times in each evaluation window, and less often in a
-    // large network, whose link reports arrive less often too.
+    // Locating faults is expensive, because it reads the link report of every node. So run it at most ten times in each
+    // evaluation window. In a large network, run it even less often, since the reports also arrive less often.
     if (now.monotonicMs < this.#blameAtMs) return;
     const pauseMs = complaints.length > 0 ? blamePauseMsPerNode * this.#context.network.nodeCount() : 0;
     this.#blameAtMs = now.monotonicMs + Math.max(this.#windowMs / 10, pauseMs);
@@ -209,8 +212,8 @@ class Mesh {
     this.#zones = new Map(this.#context.network.statuses().map(({ id, labels }) => [id, shortZoneOf(labels)]));
     const report = this.report();
     const faults = [...report.bad.map(({ peer, fault }) => `${peer} ${fault}`), ...(report.moved ?? [])].join();
-    // In the power-saving idle mode, records are sent with a delay. If a link fault has begun or ended, publish at
-    // once, so that the notification is not late.
+    // In the power-saving idle mode, records are normally sent with a delay. Skip that delay if a link fault has begun
+    // or ended, so that the notification is not late.
     this.#context.publish(linksKind, report, { isUrgent: faults !== this.#faults && this.#context.isQuiet() });
     this.#faults = faults;
   }

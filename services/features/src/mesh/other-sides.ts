@@ -31,7 +31,8 @@ export function withOtherSides(
   const byKey = new Map(own.map((finding) => [finding.key, finding]));
   const states = new Map(view.nodes.map(({ id, state }) => [id, state]));
   // During a network partition, use a finding from the other side only if it is about nodes that this side cannot see.
-  // Skip findings that a node is "silent", since an isolated node says that about every other node.
+  // Never use the other side's findings that a node has gone silent, because an isolated node sees all other nodes as
+  // silent.
   const isNews = (finding: Finding): boolean =>
     finding.cause !== 'silent' &&
     finding.subject.nodes.every((id) =>
@@ -56,8 +57,8 @@ function isUnreached(state: NodeStatus['state'] | undefined): boolean {
 }
 
 /**
- * Returns true if the first finding about a missing node is based on later news from that node, and so is more
- * accurate.
+ * Compares two findings about the same missing node. Returns true if the first finding is based on a newer message from
+ * that node, and is therefore more accurate.
  */
 function hasNewerRecord({ evidence: a }: Finding, { evidence: b }: Finding): boolean {
   return (Number(a['incarnation']) - Number(b['incarnation']) || Number(a['sequence']) - Number(b['sequence'])) > 0;

@@ -22,7 +22,7 @@ export function overviewOf(
       report: state === 'alive' ? reportOf(id) : undefined,
     }));
   const alive = new Set(nodes.filter(({ report }) => report !== undefined).map(({ id }) => id));
-  // Reference each node's per-zone totals instead of copying them, because there may be tens of thousands.
+  // A large network has tens of thousands of per-zone link totals, so refer to these objects instead of copying them.
   const ends = nodes.flatMap(({ zone, report }) =>
     zone === null
       ? []

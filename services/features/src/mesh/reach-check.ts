@@ -8,8 +8,8 @@ import type { Links, ProbeResult } from './links.js';
 /** A peer counts as unreachable after this many failed probes in a row. Each probe sends six packets. */
 const minFailures = 3;
 /**
- * A safety margin for the time at which a peer published a record. That time is an estimate, which ignores network
- * delay.
+ * The time at which a peer published a record is only an estimate, which ignores network delay. This margin allows for
+ * the error.
  */
 const ageErrorMs = 2_000;
 
@@ -20,7 +20,7 @@ export class ReachCheck {
   #failingSinceMs = 0;
   #publishedAtMs = Number.NEGATIVE_INFINITY;
   #probedAtMs = Number.NEGATIVE_INFINITY;
-  /** A token for the probe in progress. Clearing the token makes the probe's result be ignored. */
+  /** Identifies the probe in progress. If this field is cleared, the result of that probe is ignored. */
   #pending: object | null = null;
 
   constructor(windowMs: number) {
@@ -28,14 +28,14 @@ export class ReachCheck {
   }
 
   get isCut(): boolean {
-    // Probes also fail if the peer is dead. So blame the network path only if news from the peer has arrived through
-    // other nodes since the probes began to fail.
+    // Probes also fail if the peer is dead. So blame the network path only if the peer is known to be alive: it has
+    // published a record since the probes began to fail, and other nodes have relayed that record.
     return (
       this.#hasAnswered && this.#failures >= minFailures && this.#publishedAtMs > this.#failingSinceMs + ageErrorMs
     );
   }
 
-  /** Returns true if the peer's address stopped answering probes before the given time, and has not answered since. */
+  /** Returns true if the current run of failed probes began before `atMs`. */
   wasFailingBefore(atMs: number): boolean {
     return this.#failures > 0 && this.#failingSinceMs < atMs;
   }
@@ -52,8 +52,8 @@ export class ReachCheck {
   }
 
   /**
-   * Returns true if the address should be probed now. `intervalMs` applies to a reachable peer without an open
-   * connection.
+   * Returns true if the peer's address should be probed now. `intervalMs` is the time between probes for a peer that
+   * answers probes but is not connected.
    */
   isDue(isConnected: boolean, intervalMs: number, nowMs: number): boolean {
     if (this.#pending !== null || (isConnected && this.#hasAnswered)) return false;
@@ -70,8 +70,8 @@ export class ReachCheck {
       if (this.#pending === pending) this.#onResult(result, nowMs);
     };
     links.probe(address, 'connect', (result) => {
-      // If the TCP probe fails, try UDP, but only if the address has answered before or comes from discovery. Any other
-      // address may belong to a NAT gateway, which would drop the probe.
+      // If the TCP probe fails, try UDP. Do so only if the address has answered before or was found by peer discovery.
+      // Any other address may belong to a NAT gateway, which would drop the UDP probe.
       const canUseUdp = this.#hasAnswered || links.isDiscovered(address);
       if (result === 'lost' && canUseUdp) links.probe(address, 'packet', finish);
       else finish(result);

@@ -7,7 +7,10 @@ import type { Links, ProbeResult } from './links.js';
 import type { LinkReport } from './record.js';
 
 const minFailures = 3;
-/** If large UDP packets are lost but TCP works, further UDP losses are ignored for this many evaluation windows. */
+/**
+ * A path that drops large UDP packets may still work over TCP. Once a TCP probe has shown that, lost UDP probes are
+ * ignored for this many evaluation windows.
+ */
 const pauseWindows = 20;
 
 export class SizeCheck {
@@ -40,7 +43,8 @@ export class SizeCheck {
   }
 
   /**
-   * Returns true if an MTU probe is due. `isWanted` is true if it is this path's turn, or if another path looks faulty.
+   * Returns true if this network path should get an MTU probe now. A healthy path is probed only if `isWanted` is true.
+   * The caller sets that flag for one path at a time, and for more paths when an MTU fault is suspected.
    */
   isDue(isWanted: boolean, nowMs: number): boolean {
     if (this.#isPending) return false;
@@ -58,8 +62,8 @@ export class SizeCheck {
     this.#probedAtMs = nowMs;
     this.#isUdpLimited = false;
     const probeTcp = (): void => links.probe(address, 'large-frame', (result) => this.#onResult(result, nowMs));
-    // If the path already seems to have an MTU problem, a TCP probe is enough. If that probe hangs, check with UDP too,
-    // because the peer may just be slow.
+    // If an MTU fault is already suspected, skip the UDP probe and test with TCP only. But if the last TCP probe hung,
+    // start with UDP again, to tell an MTU fault from a slow peer.
     if (this.isSuspect && !this.#hasStalled) return probeTcp();
     links.probe(address, 'large-packet', (large) => {
       if (large === 'passed' || nowMs < this.#pausedUntilMs) {

@@ -10,7 +10,7 @@ export function medianOf(values: readonly number[]): number | null {
   return quantileOf(values, 0.5);
 }
 
-/** Groups by a key, in the order of first appearance. */
+/** Groups items by their key. The groups are in the order in which their keys first appear. */
 export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
   const groups = new Map<Key, Item[]>();
   for (const item of items) {

@@ -25,15 +25,16 @@ function idOf({ fault, place }: Verdict): string {
 }
 
 /**
- * Returns true if a fault is blamed on a pair of nodes, or has only one reporter. More reports may still show a wider
- * cause.
+ * Returns true if there is little evidence for a network fault's location: only a pair of nodes is blamed, or only one
+ * node reports the fault. Later reports may show that more nodes are affected.
  */
 function isNarrow({ place, evidence }: Verdict): boolean {
   return place.type === 'pair' || evidence.every(({ from }) => from === evidence[0]?.from);
 }
 
 /**
- * An MTU fault with little evidence is shown only after this time, so that other peers can finish their probes first.
+ * An MTU fault that is seen by only one node or one pair of nodes is shown only after this time. Other nodes can then
+ * finish their probes first, which may change where the fault is located.
  */
 const minNarrowMtuSettleMs = 30_000;
 
@@ -59,8 +60,8 @@ export class Verdicts {
     for (const [id, entry] of this.#entries) {
       if (present.has(id)) continue;
       const { fault, place } = entry.verdict;
-      // Keep reporting a fault while at least two of its links are still bad. Nodes replace bad connections with new
-      // ones that are not measured yet, so the number of bad links falls even though the fault remains.
+      // Keep reporting a fault while at least two of its links are still bad. The number of bad links can fall although
+      // the fault remains, because nodes replace bad connections, and a new connection has no measurements yet.
       const remaining = narrow.filter((one) => one.fault === fault && isCauseOf(place, one));
       const links = new Set(remaining.map(({ from, to }) => [from.id, to.id].sort().join()));
       if (links.size > 1) entry.seenAtMs = nowMs;
