@@ -10,8 +10,8 @@ const maxReceivers = 8;
 
 export class Deliveries {
   /**
-   * For each problem, the number of messages sent so far, and the node that sent the last message. That is the first
-   * node to publish this number, since the others only repeat it.
+   * For each problem, the number of notifications sent so far, and the node that sent the latest. All notifying nodes
+   * copy the count from each other, so the sender is the node that published the count first.
    */
   readonly #newest = new Map<string, { readonly count: number; readonly sender: NodeId }>();
   readonly #receiversOf: (sender: NodeId) => readonly string[];
@@ -31,8 +31,8 @@ export class Deliveries {
   }
 
   /**
-   * Adds to each finding which node has sent its notification, and to which destinations. A finding stays unchanged if
-   * no notification about it is outstanding.
+   * Adds delivery details to each finding: which node sent the notification, and to which destinations. A finding gets
+   * these details only if its last notification said "firing".
    */
   annotate(findings: readonly Finding[], { nameOf }: Pick<FinderView, 'nameOf'>): readonly Finding[] {
     if (this.#newest.size === 0) return findings;

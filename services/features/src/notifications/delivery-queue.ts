@@ -65,10 +65,7 @@ export const queueLimits = {
 
 export class DeliveryQueue {
   readonly #receiver: ReceiverLimits;
-  /**
-   * The queued notifications by problem id, so that newer news about a problem replaces older news that is still
-   * waiting.
-   */
+  /** The queued notifications, by problem id. A newer notification about a problem replaces the queued notification. */
   readonly #items = new Map<string, QueuedItem>();
   #reminder: Notification | null = null;
   #inFlight: Delivery | null = null;
@@ -95,7 +92,10 @@ export class DeliveryQueue {
     return this.#failure?.error.message ?? null;
   }
 
-  /** False if the last delivery failed and no new attempt is under way. Being rate-limited still counts as progress. */
+  /**
+   * True if the queue can be expected to deliver: a request is under way, the last request succeeded, or the service
+   * has only asked this node to retry later.
+   */
   get isProgressing(): boolean {
     return this.#inFlight !== null || this.#failure === null || this.#failure.error.retryAfterMs !== undefined;
   }
@@ -124,7 +124,8 @@ export class DeliveryQueue {
   }
 
   /**
-   * Sets the next message that repeats the firing alerts for Alertmanager. An unsent earlier repetition is discarded.
+   * Alertmanager needs firing alerts to be sent again regularly. Queues the next such message, which replaces the
+   * previous message if that has not been sent yet.
    */
   remind(reminder: Notification | null): void {
     this.#reminder = reminder;
@@ -135,9 +136,9 @@ export class DeliveryQueue {
     const overtaken = [...this.#items].filter(([, { announcement }]) => isOvertaken(announcement));
     for (const [id] of overtaken) this.#items.delete(id);
     if (overtaken.length === 0 || this.#items.size > 0 || this.#failure === null) return;
-    // Another node has delivered the message. If it took long too, the service was down for everybody and is now back,
-    // so clear this node's delivery error. Otherwise keep the error, since only this node may be unable to reach the
-    // service.
+    // Another node has delivered the queued notification. If that happened only after a long wait, the service was
+    // probably down for all nodes and has recovered, so clear this node's delivery error. If it happened quickly, keep
+    // the error, because the service may be unreachable from this node alone.
     const wasOutage = overtaken.some(([, { queuedAtMs }]) => wallMs - queuedAtMs >= queueLimits.retryMs[0]);
     if (wasOutage) this.#failure = null;
     else if (this.#failure.error.retryAfterMs === undefined) this.#failure = { ...this.#failure, retryAtMs: 0 };
@@ -184,7 +185,10 @@ export class DeliveryQueue {
     this.#finish(nowMs, { error, count: count + 1, sinceMs, retryAtMs: nowMs + delayMs });
   }
 
-  /** Clears the failure after a test message has arrived, so that queued items are sent at once. */
+  /**
+   * Call this method when a test message was delivered. Clears the delivery error, so that queued notifications are
+   * sent at once.
+   */
   onTested(): void {
     this.#failure = null;
   }
@@ -196,8 +200,8 @@ export class DeliveryQueue {
   }
 
   /**
-   * Builds the next message from the worst queued problem and all others with the same cause and status. After a failed
-   * delivery, one message sums up everything that is waiting.
+   * Builds the next message. The message holds the most severe queued problem, plus the other problems with the same
+   * cause and status (firing or resolved). After a failed delivery, the message instead summarizes all queued problems.
    */
   #deliveryOf(ready: readonly QueuedItem[]): Delivery | null {
     const [first, ...others] = [...ready].sort(compareItems);
@@ -232,8 +236,8 @@ function compareItems({ announcement: a }: QueuedItem, { announcement: b }: Queu
 
 function messageItemOf({ announcement, isMissed }: QueuedItem): MessageItem {
   const { counts, ...item } = announcement;
-  // Work out how many times this problem has fired. Each time causes two messages, "firing" and "resolved", so halve
-  // the message count.
+  // Compute how many times this problem has fired. That is half the number of its messages, because each occurrence
+  // causes a "firing" and a "resolved" message.
   const occurrence = Math.ceil((counts[keysOf(item.finding).begun] ?? 0) / 2);
   return { ...item, occurrence, note: isMissed ? 'missed' : item.note };
 }

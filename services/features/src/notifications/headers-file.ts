@@ -5,7 +5,7 @@
 import { readVariable } from '@starling/runtime';
 import type { NamedAddress } from './addresses.js';
 
-/** The HTTP client sets these headers itself, so the file must not set them. */
+/** The HTTP client sets these headers itself, so the user's file of extra headers must not set them. */
 const reservedNames = new Set(['host', 'content-length', 'transfer-encoding', 'connection', 'upgrade', 'expect']);
 
 export type HeadersByName = ReadonlyMap<string, Readonly<Record<string, string>>>;

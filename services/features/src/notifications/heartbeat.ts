@@ -28,15 +28,15 @@ export class Heartbeat {
     return this.#failuresInRow === 0 ? 'working' : 'failing';
   }
 
-  /** The last error if at least two calls in a row have failed; otherwise null. */
+  /** The error of the last heartbeat call, if at least two calls in a row have failed; otherwise null. */
   get failureReason(): string | null {
     return this.#failuresInRow < 2 ? null : this.#lastError;
   }
 
   /**
-   * Calls the heartbeat URL if a call is due, unless a node with a lower id is calling it successfully. If calls fail,
-   * up to three nodes keep trying.
-   * @param others the published heartbeat states of the other live nodes
+   * Calls the heartbeat URL if a call is due. This node skips the call if a node with a lower id already calls the URL
+   * successfully. While calls fail, the three nodes with the lowest ids all keep trying.
+   * @param others what the other live nodes have published about their heartbeat calls
    */
   update(others: ReadonlyMap<NodeId, SenderState>, nowMs: number): void {
     if (nowMs < this.#dueMs) return;
@@ -45,8 +45,8 @@ export class Heartbeat {
       this.#failuresInRow = 0;
       return;
     }
-    // Schedule the next call from the time at which this call was due, not from now. This code may run up to 15 s late,
-    // and the delays would add up.
+    // Schedule the next heartbeat from the time at which this heartbeat was due, not from the current time. This code
+    // may run up to 15 s late, and these delays would otherwise add up.
     this.#dueMs = (nowMs - this.#dueMs < intervalMs / 2 ? this.#dueMs : nowMs) + intervalMs;
     this.#call().then(
       () => (this.#failuresInRow = 0),

@@ -20,9 +20,9 @@ export interface HttpClientOptions extends TrustOptions {
 export interface HttpRequest {
   readonly url: URL;
   readonly headers?: Headers;
-  /** Headers that override `headers` and never appear in an error message. */
+  /** HTTP headers with secret values, which never appear in an error message. They take precedence over `headers`. */
   readonly secretHeaders?: Headers | undefined;
-  /** Without a body, the method is GET. */
+  /** The request body. A request without a body is sent as GET. */
   readonly body?: string;
   /** True if this service may confirm a message with an HTML page. A login page is never accepted as a confirmation. */
   readonly mayAnswerWithPage?: boolean | undefined;
@@ -180,7 +180,10 @@ function authorizationOf({ username, password }: URL): Headers {
   return { authorization: `Basic ${Buffer.from(`${unescape(username)}:${unescape(password)}`).toString('base64')}` };
 }
 
-/** Reads the start of a body. Returns an empty text if the body breaks off, so that the status code still counts. */
+/**
+ * Reads the first bytes of a response body. If reading fails, returns an empty string instead of throwing, so that the
+ * caller can still use the HTTP status code.
+ */
 async function readStart(body: AsyncIterable<Buffer>): Promise<string> {
   let start = Buffer.alloc(0);
   try {

@@ -22,8 +22,8 @@ export interface MessageItem {
   /** True if a "resolved" message shows the problem's worst value instead of its last value. */
   readonly isPeak?: boolean | undefined;
   /**
-   * When an alert is repeated to Alertmanager, the labels with which it was first sent. Changed labels would make a new
-   * alert.
+   * The labels with which this alert was first sent to Alertmanager. Repeats of the alert must use the same labels, or
+   * Alertmanager would treat them as a new alert.
    */
   readonly labels?: Readonly<Record<string, string>>;
 }
@@ -31,7 +31,10 @@ export interface MessageItem {
 export interface Notification {
   /** The problems in this message: ongoing problems first, worst first, followed by ended problems. */
   readonly items: readonly [MessageItem, ...MessageItem[]];
-  /** Set if the message sums up notifications that could not be delivered: the ISO 8601 time of the oldest. */
+  /**
+   * Set only on a summary of notifications whose delivery failed earlier. The value is the time at which the oldest of
+   * them was queued, in ISO 8601.
+   */
   readonly missedSince?: string;
 }
 

@@ -122,8 +122,8 @@ async function startSender(context: Context): Promise<RunningFeature> {
     onEvent: (event) => {
       if (event.type === 'bundle-merged' && event.path === 'eager')
         notifier.onPushed(event.origin, event.bundle.timeMs);
-      // If a notification is already due, leave it to the timer instead of sending it now. This code runs at the same
-      // moment on all nodes, so two nodes could send the same message.
+      // This event occurs at the same moment on all nodes. If a notification is already due, sending it now could make
+      // two nodes send the same message. So let the notifier's timer send it.
       if (event.type === 'views-compared' && !notifier.isWaiting) notifier.update();
     },
     handlers: {

@@ -33,32 +33,32 @@ export interface NetworkProblems {
   readonly withSilences: (findings: readonly Finding[]) => readonly Finding[];
   /** Notifying nodes take turns. Returns how many nodes come before this node for the given kind of finding. */
   readonly rankOf: (cause: string) => number;
-  /** Returns how long the rule of this name must collect values before it has a result. */
+  /** Returns the evaluation window of the named rule: how long the rule must collect values before it can fire. */
   readonly ruleWindowMs: (rule: string) => number;
 }
 
 /** The news that one problem has fired or ended, ready to be queued for delivery. */
 export interface Announcement extends MessageItem {
   /**
-   * What the problem's counts of sent messages will be once this notification is delivered. Nodes compare these counts
-   * to avoid sending duplicates.
+   * Nodes count the messages sent about each problem, and compare the counts to avoid duplicates. These are the counts
+   * that this problem will have once this notification is delivered.
    */
   readonly counts: CountsByKey;
 }
 
 /** What a notifying node saves about a problem, so that it can still send the "resolved" message after a restart. */
 export interface KnownProblem {
-  /** The newest finding of the problem. */
+  /** The finding that describes this problem, as it was last seen. */
   readonly finding: Finding;
-  /** The problem's finding at its worst value; absent while the newest value is the worst. */
+  /** The finding as it was when its measured value was worst. Absent if the current value is the worst so far. */
   readonly worst?: Finding | undefined;
   readonly zone?: string | undefined;
   /**
-   * The affected node's start counter when the finding was last seen. A different value later means that the node has
-   * restarted.
+   * The affected node's incarnation (a counter of its starts) when the finding was last seen. If the incarnation
+   * changes, the node has restarted.
    */
   readonly incarnation?: number | undefined;
-  /** True if the problem has been silenced at some time since its finding was last seen. */
+  /** True if a silence covered the problem while its finding was not listed, for example while its node was down. */
   readonly wasSilenced?: boolean;
 }
 
@@ -66,29 +66,30 @@ interface Problem {
   readonly keys: ProblemKeys;
   known: KnownProblem;
   /**
-   * The problem's state. `unknown` means that its finding is hidden or non-alerting, so the problem may still exist.
+   * Whether the problem still exists. The state is `unknown` if the problem's finding has become non-alerting, is
+   * hidden by another finding, or belongs to a node that is down.
    */
   state: 'active' | 'unknown' | 'over';
   changedAtMs: number;
   /**
-   * The events of this problem that call for a notification, each with its time. The events are: it fired, it became
-   * critical, and its silence ended.
+   * The events that need a notification, each with the time at which it happened. There are three such events: the
+   * problem fired, the problem became critical, and the problem's silence ended.
    */
   readonly wanted: Map<string, number>;
   /** The recent times at which this problem was announced as firing, for flap detection. */
   toldAtMs: readonly number[];
   wasTold: boolean;
   /**
-   * True if this process has seen the problem itself. If it was only restored from disk, it may have ended long ago.
+   * True if this process has observed the problem. A problem that was only loaded from disk may have ended long ago.
    */
   wasSeen?: true;
 }
 
 export const notificationTimes = {
   /**
-   * A node that has just started waits this long before sending notifications, to learn what other nodes have already
-   * sent and what is silenced. Nodes send in turns of 5 s, and this value is deliberately not a multiple of that, so
-   * that two nodes do not send at the same moment.
+   * A node that has just started waits this long before it sends notifications. In that time it learns what other nodes
+   * have already sent, and what is silenced. The value is deliberately not a multiple of the 5 s between the nodes'
+   * turns, so that two nodes never send at the same moment.
    */
   startMs: 17_500,
   /**
@@ -96,8 +97,8 @@ export const notificationTimes = {
    */
   settleMs: 3_000,
   /**
-   * If one node is missing and others are late, the notification waits up to this long. Nodes that failed together are
-   * then named in one message.
+   * If one node is missing while other nodes are late with their reports, the notification is delayed by up to this
+   * time. Nodes that failed together can then be named in one message.
    */
   maxSuspectWaitMs: 10_000,
   /**
@@ -110,7 +111,10 @@ export const notificationTimes = {
   flapWindowMs: 1_800_000,
   /** A flapping problem is announced as resolved only after it has stayed away for this long. */
   stableMs: 600_000,
-  /** The longest time by which another node may be ahead of this node in seeing and announcing a problem. */
+  /**
+   * Another node may see a problem, and notify about it, earlier than this node. This is the largest lead that is
+   * expected.
+   */
   maxLagMs: 300_000,
 } as const;
 const flapCount = 3;
@@ -120,12 +124,12 @@ export class NotificationPlan {
   readonly #startedAtMs: number;
   /** The problems that are being tracked for notifications, by problem id. */
   readonly #problems = new Map<string, Problem>();
-  /** When some node was last seen to be late with its reports, but not yet missing. */
+  /** The last time at which any node was overdue with its reports, but did not yet count as missing. */
   #lastSuspectAtMs = Number.NEGATIVE_INFINITY;
   /** When the next notification is due if nothing changes, on the monotonic clock. */
   nextDueMs = Number.POSITIVE_INFINITY;
 
-  /** `stored` lists the problems that were announced as firing before this node restarted. */
+  /** `stored` lists the problems for which a "firing" notification was sent before this node restarted. */
   constructor(counts: ToldCounts, nowMs: number, stored: readonly KnownProblem[] = []) {
     this.#counts = counts;
     this.#startedAtMs = nowMs;
@@ -142,7 +146,8 @@ export class NotificationPlan {
   }
 
   /**
-   * Takes the current findings, and returns the notifications that this node must send now. Each is returned only once.
+   * Compares the current findings with the tracked problems, and returns the notifications that this node must send
+   * now. No notification is returned twice.
    */
   update(network: NetworkProblems, nowMs: number): Announcement[] {
     if (network.findings.some(({ cause }) => cause === 'silent')) this.#lastSuspectAtMs = nowMs;
@@ -192,8 +197,8 @@ export class NotificationPlan {
     const known = { finding, zone: zoneOf(finding, network), incarnation: network.nodeOf(finding.node)?.incarnation };
     const problem = existing ?? this.#add(known, nowMs);
     const { keys, wanted } = problem;
-    // A new problem may still be marked as "already notified" from its last occurrence, if no node was running when
-    // that occurrence ended. Clear the mark, or the new alert would never be sent.
+    // If no node was running when this problem last ended, the problem is still marked as "already notified". Clear
+    // that mark, or the new occurrence would never cause a notification.
     if (existing === undefined)
       for (const key of [keys.begun, keys.critical]) this.#counts.reset(key, nowMs, nowMs - notificationTimes.maxLagMs);
     const before = existing?.known.finding;
@@ -210,15 +215,15 @@ export class NotificationPlan {
     }
     want(keys.begun);
     if (wasSilenced) want(keys.unsilenced);
-    // Send another notification when a warning becomes critical. For a finding that does not come from a threshold
-    // rule, do so only if the warning itself was sent, to stay compatible with earlier releases.
+    // Notify again when a warning becomes critical. For an alert from a threshold rule, always do so. For any other
+    // finding, do so only if the warning was notified, as earlier releases do.
     const hasWorsened = finding.isCondition || (before?.severity === 'warning' && problem.wasTold);
     if (finding.severity === 'critical' && hasWorsened) want(keys.critical);
   }
 
   /**
-   * Applies the current silences to problems that cannot be observed at present. A user may silence a host after it has
-   * gone down, when its earlier findings are no longer listed.
+   * Applies the current silences to problems whose state is unknown. For example, a host's alerts are no longer listed
+   * once the host is down, but a silence that is added then must still cover them.
    */
   #updateSilences({ withSilences }: NetworkProblems, nowMs: number): void {
     const hidden = [...this.#problems.values()].filter(({ state }) => state === 'unknown');
@@ -255,8 +260,8 @@ export class NotificationPlan {
   #noteTold(problem: Problem, nowMs: number): void {
     const isTold = this.#counts.isTold(problem.keys.begun);
     if (isTold && !problem.wasTold) problem.toldAtMs = [...problem.toldAtMs, nowMs];
-    // Forget old firings only after the "resolved" message was sent, so that a problem stays marked as flapping until
-    // then.
+    // Flapping is detected from the times at which the problem fired. Drop old times only after the "resolved" message
+    // was sent, so that the problem counts as flapping until then.
     if (!isTold)
       problem.toldAtMs = isFlapping(problem)
         ? []
@@ -295,8 +300,8 @@ export class NotificationPlan {
 /** Returns the worst value and the duration of a problem that ended at this Unix time. */
 function summaryOf({ known: { finding, worst = finding }, wasSeen }: Problem, endMs: number): Partial<MessageItem> {
   const durationMs = endMs - Date.parse(finding.since ?? '');
-  // The "resolved" message shows the text and values of the problem's worst moment. It keeps the last severity, because
-  // notification services use the severity to find the alert that has ended.
+  // The "resolved" message shows the text and values from the problem's worst moment. The severity, however, stays the
+  // most recent severity, because notification services use it to find the alert to resolve.
   const { text, sentence, evidence } = worst;
   const isPeak = measuredValueOf(worst) !== measuredValueOf(finding);
   return {
@@ -306,8 +311,8 @@ function summaryOf({ known: { finding, worst = finding }, wasSeen }: Problem, en
 }
 
 /**
- * Returns the states of the nodes that a problem is about. The list is empty for a zone or the whole network, whose
- * problems do not depend on single nodes.
+ * Returns the states of the nodes that a problem affects. Returns an empty list for a problem of a whole zone or the
+ * whole network, because such a problem does not depend on the state of any single node.
  */
 function nodesOf({ finding: { subject } }: KnownProblem, { nodeOf }: NetworkProblems): (SubjectNode | undefined)[] {
   return subject.type === 'node' || subject.type === 'pair' ? subject.nodes.map(nodeOf) : [];
@@ -319,7 +324,10 @@ function isUnknown(known: KnownProblem, network: NetworkProblems): boolean {
   return !isRemoved(known, network) && nodesOf(known, network).some(isAbsent);
 }
 
-/** A wildcard node id. It is used when a network-wide finding replaces the findings of the same cause on every node. */
+/**
+ * Stands for "all nodes" in place of a node id. Used when one network-wide finding replaces the separate findings of
+ * all nodes.
+ */
 const everyNode = '*';
 
 /**
@@ -360,8 +368,9 @@ function endDelayMs(problem: Problem, network: NetworkProblems): number {
   const { finding, incarnation } = problem.known;
   if (isRemoved(problem.known, network)) return 0;
   const hasRestarted = finding.isCondition && network.nodeOf(finding.node)?.incarnation !== incarnation;
-  // After a node restarts, its alerts are normally not called resolved until their rule has had time to fire again.
-  // Skip that wait for a rule with a very long window, which reports a past event and will not fire again.
+  // After a node restarts, its alerts vanish until their rules have collected enough values. So normally wait for the
+  // rule's window before sending "resolved". Do not wait for a very long window: such a rule reports a past event, and
+  // will not fire again.
   const ruleMs = network.ruleWindowMs(finding.cause);
   const windowMs = ruleMs <= notificationTimes.maxRuleWindowMs ? ruleMs : 0;
   return Math.max(
@@ -371,8 +380,8 @@ function endDelayMs(problem: Problem, network: NetworkProblems): number {
 }
 
 /**
- * Returns true if an ended problem can be forgotten. It is kept for a few minutes first, in case another node still
- * announces it and this node has to send the "resolved" message.
+ * Returns true if an ended problem can be forgotten. The problem is kept for a few minutes, because a slower node may
+ * still send "firing" for it. This node may then have to send "resolved".
  */
 function isObsolete({ state, wasTold, toldAtMs, changedAtMs }: Problem, nowMs: number): boolean {
   return state !== 'active' && !wasTold && toldAtMs.length === 0 && nowMs - changedAtMs > notificationTimes.maxLagMs;

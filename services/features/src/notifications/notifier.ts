@@ -73,8 +73,8 @@ export class Notifier {
   readonly #reminders = new Reminders();
   readonly #outlets: readonly Outlet[];
   /**
-   * The notifications that this node has delivered to at least one destination. Other nodes will not send them any
-   * more.
+   * The notifications that this node has delivered to at least one destination. Other nodes regard them as done, so
+   * only this node can deliver them to its remaining destinations.
    */
   readonly #delivered = new WeakSet<Announcement>();
   readonly #wakeUp: WakeUp;
@@ -83,7 +83,9 @@ export class Notifier {
   #sendsFromMs: number;
   #hasOldSenders = false;
   #published: SenderState | null = null;
-  /** A summary of the last stored state, used to skip unnecessary writes. */
+  /**
+   * A fingerprint of the notification state that was last saved. The file is written again only if this value changes.
+   */
   #storedSummary = '';
   #lastTest: { readonly atMs: number; readonly results: Promise<TestResult[]> } | null = null;
 
@@ -131,8 +133,8 @@ export class Notifier {
   }
 
   /**
-   * Measures how long gossip from other notifying nodes takes. Call this for each pushed message, with its author and
-   * the author's timestamp.
+   * Measures how long gossip from other notifying nodes takes to arrive. Call this method for each message that a peer
+   * sent without being asked. `origin` is the message's author, and `createdAtMs` is by the author's clock.
    */
   onPushed(origin: NodeId, createdAtMs: number): void {
     if (this.#otherSenders.has(origin)) this.#senderDelay.onRecord(origin, createdAtMs, this.#options.clock.now());
@@ -149,7 +151,8 @@ export class Notifier {
     this.#senderDelay.keepOnly(view.senders);
     this.onTick();
     const isStale = this.#wakeUp.isViewStale(self.id, () => network.statuses(), this.#nowMs);
-    // After a suspend, wait as after a start, in order to learn which notifications other nodes have sent meanwhile.
+    // After the machine was suspended, hold notifications back for as long as after a start. This node must first learn
+    // which notifications other nodes have sent in the meantime.
     if (isStale) this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
     this.#turns.update(view.otherSenders, view.states, this.#nowMs);
     heartbeat?.update(view.states, this.#nowMs);
@@ -194,8 +197,9 @@ export class Notifier {
   }
 
   /**
-   * Restores a queued notification from disk. Equal notifications in different queues must become one object, because
-   * delivery is tracked by identity. `restored` maps their JSON text to that object.
+   * Restores a queued notification from disk. The same notification may be in several queues, and must then be the same
+   * object in all of them, because delivery is tracked by object identity. `restored` holds the objects restored so
+   * far, keyed by their JSON text.
    */
   #restore({ isUndelivered, ...item }: StoredItem, restored: Map<string, Announcement>): QueuedItem {
     const text = JSON.stringify(item.announcement);
@@ -236,9 +240,9 @@ export class Notifier {
   }
 
   /**
-   * Returns true if a queued notification is no longer needed, because another node has sent it or has sent newer news
-   * about the problem. If this node has already sent it to one destination, it still owes it to the other destinations,
-   * unless there is newer news.
+   * Returns true if a queued notification is no longer needed, because another node has sent it or a newer notification
+   * about the same problem. Once this node has delivered the notification to one destination, only a newer notification
+   * cancels delivery to the other destinations.
    */
   #isOvertaken(announcement: Announcement): boolean {
     const leads = Object.entries(announcement.counts).map(([key, count]) => this.#counts.deliveredCount(key) - count);
@@ -261,8 +265,8 @@ export class Notifier {
   }
 
   /**
-   * Returns true if sending this notification is up to this node: it has begun delivering it, or has told the others
-   * that it will.
+   * Returns true if this node is responsible for sending the notification. That is the case if this node has already
+   * delivered it to one destination, or has told the other nodes that it will send it.
    */
   #isOwn(announcement: Announcement): boolean {
     return this.#delivered.has(announcement) || this.#turns.holdsClaim(turnCauseOf(announcement.finding));
@@ -306,8 +310,8 @@ export class Notifier {
         log.warn({ sink: sink.name }, `Notification failed, will retry: ${error.message}`);
       queue.onFailed(error, this.#nowMs);
     }
-    // Tell the other nodes as soon as one destination has accepted the message, so that a hanging second destination
-    // does not make them send it again.
+    // Tell the other nodes as soon as the first destination has accepted the message. If this node waited for all
+    // destinations and one of them hung, another node would send the message again.
     const fresh = error === null ? announcements.filter((announcement) => !this.#delivered.has(announcement)) : [];
     for (const announcement of fresh) {
       this.#delivered.add(announcement);
@@ -330,8 +334,8 @@ export class Notifier {
   }
 
   /**
-   * Publishes which kinds of findings this node is sending, so that other nodes keep waiting while a slow service
-   * answers.
+   * Publishes the kinds of findings for which this node is sending notifications. The other nodes then hold back their
+   * own copies, even if the notification service is slow to answer.
    */
   #publishState(): void {
     const { heartbeat, publish } = this.#options;
@@ -356,8 +360,8 @@ export class Notifier {
         items.map((item) => ({ ...item, isUndelivered: !this.#delivered.has(item.announcement) })),
       ] as const;
     });
-    // Write the file only if a state has changed. The measured values in the findings change all the time, and are
-    // ignored.
+    // Write the file only if a message count, a queue's length or a problem's state has changed. Changes of measured
+    // values do not count, because they happen all the time.
     const states = announced.map(({ finding, incarnation }) => [finding.severity, finding.silence?.id, incarnation]);
     const summary = JSON.stringify([this.#counts.version, states, queues.map(([, items]) => items.length)]);
     if (summary === this.#storedSummary) return;
@@ -368,8 +372,8 @@ export class Notifier {
 }
 
 /**
- * Returns false if the finding says that this destination is unreachable. Such a message could only be delivered once
- * it is no longer true.
+ * Returns true if the finding should be sent to this destination. A finding that deliveries to a destination fail is
+ * not sent to that same destination, where it could arrive only after the failure is over.
  */
 function isFor({ name }: Sink, { id }: Finding): boolean {
   return id !== `${failureRule}:${name}`;

@@ -6,7 +6,7 @@ import { compareBytes, encodeUtf8, kinds, limits, Reader, toHex, Writer } from '
 import type { RecordKind } from '../record-kind.js';
 
 export interface Notified {
-  /** An 8-byte hash that identifies a problem on a node. */
+  /** An 8-byte hash of the problem's id, which includes the id of the affected node. */
   readonly key: Uint8Array;
   /**
    * The number of messages sent about the problem. An odd count means that the last said "firing", an even count
@@ -57,7 +57,10 @@ export const notificationsKind: RecordKind<readonly Notified[]> = {
   toJson: (notified) => notified.map(({ key, count }) => ({ key: toHex(key), count })),
 };
 
-/** What a notifying node publishes about its work in progress. Nodes of earlier releases do not publish this record. */
+/**
+ * What a node tells the others about its heartbeat calls and the notifications that it is sending. Nodes of earlier
+ * releases do not publish this record.
+ */
 export interface SenderState {
   /** Whether this node's calls to the dead man's switch succeed; `none` if it has no heartbeat address. */
   readonly heartbeat: (typeof heartbeatStates)[number];

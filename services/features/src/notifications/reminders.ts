@@ -18,8 +18,9 @@ export class Reminders {
   #remindedAtMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * Returns true if the alerts should be sent to Alertmanager again now. A silenced alert is sent as resolved, since
-   * Alertmanager would otherwise keep notifying.
+   * Updates the lists of firing and resolved alerts, and returns true if they should be sent to Alertmanager now. An
+   * alert that is silenced in Starling is sent as resolved, because Alertmanager would otherwise keep notifying about
+   * it.
    */
   update(
     announced: readonly KnownProblem[],

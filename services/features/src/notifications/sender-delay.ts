@@ -9,8 +9,8 @@ export const senderDelayLimits = {
   /** The longest measured delay between nodes is remembered for at least this long, and at most twice as long. */
   periodMs: 60_000,
   /**
-   * A message's delay is measured relative to the fastest recent message. That reference is forgotten after about this
-   * time, in case somebody has set a clock.
+   * A gossip message's delay is measured relative to the fastest recent message from the same node. That baseline
+   * expires after about this time, because it becomes wrong if either node's clock is adjusted.
    */
   referencePeriodMs: 600_000,
   /**
@@ -20,7 +20,10 @@ export const senderDelayLimits = {
   maxDelayMs: 15_000,
 } as const;
 
-/** Tracks the largest value seen in the current and the previous period. */
+/**
+ * Tracks a recent maximum. Time is divided into periods of `periodMs`, and only values from the current and the
+ * previous period count.
+ */
 class RecentMaximum {
   readonly #periodMs: number;
   #period = 0;
@@ -31,7 +34,7 @@ class RecentMaximum {
     this.#periodMs = periodMs;
   }
 
-  /** Adds a value, and returns the maximum. */
+  /** Records a value, and returns the largest value of the current and the previous period. */
   add(value: number, nowMs: number): number {
     const period = Math.floor(nowMs / this.#periodMs);
     if (period !== this.#period) {
@@ -46,8 +49,8 @@ class RecentMaximum {
 
 export class SenderDelay {
   /**
-   * For each notifying node, the timestamp of its fastest recent message minus the time at which that message arrived.
-   * Delays are measured relative to this value, which cancels out the difference between the two clocks.
+   * The baseline for each notifying node: the timestamp of its fastest recent message, minus that message's arrival
+   * time. Comparing other messages with this baseline gives their delay, even if the two nodes' clocks differ.
    */
   readonly #leads = new Map<NodeId, RecentMaximum>();
   readonly #delays = new RecentMaximum(senderDelayLimits.periodMs);
@@ -64,7 +67,10 @@ export class SenderDelay {
     for (const sender of this.#leads.keys()) if (!senders.has(sender)) this.#leads.delete(sender);
   }
 
-  /** Returns how much longer than usual the slowest recent record from another notifying node took to arrive. */
+  /**
+   * Returns the largest recent delay of gossip from the other notifying nodes. A delay is measured relative to the
+   * fastest message from the same node.
+   */
   delayMs(nowMs: number): number {
     return Math.min(senderDelayLimits.maxDelayMs, this.#delays.add(0, nowMs));
   }

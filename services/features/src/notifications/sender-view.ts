@@ -11,7 +11,10 @@ export interface SenderView {
   readonly senders: ReadonlySet<NodeId>;
   /** The other live nodes that are configured to send notifications. */
   readonly otherSenders: readonly NodeId[];
-  /** What each other live node has published about its notifications in progress and its heartbeat calls. */
+  /**
+   * The published state of each other live node: which notifications it is sending, and whether its heartbeat calls
+   * succeed.
+   */
   readonly states: ReadonlyMap<NodeId, SenderState>;
   readonly hasOldSenders: boolean;
 }

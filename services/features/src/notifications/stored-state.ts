@@ -14,7 +14,10 @@ export interface StoredState {
 }
 
 export interface StoredItem extends QueuedItem {
-  /** True if the notification has reached no destination yet, so that another node may still send it. */
+  /**
+   * True if the notification has not been delivered to any destination yet. In that case another node may still send
+   * it.
+   */
   readonly isUndelivered?: boolean;
 }
 

@@ -11,8 +11,8 @@ import type { Notified } from './record.js';
 export type CountsByKey = Readonly<Record<string, number>>;
 
 /**
- * The keys of a problem's three message counters: for its start, for becoming critical, and for the end of its silence.
- * Each event is announced once.
+ * Each problem has three message counters, so that each of three events is notified only once: the problem fires, the
+ * problem becomes critical, and its silence ends. These are the keys of the counters.
  */
 export interface ProblemKeys {
   readonly begun: string;
@@ -21,8 +21,8 @@ export interface ProblemKeys {
 }
 
 /**
- * Maximum number of problems tracked for notifications. Beyond that, new problems are ignored and the oldest counters
- * dropped.
+ * Maximum number of problems that are tracked for notifications. At this limit, new problems are ignored, and the
+ * oldest message counters are dropped.
  */
 export const maxProblems = 2 * limits.maxOrigins;
 
@@ -45,7 +45,9 @@ export class ToldCounts {
    * For each problem, the number of messages that any node has delivered. The most recently changed entry comes last.
    */
   readonly #delivered = new Map<string, { readonly count: number; readonly atMs: number }>();
-  /** The values that the message counters will have once this node's queued messages are delivered. */
+  /**
+   * For each problem, what its count of sent messages will be after this node has delivered everything in its queues.
+   */
   readonly #queued = new Map<string, number>();
   /** A version number that increases whenever a message counter changes, for detecting changes cheaply. */
   version = 0;
@@ -70,8 +72,8 @@ export class ToldCounts {
   }
 
   /**
-   * Notes that a "firing" or "resolved" message is queued, and returns the values that its counters will have after
-   * delivery.
+   * Records that a "firing" or "resolved" message was queued. Returns what the problem's counts of sent messages will
+   * be once the message is delivered.
    */
   queue(keys: readonly string[], status: 'begun' | 'ended'): CountsByKey {
     const counts = keys.map(
@@ -90,7 +92,10 @@ export class ToldCounts {
     for (const [key, count] of Object.entries(counts)) this.#raise(key, count, nowMs);
   }
 
-  /** Marks a problem as not firing without sending a message, unless its counter has changed after `beforeMs`. */
+  /**
+   * Marks a problem as not firing, although no "resolved" message was sent. Does nothing if the problem's message count
+   * has changed after `beforeMs`.
+   */
   reset(key: string, nowMs: number, beforeMs = nowMs): void {
     if (this.isTold(key) && (this.#delivered.get(key)?.atMs ?? beforeMs) <= beforeMs)
       this.#raise(key, this.#count(key) + 1, nowMs);

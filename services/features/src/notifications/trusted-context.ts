@@ -34,7 +34,7 @@ function firstReadable(paths: readonly (string | undefined)[]): string[] {
     try {
       if (path) return [readTextFile(path, maxBundleBytes)];
     } catch {
-      // Try the next path, since each system has only one of these files.
+      // Try the next path. Each operating system keeps its CA bundle at only one of these paths.
     }
   }
   return [];

@@ -24,8 +24,8 @@ const claimAheadMs = 900;
  */
 const maxClaimMs = 90_000;
 /**
- * Three nodes are mainly responsible for retrying a failed notification. Every other node delays its retry by this time
- * for each node that comes before it.
+ * The first three nodes in the sending order retry a failed notification without an extra delay. Any later node waits
+ * this long, multiplied by its position in the order.
  */
 const retryStepMs = 60_000;
 /**
@@ -36,8 +36,8 @@ const retryStepMs = 60_000;
 const retrySlots = { count: 4, lengthMs: 3_000, openMs: 2_000 } as const;
 
 /**
- * Returns the key from which the nodes derive their order for sending a notification. The key is normally the kind of
- * finding. All findings about absent nodes use the key `missing`, as older releases do.
+ * Nodes take turns to send a notification, in an order that is derived from a key. Returns that key, which is normally
+ * the kind of finding. All findings about absent nodes share the key `missing`, as in older releases.
  */
 export function turnCauseOf({ id, cause }: Finding): string {
   return id === 'missing' ? id : cause;
@@ -56,9 +56,15 @@ export class Turns {
   readonly #orders = new Map<string, readonly NodeId[]>();
   /** The kinds of findings about which another node is sending a notification, or was a moment ago. */
   readonly #claims = new Map<string, Claim>();
-  /** For each kind of finding that other nodes say they are sending right now, the first of these nodes in line. */
+  /**
+   * Maps a kind of finding to the other node that says it is sending notifications for that kind. If several nodes say
+   * so, the map holds the node that comes first in the sending order.
+   */
   #claimants: ReadonlyMap<string, NodeId> = new Map();
-  /** The kinds of findings that this node has said it is sending, each with the time since when. */
+  /**
+   * The kinds of findings for which this node has told the others that it is sending notifications. Each value is the
+   * time at which it first told them.
+   */
   #ownClaims: ReadonlyMap<string, number> = new Map();
 
   constructor(self: NodeId) {
@@ -70,7 +76,8 @@ export class Turns {
   }
 
   /**
-   * Updates who is sending what. `others` are the other live notifying nodes, and `states` is what they have published.
+   * Records which other nodes are sending notifications, and for which kinds of findings. `others` lists the other live
+   * notifying nodes, and `states` holds what each of them has published.
    */
   update(others: readonly NodeId[], states: ReadonlyMap<NodeId, SenderState>, nowMs: number): void {
     if (others.length !== this.#others.length || others.some((id, i) => id !== this.#others[i])) this.#orders.clear();
@@ -96,8 +103,8 @@ export class Turns {
   }
 
   /**
-   * Returns true if this node has told the others that it is sending notifications for this kind of finding, and no
-   * node with a higher priority has said the same.
+   * Returns true if this node has the right to notify about this kind of finding. It has that right if it has told the
+   * other nodes that it is sending, and no node earlier in the sending order has done so too.
    */
   holdsClaim(cause: string): boolean {
     const rival = this.#claimants.get(cause);
@@ -135,8 +142,8 @@ export class Turns {
   }
 
   /**
-   * Returns true if this node must wait because another node is sending this kind of finding. If that node gives up,
-   * the nodes after it in line take over one by one.
+   * Returns true if this node must wait, because another node is sending the notifications for this kind of finding. If
+   * that node gives up, the following nodes in the sending order take over one by one.
    */
   isWaiting(cause: string, nowMs: number): boolean {
     const claim = this.#claims.get(cause);

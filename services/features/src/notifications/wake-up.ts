@@ -6,8 +6,8 @@ export const wakeUpLimits = {
   /** A process that did not run for this time was suspended or stalled. */
   minPauseMs: 10_000,
   /**
-   * The longest wait for fresh news after a suspend. The node then notifies anyway, so that it can report being cut
-   * off.
+   * After the machine was suspended, notifications are held back for at most this long while the node waits to hear
+   * from the other nodes. The limit lets a node that hears nothing report that it is cut off.
    */
   maxWaitMs: 120_000,
 } as const;
@@ -17,8 +17,8 @@ type Member = Pick<NodeStatus, 'id' | 'state' | 'ageSeconds'>;
 export class WakeUp {
   #lastRun: Now;
   /**
-   * When the process woke up from its last suspend, and when the wait for fresh news ends, both monotonic. Null if not
-   * waiting.
+   * Set while the node waits to hear from the other nodes after a suspend; otherwise null. Holds the time of waking up
+   * and the deadline of the wait, both on the monotonic clock.
    */
   #waiting: { readonly wokeAtMs: number; readonly untilMs: number } | null = null;
 
@@ -35,8 +35,8 @@ export class WakeUp {
     const pauseMs = Math.max(monotonicMs - this.#lastRun.monotonicMs, wallMs - this.#lastRun.wallMs);
     this.#lastRun = now;
     if (pauseMs < wakeUpLimits.minPauseMs) return;
-    // Do not extend the wait for another short stall, so that a machine that keeps stalling still sends its
-    // notifications.
+    // Notifications are held back after each stall of the process. If a short stall occurs during that wait, keep the
+    // old deadline. Otherwise a machine that stalls often would never send a notification.
     const untilMs = pauseMs < wakeUpLimits.maxWaitMs ? this.#waiting?.untilMs : undefined;
     this.#waiting = { wokeAtMs: monotonicMs, untilMs: untilMs ?? monotonicMs + wakeUpLimits.maxWaitMs };
   }

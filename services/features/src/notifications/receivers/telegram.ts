@@ -6,8 +6,8 @@ import { jsonRequest, type Receiver } from '../receiver.js';
 
 export const telegram: Receiver = {
   type: 'telegram',
-  // If the user has put `parse_mode` in a Telegram URL, treat the URL as a generic webhook, because that sender escapes
-  // HTML.
+  // With `parse_mode` in the URL, Telegram parses markup in the text. Treat such a URL as a generic webhook, because
+  // the webhook format escapes HTML and this format does not.
   recognizes: ({ hostname, searchParams }) => hostname === 'api.telegram.org' && !searchParams.has('parse_mode'),
   paceMs: 3_000,
   completeUrl: (url) => {
