@@ -20,7 +20,10 @@ export interface RecordKind<Value = unknown> {
    * limit.
    */
   readonly maxBytes: number;
-  /** At least one example value. Test vectors and fuzzer inputs are generated from the examples. */
+  /**
+   * Example values of this record type; at least one is required. Test vectors and fuzzer inputs are generated from
+   * them.
+   */
   readonly examples: readonly Value[];
   encode(value: Value): Uint8Array;
   /** Returns null for invalid bytes, and never throws. Ignores bytes after the last known field (PROTOCOL 4.13). */
@@ -30,8 +33,8 @@ export interface RecordKind<Value = unknown> {
    */
   toJson?(value: Value): unknown;
   /**
-   * If the API's node object shows this record, the name of that field. `starling verify` compares the field with the
-   * signed record.
+   * The field of the API's node object that shows this record, if there is such a field. `starling verify` checks that
+   * the field matches the signed record.
    */
   readonly nodeField?: string;
 }

@@ -13,14 +13,14 @@ import * as listedKinds from './record-kinds.js';
  */
 const historyKinds: readonly string[] = ['recap-detail', 'month', 'year'];
 /**
- * The record types that shrink when space is short. The list of expected ports and mounts has priority over the
- * history.
+ * The record types that a node shortens when its records would exceed their total size limit. The history is shortened
+ * first, and then the list of expected ports and mounts.
  */
 export const yieldingKinds: readonly string[] = [...historyKinds, 'expectations'];
 
 /**
- * Returns how many bytes this node may still publish for its optional history. Call this rarely, since it encodes all
- * other records.
+ * Returns how many bytes of this node's total record size limit are left for its optional history records. Avoid
+ * frequent calls, because each call encodes all the node's other records.
  */
 export function roomForYieldingRecords({ network, self }: Pick<FeatureContext, 'network' | 'self'>): number {
   let bytes = limits.maxOriginBytes - 2 * limits.maxBundleBytes;

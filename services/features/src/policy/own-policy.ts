@@ -12,11 +12,9 @@ import { type PolicyStatus, policyStatusKind } from './record.js';
 type Source = PolicyInForce['source'];
 
 interface Received {
-  /**
-   * The version of the newest policy text from this source (the file or `starling apply`), even if the text is invalid.
-   */
+  /** The version of the policy text that was received last, even if that text is invalid. */
   readonly version: string;
-  /** The newest usable policy from this source (the file or `starling apply`). */
+  /** The last policy that was received and could be used; null if there is none. */
   readonly policy: Policy | null;
   readonly error: string;
 }
@@ -86,9 +84,9 @@ export class OwnPolicy {
     const read = content.ok ? await readPolicy(content.value) : content;
     const error = read.ok ? read.value.errors.join('; ') : read.reason;
     const previous = this.#received[source].policy;
-    // Decide whether to use a policy that has errors. A local file with errors is used only if there is no earlier
-    // policy to keep. A policy from `starling apply` is always used without its invalid items: it was validated before
-    // signing, so these items must come from a newer release.
+    // A policy may contain invalid rules or checks. A local file with such errors is used only if there is no earlier
+    // policy to fall back on. A policy from `starling apply` is always used, and its invalid items are skipped. That
+    // policy was validated before it was signed, so these items must need a newer release.
     const isUsable = read.ok && (error === '' || source === 'signed' || previous === null);
     this.#received[source] = {
       version: policyVersionOf(content.ok ? content.value : content.reason),

@@ -20,7 +20,7 @@ export class PolicyFile {
   /** Resolves to the policy file's content if it has changed since the last call, and otherwise to null. */
   async poll(monotonicMs: number): Promise<Result<string> | null> {
     if (monotonicMs < this.#nextPollAtMs) return null;
-    // Block further polls of the file until this read ends, so that reads do not pile up on a hanging file system.
+    // Allow no further poll until this read has finished. Otherwise reads would pile up if the file system hangs.
     this.#nextPollAtMs = Number.POSITIVE_INFINITY;
     const content = await this.#read();
     const isNew =

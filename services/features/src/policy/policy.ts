@@ -19,7 +19,7 @@ import { isSelected, type NodeSelector, readSelector } from './selector.js';
 export interface RuleChange {
   readonly name: string;
   readonly on: NodeSelector;
-  /** The overriding fields of the rule, in the same form as in a node's own rules file. */
+  /** The fields that this override changes in the rule. They have the same format as in a node's local rules file. */
   readonly change: DocumentNode;
 }
 
@@ -128,8 +128,8 @@ class PolicyReader {
   #readRule(name: string, node: DocumentNode): void {
     if (itemsOf(node).length === 0) throw new InvalidValue('the list is empty', node);
     const changes = itemsOf(node).map((item) => ({ name, ...splitRuleChange(item) }));
-    // Each override of a rule must be valid by itself, combined only with the earlier overrides that apply to all
-    // nodes. It cannot rely on an override for selected nodes, because other nodes would get an incomplete rule.
+    // Validate each override of a rule on top of the earlier overrides that apply to all nodes. Leave out earlier
+    // overrides that apply only to some nodes, because the rule must also be complete on the other nodes.
     let common = defaultRuleSet;
     for (const { on, change } of changes) {
       const changed = changeRule(common, name, change, this.#lineAt);

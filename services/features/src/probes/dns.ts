@@ -19,7 +19,9 @@ export type DnsResult =
 
 const timeoutMs = 2_000;
 
-/** The answer of a server that runs, but resolves only the names of its own network. */
+/**
+ * The error text for the DNS reply REFUSED. A working DNS server gives this reply if it resolves only internal names.
+ */
 export const refusedReason = 'query refused (REFUSED)';
 
 const reasons: Readonly<Record<string, string>> = {

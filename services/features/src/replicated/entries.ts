@@ -6,7 +6,7 @@ import { encodeUtf8, fromHex, nodeIdBytes, Reader, signingInput, toHex, Writer }
 import type { RecordKind } from '../record-kind.js';
 
 export interface ReplicatedEntry {
-  /** Names the entry. Among entries with the same key, only the highest version counts. */
+  /** Identifies the entry. If several entries have the same key, only the entry with the highest version is kept. */
   readonly key: string;
   /**
    * The entry's version: its signing time in Unix milliseconds, raised if necessary to exceed the version that it
@@ -36,7 +36,8 @@ export interface ReplicatedKind extends RecordKind<readonly ReplicatedEntry[]> {
   /** Maximum time from an entry's signing to its expiry; null if entries may last forever. */
   readonly maxLifetimeMs: number | null;
   /**
-   * If set, a full list drops entries from the signer that uses the most space. Set this if every node may add entries.
+   * If set, a full list of entries makes room by dropping entries of the signer that uses the most space. Set this flag
+   * if every node may add entries, so that one node cannot fill the list.
    */
   readonly isSharedFairly?: true;
 }
@@ -106,7 +107,9 @@ export function hasValidKey({ key }: ReplicatedEntry): boolean {
   return key !== '' && encodeUtf8(key).length <= maxEntryKeyBytes;
 }
 
-/** Returns the entries that fit in one record, in the given order. Earlier entries are preferred. */
+/**
+ * Returns as many entries as fit in one gossip record, in their original order. Entries at the end are dropped first.
+ */
 export function fittingEntries(kind: ReplicatedKind, entries: readonly ReplicatedEntry[]): ReplicatedEntry[] {
   const bytesBySigner = new Map<string, number>();
   const ranked = entries.map((entry) => {

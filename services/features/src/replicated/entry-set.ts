@@ -6,7 +6,10 @@ import { compareBytes } from '@starling/gossip/format';
 import { type EntryScope, fittingEntries, hasValidKey, type ReplicatedEntry, signingInputOfEntry } from './entries.js';
 
 export interface EntryRules extends EntryScope {
-  /** Whether the entries of this signer are accepted. The answer may change, for example when a node is revoked. */
+  /**
+   * Returns true if entries signed with this key are accepted. The result can change over time, for example when a node
+   * is revoked.
+   */
   readonly maySign: (signer: string) => boolean;
   readonly verify: (signer: string, message: Uint8Array, signature: Uint8Array) => boolean;
 }
@@ -45,8 +48,8 @@ export class EntrySet {
   }
 
   /**
-   * Adds a new entry, and returns null or the reason for rejecting it. A full store rejects the entry, unless the store
-   * is shared fairly and another signer uses more space.
+   * Adds a new entry. Returns null on success, and otherwise the reason for the rejection. If the store is full, the
+   * entry is rejected, unless `isSharedFairly` is set and another signer uses more space.
    */
   add(entry: ReplicatedEntry, nowMs: number): EntryRejection | null {
     return this.#insert(entry, nowMs, false);
@@ -75,7 +78,7 @@ export class EntrySet {
       all.every((one) => one.signer !== entry.signer || fitting.includes(one));
     const isStored = !isFull || isWithinShare || (mayDisplace && fitting.includes(entry));
     if (isStored) this.#entries = fitting;
-    // Also tell the caller if an existing entry was dropped to make room, so that the loss is logged.
+    // Return `full` also if the new entry was stored but displaced another entry, so that the caller logs the loss.
     return isFull && (mayDisplace || !isStored) ? 'full' : null;
   }
 

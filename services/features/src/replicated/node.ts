@@ -125,13 +125,14 @@ export class Replica {
   }
 
   #round(): void {
-    // A round visits every node, and most networks never have an entry of this kind.
+    // The code below reads the records of every node. Skip that work if no entry of this kind exists, as in most
+    // networks.
     if (!this.#hasReceivedEntries && this.#saved.length + this.#published.length === 0) return;
     const { network, self } = this.#context;
     const { kind } = this.#options;
     const alive = network.statuses().filter(({ state }) => state === 'alive');
-    // Merge the published entries again. An entry that was rejected on arrival may be valid now, since clocks and
-    // allowed signers change.
+    // Merge the entries that other nodes publish once more. An entry that was rejected earlier may be valid now,
+    // because its date is no longer in the future or its signer is now allowed.
     const publishers = alive.filter(({ id }) => network.record(kind, id) !== undefined);
     this.#merge(publishers.flatMap(({ id }) => network.record(kind, id) ?? []));
     const entries = this.entries();

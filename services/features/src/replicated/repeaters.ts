@@ -9,8 +9,8 @@ import { compareEntries } from './entry-set.js';
 /** How many nodes should publish each replicated entry, such as a silence. */
 const copies = 3;
 /**
- * How often a node checks whether enough nodes publish the replicated entries, such as silences. If too few do, more
- * nodes start publishing at each check.
+ * How often a node checks whether enough nodes publish the replicated entries, such as silences. While there are too
+ * few publishers, each check makes more nodes start publishing.
  */
 export const repeatRoundMs = 5_000;
 
@@ -21,9 +21,9 @@ export interface AliveNode {
 }
 
 /**
- * Returns how many rounds this node should wait before it starts publishing the replicated entries, such as silences.
- * Returns null if enough other nodes publish them. Only nodes with lower ids are counted, so that two nodes never both
- * stop because of each other.
+ * Decides whether this node should publish the replicated entries, such as silences. Returns null if enough other nodes
+ * publish them, and otherwise the number of periodic checks to wait before starting. Only publishers with a lower id
+ * count, so that two nodes cannot each leave the job to the other.
  */
 export function roundsBeforeRepeating(
   self: NodeId,

@@ -19,16 +19,16 @@ const hourMs = 3_600_000;
 const stepsMs = [9_000, 60_000, 300_000, 1_200_000];
 const parts = 6;
 /**
- * A forecast splits its time window into six equal parts. These are the sizes of a part that are tried, in data points.
- * The largest comes first, because it has the least noise.
+ * A forecast splits its time window into six equal parts. It tries each of these numbers of data points per part. The
+ * largest number is tried first, because a longer window is less noisy.
  */
 const partSizes = [8, 6, 4, 3, 2];
 const maxPoints = parts * 8;
 const minWindowMs = 140_000;
 const maxHorizonMs = 12 * hourMs;
 /**
- * If a resource has been filling for less than this time, a warning is given only shortly before it is full. Backups
- * and warm-ups also grow steadily for an hour or two, and then stop.
+ * If a resource has been filling for less than this time, the warning is delayed until the resource is about to run
+ * out. This avoids false alarms from backups and cache warm-ups, which grow steadily for an hour or two and then stop.
  */
 const youngGrowthMs = 2.75 * hourMs;
 const youngHorizonMs = 20 * 60_000;
@@ -40,15 +40,15 @@ const minSteadiness = 0.5;
  */
 const minMomentum = 0.8;
 /**
- * If a resource's utilization falls by this much, the peak before the fall is remembered as harmless. No forecast is
- * made below that peak for just over a week, so that weekly backups cause no false alarm.
+ * If a resource's utilization falls by this much, the peak before the fall is remembered as harmless. For the next
+ * eight days, growth below that peak causes no forecast, so that a weekly backup raises no false alarm.
  */
 const peakDrop = 0.05;
 const peakMemoryMs = 8 * 24 * hourMs;
 const peakMargin = 0.02;
 /**
- * A fall from above this utilization was probably a crash or an emergency cleanup, so that level is not remembered as
- * harmless.
+ * A utilization peak above this level is never remembered as harmless. If the utilization falls from so high, the cause
+ * was probably a crash or an emergency cleanup.
  */
 const exhaustedShare = 0.95;
 /** After a longer gap between two measurements, the forecast discards its data and starts again. */
@@ -65,8 +65,8 @@ class Resolution {
   }
 
   /**
-   * Collects a measurement. When a full interval has passed, stores and returns the interval's mean; otherwise returns
-   * null.
+   * Adds a measurement to the current time interval. If that completes the interval, stores the interval's mean and
+   * returns it. Otherwise returns null.
    */
   add(point: TimedShare): TimedShare | null {
     this.#open.push(point);
@@ -82,18 +82,18 @@ class Resolution {
 export class Forecast {
   #resolutions: readonly Resolution[] = [];
   #newest: TimedShare | null = null;
-  /** The highest utilization since the value last fell noticeably. */
+  /** The resource's highest utilization since its utilization last fell by `peakDrop` or more. */
   #rise = 0;
   #peak: TimedShare | null;
 
-  /** `peak` is the highest harmless utilization that the node saved before its restart. */
+  /** `peak` is the resource's highest utilization that has proved harmless, as saved before the node restarted. */
   constructor(peak: TimedShare | null = null) {
     this.#peak = peak;
   }
 
   /**
-   * Returns the highest utilization known to be harmless. If `isRiseOver` is true, the current rise counts as harmless
-   * too.
+   * Returns the resource's highest utilization that is known to be harmless. Normally a peak counts only after the
+   * utilization has fallen again. If `isRiseOver` is true, the latest peak counts even without a fall.
    */
   peak(isRiseOver: boolean): TimedShare | null {
     const isNewPeak = isRiseOver && this.#rise < exhaustedShare && this.#rise > (this.#peak?.share ?? 0);
@@ -135,8 +135,8 @@ export class Forecast {
     this.#rise = Math.max(this.#rise, share);
     if (this.#rise - share < peakDrop) return;
     if (this.#rise >= exhaustedShare) {
-      // The resource was nearly full, and its utilization is now falling. Wait for the fall to end before looking for
-      // peaks again, so that no level on the way down is remembered as a harmless peak.
+      // The resource was nearly full, and its utilization is now falling. Resume tracking peaks only when the
+      // utilization is well below full. Otherwise a level on the way down would be remembered as a harmless peak.
       if (share < exhaustedShare - 4 * peakDrop) this.#rise = share;
       return;
     }
@@ -145,7 +145,10 @@ export class Forecast {
   }
 }
 
-/** Returns the growth per millisecond, or null unless the growth is steady and continues. */
+/**
+ * Returns how much the utilization grows per millisecond. Returns null if the growth is uneven, is slowing down or has
+ * stopped.
+ */
 function steadySlope(window: readonly TimedShare[], partSize: number, newest: TimedShare): number | null {
   const means = Array.from({ length: parts }, (_, part) =>
     meanOf(window.slice(part * partSize, (part + 1) * partSize)),

@@ -4,14 +4,17 @@ import type { Reading } from '../feature.js';
 /** The columns of /proc/net/dev that count errors, by direction. */
 const errorColumns: Readonly<Record<string, number>> = { receive: 2, transmit: 10 };
 /**
- * When new network errors occur, each interface's older errors are multiplied by this factor. The interface with the
- * most recent errors is thus the one to be blamed.
+ * Each network interface has a score of its recent errors. Whenever new errors occur, all scores are first multiplied
+ * by this factor. Old errors thus fade, and the interface that is failing now gets the blame.
  */
 const decay = 0.5;
 
 export class InterfaceErrors {
   readonly #readTable: () => string;
-  /** For received and for sent packets: the total error count, and each interface's count and recent errors. */
+  /**
+   * The network error counts for each direction (receive and transmit). Each entry has the machine's total, and for
+   * each interface its error count and a score of its recent errors.
+   */
   readonly #seen = new Map<
     string,
     { total: number; interfaces: ReadonlyMap<string, { count: number; recent: number }> }

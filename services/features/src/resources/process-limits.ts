@@ -63,8 +63,8 @@ export class ProcessLimits {
    */
   #skipped: ReadonlySet<string> = new Set();
   /**
-   * The number of open files at the last scan, by process id, for processes far from their limit. An unchanged count
-   * needs no new check.
+   * The number of open files at the last scan, by process id. Only processes far below their limit are listed. If such
+   * a process still has the same number, its limit is not checked again.
    */
   #harmlessCounts: ReadonlyMap<string, number> = new Map();
   #gauges: readonly Gauge[] = [];

@@ -10,7 +10,10 @@ export interface ShareKind {
    */
   readonly from: number;
   readonly until: number;
-  /** A higher starting threshold for forecasts shortly after a boot, while services are still filling their memory. */
+  /**
+   * Replaces `from` shortly after a boot. The value is higher, because growth is normal while services are still
+   * filling their memory.
+   */
   readonly fromAfterBoot?: number;
 }
 

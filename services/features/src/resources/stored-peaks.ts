@@ -1,6 +1,6 @@
 /**
- * The file that preserves each resource's highest harmless utilization across a restart. Forecasts ignore growth below
- * that level.
+ * Saves each resource's highest harmless utilization in a file, so that the value survives a restart. Growth below that
+ * utilization causes no "will run out" warning.
  */
 import type { Now } from '@starling/gossip';
 import type { StoredFile, StoredFileOptions } from '../feature.js';
@@ -8,7 +8,7 @@ import type { StoredFile, StoredFileOptions } from '../feature.js';
 export interface Peak {
   readonly resource: string;
   readonly share: number;
-  /** When the peak occurred: Unix time in the file, and monotonic time in memory. */
+  /** When the utilization peaked. The value is on the monotonic clock, and is converted to Unix time for saving. */
   readonly atMs: number;
 }
 
@@ -51,7 +51,7 @@ export class PeakStore {
     return monotonicMs - this.#savedAtMs >= minBetweenWritesMs;
   }
 
-  /** Writes the file only if the peaks have changed. */
+  /** Saves the resources' peak utilizations, unless they are unchanged since the last save. */
   write(peaks: readonly Peak[], { monotonicMs, wallMs }: Now): Promise<void> {
     const key = JSON.stringify(peaks);
     this.#savedAtMs = monotonicMs;

@@ -18,9 +18,15 @@ const minStoredPeak = 0.55;
  * A forecast ends when the growth has not been steady for this long, or for a tenth of the time left if that is longer.
  */
 const minHoldMs = 120_000;
-/** A reported forecast also ends when the utilization has fallen by this much since the last estimate. */
+/**
+ * A "will run out" forecast is withdrawn if the utilization has fallen by this much since the forecast was last
+ * updated.
+ */
 const reliefShare = 0.05;
-/** For this long after a boot, databases and JVMs fill their memory at a steady rate, which looks like a leak. */
+/**
+ * The length of the warm-up period after a boot. In this period, databases and JVMs fill their memory at a steady rate,
+ * which must not be mistaken for a leak.
+ */
 const warmUpSeconds = 15 * 60;
 
 interface Tracked {
@@ -32,8 +38,8 @@ export class TimeLeft {
   /** The forecasts by resource name. */
   #tracked: ReadonlyMap<string, Tracked> = new Map();
   /**
-   * The saved utilization peaks from before the restart, by resource, for resources that have not been measured again
-   * yet.
+   * The peak utilizations that were loaded from disk at startup, by resource. An entry is removed when its resource is
+   * measured again.
    */
   readonly #restoredPeaks: Map<string, Peak>;
 
@@ -42,8 +48,8 @@ export class TimeLeft {
   }
 
   /**
-   * Returns, for each resource, the highest utilization that has proved harmless, so that it can be saved. The current
-   * utilization counts too if it is stable. After a reboot, growing back to that level then causes no warning.
+   * Returns each resource's highest harmless utilization, for saving to disk. The present level also counts as harmless
+   * if the resource is not forecast to run out. Growing back to that level after a reboot then causes no warning.
    */
   peaks(): Peak[] {
     const current = [...this.#tracked].flatMap(([resource, { forecast, estimate: last }]): Peak[] => {
@@ -53,7 +59,10 @@ export class TimeLeft {
     return [...current, ...this.#restoredPeaks.values()].slice(0, maxShares);
   }
 
-  /** Updates the forecasts. `readings` must be the complete readings of the machine. */
+  /**
+   * Updates the forecasts. `readings` must contain all of the machine's metrics, because a resource without a reading
+   * loses its forecast.
+   */
   update(readings: readonly Reading[], nowMs: number): void {
     const tracked = new Map<string, Tracked>();
     const uptimeSeconds = readings.find(({ metric }) => metric.name === 'system.uptime')?.value;

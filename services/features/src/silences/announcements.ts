@@ -5,19 +5,22 @@
 import { type Silence, timeOf } from '@starling/contract';
 import type { FindingDraft } from '../finder.js';
 
-/** The cause of the finding that announces a network-wide silence. This finding cannot be silenced itself. */
+/** The kind of finding that tells users that a rule was silenced on all nodes. No silence can mute this finding. */
 export const announcementCause = 'silenced-everywhere';
 /**
- * When somebody silences a rule on all nodes, a finding announces that. The finding may send a notification only during
- * this time; afterwards it is merely displayed.
+ * When somebody silences a rule on all nodes, Starling raises a finding about the silence. That finding can cause a
+ * notification only for this long after the silence appears. Afterwards the finding is only displayed.
  */
 const alertingMs = 120_000;
 
 export class SilenceAnnouncements {
-  /** When this node first saw each silence, on the monotonic clock. The silence's own start time could be backdated. */
+  /**
+   * When this node first saw each silence, on the monotonic clock. The start time in the silence is not used, because
+   * its signer could backdate it.
+   */
   #seenAtMs: ReadonlyMap<string, number>;
 
-  /** `stored` lists the silences from before this node's restart, which are not announced again. */
+  /** `stored` lists the silences that existed before this node restarted. They cause no new notification. */
   constructor(stored: readonly Silence[]) {
     this.#seenAtMs = new Map(stored.map((silence) => [keyOf(silence), Number.NEGATIVE_INFINITY]));
   }

@@ -55,8 +55,8 @@ export const silencesFeature: Feature<typeof settings> = {
 async function openReplica(context: FeatureContext): Promise<Replica> {
   const { self, network, clock } = context;
   /**
-   * The nodes that signed the silences which this node has stored. They remain trusted, because they were checked when
-   * the silences arrived. Null while the file is loading.
+   * The signers of the silences that this node has stored. These signers stay trusted, because each was checked when
+   * its silence arrived. Null until the saved silences are loaded.
    */
   let accepted: ReadonlySet<string> | null = null;
   let admitted = { signers: new Set<string>() as ReadonlySet<string>, atMs: Number.NEGATIVE_INFINITY };

@@ -60,7 +60,7 @@ export function decodeSilence(bytes: Uint8Array): SilenceValue | null {
   const text = (): string => reader.text(maxSilenceTextBytes);
   const value = { node: text(), label: text(), rule: text(), reason: text(), by: text() };
   if (reader.failed || value.node + value.label + value.rule === '') return null;
-  // Read the requesting client if present. Silences from older releases lack these fields.
+  // Read the name and key of the API client that requested the silence. Silences from older releases lack these fields.
   const client = { name: text(), key: toHex(reader.bytes(keyIdBytes)) };
   return reader.failed ? value : { ...value, client };
 }

@@ -1,6 +1,6 @@
 /**
- * Decides whose silences are accepted. A silence outlives its signer, so a node that joins later may never have seen
- * the signer.
+ * Decides which signers' silences are accepted. Accepting only known nodes is not enough: a silence stays in force
+ * after its signer has left, so a node that joins later may never have seen the signer.
  */
 import type { NodeId } from '@starling/gossip/format';
 import type { ReplicatedEntry } from '../replicated/entries.js';
@@ -12,14 +12,14 @@ export interface Member {
 }
 
 /**
- * A silence that was signed by an unknown node is accepted only if this many known nodes pass it on. One malicious node
- * therefore cannot make up a signer.
+ * A silence from an unknown signer is accepted only if this many known nodes publish silences of that signer. A single
+ * malicious node therefore cannot invent a signer.
  */
 const witnesses = 2;
 
 /**
- * Returns the keys whose silences are accepted: all known nodes, plus unknown signers for whom enough known nodes
- * vouch.
+ * Returns the public keys that may sign silences. These are the keys of all known nodes, plus any unknown key whose
+ * silences are published by enough known nodes.
  */
 export function admittedSigners(members: readonly Member[]): ReadonlySet<string> {
   const counts = new Map<string, number>();
