@@ -21,12 +21,14 @@ const hourMs = 3_600_000;
  */
 const periodToleranceMs = 60_000;
 /**
- * A daily or weekly job may run up to an hour late, because systemd delays its timers at random. Such jobs therefore
- * get a wider tolerance when the node looks for changes that repeat. Other intervals do not, or ordinary deployments
- * would be mistaken for scheduled jobs.
+ * The timing tolerance for recognizing a repeated change as a daily or weekly job. systemd delays such jobs at random
+ * by up to an hour. Jobs with other periods get less tolerance, so that ordinary deployments are not mistaken for
+ * scheduled jobs.
  */
 const delayedTimers = { periodsMs: [24 * hourMs, 7 * 24 * hourMs], toleranceMs: 1.2 * hourMs } as const;
-/** A start or stop within this time of a recurring job's known run time counts as part of that run. */
+/**
+ * A recurring job both starts and stops. Two such changes that are at most this far apart belong to one run of the job.
+ */
 const sameRunMs = 90_000;
 /** A change that repeats less often than weekly is never left out of the journal as routine, however regular it is. */
 const maxPeriodMs = 7.5 * 24 * hourMs;
@@ -70,8 +72,8 @@ export class MachineJournal {
    */
   add(change: JournalEntry): void {
     const group = routineGroups.find((types) => types.includes(change.type));
-    // Clock adjustments differ in size. Ignore the size, so that repeated adjustments are recognized as the same
-    // routine change.
+    // Ignore by how much the system clock was set. The amount differs each time, and would keep repeated clock
+    // adjustments from being recognized as routine.
     const subjectOf = ({ type, subject }: JournalEntry): string => (type === 'clock-step' ? '' : subject);
     const routineMs =
       group === undefined ? [] : this.#noteOccurrence(`${change.type} ${subjectOf(change)}`, change.atMs);
@@ -83,7 +85,8 @@ export class MachineJournal {
       if (this.#changes.some(isPartOfRoutine)) this.#changes = this.#changes.filter((other) => !isPartOfRoutine(other));
       return;
     }
-    // A package manager run is reported repeatedly while it lasts. Replace the earlier entry with the same start time.
+    // While a package manager is running, each scan reports that run again. Replace the run's earlier journal entry,
+    // which has the same start time.
     const kept = this.#changes.filter(
       (other) => !(isPackageRun(other) && isPackageRun(change) && other.atMs === change.atMs),
     );
@@ -140,8 +143,9 @@ export function isPackageRun({ type }: Pick<JournalEntry, 'type'>): boolean {
 }
 
 /**
- * Shortens a list of changes to `maxCount` entries and to the size of one record. Entries are dropped from the most
- * numerous class of changes first, so that a hundred stopped pods do not push out one kernel upgrade.
+ * Shortens a list of changes until it has at most `maxCount` entries and fits in one published record. The changes are
+ * grouped by the `weight` of their type, and the largest group loses its oldest entry first. A hundred stopped pods
+ * therefore cannot push out one kernel upgrade.
  */
 export function fitChanges(changes: readonly JournalEntry[], maxCount: number): JournalEntry[] {
   const kept = [...changes];

@@ -22,8 +22,8 @@ export function changesBetween(view: JournalView, fromMs: number, toMs: number):
 const rolloutMs = 15 * 60_000;
 
 /**
- * The changes of all machines between two Unix times. A large network has 100,000 changes, and its findings need few of
- * them, so this class copies only the changes that a caller asks for.
+ * Looks up the changes, such as upgrades, of all machines between two Unix times. A large network has 100,000 changes,
+ * and only a few are relevant to findings. This class therefore copies only the changes that a caller asks for.
  */
 export class NetworkChanges {
   readonly #view: JournalView;
@@ -32,7 +32,7 @@ export class NetworkChanges {
   readonly #byNode = new Map<NodeId | null, readonly PlacedChange[]>();
   #statuses: ReadonlyMap<NodeId | null, NodeStatus> | undefined;
   #marks: ReadonlyMap<NodeId | null, readonly PlacedChange[]> | undefined;
-  /** The rollouts and the stopped pods, by workload. */
+  /** The changes that can reveal a Kubernetes rollout (changes of type `rollout` and pod stops), by workload name. */
   #rolloutEvidence: ReadonlyMap<string, readonly PlacedChange[]> | undefined;
 
   constructor(view: JournalView, fromMs: number, toMs: number) {
@@ -55,13 +55,18 @@ export class NetworkChanges {
     return changes;
   }
 
-  /** Returns the changes of all machines in a part of the time range. */
+  /**
+   * Returns the changes of all machines from `fromMs` to `toMs`, limited to the time range given to the constructor.
+   */
   between(fromMs: number, toMs: number): PlacedChange[] {
     const changes = this.#select(this.#view.nodes, (_change, atMs) => atMs >= fromMs && atMs <= toMs);
     return changes.map((change) => this.#withRollout(change));
   }
 
-  /** Reads the journals of the `signers`. `isWanted` gets the time of a change after the clock correction. */
+  /**
+   * Returns the changes that the given nodes have published and that `isWanted` accepts. The time passed to `isWanted`
+   * is already converted to this node's clock.
+   */
   #select(signers: readonly NodeStatus[], isWanted: (change: JournalEntry, atMs: number) => boolean): PlacedChange[] {
     const { nodes, record } = this.#view;
     const placed: PlacedChange[] = [];
@@ -69,7 +74,7 @@ export class NetworkChanges {
       for (const change of record(journalKind, id)?.changes ?? []) {
         const atMs = change.atMs - 1_000 * clockOffsetSeconds;
         if (atMs < this.#fromMs || atMs > this.#toMs || !isWanted(change, atMs)) continue;
-        // Spreading the change and adding fields takes Node.js 20 many times as long as naming each field.
+        // List the fields one by one. In Node.js 20, `{ ...change, node }` is many times slower.
         const { type, subject, detail, others } = change;
         for (const node of isMark(change) ? machinesOfMark(detail, nodes) : [id])
           placed.push({ type, atMs, subject, detail, others, node, signer: id });
@@ -78,9 +83,9 @@ export class NetworkChanges {
   }
 
   /**
-   * Marks a pod start that belongs to the rollout of a Kubernetes Deployment. One machine cannot always tell a rollout
-   * from a plain start. So the method also checks whether, at about the same time, another machine rolled out that
-   * version or stopped an older pod.
+   * Changes the type of a pod start to `rollout` if the start is part of a Kubernetes Deployment's rollout. The pod's
+   * own machine cannot always tell, so the changes of all machines at about that time are searched. The evidence is a
+   * rollout of the same version, or a stopped pod of another version.
    */
   #withRollout(change: PlacedChange): PlacedChange {
     if (change.type !== 'started') return change;

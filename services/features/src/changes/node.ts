@@ -43,8 +43,8 @@ const settings = {
 /** When a rule fires, the machine is scanned for recent changes. This is the minimum time between two such scans. */
 const minScanGapMs = 2_000;
 /**
- * `explainCondition` is called repeatedly while a rule fires. After this long without a call, the rule counts as
- * resolved.
+ * The hook `explainCondition` is called repeatedly while an alert fires. If the calls pause for longer than this, the
+ * alert is assumed to have resolved.
  */
 const conditionGapMs = 40_000;
 
@@ -105,7 +105,10 @@ export const changesFeature: Feature<typeof settings> = {
     guard(() => update(false));
     await save();
 
-    /** For each firing rule and metric, the monotonic time of the last call of `explainCondition`. */
+    /**
+     * When the hook `explainCondition` was last called for each alert, by the monotonic clock. Keyed by rule and
+     * metric.
+     */
     const explainedAtMs = new Map<string, number>();
     let scannedAtMs = Number.NEGATIVE_INFINITY;
     return {
@@ -116,8 +119,8 @@ export const changesFeature: Feature<typeof settings> = {
         publisher.update(observer.journal.changes, clock.now().monotonicMs, 'at-once');
         await save();
       }),
-      // When an alert begins to fire, scan the machine for changes at once. The changes then reach the other nodes
-      // together with the alert, so the notification can mention them.
+      // When an alert begins to fire, look at once for recent changes on this machine, such as an upgrade. Other nodes
+      // then receive the changes together with the alert, and can mention the changes in the notification.
       explainCondition: (rule, metric) => {
         const nowMs = clock.now().monotonicMs;
         const key = `${rule} ${metricId(metric)}`;

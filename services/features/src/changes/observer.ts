@@ -79,7 +79,7 @@ export class MachineObserver {
     const facts = this.#sources.facts();
     if (this.#facts !== null) changes.push(...changesOfFacts(this.#facts, facts, bootMs, now.wallMs));
     this.#facts = facts;
-    // Allow 2 s of jitter, so that a call that comes slightly early does not postpone the scan.
+    // Start the scan up to 2 s early. Otherwise a call just before the due time would leave the scan to the next call.
     if (isUrgent || now.monotonicMs - this.#listedAtMs >= listIntervalMs - 2_000) {
       this.#listedAtMs = now.monotonicMs;
       for (const [name, tracker] of this.#trackers) {

@@ -9,7 +9,10 @@ export interface PresentThing {
   readonly key: string;
   readonly subject: string;
   readonly detail?: string;
-  /** An id for each running copy of a workload. The workload has restarted if a new id has replaced an old id. */
+  /**
+   * One id for each running instance of the workload, such as a pod. If a new id replaces an old id, the workload has
+   * restarted.
+   */
   readonly instances?: readonly string[];
   /**
    * The versions (pod template hashes) of a Deployment that have pods on this machine. A new version means a rollout.
@@ -18,8 +21,8 @@ export interface PresentThing {
   /** Unix time at which the workload's newest running copy was created; absent if unknown. */
   readonly createdMs?: number;
   /**
-   * True for a workload that should always run, such as an enabled unit. Its start is reported without any waiting
-   * time.
+   * True for a workload that should always run, such as an enabled systemd unit. The start of such a workload is
+   * reported at once, without waiting to see whether it is just a short job.
    */
   readonly isPermanent?: boolean;
 }
@@ -27,12 +30,12 @@ export interface PresentThing {
 export interface PresenceTypes {
   readonly came: ChangeType;
   readonly went: ChangeType;
-  /** The type of change to report when an item disappears and is back within ten minutes. */
+  /** The type of change to report when a systemd unit, port or mount disappears and returns within ten minutes. */
   readonly returned: ChangeType;
 }
 
 const minLifetimeMs = 10 * 60_000;
-/** Maximum number of units, ports or mounts that one tracker follows. Further items are ignored. */
+/** Maximum number of systemd units, ports or mounts that one `PresenceTracker` watches. Further items are ignored. */
 const maxThings = 4_096;
 
 interface Tracked {
@@ -42,10 +45,10 @@ interface Tracked {
   lastSeenMs: number;
   isPresent: boolean;
   /**
-   * The age of a unit, port or mount:
-   * - `young`: it appeared less than ten minutes ago, and may be a short job.
-   * - `found`: it was first seen less than ten minutes ago, but only because this node had just started.
-   * - `established`: it is old enough for its changes to be reported.
+   * How long a systemd unit, port or mount has been known:
+   * - `young`: it appeared less than ten minutes ago, and may belong to a short job.
+   * - `found`: it already existed when this node started, which was less than ten minutes ago.
+   * - `established`: it has existed long enough for its changes to be reported.
    */
   standing: 'young' | 'found' | 'established';
 }
@@ -59,7 +62,10 @@ export class PresenceTracker {
     this.#types = types;
   }
 
-  /** Returns the changes since the previous list. Items that appear while the machine is booting are not reported. */
+  /**
+   * Compares the current systemd units, ports or mounts with the list from the previous call, and returns the changes.
+   * Items that appear while the machine is booting are not reported.
+   */
   update(things: readonly PresentThing[], nowMs: number, isBooting = false): JournalEntry[] {
     const previousMs = this.#previousMs;
     this.#previousMs = nowMs;

@@ -23,14 +23,15 @@ const passingUnitPattern =
 /** Matches one character of the random suffix in a pod's name. Kubernetes uses no vowels there. */
 const suffix = '[bcdfghjklmnpqrstvwxz2456789]';
 /**
- * Matches the name of a Kubernetes CronJob's pod, which contains the scheduled time in minutes since 1970. The pods of
- * a Deployment never match, because their names lack the digits 0 to 3.
+ * Matches the name of a Kubernetes CronJob's pod. That name contains the scheduled time in minutes since 1970, a number
+ * that begins with 2 or 3. The hash in the name of a Deployment's pod cannot match, because it never has the digits 0
+ * to 3.
  */
 const cronJobPod = new RegExp(`-[23]\\d{7}(?:-\\d+)?-${suffix}{5}$`);
 const deploymentPod = new RegExp(`^(.+)-(${suffix}{6,10})-${suffix}{5}$`);
 /**
- * Matches a Deployment's pod name that Kubernetes has cut to 63 characters, removing the last hyphen and part of the
- * hash.
+ * Matches the name of a Deployment's pod after Kubernetes has shortened it to 63 characters. Such a name lacks the end
+ * of the template hash and the hyphen before the random suffix.
  */
 const longDeploymentPod = new RegExp(`^(?=[^/]+/.{63}$)(.+)-([4-9bcdf]{3,10})${suffix}{5}$`);
 const generatedPod = new RegExp(`^(.+)-${suffix}{5}$`);
@@ -67,7 +68,8 @@ export class RunningWorkloads {
     for (const { path, name, podUid } of workloads) {
       const stats = this.#stat(this.#hierarchy + path);
       if (stats === undefined) continue;
-      // A restart recreates the cgroup under the same path, so the inode and the creation time identify the instance.
+      // A restarted workload gets a new cgroup with the same path. Add the inode and the creation time to tell the new
+      // cgroup from the old cgroup.
       const instance = `${path} ${stats.ino} ${stats.birthtimeMs}`;
       let identity = this.#identities.get(instance);
       if (identity === undefined)
@@ -112,15 +114,16 @@ export class RunningWorkloads {
 }
 
 /**
- * Derives a pod's workload from the pod's name. Returns null for a CronJob's pod, and undefined if the name is unknown.
+ * Derives the workload, such as a Deployment, from a pod's name. Returns null for a CronJob's pod, which is not
+ * tracked. Returns undefined if the pod's name is not known.
  */
 function identifyPod(name: string | undefined): Identity | null | undefined {
   if (name === undefined) return undefined;
   if (cronJobPod.test(name)) return null;
   const [, deployment, revision = ''] = deploymentPod.exec(name) ?? longDeploymentPod.exec(name) ?? [];
   if (deployment !== undefined) return { key: deployment, detail: revision, revisions: [revision], isPermanent: true };
-  // A Kubernetes pod name such as `web-x7k2p` may belong to a DaemonSet or to a short Job, so do not assume that the
-  // pod is permanent.
+  // A pod name such as `web-x7k2p` may belong to a DaemonSet, but also to a short Job. So do not mark the workload as
+  // permanent.
   const [, owner] = generatedPod.exec(name) ?? [];
   return owner === undefined ? { key: name, isPermanent: statefulPod.test(name) } : { key: owner };
 }

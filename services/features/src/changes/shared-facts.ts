@@ -14,9 +14,9 @@ export type SharedFact = NonNullable<Finding['shared']>;
 /** How far back to look for a change that all machines with the same fault have in common. */
 export const sharedWindowMs = 24 * 3_600_000;
 /**
- * A finding says "only the affected machines have this change" or "only they have this property" if at least this many
- * machines are affected. A property needs more machines, because two machines often have the same kernel or label by
- * chance.
+ * A finding can point out a change, or a property such as the kernel version, that only the affected machines have.
+ * These are the minimum numbers of affected machines for such a hint. The minimum is higher for a property, because two
+ * machines often share a kernel or label by chance.
  */
 const minMachines = { change: 2, trait: 3 } as const;
 
@@ -57,8 +57,8 @@ function findSharedChange(
     return changesByNode.get(id).filter(({ atMs }) => atMs <= startMs && atMs >= startMs - sharedWindowMs);
   };
   const preceding = affected.map(precedingOf);
-  // A healthy machine may have had the same change, only earlier. The change is then not to blame, so search that
-  // machine's older changes too.
+  // A change is not to blame if a healthy machine has had the same change, even long before the fault. So search the
+  // healthy machine's older changes too.
   const hasHad = ({ id }: NodeStatus, change: PlacedChange): boolean => {
     const journal = observedJournalOf(view, id);
     if (change.type === 'kernel') return journal?.kernel === change.subject;

@@ -42,8 +42,8 @@ export class Assigner {
       // suspects all other nodes, and must not then decide every check alone.
       if (state !== 'alive' && state !== 'suspect') return false;
       const status = record(policyStatusKind, id);
-      // Assign checks to nodes whatever version of the policy file they have. Kubernetes updates the file at a
-      // different time in each pod, and the first updated pod must not decide all checks alone.
+      // Do not require nodes to have the same version of the policy file. Kubernetes updates that file at a different
+      // time in each pod, so the first updated pod would otherwise be the only prober of every check.
       return status?.runsChecks === true && (source === 'file' ? status.watchesFile : status.source === 'signed');
     });
     const last = this.#last;

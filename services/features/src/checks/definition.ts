@@ -39,7 +39,10 @@ export interface ServiceCheck {
   readonly intervalMs: number;
   /** Selects the nodes that may run this check. */
   readonly on: NodeSelector;
-  /** True if every selected node runs the check and has its own result. Otherwise three nodes decide by majority. */
+  /**
+   * True if each node that may run the check probes it and reports a separate result. If false, three nodes probe the
+   * service, and their majority decides whether it is up.
+   */
   readonly isOnEachNode: boolean;
   /** Name of the node that runs the service, if the policy states it. */
   readonly machine: string | null;

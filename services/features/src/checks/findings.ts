@@ -19,16 +19,17 @@ import { describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 const expiringShare = 0.15;
 const maxExpiringMs = 30 * 86_400_000;
 /**
- * The time, on top of a check's interval, that the probing nodes may need to notice that a machine has died or
- * returned.
+ * How long a check's result may lag behind the death or return of the checked machine, in addition to one check
+ * interval.
  */
 const noticeMs = 90_000;
 /**
- * A check failure that begins within this time of a node's start is assumed to come from the node's very first probe.
+ * If a check begins to fail within this time of a node's start, the node's very first probe is assumed to have failed.
  */
 const firstProbeMs = 30_000;
 /**
- * A check that has had no result for this long sends an alert. The time is longer than a reboot or a policy rollout.
+ * If a check has had no result for this long, a notification is sent. A reboot or the rollout of a new policy takes
+ * less time, and so causes no notification.
  */
 const maxUnknownMs = 15 * 60_000;
 
@@ -129,8 +130,8 @@ function localFindings(
 }
 
 /**
- * Returns true for a check that has failed since its node started a moment ago. After a boot, the local service may not
- * be listening yet, so the notification waits for the next probe.
+ * Returns true if the node has just started and the check has failed from its first probe. After a boot, the checked
+ * service may not be listening yet, so the notification waits for the next probe.
  */
 function mayStillBeStarting(check: ServiceCheck, node: NodeStatus, failureStartMs: number, view: FinderView): boolean {
   const uptimeMs = 1_000 * node.stateSinceSeconds;
@@ -169,8 +170,8 @@ function certificateFindings(
 }
 
 /**
- * Reports the nodes that cannot reach most of their check targets while other nodes can. The finding alerts only if
- * at least two of these nodes fail the same check.
+ * Reports nodes that cannot reach most of the services they probe, although other nodes reach these services. The
+ * finding sends a notification only if one check fails on at least two such nodes.
  */
 function proberFindings(verdicts: readonly CheckVerdict[], { nameOf }: FinderView): FindingDraft[] {
   const affected = verdicts.filter(({ isFaultOfProbers }) => isFaultOfProbers);
@@ -202,8 +203,8 @@ function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): Node
     const name = given?.toLowerCase() ?? '';
     return name !== '' && (name === host || host.startsWith(`${name}.`) || name.startsWith(`${host}.`));
   };
-  // A node can announce that it has the checked IP address, but it might lie. Use that announcement only if the user
-  // has not said which machine runs the service.
+  // A node can claim to own the IP address in the check's URL, but the claim might be false. Trust such claims only if
+  // the user has not said which machine runs the service.
   const takesClaims = check.machine === null && isIpAddress(host);
   const isHost = ({ id, name, labels }: NodeStatus): boolean =>
     isNamed(name) ||
@@ -236,7 +237,7 @@ function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: Find
   }
   const stateSinceMs = nowMs - 1_000 * machine.stateSinceSeconds;
   const hasJustReturned = machine.state === 'alive' && nowMs - stateSinceMs < toleranceMs;
-  // Allow one second, because a probe result states the start of a failure in whole seconds.
+  // Add a margin of one second, because the start time of a failure is published in whole seconds.
   return hasJustReturned && firstFailureMs + 1_000 < stateSinceMs ? `its machine ${name} has just returned` : null;
 }
 

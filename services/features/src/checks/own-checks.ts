@@ -65,11 +65,11 @@ export class OwnChecks {
       earlierVoteOf: (check) => this.#earlierVoteOf(check),
       onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
     });
-    // Tell the other nodes at once which checked services run on this machine. If these checks failed while the machine
-    // rebooted, the other nodes can then blame the reboot.
+    // Tell the other nodes at once which checked services run on this machine. If the machine has just rebooted, the
+    // other nodes can then attribute these services' failures to the reboot.
     this.#publishHostedChecks();
-    // Publish the check results that were saved before the restart, but mark them as outdated. Only their TLS
-    // certificate dates are used, so that an expiry warning does not resolve and then fire again.
+    // Publish the check results from before the restart with the outcome `pending`, so that only their TLS certificate
+    // dates count. Without these dates, a certificate expiry warning would resolve and then fire again.
     if (saved !== null && saved.votes.length > 0 && policy() !== null)
       publish(votesKind, { ...saved, votes: saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const })) });
   }
@@ -132,7 +132,8 @@ export class OwnChecks {
     this.#nodes = network.statuses();
     const record: FinderView['record'] = (kind, node) => network.record(kind, node);
     this.#assignment = this.#policy ? this.#assigner.assign(this.#policy, { nodes: this.#nodes, record }) : new Map();
-    // Recompute the assignment when results arrive, since a backup prober is needed only while the zones disagree.
+    // Evaluate the checks for which this node is the standby prober. A standby prober runs a check only while the
+    // regular probers in two zones disagree about it.
     const reserves = new Map([...this.#assignment].filter(([, { standby }]) => standby === self.id));
     const verdicts =
       reserves.size === 0 ? [] : verdictsOf(reserves, { asOf: network.asOf(), nodes: this.#nodes, record });

@@ -75,8 +75,8 @@ class Probe {
   /** This controller is aborted when the probe ends, which cancels its pending DNS queries. */
   readonly #end = new AbortController();
   /**
-   * The outermost socket, which is the only socket to destroy. A TLS socket closes its TCP socket by itself, and
-   * destroying the TCP socket first from a TLS callback crashes Node.js 20.
+   * The socket to destroy when the probe ends: the TLS socket if there is TLS, otherwise the TCP socket. A TLS socket
+   * closes its TCP socket by itself. Destroying the TCP socket first, from a TLS callback, crashes Node.js 20.
    */
   #socket: Socket | null = null;
   #step: keyof typeof steps = 'dns';
@@ -168,8 +168,8 @@ class Probe {
     const failure = socket.authorized
       ? null
       : (outcomesByCertificateError.get(String(socket.authorizationError)) ?? 'certificate-untrusted');
-    // After a redirect, keep the certificate dates of the check's own host, unless a later certificate fails
-    // verification.
+    // Report the certificate dates of the first TLS host. The certificate of a redirect's target replaces these dates
+    // only if it fails verification.
     if (this.#certificate === null || failure !== null)
       this.#certificate = decisiveDates(socket.getPeerCertificate(true), failure, Date.now());
     if (failure !== null) throw new ProbeFailure(failure);

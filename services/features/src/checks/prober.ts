@@ -5,9 +5,7 @@ import { isFailure } from './outcomes.js';
 import type { CheckResult, Vote, Votes } from './record.js';
 import { emptyStrip, markStrip, shiftStrip } from './strip.js';
 
-/**
- * A result of a check from before this node began to run the check, with the time at which the result was published.
- */
+/** A check result from the time before this node began to run the check. `atMs` is when the result was published. */
 export interface EarlierVote {
   readonly vote: Vote;
   readonly atMs: number;
@@ -26,17 +24,21 @@ interface Task {
   /** The end time of the check's 24-hour pass/fail history. */
   stripAtMs: number;
   /**
-   * True if the check's last result was a failure, even if that was before a restart; null if there has been no result.
+   * True if the check's last result was a failure. That result may date from before this node restarted. Null if the
+   * check has had no result.
    */
   wasFailing: boolean | null;
-  /** Start time of a failed probe whose retry is still outstanding; null if there is none. */
+  /**
+   * A failure counts only if a second probe fails too. While that second probe is pending, this is the start time of
+   * the first probe; otherwise it is null.
+   */
   unconfirmedSinceMs: number | null;
   timer: NodeJS.Timeout | undefined;
 }
 
 /** A failed probe is repeated after this time. The failure counts only if the repetition fails too. */
 const retryMs = 5_000;
-/** Time between the first probes of two checks, so that a new policy causes no burst. */
+/** The first probes of new checks start this far apart, so that loading a policy does not start all probes at once. */
 const staggerMs = 100;
 /**
  * A check keeps its "up since" or "down since" time across a restart or a move to another node, unless it was not

@@ -57,7 +57,10 @@ export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView)
   };
 }
 
-/** The overall result of a check that this node probes, together with this node's own result. */
+/**
+ * For a check that this node probes: the combined result of all probing nodes (`verdict`), and this node's own result
+ * (`place`).
+ */
 export interface OwnVerdict {
   readonly verdict: CheckVerdict;
   readonly place: CheckPlace;

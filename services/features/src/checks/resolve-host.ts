@@ -38,7 +38,7 @@ export async function resolveHost(host: string, signal: AbortSignal, sources = m
     found = await askDns(host, sources.createResolver(signal));
   } catch (error) {
     if (!rejectionCodes.has((error as NodeJS.ErrnoException).code)) throw error;
-    // If the system resolver fails too, report the DNS server's error, which is more specific.
+    // Fall back to the system resolver. If that fails too, report the original DNS error, which is more specific.
     return sources.askSystem(host).catch(() => Promise.reject(error as Error));
   }
   return found.length > 0 ? found : sources.askSystem(host);

@@ -7,7 +7,10 @@ import { stripSlots } from './record.js';
 export const slotMs = 1_800_000;
 export const emptyStrip = '0'.repeat(stripSlots);
 
-/** Moves the end of a check's 24-hour history from `fromMs` to `toMs`, and fills the new half hours with "no probe". */
+/**
+ * Shifts a check's 24-hour pass/fail history, which ends at `fromMs`, so that it ends at `toMs`. The added half-hour
+ * slots are marked as "no probe".
+ */
 export function shiftStrip(strip: string, fromMs: number, toMs: number): string {
   const slots = Math.floor(toMs / slotMs) - Math.floor(fromMs / slotMs);
   return slots >= 0

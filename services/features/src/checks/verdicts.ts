@@ -109,8 +109,8 @@ function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdic
     places.filter((place) => place.state === state).sort((a, b) => a.sinceMs - b.sinceMs);
   const failing = inState('down');
   const passing = inState('up');
-  // A check that every node runs for its own machine is down if any node fails. For all other checks, the majority
-  // decides.
+  // If each node probes the check separately (`isOnEachNode`), one failing node is enough to call the check down. For
+  // all other checks, a majority of the probing nodes must fail.
   const votesForDown = check.isOnEachNode ? 1 : majorityOf(places);
   const votesForUp = check.isOnEachNode ? Math.max(1, places.length) : majorityOf(places);
   const certificates = places.flatMap(({ vote }) => vote?.certificate ?? []);

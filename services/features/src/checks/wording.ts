@@ -38,8 +38,8 @@ export function leadingFailureOf({ failing }: CheckVerdict): Vote | undefined {
 }
 
 /**
- * Returns the label for a node that probes a check: just its zone if it is the check's only prober there, otherwise its
- * name.
+ * Returns the display name of a node that probes a check. If the node is the check's only prober in its zone, the zone
+ * is shown instead of the node's name.
  */
 export function describePlace({ node }: CheckPlace, { check, places }: CheckVerdict, nameOf: NameOf): string {
   const zone = zoneOf(node.labels);

@@ -44,8 +44,8 @@ const wordings: Readonly<Record<ClusterPart, Wording>> = {
   },
   'api-server': {
     cause: 'cluster-api-server',
-    // A Kubernetes machine that cannot reach the API server soon becomes NotReady. Give both findings the same id, so
-    // that they form one incident.
+    // A Kubernetes machine that cannot reach the API server soon becomes NotReady. Use the id of the NotReady finding,
+    // so that both findings form one incident.
     id: notReady,
     onMachine: 'cannot reach the API server',
     elsewhere: 'the other machines can',

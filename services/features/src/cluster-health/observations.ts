@@ -10,7 +10,10 @@ export interface Observation extends PublishedPart, Pick<ClusterHealth, 'windowM
   readonly scope: string;
 }
 
-/** Returns whether a probe has failed on any live node, at a fraction of the cost of `observationsOf`. */
+/**
+ * Returns true if any live node reports a failure of cluster DNS, Services or the API server. This is much cheaper than
+ * calling `observationsOf`.
+ */
 export function hasFailedProbe({ nodes, record }: FinderView): boolean {
   return nodes.some(
     ({ id, state }) =>

@@ -7,7 +7,7 @@ import { type ClusterPart, clusterParts, type PartHealth } from './record.js';
 
 interface TrackedPart {
   readonly health: PartHealth;
-  /** When the probed component entered its present state, by the monotonic clock. */
+  /** When the component (cluster DNS, Services or the API server) entered its present state, by the monotonic clock. */
   readonly changedAtMs: number;
   readonly hasLastProbePassed: boolean;
 }
@@ -44,7 +44,7 @@ export class PartTracker {
 
 function afterSuccess(part: ClusterPart, before: TrackedPart | undefined, now: Now, windowMs: number): TrackedPart {
   const passed = { changedAtMs: now.monotonicMs, hasLastProbePassed: true };
-  // A failed component counts as recovered only after two successful probes in a row.
+  // After a failure, two probes in a row must pass before the state changes to `recovered`.
   if (before?.health.state === 'failed')
     return { ...passed, health: before.hasLastProbePassed ? { ...before.health, state: 'recovered' } : before.health };
   if (before?.health.state === 'recovered' && now.monotonicMs - before.changedAtMs < windowMs / 2) return before;
