@@ -42,8 +42,8 @@ export class Anomalies {
   /** Notes a sign that two processes use the same node key. `isProof` is true if the sign is conclusive by itself. */
   onKeyConflict(id: NodeId, now: Now, isProof = false): void {
     const use = this.#sharedKeys.report(id, now.monotonicMs, isProof);
-    // One conflict does not prove that two processes use the same node key. Report it anyway if the key is this node's
-    // own. For another node, the cause may just be a delayed message.
+    // A single conflict (`unclear`) does not prove that two processes use the same node key. Report a single conflict
+    // only for this node's own key. For another node's key, the cause may just be a delayed message.
     if (use === 'shared' || (use === 'unclear' && id === this.#table.options.self)) this.#reportKeyUse(id, use, now);
   }
 

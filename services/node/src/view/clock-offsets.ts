@@ -17,8 +17,8 @@ export const clockLimits = {
   maxDelayMs: 60_000,
   steadyMs: 60_000,
   /**
-   * A clock counts as wrong only if repeated measurements give nearly the same offset, because a varying offset comes
-   * from network delays. Two measurements may differ by this many milliseconds, plus a small fraction of the offset.
+   * A clock counts as wrong only if repeated measurements show nearly the same offset; a varying offset is caused by
+   * network delays. "Nearly the same" means within this many milliseconds, plus `driftShare` of the offset.
    */
   jitterMs: 500,
   driftShare: 0.05,
@@ -30,31 +30,37 @@ export const clockLimits = {
 
 interface Clock {
   readonly id: NodeId;
-  /** How far this clock is ahead of the local clock. */
+  /** How far the measured node's clock is ahead of the local clock, according to the latest measurement. */
   measuredMs: number;
-  /** How far this clock is ahead of the median of the other clocks, as last reported; 0 for a correct clock. */
+  /**
+   * The clock error that was last reported for the node: how far its clock is ahead of the median of the other nodes'
+   * clocks. The value is 0 for a correct clock.
+   */
   reportedMs: number;
   reportedAtMs: number;
   /**
-   * A sequence number for this clock's latest measurement, which shows whether the clock was measured since the last
-   * comparison.
+   * The sequence number of the latest measurement of this clock. Used to tell whether there is a new measurement since
+   * the clocks were last compared.
    */
   measurement: number;
   doubt: Doubt | null;
 }
 
-/** A suspected change of a clock's offset, which is reported once enough consistent measurements confirm it. */
+/** An unconfirmed change in how far a node's clock is off. The change is reported once enough measurements agree. */
 interface Doubt {
   /**
-   * The clock with which a possibly wrong clock is compared until the error is confirmed. The reference stays the same
-   * throughout, so that network delays show up as a varying offset.
+   * The clock that the suspect clock is compared with. This reference is not changed while the suspicion lasts. A real
+   * clock error then gives a constant offset, whereas network delays give a varying offset.
    */
   readonly reference: Clock;
-  /** How far the suspect clock was ahead of the reference clock when the suspicion arose. */
+  /** How far the possibly wrong clock was ahead of the reference clock at their first comparison. */
   readonly offsetMs: number;
   readonly sinceMs: number;
   comparisons: number;
-  /** The serial number of the newest measurement that has already been counted as a confirmation. */
+  /**
+   * The sequence number of the newest clock measurement that was counted as evidence. Prevents counting a measurement
+   * twice.
+   */
   measurement: number;
 }
 
@@ -115,8 +121,8 @@ export class ClockOffsets {
 }
 
 /**
- * Returns the median of all other clocks, as the reference for judging the given clock. If the given clock lies between
- * the two middle clocks, it is returned itself, so that it counts as correct.
+ * Returns the median of all clocks except `sorted[self]`, as the reference to compare that clock with. If there are two
+ * middle clocks and `sorted[self]` lies between them, returns `sorted[self]`, whose offset is then zero.
  */
 function medianOfOthers(sorted: readonly Clock[], self: number): Clock {
   const own = sorted[self] as Clock;
@@ -139,8 +145,8 @@ function update(clock: Clock, median: Clock, nowMs: number): boolean {
   const isContradicted = changeMs >= clockLimits.reportedOffsetMs || (isRight && clock.reportedMs !== 0);
   const doubt = (clock.doubt = isContradicted ? continuedDoubt(clock, median, changeMs, nowMs) : null);
   if (doubt === null) return false;
-  // A comparison of two clocks counts as new evidence only if both were measured again. Otherwise one delayed message
-  // would be counted several times.
+  // Count this comparison as evidence only if both clocks have been measured again since the last counted comparison.
+  // Otherwise one delayed message would be counted several times.
   if (Math.min(clock.measurement, doubt.reference.measurement) <= doubt.measurement) return false;
   doubt.measurement = Math.max(clock.measurement, doubt.reference.measurement);
   doubt.comparisons += 1;
@@ -154,8 +160,8 @@ function update(clock: Clock, median: Clock, nowMs: number): boolean {
 }
 
 /**
- * Continues the suspicion that a clock is wrong if the new measurement confirms it, and otherwise starts a new
- * suspicion.
+ * Returns the existing record of a suspected clock error if the new measurement shows about the same offset. Otherwise
+ * returns a new record, so that counting the confirmations starts again.
  */
 function continuedDoubt({ doubt, measuredMs }: Clock, median: Clock, changeMs: number, nowMs: number): Doubt {
   const toleranceMs = clockLimits.jitterMs + clockLimits.driftShare * changeMs;

@@ -3,8 +3,8 @@ import type { RecordKind } from '@starling/features';
 import type { NodeId } from '@starling/gossip';
 
 /**
- * Nodes often publish identical records, so one decoded copy is reused for all of them. This limits the number of such
- * copies for each record type.
+ * Nodes often publish identical records, so decoded values are cached by their bytes and shared. This is the maximum
+ * size of that cache for each record type.
  */
 const maxSharedValues = 64;
 

@@ -15,7 +15,10 @@ export interface ReadDescriptor extends Pick<Descriptor, 'name' | 'version' | 'l
   readonly lists: MetricLists;
 }
 
-/** The encoding of two empty lists of metrics. */
+/**
+ * The wire encoding of two empty metric lists. If a node's lists are already cached, these bytes are decoded in their
+ * place, to save work.
+ */
 const noMetrics = Uint8Array.of(0, 0);
 
 export class DescriptorReader {
@@ -48,7 +51,10 @@ export class DescriptorReader {
     return { name: decoded.name, version: decoded.version, labels: decoded.labels, lists };
   }
 
-  /** Releases the metric lists. Call this method once for each result of `read`. */
+  /**
+   * Releases a node's metric lists, which are shared and reference-counted. Call this method once for each result of
+   * `read`.
+   */
   release(lists: MetricLists): void {
     const uses = this.#uses.get(lists);
     if (uses === undefined || --uses.count > 0) return;
@@ -61,8 +67,8 @@ export class DescriptorReader {
   #register(key: string, { metrics, slowMetrics }: Descriptor): MetricLists {
     const registry = this.#registry;
     const lists = { metrics: registry.addList(metrics, false), slowMetrics: registry.addList(slowMetrics, true) };
-    // If two nodes define one metric with different units or types, one of the metrics gets a different id. Do not
-    // cache a list with such a metric, because the id must change back once the conflict ends.
+    // If two nodes define the same metric with different units or types, one definition gets a special id. Do not cache
+    // a metric list that contains such an id, because the metric must get its normal id back when the conflict ends.
     if (![...lists.metrics, ...lists.slowMetrics].some(({ id }) => registry.isQualified(id)))
       this.#shared.set(key, lists);
     return lists;

@@ -37,7 +37,8 @@ export class Isolation {
     if (event.type === 'peer-up') this.#openedAtMs.set(event.connection, now.monotonicMs);
     if (event.type !== 'dial-failed' && event.type !== 'peer-down') return;
     if (event.type === 'peer-down') {
-      // A connection that lasted a while proves that this node was not isolated. Count its time without peers from now.
+      // If the closed connection had lasted a while, this node was not isolated until now. So restart the timer that
+      // measures how long the node has been without peers.
       const openedAtMs = this.#openedAtMs.get(event.connection) ?? now.monotonicMs;
       this.#openedAtMs.delete(event.connection);
       if (now.monotonicMs - openedAtMs >= isolationGraceMs) this.#aloneSince = now;
@@ -60,8 +61,8 @@ export class Isolation {
   update(peers: number, isOtherPresent: boolean, now: Now, areSeedsUnresolved = false): boolean {
     const aloneMs = now.monotonicMs - this.#aloneSince.monotonicMs;
     const hasFailedToJoin = this.#hasDialFailed || (areSeedsUnresolved && aloneMs >= resolutionGraceMs);
-    // A node without peers is cut off only if it expects some: it knows running nodes, or its attempts to join have
-    // failed.
+    // Having no peers means "cut off" only if this node should have peers. It should if it knows of other running
+    // nodes, or if it has tried to join a network and failed.
     const expectsPeers = isOtherPresent || (!this.#hasHadPeers && hasFailedToJoin);
     const isCutOff = peers === 0 && expectsPeers && aloneMs >= isolationGraceMs;
     if (isCutOff === (this.#cutOffSince !== null)) return false;

@@ -7,9 +7,12 @@ interface RegisteredMetric {
   readonly id: string;
   readonly info: MetricInfo;
   readonly isQualified: boolean;
-  /** The object that represents this metric in nodes' metric lists. It is shared among the lists to save memory. */
+  /**
+   * The object that stands for this metric in a node's metric list. The lists of all nodes share this object, to save
+   * memory.
+   */
   readonly entry: MetricList[number];
-  /** A reference count: how many of the nodes' metric lists contain this metric. */
+  /** How many metric lists contain this metric (a reference count). */
   uses: number;
 }
 

@@ -47,8 +47,8 @@ export class NetworkState implements NetworkReader {
   }
 
   /**
-   * Call this method when Kubernetes gives a new reason why a pod is gone. Returns the pod's absent nodes with that
-   * reason.
+   * Call this method when Kubernetes gives a new reason why a pod is gone. Returns the Starling nodes that ran in the
+   * pod and are now absent, each with that reason.
    */
   onAbsence(podUid: string): { readonly node: NodeId; readonly reason: Absence['reason'] }[] {
     return this.#updater.onAbsence(podUid);

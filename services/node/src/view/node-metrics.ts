@@ -66,8 +66,8 @@ export class NodeMetrics {
   }
 
   /**
-   * If a record holds measured values, returns them together with their metric list. Returns null for other records, or
-   * if that list is unknown.
+   * Returns the encoded metric values in a gossip record, together with the metric list that is needed to decode them.
+   * Returns null if the record holds no metric values, or if the metric list is unknown.
    */
   sampleOf(kind: number, payload: Uint8Array): { readonly metrics: MetricList; readonly values: Uint8Array } | null {
     if (kind !== kinds.sample && kind !== kinds.slowSample) return null;
@@ -195,10 +195,13 @@ function timeOf(bundle: DecodedBundle | undefined): string | null {
   return Number.isNaN(time.getTime()) ? null : time.toISOString();
 }
 
-/** The last selection for each list. Similar machines share one list, so a selection serves many samples. */
+/**
+ * Caches the last result of `selectMetrics` for each metric list. Similar machines share one list, so a result is often
+ * reused.
+ */
 const selections = new WeakMap<MetricList, { readonly only: ReadonlySet<string>; readonly indexes: number[] }>();
 
-/** Returns the positions in the list of the metrics in `only`. */
+/** Returns the indexes in `metrics` of the metrics whose ids are in `only`. */
 function selectMetrics(metrics: MetricList, only: ReadonlySet<string>): readonly number[] {
   const known = selections.get(metrics);
   if (known?.only === only) return known.indexes;

@@ -44,7 +44,10 @@ export class NodeRecord {
   equivocation: { readonly first: Uint8Array; readonly second: Uint8Array } | null = null;
   /** The node's firing alerts. The list is empty after the node restarts, and while its alerts cannot be decoded. */
   conditions: readonly Condition[] = [];
-  /** The cached result of `status`, which `NetworkState` reuses as long as only the time has changed. */
+  /**
+   * The cached result of `status`. `NetworkState` reuses the result until the node changes, and updates only its
+   * time-dependent fields.
+   */
   cachedStatus: NodeStatus | null = null;
   readonly metrics: NodeMetrics;
   readonly records: FeatureRecords;
@@ -57,8 +60,8 @@ export class NodeRecord {
   #via: NodeId | null = null;
   #createdAtMs = 0;
   /**
-   * When the node last published a message before its latest restart, on the monotonic clock. This is used once, to
-   * check whether the "restart" is really a second process with the same key, and is then set to null.
+   * When the node published its last message before its latest restart, on the monotonic clock. An apparent restart may
+   * really be a second process with the same key. This time is used once to check for that, and is then set to null.
    */
   #previousCreatedAtMs: number | null = null;
   #hasUntoldRestart = false;
@@ -109,8 +112,8 @@ export class NodeRecord {
   merge(event: Extract<EngineEvent, { type: 'bundle-merged' }>, nowMs: number): boolean {
     const { bundle, kinds: superseding, via, ageMs, path } = event;
     const { incarnation, sequence } = bundle;
-    // If the first message from a node is already old, show the node as failed at once. The gossip engine would say so
-    // only later.
+    // If the first message received from a node is already too old for a live node, show the node as failed at once.
+    // The gossip engine's failure detector would take longer to notice.
     const isOld = path !== 'own' && ageMs > aliveForMs(bundle, limits.maxProtocolPeriodMs);
     if (this.#incarnation === 0 && isOld) this.state = 'failed';
     if (this.#incarnation === 0 && path === 'restored') this.state = 'suspect';
@@ -146,8 +149,8 @@ export class NodeRecord {
   }
 
   /**
-   * Returns the details of the node's latest restart, once, for the timeline. Returns undefined if this node did not
-   * see the restart.
+   * Returns the node's latest restart if it has not been added to the timeline yet. Later calls return undefined. A
+   * restart that the local node did not observe is never returned.
    */
   takeRestart(): Restart | undefined {
     const restart = this.#hasUntoldRestart ? this.records.read(restartsKind)?.at(-1) : undefined;

@@ -21,8 +21,8 @@ const takeoverIntervals = 3;
 export class ReplacedNodes {
   readonly #table: NodeTable;
   /**
-   * When this node first started, on the monotonic clock. If a node of the same name was still active after that time,
-   * it is a different machine and not this node's predecessor.
+   * When this node started for the first time, on the monotonic clock. This node can have replaced another node of the
+   * same name only if that node was silent from this time on.
    */
   readonly #startedAtMs: number;
 
@@ -42,8 +42,8 @@ export class ReplacedNodes {
     const replaced = new Set(this.#list().filter(({ stateSinceMs }) => stateSinceMs <= untilMs));
     const isObsolete = (node: NodeRecord): boolean => {
       if (node.state === 'failed') return replaced.has(node) || removalReasons.has(absenceOf(node)?.reason);
-      // If Kubernetes has deleted or updated a pod, forget its node only once a new node has replaced it. If the new
-      // pod never starts, the old node must still be reported as missing.
+      // When Kubernetes deletes or updates a pod, forget the pod's Starling node only after a new node has replaced it.
+      // If the new pod never starts, the old node must still be reported as missing.
       return (
         node.state === 'left' && !node.isRetired && (replaced.has(node) || absenceOf(node)?.reason === 'scaled-down')
       );
@@ -51,7 +51,10 @@ export class ReplacedNodes {
     return [...this.#table.nodes.values()].filter(isObsolete).map(({ id }) => id);
   }
 
-  /** Returns the history of the replaced node that published last, or null if no history is known. */
+  /**
+   * Returns the history of the earlier node that this node has replaced. If there are several such nodes, the most
+   * recently active node with a history is used. Returns null if none has a history.
+   */
   past(): { readonly nodeId: NodeId; readonly recap: Recap } | null {
     const now = this.#table.options.clock.now();
     for (const node of this.#list().sort((a, b) => b.createdAtMs - a.createdAtMs)) {

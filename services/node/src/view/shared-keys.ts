@@ -7,8 +7,8 @@ import type { NodeId } from '@starling/gossip';
 export const keyConflictWindowMs = 60_000;
 
 /**
- * How many processes use a node's key. `unclear` means one conflict so far, which a restore from a backup would also
- * cause.
+ * Whether one process or several processes use a node's key. `unclear` means that only one conflict was seen so far.
+ * One conflict is no proof, because restoring a node from a backup also causes a conflict.
  */
 export type KeyUse = 'single' | 'unclear' | 'shared';
 

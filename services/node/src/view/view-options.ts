@@ -21,8 +21,8 @@ export interface NetworkStateOptions {
   /** Returns Kubernetes' reason why the pod with this uid is gone, or null if that is unknown. */
   readonly absenceOf?: (podUid: string) => KnownAbsence | null;
   /**
-   * Called when a node's clock is found to be wrong, with the seconds that it is ahead, or with 0 when it is correct
-   * again.
+   * Called when a node's clock is found to be wrong, or to be correct again. `offsetSeconds` is how far the clock is
+   * ahead, and is 0 for a correct clock.
    */
   readonly onClockChanged?: (node: NodeId, offsetSeconds: number) => void;
   /** Called when two processes begin or stop using the same node key. */

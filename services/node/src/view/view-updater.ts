@@ -45,7 +45,10 @@ export class ViewUpdater {
   /** How many records could not be decoded since the start, by record type. */
   readonly unreadable: Record<string, number> = Object.fromEntries(recordKinds.map(({ name }) => [name, 0]));
   agreement: Agreement = { agreeing: 0, total: 0, views: 0 };
-  /** When this node began to download the state of a large network after its start; null once it has caught up. */
+  /**
+   * After its start, a node in a large network first downloads the state of the other nodes. This is when the download
+   * began; null once it is complete.
+   */
   catchingUpSince: Now | null = null;
   readonly #table: NodeTable;
   readonly #recent: RecentSamples;
@@ -111,8 +114,8 @@ export class ViewUpdater {
   }
 
   /**
-   * Call this method when Kubernetes gives a new reason why a pod is gone. Returns the pod's absent nodes with that
-   * reason.
+   * Call this method when Kubernetes gives a new reason why a pod is gone. Returns the Starling nodes that ran in the
+   * pod and are now absent, each with that reason.
    */
   onAbsence(podUid: string): { readonly node: NodeId; readonly reason: Absence['reason'] }[] {
     const now = this.#table.options.clock.now();
@@ -152,8 +155,8 @@ export class ViewUpdater {
     if (node.isTakeover() && !isSelf) this.anomalies.onKeyConflict(origin, now);
     // Skip the clock comparison for a message that was loaded from disk, because its age is only an estimate.
     if (event.path !== 'restored') this.anomalies.measureClock(origin, isSelf ? 0 : bundle.timeMs + ageMs - now.wallMs);
-    // Add the restart to the timeline here only if the node never appeared to be down. Otherwise the event for its
-    // return says so.
+    // Add a "restarted" event to the timeline only if the node never appeared to be down. If it did appear down, the
+    // event for its return already mentions the restart.
     const restart = node.state === 'alive' && !this.anomalies.isKeyShared(origin) ? node.takeRestart() : undefined;
     if (restart !== undefined) this.#table.timeline.addRestart(origin, restart, now);
     const hasNewState = event.kinds.includes(conditionsKind.number) || node.records.unreadable !== unreadableBefore;

@@ -9,8 +9,8 @@ export type LongRecapReader = (span: LongSpan) => LongRecap | null;
 const dayMs = 86_400_000;
 
 /**
- * Returns true if a requested time range begins more than a day ago. A small margin is added, in case the client's
- * clock differs or it has rounded the time.
+ * Returns true if a requested time range begins more than a day ago. A range of exactly one day must not count, so
+ * there is a small margin for the client's clock error and rounding.
  */
 export function isLongRange({ fromMs, stepMs }: TimeRange, nowMs: number): boolean {
   return nowMs - fromMs > dayMs + stepMs + 60_000;

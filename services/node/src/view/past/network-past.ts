@@ -25,8 +25,8 @@ import { RecentSamples } from './recent-samples.js';
 import { maxQuietGapMs } from './resample.js';
 
 /**
- * When looking up a metric's value at a past moment, search back at most this many publishing intervals. A running node
- * publishes every metric at least once in that time.
+ * To find a metric's value at a past moment, look at most this many publishing intervals further back. A running node
+ * publishes each of its metrics at least once in so many intervals.
  */
 const sampleMargin = 12;
 
@@ -57,14 +57,14 @@ export class NetworkPast {
   async historyByNode(range: TimeRange, { node, metric }: HistorySelection = {}): Promise<Iterable<HistorySeries[]>> {
     const now = this.#table.options.clock.now();
     const longIds = (): string[] => (isLongRange(range, now.wallMs) ? this.#longIdsOf(node, now) : []);
-    // If no metric is named, return the main metrics. For a single node, also return all series of its long-term
-    // history, which are few.
+    // If the query names no metric, return the main metrics, such as CPU and memory. If the query is for a single node,
+    // add the few series that have a long-term history.
     const metrics = new Set<string>(
       metric === undefined
         ? [...mainMetrics, ...(node === undefined ? [] : longIds())]
         : selectMetrics(metric, [...new Set([...this.#idsOf(node, now), ...longIds()])]),
     );
-    // For a query over all nodes, decode only about four values for each point of the chart, to save CPU.
+    // A query for all nodes skips samples to save CPU. It decodes only about four samples for each point of the chart.
     const intervalMs = node === undefined ? range.stepMs / 4 : 0;
     const recent = await this.recent.read(range.fromMs - now.wallMs + now.monotonicMs, metrics, { node, intervalMs });
     const nodes = node === undefined ? [...this.#table.nodes.values()] : [this.#table.nodes.get(node)];
@@ -122,12 +122,12 @@ export class NetworkPast {
       const records = history.incidents(now);
       const outages = records.filter(({ type }) => type === 'lost' || type === 'stopped');
       const observed = loggedByNode.get(node.id) ?? [];
-      // If a node's own history has this outage, show that entry instead of the observed incident, since it also gives
-      // the reason.
+      // An outage may be recorded twice: by this node, which observed it, and in the affected node's own history. Show
+      // only the affected node's entry, which also gives the reason.
       for (const incident of observed)
         if (outageTypes.has(startTypeOf(incident)) && isDuringOutage(outages, incident.startMs)) told.add(incident);
-      // When this node starts, all other nodes seem to join the network at that moment. Drop such a "joined" event if
-      // the other node's history tells when it really started.
+      // When this node starts, it logs a "joined" event for every node that was already running. Drop that event if the
+      // other node has published a history, which has its real start time.
       const seenTypes = history.recap(now) === null ? ['left', 'joined'] : ['left'];
       return [
         ...recordedIncidents(node, records, observed, node.records.read(withdrawalsKind))

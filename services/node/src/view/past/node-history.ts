@@ -27,7 +27,10 @@ type Samples = ReadonlyMap<string, SampledValues>;
 /** A period in which a node did not run; `untilMs` is null while the node is still down. */
 type Outage = Pick<Incident, 'type' | 'sinceMs' | 'untilMs'>;
 
-/** A gap in a node's history can be this much wider than the recorded downtime, because values are 30-second means. */
+/**
+ * A node's history stores one mean for each 30 seconds. A gap in the history can therefore be longer than the node's
+ * recorded downtime, by up to this much.
+ */
 const gapToleranceMs = 60_000;
 /**
  * A node's first recorded value can be dated up to this much before the node's start, because timestamps are inexact.
@@ -44,8 +47,8 @@ export class NodeHistory {
   #recap: Recap | null | undefined;
 
   /**
-   * `ownLongRecap` is given only for this node itself. It reads the local month and year of history, which may be
-   * unpublished.
+   * `ownLongRecap` is passed only if `node` is the local node. The function reads the month-long and year-long history
+   * from local storage, because that history is not always published.
    */
   constructor(node: NodeRecord, registry: MetricRegistry, ownLongRecap?: LongRecapReader) {
     this.#ownLongRecap = ownLongRecap;
@@ -95,16 +98,16 @@ export class NodeHistory {
     const newestMs = now.wallMs - now.monotonicMs + this.#node.createdAtMs;
     const periods = recap === null ? [] : measuredPeriods(recap);
     const { fromMs = newestMs } = periods.pop() ?? {};
-    // A node publishes its history only occasionally. Treat the node as running from the end of that history up to its
-    // newest message.
+    // A node publishes its history only occasionally, so the history ends before the node's newest message. Assume that
+    // the node was running between these two times.
     const period = [...periods, { fromMs, toMs: newestMs }].filter((one) => one.fromMs <= atMs).at(-1);
     if (period === undefined) return null;
     const values = [...this.#past(now, metrics, recent)].map(
       ([id, past]) => [id, valueAt(past, atMs) ?? null] as const,
     );
     const isInGap = atMs > period.toMs && period.toMs < newestMs && values.every(([, value]) => value === null);
-    // Treat a gap in the values as an outage even if none is recorded, because a published history keeps only the
-    // newest incidents.
+    // If the node has no values at this time, treat it as down, even if its history lists no outage. The history keeps
+    // only the newest incidents, so the outage may have been dropped.
     if (isInGap && !outages.some((one) => covers(one, atMs, gapToleranceMs)))
       return this.#absentAt(atMs, { type: 'lost', sinceMs: period.toMs, untilMs: atMs }, now);
     const conditions = incidents.flatMap((incident) => conditionAt(incident, atMs) ?? []);
@@ -128,8 +131,8 @@ export class NodeHistory {
 
   #absentAt(atMs: number, { type, sinceMs, untilMs }: Outage, now: Now): NodeSummary {
     const since = new Date(sinceMs).toISOString();
-    // The current reason for the node's absence, such as an expired certificate, applies only if this outage still
-    // lasts.
+    // Use the node's current reason for being absent, such as an expired certificate, only if the outage has not ended.
+    // An earlier outage may have had another reason.
     const reason = untilMs === null ? this.#node.status(now, null).stopReason : undefined;
     return {
       ...this.#aliveAt(atMs, sinceMs),
@@ -219,7 +222,8 @@ export class NodeHistory {
 }
 
 /**
- * Returns how far the local clock is ahead of the clock of a message's author, using the age that gossip has measured.
+ * Returns how far the local clock is ahead of the clock of the node that wrote a message. The message's age, which
+ * gossip tracks, gives its creation time by the local clock. That time is compared with the message's timestamp.
  */
 function clockDifference({ bundle, createdAtMs }: StoredBundle, { wallMs, monotonicMs }: Now): number {
   return Math.round(wallMs - monotonicMs + createdAtMs - bundle.timeMs);
@@ -237,8 +241,8 @@ function covers({ sinceMs, untilMs }: Outage, atMs: number, marginMs = 0): boole
 }
 
 /**
- * A crashed node dates its crash by the last time that it saved its state, which is too early. Move the start of the
- * outage to the last value that was received from the node.
+ * A node does not know exactly when it crashed. It reports the time at which it last saved its state, which is too
+ * early. So move the start of the outage forward to the last measurement that was received from the node.
  */
 function afterLastSample(outage: Outage, now: Now, recent: Samples = new Map()): Outage {
   if (outage.type !== 'lost' || outage.untilMs === null) return outage;
@@ -248,7 +252,10 @@ function afterLastSample(outage: Outage, now: Now, recent: Samples = new Map()):
   return { ...outage, sinceMs: Math.max(outage.sinceMs, Math.max(...lastMs) + offsetMs) };
 }
 
-/** If an incident was a firing alert at the given time, returns that alert. Its measured value is not recorded. */
+/**
+ * Returns the incident as an alert if the incident is a warning or critical alert that was firing at `atMs`. Otherwise
+ * returns null. The result has no measured value, because incidents do not store it.
+ */
 function conditionAt(incident: Incident, atMs: number): ConditionInfo | null {
   const { type, sinceMs, id, text } = incident;
   if (!covers(incident, atMs) || (type !== 'warning' && type !== 'critical')) return null;

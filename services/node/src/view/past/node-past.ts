@@ -93,7 +93,8 @@ export function measuredPeriods(recap: Recap): Period[] {
     const steps = Math.max(0, ...series.map(({ length }) => length));
     for (let ago = steps; ago > 0; ago--) {
       const fromMs = endMs - ago * stepMs;
-      // Use the 5-minute values only before the last hour, for which finer values exist.
+      // The day's history has one value for each 5 minutes. Ignore its last hour, because the hour's history is more
+      // precise.
       const toMs = resolution === 'day' ? Math.min(fromMs + stepMs, hourStartMs) : fromMs + stepMs;
       if (toMs > fromMs && series.some((means) => means[means.length - ago] !== undefined)) add(fromMs, toMs);
     }

@@ -17,7 +17,10 @@ interface Chunk {
   length: number;
   readonly startMs: number;
   newestMs: number;
-  /** For each measurement in this block: the node that published it, and the list of its metrics. */
+  /**
+   * For each measurement in this memory block, `nodes` has the node that published it, and `metrics` has its metric
+   * list.
+   */
   readonly nodes: NodeId[];
   readonly metrics: SampledMetrics[];
 }
@@ -30,14 +33,14 @@ export interface SamplesByNode {
   get(node: NodeId): ReadonlyMap<string, SampledValues> | undefined;
 }
 
-/** For one list of metrics: which of them a query wants, and the arrays that collect their values. */
+/** The metrics that a query reads from one metric list, each with the arrays that collect its values. */
 interface Selection {
   readonly metrics: readonly (SampledValues & { readonly exponent: number })[];
   /** The positions of the queried metrics in the node's metric list, ascending. */
   readonly indexes: readonly number[];
   /**
-   * The earliest time of the next measurement to return. Earlier measurements are skipped, so that the result has no
-   * more points than the query asked for.
+   * Measurements before this time are skipped. The time advances with each measurement that is returned, which thins
+   * out the result to the resolution that the query asked for.
    */
   nextMs: number;
 }
@@ -79,7 +82,8 @@ export class RecentSamples {
     chunk.bytes.setUint16(chunk.length, chunk.nodes.length);
     chunk.nodes.push(node);
     chunk.metrics.push(metrics);
-    // Store the time offset as a signed number, because a measurement that arrived late can be older than the block.
+    // A measurement's time is stored relative to the start time of its memory block. The number is signed, because a
+    // measurement that arrived late can be older than the block.
     chunk.bytes.setInt32(chunk.length + 2, Math.round(atMs - chunk.startMs));
     chunk.bytes.setUint16(chunk.length + 6, values.length);
     new Uint8Array(chunk.bytes.buffer).set(values, chunk.length + headerBytes);
@@ -98,8 +102,8 @@ export class RecentSamples {
   ): Promise<SamplesByNode> {
     const chunks = this.#chunks.filter(({ newestMs }) => newestMs >= fromMs);
     /**
-     * Encode the position of each stored measurement as one number: its block's index times the block size, plus its
-     * offset in the block.
+     * The positions of each node's stored measurements. A position is a single number: the index of the memory block
+     * times the block size, plus the offset within the block.
      */
     const positions = new Map<NodeId, number[]>();
     await forEachInSlices(chunks.entries(), ([index, { bytes, length, nodes }]) => {

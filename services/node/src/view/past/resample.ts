@@ -8,12 +8,15 @@ export interface PastValues {
   readonly endMs: number;
   /** The length of the interval that each past value covers. */
   readonly stepMs: number;
-  /** When each value was measured, if not at regular intervals. */
+  /** The time of each value. Present only if the values were measured at irregular intervals. */
   readonly timesMs?: readonly number[];
   readonly means: readonly (number | undefined)[];
   /** The maximum of each interval. If absent, the means serve as maxima. */
   readonly maxima?: readonly (number | undefined)[];
-  /** Returns false for a time at which finer data shows a gap, so that these coarser values do not hide the gap. */
+  /**
+   * Returns false if these values must not be used for the given time, because a history with a finer resolution shows
+   * a gap there. A mean over a longer interval would hide that gap.
+   */
   readonly isKnownAt?: (atMs: number) => boolean;
 }
 
@@ -22,7 +25,10 @@ export interface Resampled {
   readonly maxima: (number | null)[];
 }
 
-/** The longest normal time between two published values of a node. Nodes publish this rarely to save CPU when idle. */
+/**
+ * The longest gap between two values of a node that does not indicate an outage. Gaps this long are normal in idle
+ * mode, in which nodes publish less often to save CPU.
+ */
 export const maxQuietGapMs = 1.2 * limits.quietIntervalMs;
 
 /**
@@ -88,7 +94,8 @@ export function valueAt(sources: readonly PastValues[], atMs: number): number | 
     if (!isKnown(source, atMs)) continue;
     const { endMs, stepMs, timesMs, means } = source;
     const next = timesMs?.findIndex((timeMs) => timeMs >= atMs) ?? Math.floor((atMs - endMs) / stepMs) + means.length;
-    // For a time just after the newest value, use that value, since the next value has not arrived yet.
+    // If the requested time is at most one interval after the newest value, use the newest value. The next value has
+    // not arrived yet.
     const index = next === -1 && atMs - endMs <= stepMs ? means.length - 1 : next;
     const value = means[index];
     if (value !== undefined && endOf(source, index) - lengthOf(source, index) <= atMs) return value;
@@ -97,8 +104,8 @@ export function valueAt(sources: readonly PastValues[], atMs: number): number | 
 }
 
 /**
- * Returns the range of chart points that a time interval covers. If the interval is too short to cover the centre of
- * any point, returns the point in which it lies.
+ * Returns the indexes of the first and last chart point whose centres lie in a time interval. If the interval is too
+ * short to contain a centre, both indexes are the point nearest to the interval.
  */
 function stepsOf({ fromMs, stepMs }: TimeRange, atMs: number, lengthMs: number): { first: number; last: number } {
   const first = Math.ceil((atMs - fromMs) / stepMs - 0.5);
@@ -108,8 +115,8 @@ function stepsOf({ fromMs, stepMs }: TimeRange, atMs: number, lengthMs: number):
 }
 
 /**
- * Rounds to four digits, since published values are exact to only about 1/250 of their range. A Unix time keeps all its
- * digits.
+ * Rounds to four significant digits, because published values are only accurate to about 1/250 of their range. Very
+ * large values may be Unix times, and are rounded only to whole numbers.
  */
 function rounded(value: number): number {
   return value >= 1e9 ? Math.round(value) : Number(value.toPrecision(4));
