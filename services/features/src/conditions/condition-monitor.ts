@@ -18,8 +18,8 @@ export interface ConditionChanges {
   readonly begun: readonly Condition[];
   readonly ended: readonly Condition[];
   /**
-   * The ended alerts that must not be called resolved, because their value never recovered: for example, the rule
-   * changed.
+   * The alerts that have ended although their value never recovered, for example because their rule was edited. These
+   * alerts must not be announced as resolved.
    */
   readonly withdrawn: readonly Withdrawal[];
 }
@@ -187,8 +187,8 @@ export class ConditionMonitor {
    * recovery.
    */
   #withdrawalReasonOf(condition: Condition): WithdrawalReason | null {
-    // An alert without a metric is a warning about a faulty rule. If it ends, the rule was corrected, which is a true
-    // recovery.
+    // An alert without a metric warns about a mistake in a rule. Such an alert ends when the rule is corrected, so it
+    // counts as resolved.
     if (condition.metric === '') return null;
     const isNoData = ruleOf(condition) === 'no-data';
     const name = isNoData ? condition.id.slice('no-data:'.length) : ruleOf(condition);

@@ -27,8 +27,8 @@ export function conditionFindings({ asOf, nodes }: FinderView): FindingDraft[] {
 }
 
 /**
- * Returns an alert's start time, corrected for its node's clock offset. A node can send any time, so the time is
- * returned unchanged if the result would not be a valid date.
+ * Converts an alert's start time from the clock of the alert's node to this node's clock. The other node may have sent
+ * an extreme time. If the conversion gives an invalid date, the original time is returned.
  */
 function correctedTime({ since }: Pick<ConditionInfo, 'since'>, { clockOffsetSeconds = 0 }: NodeStatus): string {
   if (clockOffsetSeconds === 0) return since;

@@ -12,7 +12,8 @@ import { TimeWindow } from './time-window.js';
 export interface JudgementState {
   readonly condition: Condition | null;
   /**
-   * The lowest value seen so far. A rule that watches for any increase, without a time limit, compares with this value.
+   * The lowest value that the series has had. A rule that measures an increase without a time window subtracts this
+   * baseline from the newest value.
    */
   readonly baseline: number | null;
 }
@@ -40,8 +41,8 @@ export class Judgement {
   #clockSteps: ClockSteps | null = null;
   #newest = 0;
   /**
-   * True if the rule was edited after the last bad value. If the alert then ends, the edit may be the reason, not a
-   * recovery.
+   * True if the rule was edited after the series last violated the threshold. If the alert ends now, the reason may be
+   * the edit instead of a recovery.
    */
   isRuleChanged = false;
   #measured: number | null = null;
@@ -85,7 +86,7 @@ export class Judgement {
     this.#critical = new Latch(this.#condition?.severity === 'critical');
   }
 
-  /** Notes that the series has no value at present. A firing alert keeps firing. */
+  /** Call this when a measurement has no value for the series. An alert that is firing keeps firing. */
   interrupt(): void {
     this.#warning.interrupt();
     this.#measured = null;
@@ -101,7 +102,8 @@ export class Judgement {
     }
     const window = this.#record(value, now.monotonicMs);
     const measured = this.#measureIn(window, now.wallMs);
-    // Sums that overflow in both directions give NaN. Treat NaN as no value, so that it cannot resolve an alert.
+    // The result is NaN if one sum overflows to +Infinity and another to -Infinity. Treat NaN as a missing value, so
+    // that it cannot resolve an alert.
     this.#measured = Number.isNaN(measured) ? null : measured;
     if (this.#measured !== null) this.#judge(this.#measured, reason, now);
   }
@@ -132,8 +134,8 @@ export class Judgement {
     if (measure === 'increase' && this.#overSeconds === Number.POSITIVE_INFINITY)
       return this.#newest - (this.#baseline ?? this.#newest);
     if (measure === 'increase') {
-      // While the rule's time window is still filling, the measured increase may be too low. It may therefore fire an
-      // alert, but must not resolve an alert.
+      // Until the rule's time window is full, the measured increase may be too low. Such a partial increase is allowed
+      // to fire an alert, but not to resolve an alert.
       const { above } = this.#rule;
       const isEnough = above !== undefined && (this.#condition === null || window.increase > above);
       return window.isFull || isEnough ? rounded(window.increase) : null;
@@ -160,7 +162,7 @@ export class Judgement {
     if (this.#condition === null) this.#clockSteps = new ClockSteps({ monotonicMs, wallMs });
     this.isRuleChanged = false;
     this.#condition = {
-      // Keep the alert's id when its series is renamed, since a new id would end the alert.
+      // Keep the id of a firing alert even if the attributes of its series have changed. A new id would end the alert.
       id: this.#condition?.id ?? ([this.name, ...Object.values(this.metric.attributes)].join(':') || this.metric.name),
       severity: isCritical ? 'critical' : 'warning',
       sinceMs: this.#condition?.sinceMs ?? Math.round(wallMs),

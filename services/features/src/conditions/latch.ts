@@ -1,10 +1,13 @@
 /** Hysteresis: decides when a crossed threshold counts as recovered, so that an alert does not flap. */
 
-/** An alert resolves without delay only if its value has recovered by at least this fraction of the threshold. */
+/**
+ * An alert resolves without delay only if the value is back on the good side of the threshold by a margin. The margin
+ * is this fraction of the threshold.
+ */
 const hysteresis = 0.02;
 /**
- * If a value has only barely recovered, its alert still resolves, but only after this time. Some metrics cannot recover
- * by a wide margin: `up` never exceeds 1.
+ * How long an alert waits before it resolves if the value is good but still close to the threshold. The alert must
+ * resolve eventually, because some metrics cannot move further from the threshold: `up` never exceeds 1.
  */
 const marginMs = 30_000;
 /**
@@ -27,8 +30,8 @@ export class Latch {
   }
 
   /**
-   * Takes a new value, and returns whether the alert is firing.
-   * @param excess how far the value is beyond the threshold; 0 or negative for a good value
+   * Updates the alert's state with a new measurement, and returns true if the alert is firing.
+   * @param excess by how much the value violates the threshold; 0 or negative for a good value
    * @param keepMs how long values must be good before the alert resolves; overrides the default delays
    */
   update(excess: number, threshold: number, nowMs: number, keepMs?: number): boolean {
@@ -50,8 +53,8 @@ export class Latch {
   }
 
   /**
-   * Called when values are missing. Restarts the wait before the alert resolves, since missing values are not good
-   * values.
+   * Call this when the metric has no value. A missing value is not a good value, so the delay before the alert resolves
+   * starts again.
    */
   interrupt(): void {
     this.#goodSinceMs = null;

@@ -35,8 +35,8 @@ const settings = {
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 
 /**
- * A node warns when a quarter of its certificate's lifetime is left. Longer lifetimes are treated as this value, so
- * that the warning never comes more than 90 days early.
+ * A node warns when a quarter of its certificate's lifetime is left. For that calculation, the lifetime is capped at
+ * this value, so that the warning comes at most 90 days before the expiry.
  */
 const maxLifetimeMs = 360 * 86_400_000;
 export const certificateMetric: MetricDefinition = {
@@ -83,7 +83,8 @@ class OwnConditions {
   #summaries: RuleSummaries = { rules: [], omitted: 0 };
   #summarizedAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * The saved alert state without its measured values and texts. The file is rewritten only when this string changes.
+   * The last saved alert state as JSON, without measured values and texts. The state is saved again only when this
+   * string changes.
    */
   #savedKey: string;
   saving: Promise<void> = Promise.resolve();
@@ -93,8 +94,8 @@ class OwnConditions {
     this.#source = source;
     this.#file = file;
     this.#monitor = new ConditionMonitor(source.ruleSet.rules, { saved, explain: context.explanations });
-    // Some warnings about suspicious rules can be rechecked only after a full measurement. Keep the saved warnings
-    // until then.
+    // Restore the saved warnings about likely mistakes in rules. Some of these mistakes can be detected again only
+    // after all metrics have been measured once.
     const savedDoubts = saved?.current.filter(({ id }) => id.startsWith('rule-doubtful:')) ?? [];
     this.#monitor.setNotices([...savedDoubts, ...source.notices]);
     this.#savedKey = keyOf(saved ?? { rules: [], current: [] });
@@ -115,8 +116,8 @@ class OwnConditions {
       this.#updateNotices();
     }
     const changes = this.#monitor.update(all, isComplete, now);
-    // If alerts have ended without a recovery, publish the reasons first. Other nodes could otherwise announce these
-    // alerts as resolved.
+    // Some alerts end without a recovery, for example because their rule was removed. Publish these reasons before the
+    // new list of alerts, or other nodes could announce such alerts as resolved.
     const withdrawals = this.#withdrawals.update(changes?.withdrawn ?? [], changes?.begun ?? []);
     if (withdrawals !== null) publish(withdrawalsKind, withdrawals);
     if (changes !== null) {

@@ -2,7 +2,10 @@
 import type { Rule } from './rules.js';
 
 export interface CheckedRule {
-  /** The rule to apply. If the user's threshold can never be crossed, the default threshold replaces it. */
+  /**
+   * The rule to evaluate. If the user gave an existing rule a threshold that can never be crossed, this rule keeps the
+   * earlier threshold.
+   */
   readonly rule: Rule;
   /** Warnings about likely mistakes in the rule. Each text completes the sentence "The rule x is doubtful: ". */
   readonly doubts: readonly string[];

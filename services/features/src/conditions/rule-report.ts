@@ -124,7 +124,10 @@ function matchOf({ judgement, hasValue }: WatchedSeries): Match {
   return { metric: metricId(metric), state, value: valueText, text: condition?.text ?? null };
 }
 
-/** Describes the rules of another node. Of that node's series, only the series with a firing alert are known here. */
+/**
+ * Describes the rules of another node. Each rule lists only its series with a firing alert, because nodes do not
+ * publish which other series a rule matches.
+ */
 export function reportOtherRules({ rules }: RuleSummaries, conditions: NodeStatus['conditions'] = []): RuleInfo[] {
   return rules.map(({ name, definition, series, mismatch }) => {
     const original = defaults.get(name);

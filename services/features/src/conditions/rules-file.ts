@@ -110,8 +110,8 @@ export function changeRule(
 }
 
 /**
- * Reads one entry of a rules file. The value is null if the entry switches the rule off. `original` is the existing
- * rule of the same name, if there is such a rule.
+ * Parses one entry of a rules file into a rule, or into null if the entry switches the rule off. `original` is the
+ * existing rule of the same name, if there is such a rule.
  */
 function readRule(
   name: string,

@@ -48,8 +48,9 @@ export class RulesSource {
       throw new FeatureStartError(`STARLING_RULES cannot be read: ${(error as Error).message}`);
     }
     this.#applyFile(this.#applied);
-    // An invalid rules file stops the node from starting, unless the policy file defines rules too. The error may then
-    // come from a change of the policy, which must not keep nodes from starting.
+    // Abort the start if the rules file is invalid, but not if the network-wide policy also defines rules. The rules
+    // file builds on the policy's rules, so a policy change can make the file invalid. A policy change must never keep
+    // nodes from starting.
     if (this.#error !== null && policyRules === undefined)
       throw new FeatureStartError(`STARLING_RULES, ${path}: ${this.#error}`);
   }

@@ -1,4 +1,4 @@
-/** The type of a threshold rule, by which a node checks its own machine, and the default rules. */
+/** Defines the `Rule` type and the default rules. Each node evaluates these threshold rules on its own machine. */
 import { causes } from '../causes.js';
 
 /**
@@ -50,8 +50,8 @@ export interface Rule {
    */
   readonly expectsValues?: boolean;
   /**
-   * If the user has changed the metric of a built-in rule, this is the unchanged rule. Machines that lack the user's
-   * metric use the unchanged rule.
+   * The original built-in rule, set if the user has changed that rule to use another metric. A machine that does not
+   * have the user's metric evaluates the original rule instead.
    */
   readonly fallback?: Rule;
   /**

@@ -32,7 +32,7 @@ function describeUnknownAttributes({ text, except = {} }: Rule, series: readonly
   // Also match the placeholder syntax of other tools, {{ $value }} and ${value}, in order to warn about it.
   for (const [written, key = ''] of text.matchAll(/\$?\{+\s*\$?\.?([a-z_][\w.]*)\s*\}+/gi)) {
     if (written === `{${key}}` && (commonPlaceholders.includes(key) || isAttribute(key))) continue;
-    // Accept "${value}", since the user may mean a dollar amount.
+    // Do not warn about "${value}": it may be a dollar sign followed by the valid placeholder {value}.
     if (written === `\${${key}}` && key === 'value') continue;
     const known = [...commonPlaceholders, ...attributeNames].map((name) => `{${name}}`);
     const advice = suggestName(`{${key.toLowerCase()}}`, known) || `; use ${known.join(', ')}`;

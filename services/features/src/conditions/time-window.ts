@@ -1,18 +1,22 @@
 /** Maximum number of points that a rule's sliding window stores. More points would hardly change the result. */
 const maxPoints = 60;
-/** A gap between two values must be longer than this to reset the window. Some metrics are read only every 100 s. */
+/**
+ * A long gap between two values empties the sliding window. Gaps up to this length never do, because some metrics are
+ * read only every 100 s.
+ */
 const minPauseMs = 150_000;
 
 interface Point {
   readonly atMs: number;
   value: number;
   /**
-   * The sum of the values since the previous data point, each multiplied by the time that it covers. A running total is
-   * avoided, because one huge value would ruin its precision for ever.
+   * The time-weighted sum of the values since the previous data point. Each point stores its own sum instead of a
+   * running total, because one huge value would ruin the precision of a running total for ever.
    */
   readonly sum: number;
   /**
-   * The duration that this data point covers, in whole milliseconds. Fractions would cause rounding errors in the mean.
+   * The duration that this data point covers, in milliseconds. It is an integer, because a fractional duration would
+   * cause rounding errors in the time-weighted mean.
    */
   readonly weight: number;
 }
@@ -21,8 +25,8 @@ interface Point {
 export class TimeWindow {
   readonly #lengthMs: number;
   /**
-   * The sliding window's data points, oldest first. Once the window is full, the first point lies at or before its
-   * start.
+   * The sliding window's data points, oldest first. Once the window is full, the oldest point is at least one window
+   * length old.
    */
   #points: Point[];
   #newest: Point;
@@ -48,7 +52,10 @@ export class TimeWindow {
     while (this.#points.length > 1 && (this.#points[1] as Point).atMs <= atMs - this.#lengthMs) this.#points.shift();
   }
 
-  /** Handles a counter reset: subtracts the newest value from all stored values, which preserves their differences. */
+  /**
+   * Call this when the counter has restarted from 0. All stored values are shifted so that the newest becomes 0, which
+   * keeps the increase measured so far.
+   */
   resetCounter(): void {
     const { value } = this.#newest;
     for (const point of this.#allPoints) point.value -= value;
@@ -107,7 +114,7 @@ export class TimeWindow {
   }
 }
 
-/** Returns the time-weighted mean of the values after the first point, up to the last point. */
+/** Returns the time-weighted mean over the period from the first to the last of the data points. */
 function meanOf(points: readonly Point[]): number {
   let [sum, weight] = [0, 0];
   for (const point of points.slice(1)) {

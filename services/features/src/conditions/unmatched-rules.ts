@@ -1,5 +1,6 @@
 /**
- * Reports rules that match nothing. One rules file often serves different machines, so a match on any node is enough.
+ * Reports alert rules that match no metric series on any node. A rule that matches on only some nodes is fine, because
+ * different kinds of machines often share one rules file.
  */
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView, FindingDraft } from '../finder.js';
@@ -11,12 +12,14 @@ export function unmatchedRuleFindings({ nodes, record }: FinderView): FindingDra
   const unmatched: { readonly node: NodeId; readonly rule: RuleSummary }[] = [];
   for (const { id, state } of nodes)
     for (const rule of record(rulesKind, id)?.rules ?? []) {
-      // Count the matches of dead nodes too: a rule is not wrong just because the only machine with its metric is down.
+      // Include the series that the rule matched on nodes that are now down. A rule is not wrong just because the only
+      // machine with its metric is down.
       if (rule.definition !== '' && rule.series > 0) matching.add(rule);
       if (rule.mismatch !== '' && state === 'alive') unmatched.push({ node: id, rule });
     }
   if (unmatched.length === 0) return [];
-  // For each rule that matches on some node, the patterns of its `where` filter that match on no node at all.
+  // A rule can match series although some patterns of its `where` filter match nothing. For each such rule, collect the
+  // patterns that match on no node.
   const unusedEverywhere = new Map<string, readonly string[]>();
   for (const rule of matching) {
     const unusedHere = rule.mismatch === '' ? [] : rule.mismatch.split(mismatchSeparator);

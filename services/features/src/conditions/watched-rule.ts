@@ -21,7 +21,10 @@ export interface WatchedSeries {
   readonly identity: Reading['identity'];
   missingSinceMs: number | null;
   hasValue: boolean;
-  /** When the series stopped having values. Null if it has a value, or if a failed source explains the gap. */
+  /**
+   * The time since which the series has had no value. Null if the series has a value, or if its source, such as an
+   * exporter, is known to be failing.
+   */
   gap: Now | null;
   /** True until the series has its first value since the node started. */
   isAwaited: boolean;
@@ -32,8 +35,9 @@ const gapMs = 15_000;
 /** After the node starts, exporters and other metric sources get this long to deliver their first values. */
 const firstValueMs = 30_000;
 /**
- * After a restart, a known series may be absent only because its exporter is not up yet. If some exporter is failing
- * and the series' source is unknown, wait this long before reporting the series as missing.
+ * After this node restarts, a series may be absent only because its exporter is not up yet. Sometimes it is unknown
+ * which exporter provides a series. While any exporter is failing, such a series gets this long to return before it is
+ * reported as missing.
  */
 const unknownSourceMs = 300_000;
 /** Maximum number of missing series that one rule remembers, so that ever-changing labels cannot fill the memory. */
@@ -47,7 +51,9 @@ export class WatchedRule {
   readonly #series = new Map<string, WatchedSeries>();
   /** The new ids of the series that were renamed in the last update, by their old ids. */
   readonly #renamed = new Map<string, string>();
-  /** Monotonic time of the first full measurement since this rule was loaded or edited; null until then. */
+  /**
+   * When all metrics were first measured after this rule was loaded or edited, by the monotonic clock; null until then.
+   */
   #startedAtMs: number | null = null;
   #isSettled = false;
   /**
@@ -84,7 +90,10 @@ export class WatchedRule {
     return [...this.#series.values()];
   }
 
-  /** True if the start-up delay is over and the rule, or one pattern of its `where` filter, still matches no series. */
+  /**
+   * True if the rule, or one pattern of its `where` filter, matches no series although the metric sources have had time
+   * to deliver their first values.
+   */
   get isUnmatched(): boolean {
     if (!(this.#isSettled || this.#wasUnmatched) || this.#rule.expectsValues !== true) return false;
     return !this.#hasOwnSeries || this.unusedPatterns.length > 0;
@@ -114,7 +123,10 @@ export class WatchedRule {
     return this.#series.get(id)?.judgement.metric;
   }
 
-  /** Applies a changed rule, and forgets the series that have vanished or that the rule no longer selects. */
+  /**
+   * Switches to an edited version of the rule. Forgets the series that are missing, and the series that the edited rule
+   * does not select.
+   */
   changeRule(rule: Rule): void {
     this.#wasUnmatched = this.isUnmatched;
     this.#rule = rule;
@@ -150,8 +162,8 @@ export class WatchedRule {
     const [first] = missing.sort((a, b) => a.sinceMs - b.sinceMs);
     if (first === undefined) return conditions;
     const subject = missing.length === 1 ? first.metric : `${missing.length} series, such as ${first.metric}`;
-    // The "no data" alert never times out, because its end would be announced as "Resolved" while data is still
-    // missing.
+    // Keep the "no data" alert firing for as long as the series is missing. A timeout would send a false "Resolved"
+    // message.
     const text = `The rule ${this.name} no longer gets a value for ${subject}. ${missingAdvice}`;
     const id = `no-data:${this.name}`;
     return [...conditions, { ...first, id, severity: 'warning', value: missing.length, threshold: 0, text }];
@@ -213,8 +225,9 @@ export class WatchedRule {
   }
 
   /**
-   * Returns true if a value must be ignored because it comes from the wrong exporter. Two exporters may offer the same
-   * series. After a restart, only the exporter whose value fired an alert may resolve that alert.
+   * Returns true if a reading must be ignored because it comes from the wrong exporter. Two exporters may offer the
+   * same series. After this node restarts, a firing alert waits for a value from the exporter that caused the alert, so
+   * that the other exporter cannot resolve it.
    */
   #awaitsOtherSource(id: string, reading: Reading, failedSources: ReadonlySet<string>): boolean {
     const { isAwaited = false, judgement, sources: [source] = [] } = this.#series.get(id) ?? {};

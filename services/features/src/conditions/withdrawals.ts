@@ -11,7 +11,6 @@ const reasons = ['rule-changed', 'unmeasured', 'check-removed'] as const;
 export type WithdrawalReason = (typeof reasons)[number];
 
 export interface Withdrawal {
-  /** The id of the alert that was withdrawn. */
   readonly id: string;
   readonly reason: WithdrawalReason;
 }
@@ -25,7 +24,7 @@ export const withdrawalTexts: Readonly<Record<WithdrawalReason, string>> = {
 
 const maxWithdrawals = 64;
 
-/** The published reason why an alert ended without a recovery. The alert's id is hashed to save space. */
+/** Tells other nodes why an alert ended although its value did not recover. The alert's id is hashed to save space. */
 export interface PublishedWithdrawal {
   readonly idHash: number;
   readonly reason: WithdrawalReason;
@@ -65,7 +64,8 @@ export const withdrawalsKind: RecordKind<readonly PublishedWithdrawal[]> = {
 };
 
 /**
- * Looks up why an alert ended without a recovery, in the list that its node published. Undefined means a true recovery.
+ * Returns why an alert ended although its value did not recover, according to the list that the alert's node has
+ * published. Returns undefined if the alert is not in that list, which means that the value did recover.
  */
 export function withdrawalOf(id: string, record: readonly PublishedWithdrawal[] = []): WithdrawalReason | undefined {
   const wanted = hashOfId(id);
@@ -77,10 +77,13 @@ export function withdrawalOf(id: string, record: readonly PublishedWithdrawal[] 
  * published, so that other nodes do not announce these alerts as resolved.
  */
 export class RecentWithdrawals {
-  /** The withdrawn alerts, newest first. */
+  /** The alerts that ended although their value did not recover, newest first. */
   #entries: readonly Withdrawal[] = [];
 
-  /** Adds newly withdrawn alerts, and drops alerts that fire again. Returns the new list, or null if it is unchanged. */
+  /**
+   * Updates the list of alerts that ended without a recovery: adds the `withdrawn` alerts, and removes the alerts that
+   * have `begun` to fire again. Returns the list to publish, or null if it is unchanged.
+   */
   update(
     withdrawn: readonly Withdrawal[],
     begun: readonly { readonly id: string }[],

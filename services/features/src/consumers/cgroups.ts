@@ -21,8 +21,8 @@ export interface MemoryEvents {
   /** The number of OOM kills. Cgroup v1 counts only the kills in groups that still exist. */
   readonly kills: number;
   /**
-   * How often the group reached its memory limit. Cgroup v1 also counts cases in which dropping the page cache was
-   * enough.
+   * How often the cgroup has reached its memory limit. Cgroup v1 also counts cases in which the kernel only had to drop
+   * page cache and killed no process.
    */
   readonly limitHits: number;
 }
@@ -33,12 +33,12 @@ export interface Cgroups {
   /** True for cgroup v2, whose count of memory limit hits proves that the limit caused an OOM kill. */
   readonly isExact: boolean;
   usage(path: string): GroupUsage;
-  /** Returns the group's memory limit, or null if the group has no limit. */
+  /** Returns the cgroup's memory limit, or null if the cgroup has no limit. */
   limitBytes(path: string): number | null;
   memoryEvents(path: string): MemoryEvents;
   /**
-   * Returns how often the cgroup has hit its memory limit. In cgroup v1 this count also grows without any OOM kill, so
-   * it must be read on every scan.
+   * Returns how often the cgroup has hit its memory limit. In cgroup v1 this count also grows without an OOM kill. The
+   * count is therefore read on every scan, so that old hits are not attributed to a later kill.
    */
   limitHits?(path: string): number;
 }

@@ -21,7 +21,10 @@ interface Counters {
 }
 
 const substantialShare = 0.2;
-/** If CPU steal exceeds this fraction of the busy time, the hypervisor is blamed instead of the busiest service. */
+/**
+ * If CPU steal exceeds this fraction of the machine's busy CPU time, a CPU alert blames the hypervisor instead of the
+ * busiest service.
+ */
 const dominantStealShare = 1 / 3;
 const ticksPerSecond = 100;
 

@@ -64,8 +64,8 @@ export class FailedUnits {
       // first.
       const lines = (await this.#list()).matchAll(/^(?:[●*×] +)?(\S+) +\S+ +failed /gm);
       const failed = new Set([...lines].map(([, unit = '']) => unit));
-      // Keep the failed units that are already reported at the front, so that truncating the list does not resolve
-      // their alerts.
+      // Put the failed units that already have an alert first. The list is truncated later, and dropping such a unit
+      // would wrongly resolve its alert.
       this.#units = [...new Set([...this.#units.filter((unit) => failed.has(unit)), ...failed])];
       [this.#failures, this.#hasAnswered] = [0, true];
     } catch (error) {
@@ -76,7 +76,10 @@ export class FailedUnits {
   }
 }
 
-/** Returns the metric that makes the web UI list a collector under "Not measured", with the reason. */
+/**
+ * Returns a reading that says why a collector cannot measure on this machine. The web UI shows that reason under "Not
+ * measured".
+ */
 export function unmeasuredReading(source: string, reason: string): Reading {
   return { metric: gauge('starling.source.unmeasured', { kind: 'collector', source, reason }), value: 1 };
 }

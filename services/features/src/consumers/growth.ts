@@ -9,13 +9,13 @@ interface Snapshot {
 }
 
 /**
- * A snapshot of each workload's memory is taken whenever total usage has grown by this fraction of the machine's
- * memory.
+ * Each time the machine's memory utilization has risen by this much (0.01 is one percentage point), a snapshot of the
+ * workloads' memory usage is taken.
  */
 const stepShare = 0.01;
 /**
- * To find out whose memory has grown, compare with the last moment at which total memory utilization was lower by this
- * much.
+ * Each workload's memory growth is measured against an earlier snapshot: the newest snapshot in which the machine's
+ * memory utilization was at least this much lower than now.
  */
 const lookBackShare = 0.08;
 /** A workload is blamed only if it accounts for at least this fraction of the growth in memory usage. */
@@ -23,8 +23,8 @@ const minExplained = 0.5;
 
 export class MemoryGrowth {
   /**
-   * Snapshots of memory usage, oldest first. Usage rises along the list, because snapshots above the current usage are
-   * dropped.
+   * Snapshots of the workloads' memory usage, oldest first. When the machine's usage falls, the snapshots with a higher
+   * usage are dropped. Each snapshot therefore has a higher total than the snapshot before it.
    */
   #snapshots: Snapshot[] = [];
   #newest: (Snapshot & { readonly totalBytes: number }) | null = null;
@@ -48,8 +48,8 @@ export class MemoryGrowth {
       this.#snapshots.filter(({ usedBytes }) => now.usedBytes - usedBytes >= lookBackShare * now.totalBytes).at(-1) ??
       this.#snapshots[0];
     if (before === undefined || before.usedBytes >= now.usedBytes) return undefined;
-    // Snapshots list only the largest workloads. Assume that an unlisted workload used as much as the smallest listed
-    // workload.
+    // A memory snapshot lists only the largest workloads. If a workload is missing from the earlier snapshot, assume
+    // that it then used as much memory as the smallest workload in that snapshot.
     const unlistedBytes = before.consumers.length < maxConsumers ? 0 : (before.consumers.at(-1)?.value ?? 0);
     const growths = now.consumers.map(({ name, value }) => ({
       name,

@@ -30,7 +30,7 @@ const machineKills: MetricDefinition = {
 export class KillLog {
   #machineKills = 0;
   #lastOfMachine: Kill<Victim> | null = null;
-  /** The kills at a workload's memory limit, oldest first. */
+  /** The OOM kills that were caused by a workload's own memory limit, oldest first. */
   #atLimit: readonly TimedKill[] = [];
 
   add(kills: readonly Kill<Victim>[], atMs: number): void {

@@ -18,8 +18,8 @@ const scanIntervalMs = 30_000;
  */
 const minIntervalMs = 2_000;
 /**
- * `explain` is called repeatedly while an alert fires. After this long without a call, the next call counts as a new
- * alert.
+ * The method `explain` is called repeatedly while an alert fires. If the calls pause for longer than this, the next
+ * call is assumed to be for a new alert.
  */
 const conditionGapMs = 120_000;
 /** Below this memory utilization, an OOM kill is more likely due to a workload's own limit than to a full machine. */
@@ -34,7 +34,10 @@ const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
 
 export class ConsumerMonitor {
   readonly #files: SystemFiles;
-  /** Measures the workloads. Null if that is switched off; every OOM kill then counts as a lack of machine memory. */
+  /**
+   * Measures the resource usage of pods, containers and services. Null if that measurement is switched off. Every OOM
+   * kill is then attributed to the whole machine running out of memory.
+   */
   readonly #scanner: Scanner | null;
   readonly #kills = new KillLog();
   readonly #explainedAtMs = new Map<string, number>();
@@ -50,7 +53,7 @@ export class ConsumerMonitor {
    * The `allocstall` lines of /proc/vmstat at the last reading. They change when the machine has had to reclaim memory.
    */
   #stalls: string | undefined;
-  /** The highest memory utilization since the previous check for OOM kills; undefined if it is unknown. */
+  /** The machine's highest memory utilization since OOM kills were last counted; undefined if it is unknown. */
   #peakUtilization: number | undefined;
   #utilization: number | undefined;
 
@@ -94,7 +97,7 @@ export class ConsumerMonitor {
     const hasBegun = now.monotonicMs - (this.#explainedAtMs.get(metric) ?? -Infinity) > conditionGapMs;
     this.#explainedAtMs.set(metric, now.monotonicMs);
     if (hasBegun && now.monotonicMs - this.#scannedAtMs >= minIntervalMs) this.#scan(now, this.#countKills());
-    // After an OOM kill, name the victim: the largest surviving consumer need not be the cause.
+    // For an OOM kill alert, name the killed workload. The workload that uses the most memory now may be unrelated.
     if (metric.endsWith('oom_kills')) return this.#kills.describeVictim();
     return this.#top === null || this.#usage === null ? undefined : describeCulprit(resource, this.#top, this.#usage);
   }

@@ -3,13 +3,16 @@
  */
 import type { GroupUsage, MemoryEvents } from './cgroups.js';
 
-/** The OOM kills, limit hits and memory usage of one workload between two scans. */
+/** One workload's memory usage, and how often it had an OOM kill or hit its memory limit since the previous scan. */
 export interface KillEvidence extends MemoryEvents, Pick<GroupUsage, 'memoryBytes' | 'cacheBytes'> {
   readonly name: string;
   readonly limitBytes: number | null;
-  /** True if several containers of the workload have their own memory limits. */
+  /** True if the workload, such as a pod, has more than one container with a memory limit. */
   readonly hasSeveralLimits: boolean;
-  /** True if the workload's control group is gone. The other values then come from the last scan that saw the group. */
+  /**
+   * True if the workload's cgroup no longer exists. The memory figures then come from the last scan that saw the
+   * cgroup.
+   */
   readonly hasEnded: boolean;
 }
 
@@ -27,8 +30,8 @@ export interface Kill<Victim extends KillEvidence = KillEvidence> {
 export interface MachineKills {
   readonly count: number;
   /**
-   * True if the machine had plenty of free memory at every measurement. A spike between two measurements goes
-   * unnoticed.
+   * True if the machine had plenty of free memory in every measurement since OOM kills were last counted. Memory may
+   * still have run out briefly between two measurements.
    */
   readonly hadMemoryLeft: boolean;
   /**
@@ -61,8 +64,9 @@ const minVictimShare = 0.02;
 const minLimitShare = 0.1;
 
 /**
- * Works out which workloads the machine's OOM kills have hit. The counters in `workloads` are increases since the last
- * scan. `isExact` is true for cgroup v2, whose counters prove whether a limit caused a kill.
+ * Determines which workloads were the victims of the machine's OOM kills. The counters in `workloads` must cover only
+ * the time since the previous scan. `isExact` is true for cgroup v2, whose counters prove whether a workload's memory
+ * limit caused a kill.
  */
 export function attributeKills<Victim extends KillEvidence>(
   workloads: readonly Victim[],
@@ -98,7 +102,7 @@ function closestToLimit<Victim extends KillEvidence>(workloads: readonly Victim[
   );
 }
 
-/** Returns true if the workload has hit its limit while it had little page cache to drop. */
+/** Returns true if the workload has hit its memory limit and had little page cache that the kernel could have freed. */
 function isSqueezed(one: KillEvidence): boolean {
   return one.limitBytes !== null && one.limitHits > 0 && shareOf(one.cacheBytes, one) < maxCacheShare;
 }

@@ -21,7 +21,7 @@ const maxProcesses = 2_048;
 /** The unit of CPU times in /proc (USER_HZ), which is the same on all architectures that Node.js supports. */
 const ticksPerSecond = 100;
 const kernelThreadFlag = 0x0020_0000;
-/** Positions in /proc/<pid>/stat, counted from the field after the name. */
+/** Indexes of fields in /proc/<pid>/stat. Index 0 is the first field after the process name. */
 const fields = { flags: 6, userTicks: 11, systemTicks: 12, startTicks: 19 } as const;
 
 /** Matches shells and init programs that only launch a container's real program. */
@@ -30,8 +30,8 @@ const starterPattern =
 const maxProgramCandidates = 8;
 
 /**
- * Returns the name of the main program in a cgroup, or null. It stands in for the container's name, which only root can
- * read.
+ * Returns the name of the main program in a cgroup, or null. The program's name is shown instead of a container's name,
+ * because only root can read container names.
  */
 export function mainProgramOf(files: SystemFiles, groupDirectory: string): string | null {
   const ids = files.read(`${groupDirectory}/cgroup.procs`).split('\n', maxProgramCandidates);
@@ -41,7 +41,10 @@ export function mainProgramOf(files: SystemFiles, groupDirectory: string): strin
 
 export class LooseProcesses {
   readonly #files: SystemFiles;
-  /** The workload name for each process id. Processes rarely change their group, so each process is classified once. */
+  /**
+   * Caches the workload of each process, by process id. Processes rarely move to another cgroup, so each process is
+   * looked up only once.
+   */
   #workloads = new Map<string, string | typeof noWorkload | typeof kernelThread>();
 
   constructor(files: SystemFiles) {
@@ -50,8 +53,8 @@ export class LooseProcesses {
 
   /**
    * Measures the processes in /proc.
-   * @param hasWorkloads false if the cgroups show no workloads, so that every process is listed by itself
-   * @param unaccounted the workloads without cgroup memory accounting, whose memory is summed from their processes
+   * @param hasWorkloads false if no pods, containers or services were found; every process is then listed separately
+   * @param unaccounted the workloads whose cgroup reports no memory usage; their processes' memory is added up instead
    */
   read(hasWorkloads: boolean, unaccounted: ReadonlySet<string>): ProcessScan {
     const known = this.#workloads;

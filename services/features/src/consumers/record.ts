@@ -18,7 +18,7 @@ export type TopConsumers = { readonly measuredMs: number } & Readonly<Record<Res
 export const maxConsumers = 5;
 const maxNameBytes = 64;
 const maxTimeMs = 8.64e15;
-/** Each value is multiplied by this factor and rounded to an integer for the wire. */
+/** Usage is sent as an integer. Before rounding, the usage of each resource is multiplied by this factor. */
 const resolution: Readonly<Record<Resource, number>> = { cpu: 1_000, memory: 1, io: 1 };
 
 function encode(top: TopConsumers): Uint8Array {

@@ -18,7 +18,9 @@ const shortIdDigits = 12;
 const podPattern = /(?:^|-)pod([0-9a-f]{8}(?:[-_]?[0-9a-f]{4}){3}[-_]?[0-9a-f]{12})(?:\.slice)?$/;
 const containerPattern = /^(?:(?:docker|libpod|crio|cri-containerd|nerdctl)-)?([0-9a-f]{64})(?:\.scope)?$/;
 const guestPattern = /^lxc\.payload\.(.+)$|^machine-(.+)\.scope$/;
-/** Proxmox names the groups of its containers and virtual machines by their numbers alone. */
+/**
+ * Matches the cgroup of a Proxmox container or virtual machine. The path contains the guest's number but not its name.
+ */
 const proxmoxPattern = /(?:^|\/)(?:lxc\/(\d+)|qemu\.slice\/(\d+)\.scope)$/;
 /** Matches systemd services, except `user@.service`, which only contains the units of one user. */
 const servicePattern = /^(?!user@).+\.service$/;
@@ -38,7 +40,9 @@ export function workloadOf(directory: string, parent = ''): Omit<Workload, 'path
   return servicePattern.test(directory) ? { name: directory } : null;
 }
 
-/** Returns the outermost workload in the path of a process's control group, or null. */
+/**
+ * Returns the pod, container or service that a cgroup path belongs to, or null. If they are nested, the outermost wins.
+ */
 export function workloadInPath(path: string): Omit<Workload, 'path'> | null {
   const directories = path.split('/');
   for (const [index, directory] of directories.entries()) {

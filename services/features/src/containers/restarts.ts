@@ -6,7 +6,7 @@ import type { SystemFiles } from '../consumers/system-files.js';
 
 interface History {
   readonly restarts: number;
-  /** When the last restarts were noticed, by the monotonic clock. */
+  /** When this node noticed each of the container's latest restarts, by the monotonic clock. */
   readonly restartedAtMs: readonly number[];
 }
 
@@ -15,7 +15,10 @@ const containerLogs = '/var/log/containers';
 const logPattern =
   /\/(?<namespace>[^/_]+)_(?<pod>[^/_]+)_(?<uid>[0-9a-f-]+)\/(?<container>[^/]+)\/(?<restarts>\d+)\.log$/;
 const loopRestarts = 3;
-/** Three restarts within this time are a crash loop. The time allows for the kubelet's back-off of up to 5 minutes. */
+/**
+ * A container that restarts three times within this time is in a crash loop. The time is long because the kubelet waits
+ * up to 5 minutes before each restart.
+ */
 const loopWindowMs = 16 * 60_000;
 /** A container that has not been restarted for this time has recovered. */
 const recoveryMs = 7 * 60_000;
@@ -47,7 +50,8 @@ export class RestartTracker {
   }
 
   /**
-   * Returns each container's highest restart number. The kubelet also keeps a link for the container's previous run.
+   * Reads each container's restart count from the kubelet's log symlinks. A container also has a symlink for its
+   * previous run, so the highest count is used.
    */
   #readContainers(): ReadonlyMap<string, { readonly name: string; readonly restarts: number }> {
     const containers = new Map<string, { readonly name: string; readonly restarts: number }>();
