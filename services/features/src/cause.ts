@@ -25,8 +25,8 @@ export interface Cause {
   /** Inhibition: a finding of this kind hides findings of the listed kinds on the same nodes. */
   readonly replaces?: readonly string[];
   /**
-   * Says which measured value matters most for this kind of finding. An incident records the worst level of that value.
-   * This is a key of the finding's `evidence` object; the default key is `value`.
+   * The key of the main measured value in the finding's `evidence` object. The default key is `value`. An incident
+   * records the worst value that was seen under this key.
    */
   readonly valueName?: string;
   /**

@@ -78,8 +78,8 @@ export interface FeatureContext<Settings = unknown> {
    */
   readonly retire: (nodes: readonly NodeId[]) => void;
   /**
-   * Makes this node's next clean shutdown final, so that other nodes do not report it as missing. This does not stop
-   * the node.
+   * Marks this node as leaving for good at its next clean shutdown, so that other nodes do not report it as missing
+   * afterwards. The call does not stop the node.
    */
   readonly retireSelf: () => void;
   /**
@@ -195,12 +195,13 @@ export interface Reading {
   /** The sources of this series, such as `file backup.prom`, written as the source's kind followed by its name. */
   readonly sources?: readonly string[] | undefined;
   /**
-   * A stable id for the measured thing, for series whose attributes can change. A firing alert then survives the
-   * renaming.
+   * A stable id of the measured object, for a series whose attributes can change. If the attributes change while an
+   * alert fires, this id lets the alert continue.
    */
   readonly identity?: string | undefined;
   /**
-   * True if the measured thing still exists but has no value at present. The series is then not reported as missing.
+   * True if the measured object still exists but cannot be measured at present. Its series is then not reported as
+   * missing.
    */
   readonly isUnmeasurable?: boolean;
 }
@@ -261,8 +262,8 @@ export interface RunningFeature {
    */
   readonly withSilences?: FeatureContext['withSilences'];
   /**
-   * Called for every event of the gossip engine, after the node's view of the network was updated. The event
-   * `views-compared` occurs with each measurement, and can serve as a tick.
+   * Called for every event of the gossip engine, after the event was applied to this node's view of the network. The
+   * event `views-compared` occurs each time the node measures its machine, so a feature can use it as a periodic timer.
    */
   readonly onEvent?: (event: EngineEvent, now: Now) => void;
   /** Called at shutdown, after the node has left the network. */

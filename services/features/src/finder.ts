@@ -13,8 +13,8 @@ export interface NetworkSnapshot {
   readonly asOf: AsOf;
   readonly nodes: readonly NodeStatus[];
   /**
-   * Returns the latest record of this kind that a node has published, or undefined. The function is absent when a past
-   * moment is being shown.
+   * Returns the latest record of the given kind that a node has published, or undefined. This function is not provided
+   * when findings are computed for a past moment.
    */
   readonly record?: <Value>(kind: RecordKind<Value>, node: NodeId) => Value | undefined;
 }
@@ -32,7 +32,8 @@ export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text
   /** How the summary headline words this finding. The default is the wording declared for the finding's cause. */
   readonly phrases?: Phrases;
   /**
-   * The finding's id, by default its cause. It must be unique within its node, or among the findings that have no node.
+   * The finding's id. The default is the name of the finding's `cause`. Two findings about one node must have different
+   * ids, and so must two findings that are not about a node.
    */
   readonly id?: string;
   /** When the problem began, in ISO 8601 and by the clock of the node that computes the finding. */
@@ -95,15 +96,16 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
 }
 
 /**
- * Returns a copy of the finding with a new text and a matching full sentence. The text must be free of control
- * characters.
+ * Returns a copy of the finding with the given `text`, and with its `sentence` field rebuilt from that text. The text
+ * must not contain control characters.
  */
 export function withText(finding: Finding, text: string): Finding {
   return { ...finding, text, sentence: sentenceOf(finding, text) };
 }
 
 function sentenceOf({ node, name }: Pick<Finding, 'node' | 'name'>, text: string): string {
-  // Prefix the text with its subject's name, unless the text already begins with that name, as texts about zones may.
+  // Put the name of the finding's subject before the text. Skip the name if the text already begins with it, as a text
+  // about a zone may.
   return node === '' && text.startsWith(`${name} `) ? text : `${name}: ${text}`;
 }
 

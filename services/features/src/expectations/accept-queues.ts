@@ -13,13 +13,14 @@ const firstLookMs = 20_000;
 const stalledMs = 60_000;
 const minBetweenLooksMs = 30_000;
 /**
- * A listening port counts as stalled if at least this many connections wait in its accept queue, even if none of them
- * can be identified. Connections that the client has reset stay in the queue, but /proc no longer lists them.
+ * Normally a port counts as stalled only if the same connection is seen waiting in its accept queue twice. A queue of
+ * at least this length needs no such proof. The reason is that connections which the client has reset stay in the
+ * queue, but /proc no longer lists them.
  */
 const longQueue = 16;
 /**
- * The accept queue's length and the kernel's connection table are read at slightly different moments. Their counts may
- * differ by this many connections.
+ * The length of a port's accept queue and the list of its waiting connections are read one after the other. This many
+ * connections are allowed to arrive between the two reads.
  */
 const lateArrivals = 2;
 
@@ -85,7 +86,8 @@ export class AcceptQueues {
 
 function isStalled(firstLook: FirstLook, waiting: number, peers: readonly string[]): boolean {
   const arrivals = peers.filter((peer) => !firstLook.peers.has(peer)).length;
-  // If more connections have arrived than the queue has grown, the service is saturated but still accepts connections.
+  // If the accept queue has grown by less than the number of new connections, the service has accepted some
+  // connections. The service is then overloaded, but not stalled.
   if (arrivals > waiting - firstLook.waiting + lateArrivals) return false;
   return waiting >= longQueue || arrivals < peers.length;
 }

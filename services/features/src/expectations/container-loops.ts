@@ -5,25 +5,28 @@
  */
 
 interface Series {
-  /** How often the container has been seen to start or end. */
+  /** The number of starts plus the number of exits that were seen for the container. */
   changes: number;
-  /** When the container's current series of restarts was first and last observed; null until the next scan. */
+  /**
+   * The times of the first and the latest scan that noticed the container restarting. A start or exit is dated by the
+   * scan that follows it, so a time is null until that scan.
+   */
   firstMs: number | null;
   lastMs: number | null;
-  /** The ports that closed when the container began to restart. */
+  /** The listening ports that closed at about the time of the container's first restart. */
   readonly ports: Set<string>;
 }
 
 /** Matches the systemd scope that Docker and Podman create each time a container starts. */
 const containerScope = /^(?:docker|libpod)-[0-9a-f]{64}\.scope$/;
 /**
- * A container is in a crash loop after four runs. Docker needs only seconds for that, and people rarely restart so
- * often.
+ * A container is in a crash loop after this many starts and exits, which make four runs. Docker restarts a crashing
+ * container four times within seconds, whereas a person rarely restarts a container so often.
  */
 const minLoopChanges = 8;
 /**
- * A container's series of restarts is over after this long without a restart. Docker waits at most a minute between
- * restarts.
+ * A container's restarts are forgotten after this long without a further restart. Docker waits at most a minute before
+ * it restarts a crashed container.
  */
 const maxPauseMs = 150_000;
 /**

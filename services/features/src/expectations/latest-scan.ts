@@ -14,7 +14,8 @@ export interface MachineScan {
 }
 
 /**
- * The latest scan of each node in this process. The key is `context.self`, an object that all features of a node share.
+ * The latest list of ports and mounts, for each Starling node that runs in this process. The key is `context.self`, an
+ * object that all features of a node share.
  */
 const scansByNode = new WeakMap<object, MachineScan>();
 

@@ -46,7 +46,10 @@ export interface Traits {
    * Identifies the service behind a port. A new port of the same service can replace a closed port without an alert.
    */
   readonly service?: string;
-  /** True for a mount that /etc/fstab lists. False for other mounts, and for a port of a login session. */
+  /**
+   * For a mount: whether /etc/fstab lists it. For a port: false if a person opened it in a login session, and otherwise
+   * absent.
+   */
   readonly isConfigured?: boolean;
 }
 
@@ -55,7 +58,8 @@ export interface Sighting {
   readonly earnMs: number;
   readonly traits?: Traits;
   /**
-   * Why the item does not work although it exists, as with a stalled port. Null if it works; undefined while undecided.
+   * The fault of a port or mount that exists but does not work, such as a port that accepts no connections. Null if it
+   * works; undefined if that is not known yet.
    */
   readonly fault: string | null | undefined;
   /** The speed of a network link. The highest speed seen is remembered, so that a slowdown can be reported. */
@@ -93,8 +97,8 @@ export interface Entry {
 
 export interface SavedLedger {
   /**
-   * The kinds of items (ports, mounts and so on) that have been scanned at least once. Items found by the very first
-   * scan are monitored at once, without the usual waiting time.
+   * The kinds of items (ports, mounts and so on) that have been scanned at least once. Items found by the first scan of
+   * their kind are monitored at once. An item that appears later must first exist for a while.
    */
   readonly kinds: readonly ExpectationKind[];
   readonly entries: readonly Entry[];
@@ -138,8 +142,8 @@ export class Ledger {
   }
 
   /**
-   * Returns true if the last scan missed an expected item of this kind. If `state` is given, only items in that state
-   * count.
+   * Returns true if an expected item of this kind, such as a port, was absent in the last scan. If `state` is given,
+   * only items in that state count.
    */
   hasAbsence(kind: ExpectationKind, state?: ExpectationState): boolean {
     return this.entries(kind).some(
@@ -218,7 +222,7 @@ export class Ledger {
     if (entry.state === 'retired') return;
     if (entry.presentMs < sighting.earnMs) entry.presentMs += Math.round(elapsedMs);
     if (entry.state === 'new') {
-      // Report a mount with I/O errors at once, even if it is too new to be expected.
+      // A new item is monitored only after it has existed for a while. A mount with I/O errors is reported at once.
       const isBrokenMount = entry.kind === 'mount' && typeof sighting.fault === 'string';
       if (entry.presentMs < sighting.earnMs && !isBrokenMount) return;
     }
@@ -231,8 +235,8 @@ export class Ledger {
   #noteAbsence(entry: Entry, verdict: AbsenceVerdict, nowMs: number): void {
     const absentMs = nowMs - (this.#absentSinceMs.get(entry) ?? nowMs);
     const isOverdue = absentMs >= (entry.bootId === this.#bootId ? graceMs[entry.kind] : bootGraceMs);
-    // If a missing port or mount was already classified as "perhaps removed on purpose", keep that classification. A
-    // later reboot must not turn it into an alert.
+    // Once a missing port or mount is classified as `ambiguous` (perhaps removed on purpose), keep it so. Otherwise a
+    // later reboot would turn its absence into an alert.
     const wasAmbiguous = entry.state === 'stopped' && entry.isReported;
     const isAmbiguous = verdict === 'ambiguous' || wasAmbiguous;
     const keptMs = isAmbiguous ? ambiguousMs : verdict === 'stopped' ? stoppedMs : Number.POSITIVE_INFINITY;
@@ -246,7 +250,8 @@ export class Ledger {
     } else if (verdict === 'stopped' || verdict === 'removed') {
       Object.assign(entry, { state: 'stopped', isReported: false });
     } else if (entry.state === 'stopped') {
-      // The stopped unit was started again, so give it a new grace period before reporting it as missing.
+      // The item was stopped on purpose, but its systemd unit has been started again. Restart the grace period, so that
+      // the item has time to return before it is reported as missing.
       entry.state = 'working';
       this.#absentSinceMs.set(entry, nowMs);
     } else if (isOverdue && (verdict !== 'starting' || absentMs >= maxStartMs)) {

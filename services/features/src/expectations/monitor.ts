@@ -55,7 +55,7 @@ const seriesByKind: Readonly<Record<ExpectationKind, { attribute: string; missin
   link: { attribute: 'interface', missing: 'starling.interface.slowed', failing: 'starling.interface.slowed' },
 };
 
-/** The metrics for a port or mount that has disappeared, but perhaps on purpose. */
+/** The names of the metrics that report a missing port or mount which may have been removed on purpose. */
 const goneMetrics: Readonly<Partial<Record<ExpectationKind, string>>> = {
   port: 'starling.port.gone',
   mount: 'starling.mount.gone',
@@ -66,7 +66,9 @@ export class ExpectationMonitor {
   readonly #ledger: Ledger;
   readonly #units: UnitWatcher;
   readonly #observers: readonly Observer[];
-  /** The series that have had a fault, with the time of their last fault, by metric id. */
+  /**
+   * The fault metrics that were reported recently, by metric id, each with the time at which its fault was last seen.
+   */
   readonly #recentFaults = new Map<string, { readonly metric: MetricDefinition; readonly atMs: number }>();
   #failedUnits: ReadonlySet<string> = new Set();
   #nextScanMs = Number.NEGATIVE_INFINITY;
@@ -149,7 +151,10 @@ export class ExpectationMonitor {
     this.#failedUnits = new Set(failed.map(({ metric }) => metric.attributes['unit'] ?? ''));
   }
 
-  /** Returns a series for each present or recent fault. A healthy machine has no series. */
+  /**
+   * Returns one reading for each current fault, such as a closed port, and a reading of 0 for each fault that ended
+   * recently. The list is empty on a healthy machine.
+   */
   readings(nowMs: number): Reading[] {
     const faults = [
       ...this.#ledger.entries().flatMap((entry) => (entry.isReported ? this.#readingOf(entry) : [])),
@@ -183,7 +188,8 @@ export class ExpectationMonitor {
 
   retire(id: string): void {
     this.#ledger.retire(id);
-    // Drop the metrics of past faults, so that their alerts end at once instead of waiting for the hysteresis.
+    // Stop reporting 0 for faults that have ended. Without its metric, the retired item's alert ends at once instead of
+    // after the usual delay.
     this.#recentFaults.clear();
   }
 

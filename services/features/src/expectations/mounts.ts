@@ -124,8 +124,8 @@ export class MountObserver implements Observer {
   }
 
   /**
-   * Returns true if the file system is on a USB disk, also through an encrypted or logical volume. Btrfs and FUSE name
-   * their disk only in the mount source.
+   * Returns true if the file system is on a USB disk, either directly or through an encrypted or logical volume. The
+   * mount's `source` is checked too, because the device number of a Btrfs or FUSE mount does not identify its disk.
    */
   #isOnUsb(device: string, source: string): boolean {
     const machine = this.#machine;

@@ -7,7 +7,10 @@ import type { Observer } from './observer.js';
 /** Matches a default route. The capture groups are the route's interface and flags. */
 const ipv4Default = /^(\S+)\s+0{8}\s+\w{8}\s+(\w{4})(?:\s+-?\d+){3}\s+0{8}\s/gm;
 const ipv6Default = /^0{32} 00 0{32} 00 (?:\w+ ){4}(\w{8}) +(\S+)$/gm;
-/** Matches a default route with a gateway, the default metric and no lifetime, as a static configuration creates it. */
+/**
+ * Matches a statically configured IPv6 default route. Such a route has a gateway, the default route metric (1024) and
+ * no expiry time.
+ */
 const ipv6StaticDefault = /^0{32} 00 0{32} 00 \w{32} 00000400 \w+ \w+ 00000003 /m;
 /**
  * On a machine with an IPv4 default route, read at most this many bytes of the IPv6 routing table. A router's table is
@@ -61,8 +64,8 @@ const retryIntervalMs = 15_000;
 /** The C library uses only this many name servers of /etc/resolv.conf. */
 const maxServers = 3;
 /**
- * The display name for DNS servers that answer but refuse public host names, as in a network without internet access.
- * Only their silence is a fault.
+ * The display name for DNS servers that answer but refuse to resolve public host names, as in a network without
+ * internet access. Such servers count as faulty only if they stop answering.
  */
 const internalResolvers = 'internal resolvers';
 
@@ -93,8 +96,8 @@ export class ResolverObserver implements Observer {
       return [sighting(internalResolvers, earnMs.managed)];
     }
     if (this.#failure !== null) return [];
-    // These DNS servers used to refuse public names and now resolve them. Keep monitoring them as internal servers
-    // until public names have worked long enough to be expected.
+    // DNS servers that used to refuse public host names may have begun to resolve them. The new item "resolvers" is
+    // monitored only after it has worked for a while, so keep the item "internal resolvers" until then.
     const wasInternal = known.some(({ name }) => name === internalResolvers);
     const internal = sighting(internalResolvers, isResolvingExpected ? earnMs.never : earnMs.managed);
     return [sighting('resolvers', earnMs.managed), ...(wasInternal ? [internal] : [])];

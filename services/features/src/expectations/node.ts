@@ -127,8 +127,8 @@ class OwnExpectations {
   }
 
   /**
-   * Handles `starling retire` requests, which tell this node to stop expecting a port or mount. Each request is carried
-   * out only once, so that a port that returns can become expected again.
+   * Handles `starling retire` requests, which tell this node to stop monitoring a port or mount. Each request is
+   * carried out only once. Otherwise an old request would also retire a port that has since come back.
    */
   retire(requests: readonly RetireRequest[]): void {
     if (requests.length === 0) return;
@@ -165,7 +165,10 @@ class OwnExpectations {
     this.#save();
   }
 
-  /** Truncates the list of expected ports and mounts to the space that this node's other published records leave. */
+  /**
+   * Truncates the list of expected ports and mounts to fit this node's size limit for published records. The node's
+   * other records take priority.
+   */
   #fitting(expectations: readonly Expectation[]): ExpectationList {
     const { network, self } = this.#context;
     const before = network.record(expectationsKind, self.id);
@@ -192,8 +195,8 @@ class OwnExpectations {
 }
 
 /**
- * Returns the saved state without the values that change with every scan. The file is rewritten only if the result
- * changes.
+ * Summarizes the state to be saved, leaving out the values that change with every scan. The state is written to disk
+ * only when this summary changes.
  */
 function keyOf(stored: StoredExpectations | null): string {
   if (stored === null) return '';

@@ -10,10 +10,13 @@ export interface Observer {
    * @param nowMs the time on the monotonic clock
    */
   observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<readonly Sighting[] | null>;
-  /** Says why each missing item is gone, such as a deliberate stop. An item without an answer counts as a fault. */
+  /**
+   * Returns why each missing port, mount or other item is gone, for example because it was stopped on purpose. An item
+   * that is not in the returned map counts as a fault.
+   */
   explain?(absent: readonly Readonly<Entry>[]): Promise<ReadonlyMap<string, AbsenceVerdict>>;
   /** Returns the phrase for a finding about a missing item, such as "has stopped listening". */
   describeAbsence?(name: string): string;
-  /** Returns true if a possible fault is still unconfirmed, so that the next scan should come early. */
+  /** Returns true if the observer suspects a fault that it has not yet confirmed. The next scan then runs sooner. */
   isSuspicious?(): boolean;
 }

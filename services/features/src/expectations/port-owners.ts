@@ -66,8 +66,8 @@ export async function findOwners(
       const isOfRuntime = isContainerRuntime(unit) || program === 'docker-proxy';
       const service = isOfRuntime ? undefined : (unit ?? tellingProgram);
       const origin = originOf(group, unit ?? '', program ?? '', Number(uid));
-      // If the port is in the same login session or container as this node, do not assume that a logout or `docker
-      // stop` closed it. Either would have ended this node too.
+      // A port in a login session or container may be closed on purpose, by a logout or `docker stop`. That excuse does
+      // not apply in this node's own session or container, because this node would have been stopped too.
       const isOfOtherGroup = group !== ownGroup;
       const traits = {
         owner,

@@ -41,9 +41,12 @@ export class PortObserver implements Observer {
   readonly #queues: AcceptQueues;
   /** The owner of each listening socket, by inode; null for Starling's own sockets. */
   #owners: ReadonlyMap<string, PortOwner | null> = new Map();
-  /** For each closed port, a guess at its systemd unit: the only service that ended when the port closed. */
+  /**
+   * The guessed systemd unit of each closed port. If exactly one service ended when the port closed, that service is
+   * the guess.
+   */
   #guessedUnits: ReadonlyMap<string, string | undefined> = new Map();
-  /** The ports that were last seen in a container which systemd does not manage. */
+  /** The ports whose last known owner was a container that systemd does not manage. */
   #containerPorts: ReadonlySet<string> = new Set();
 
   constructor(options: PortOptions) {
@@ -115,16 +118,19 @@ export class PortObserver implements Observer {
   }
 
   /**
-   * Returns true if a port may have been closed on purpose, by a logout or `docker stop`, just as well as by a crash.
+   * Returns true if it is impossible to tell whether a port was closed by a crash or on purpose, such as by a logout or
+   * `docker stop`.
    */
   #isAmbiguous(entry: Entry, properties: UnitProperties | undefined, isInTransition: boolean): boolean {
     const { name, traits, state, presentMs, bootId } = entry;
     // A port that a person opened in a login session must have existed for a day before its closing sends an alert.
     if (traits.isConfigured === false && presentMs < earnMs.casual) return true;
-    // If the port's unit, such as Docker itself, is not running, the unit's state explains why the port is closed.
+    // If the port's systemd unit (for a container, Docker itself) is not active, there is no ambiguity. The unit's
+    // state tells whether the unit crashed or was stopped.
     if (properties !== undefined && properties.ActiveState !== 'active') return false;
     const isContainer = this.#containerPorts.has(name) || isContainerRuntime(traits.unit);
-    // A container's port may have been closed on purpose, unless the port vanished in a reboot, which is a fault.
+    // A container's port may have been closed by `docker stop`, so the reason is ambiguous. But a port that was open
+    // before a reboot and has not come back is a fault.
     return isContainer && (state === 'stopped' || (bootId === this.#options.bootId && !isInTransition));
   }
 
@@ -142,12 +148,15 @@ export class PortObserver implements Observer {
     // A unit that systemd starts on demand, such as CUPS, may be inactive without a fault. Docker is the exception: its
     // containers are down as long as its daemon is inactive.
     if (TriggeredBy !== '' && unit !== 'docker.service') return 'stopped';
-    // An inactive unit was stopped on purpose, unless it was last seen before a reboot: then it has failed to come
-    // back.
+    // If the port was open earlier in this boot, somebody has stopped its unit on purpose. If the port was open until a
+    // reboot, the unit has failed to start again.
     return entry.bootId === bootId || entry.state === 'stopped' ? 'stopped' : 'unexplained';
   }
 
-  /** Returns the listeners outside the range of random ports. A random port changes with each start of its service. */
+  /**
+   * Returns the listening sockets, except on ephemeral ports (`first` to `last`). A service that listens on an
+   * ephemeral port gets another port at each start.
+   */
   #readListenersOutside(first: number, last: number): Listener[] | null {
     const isFixed = (port: number): boolean => port < first || port > last || usualHighPorts.has(port);
     return readListeners(this.#options.machine)?.filter(({ port }) => isFixed(port)) ?? null;
@@ -168,7 +177,10 @@ export class PortObserver implements Observer {
   }
 }
 
-/** Returns true for a port that is not meant to last. `firstRandom` is the lowest ephemeral port of this kernel. */
+/**
+ * Returns true for a temporary listening port, such as an SSH tunnel or a port that the kernel chose at random.
+ * `firstRandom` is the lowest ephemeral port of this kernel.
+ */
 function isTransient({ port, inode, isLoopbackOnly }: Listener, owner: PortOwner, firstRandom: number): boolean {
   // A loopback port of a login session is a tunnel, a forwarded display or a development server.
   const isDisplay = port >= forwardedDisplays.first && port <= forwardedDisplays.last;

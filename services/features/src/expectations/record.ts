@@ -35,7 +35,7 @@ export interface ExpectationList {
 export const maxNameBytes = 96;
 const maxOwnerBytes = 48;
 const maxRecordBytes = 4_096;
-/** Bytes reserved for the record's header, which has the watched kinds and two counts. */
+/** Bytes reserved for the record's header: the kinds of watched items, and the numbers of listed and omitted items. */
 const headerBytes = 10;
 
 export function expectationId({ kind, name }: Pick<Expectation, 'kind' | 'name'>): string {
@@ -103,7 +103,9 @@ export const expectationsKind: RecordKind<ExpectationList> = {
 
 /** A user's request that another node stop expecting a port, mount or other item. Both fields are hexadecimal. */
 export interface RetireRequest {
-  /** Identifies the target of the request: a hash of the node's id and of the port, mount or other item. */
+  /**
+   * Identifies what to stop monitoring. The value is a hash of two ids: the node, and its port, mount or other item.
+   */
   readonly subject: string;
   /** A random value that identifies the request, so that the target node carries out each request only once. */
   readonly nonce: string;

@@ -33,7 +33,8 @@ const loopbackAddress = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 
 /** Returns the machine's listening TCP and UDP ports, or null if /proc/net/tcp cannot be read. */
 export function readListeners(machine: MachineAccess): Listener[] | null {
-  // Stop at the first connection: the kernel lists listeners first, and reading 20,000 connections would take 100 ms.
+  // Stop reading at the first socket that is not listening. The kernel lists all listening sockets first, and reading
+  // 20,000 connections would take 100 ms.
   const readTcp = (path: string): string | null => machine.read(path, (chunk) => tcpConnection.test(chunk));
   const tcp = readTcp('/proc/net/tcp');
   if (tcp === null) return null;

@@ -4,7 +4,9 @@
  */
 import type { Systemd, UnitProperties } from './systemd.js';
 
-/** A systemd unit is in a restart loop if this many scans within ten minutes have found new automatic restarts. */
+/**
+ * A systemd unit is in a restart loop if, within ten minutes, this many scans each find that it has restarted again.
+ */
 const loopUpdates = 3;
 const windowMs = 10 * 60_000;
 /**
@@ -13,11 +15,14 @@ const windowMs = 10 * 60_000;
  */
 const minLoopMs = 50_000;
 /**
- * A service's restart loop counts as over when no restart has happened for three times the usual interval, and for at
- * least this long.
+ * Minimum time without a restart before a restart loop counts as over. A service that restarts slowly must be stable
+ * for three times its average restart interval, up to ten minutes.
  */
 const minCalmMs = 120_000;
-/** A service that ran for less than this time is taken for a one-off job, so its end explains no closed port. */
+/**
+ * Minimum run time for a service to count as long-running. A service that ends sooner is taken for a one-off job, and
+ * is never assumed to have owned a port that has closed.
+ */
 const longRunningMs = 60_000;
 /** Matches getty units, which restart after every login and so are never in a crash loop. */
 const restartsByDesign = /getty@|^console-getty\./;
@@ -28,25 +33,28 @@ const restartsByDesign = /getty@|^console-getty\./;
 const minWorkerRunMs = 20_000;
 const maxCleanUnits = 1_024;
 /**
- * Between two scans, ask systemd at most this many times why a restarting service exited. Two attempts are enough,
- * because starts and exits alternate.
+ * Maximum number of times between two scans that systemd is asked why a restarting service exited. A query is made when
+ * the service starts or exits, so one of two queries follows an exit.
  */
 const maxResultQueries = 2;
 
 /**
- * A placeholder for the unknown exit result of a restarting service, which may have crashed or may exit by design.
- * systemd clears the real result at the next start.
+ * Stands in for systemd's `Result` if a service was restarted before its result could be read, since a start clears the
+ * result. The service may have crashed, or may have exited by design.
  */
 export const ambiguousResult = 'unknown';
 
 interface Restarts {
   /** The unit's `NRestarts` at the last query. systemd does not count manual restarts. */
   count: number;
-  /** The times of the scans that found new restarts of the unit. */
+  /** The time of each scan that found that the systemd unit had restarted again. */
   timesMs: number[];
   changedAtMs: number;
   isLooping: boolean;
-  /** systemd's `Result` of the unit's last run, such as `exit-code`; empty if no scan happened between two runs. */
+  /**
+   * systemd's `Result` of the unit's last run, such as `exit-code`. Empty if the result could never be read, because
+   * systemd clears it at each restart.
+   */
   result: string;
   /** True if the unit may be a worker that exits cleanly and is restarted by design, instead of crashing. */
   mayBeWorker: boolean;
@@ -61,10 +69,10 @@ export interface RestartLoop {
 export class UnitWatcher {
   readonly #systemd: Systemd;
   readonly #restarts = new Map<string, Restarts>();
-  /** The services whose last known run ended without an error. */
+  /** The systemd services whose last known exit was successful. */
   readonly #cleanUnits = new Set<string>();
   #runs: ReadonlyMap<string, { readonly invocation: string; readonly sinceMs: number }> | null = null;
-  /** How often systemd has been asked for each restarting service's exit result since the last scan. */
+  /** For each restarting service: how many times since the last scan systemd was asked why the service exited. */
   readonly #resultQueries = new Map<string, number>();
   #changedAtMs: number | null = null;
   #endedServices: readonly string[] = [];
@@ -132,7 +140,7 @@ export class UnitWatcher {
     const restarts = this.#restarts.get(unit);
     if (restarts !== undefined) restarts.result = result;
     if (result !== 'success') return void this.#cleanUnits.delete(unit);
-    // A service that exits successfully and waits for its automatic restart is a worker, not a crash loop.
+    // The service exited successfully, so its automatic restarts are by design. Do not count them as a crash loop.
     this.#restarts.delete(unit);
     if (this.#cleanUnits.size < maxCleanUnits) this.#cleanUnits.add(unit);
   }

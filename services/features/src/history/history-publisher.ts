@@ -14,23 +14,25 @@ const recapShare = 0.4;
 /** The shortest and longest time between two scheduled full snapshots of the history, in units of 30 seconds. */
 const recapPeriod = { min: 60, max: 2_400 } as const;
 /**
- * The shortest and longest time between two updates of the published history, in units of 30 seconds. Other nodes keep
- * 15 minutes of live values, so a longer time would leave gaps in their charts.
+ * The shortest and longest time between two incremental updates of the published history, in units of 30 seconds. Other
+ * nodes fill the time since the last update with live measurements, which they keep for only 15 minutes. Rarer updates
+ * would leave gaps in their charts.
  */
 const incrementPeriod = { min: 2, max: 20 } as const;
 /**
- * Minimum time between two full snapshots of the history, in units of 30 seconds. The limit is lower just after a
- * start, so that a new node soon has a history.
+ * Minimum time between two full snapshots of the history, in units of 30 seconds. Just after a node starts, it may
+ * publish snapshots more often, so that other nodes soon have some history of it.
  */
 const minRecapGap = 20;
 /**
- * Above this many nodes, a published history has only the essential series, because every node stores every history.
- * The lower limit applies while old releases, which cannot read incremental updates, are in the network.
+ * In a network with more nodes than this, each node publishes the history of only its essential series, because every
+ * node stores every history. The limit `without` applies while some node runs an old release that cannot read
+ * incremental updates.
  */
 export const maxNodesForAllSeries = { withIncrements: 2_000, without: 500 } as const;
 /**
- * In a very large network, a published history keeps only this many of its 30-second values. They cover the time since
- * the last 5-minute value.
+ * In a very large network, a history snapshot has only this many values at 30-second resolution, instead of a full
+ * hour. They are enough to cover the time since the newest value at 5-minute resolution.
  */
 const shortHour = 10;
 /** Encoding overhead of an incremental history update: once for the record, and once for each series. */
@@ -38,16 +40,20 @@ const overheadBytes = { increment: 21, series: 5 } as const;
 
 export interface PublisherOptions {
   readonly publish: FeatureContext['publish'];
-  /** A per-node offset from 0 to 1, which keeps nodes that start or fail together from publishing together. */
+  /**
+   * A number from 0 to 1 that differs between nodes, and delays this node's publications. Nodes that start or fail at
+   * the same moment thus publish their histories at different times.
+   */
   readonly phase: number;
   /**
-   * Returns how many bytes this node may still publish, for the optional high-precision history. Unlimited if absent.
+   * Returns how many bytes are left for the optional high-precision copies of history series, within this node's size
+   * limit for published records. If this function is absent, there is no limit.
    */
   readonly roomBytes?: (() => number) | undefined;
 }
 
 export interface PublisherInput {
-  /** The number of complete 30-second intervals since recording began. */
+  /** The number of complete 30-second intervals since this node began to record its metric history. */
   readonly step: number;
   /** The machine's whole 24-hour history, up to now. */
   readonly recap: Recap;
@@ -63,7 +69,10 @@ interface LastRecap {
   readonly base: IncrementBase;
   readonly bytes: number;
   readonly incidents: string;
-  /** The fraction of the usual period to wait before the next publication. A value below 1 staggers the nodes. */
+  /**
+   * The wait before the history is published again, as a fraction of the usual wait. After an unscheduled snapshot,
+   * each node uses a different fraction, so that the nodes do not all publish at once.
+   */
   readonly share: number;
 }
 
@@ -72,8 +81,8 @@ export class HistoryPublisher {
   #last: LastRecap | null = null;
   #earliestRecapStep = 0;
   /**
-   * The 30-second interval since which a new full snapshot has been needed; infinite while incremental updates are
-   * enough.
+   * The number of the 30-second interval in which the published history snapshot became outdated, for example by a new
+   * series. Infinite while incremental updates can keep the snapshot current.
    */
   #outdatedAtStep = Number.POSITIVE_INFINITY;
   #incrementStep = 0;
@@ -95,8 +104,8 @@ export class HistoryPublisher {
     const hasNewSeries = recap.series.some(({ metric }) => !last.base.metrics.includes(metric));
     const isOutdated = hasOldNodes || hasNewSeries || incidentsOf(recap) !== last.incidents;
     this.#outdatedAtStep = isOutdated ? Math.min(this.#outdatedAtStep, step) : Number.POSITIVE_INFINITY;
-    // All nodes may need to publish their full history at the same moment. Spread them out: over 30 seconds for every
-    // 500 nodes, and over at most 10 minutes.
+    // One event can make all nodes need a new history snapshot at once. Delay each node differently to spread the
+    // traffic. The longest delay is 30 seconds for every 500 nodes, up to 10 minutes.
     const delay = Math.floor(this.#options.phase * Math.min(nodeCount / 500, minRecapGap));
     const isScheduled = step >= last.step + last.share * periodOfRecap(last.bytes, nodeCount);
     if (step >= this.#earliestRecapStep && step >= this.#outdatedAtStep + delay) this.#publishRecap(step, recap, false);
@@ -155,7 +164,10 @@ function periodOfRecap(bytes: number, nodeCount: number): number {
   return clamp(bytes / (recapShare * budgetPerStep(nodeCount)), recapPeriod.min, recapPeriod.max);
 }
 
-/** Returns how many values each series may have in each of its three lists, for a history update to fit in `bytes`. */
+/**
+ * Returns how many values each list in a history update may have, so that the update fits in `bytes`. Each series has
+ * three lists: 30-second means, 5-minute means and 5-minute maxima.
+ */
 function valuesWithin(bytes: number, series: number): number {
   const bytesOfValues = (bytes - overheadBytes.increment) / Math.max(1, series) - overheadBytes.series;
   return Math.max(2, Math.floor(bytesOfValues / 3));

@@ -17,8 +17,9 @@ import { recapDetailKind, recapDetailOf, withDetail } from './recap-detail.js';
 import { decodeRecap, encodeRecap, type Incident, type Recap } from './record.js';
 
 /**
- * How often the full history file and the small file of recent values are written, in units of 30 seconds. After a
- * crash, the last write of the small file tells when the crash happened.
+ * The time between two writes of each history file, in units of 30 seconds. `whole` is the file with the full history,
+ * and `recent` is a small file with the newest values. After a crash, the last write of the small file is taken as the
+ * time of the crash.
  */
 const savePeriod = { recent: 2, whole: 30 } as const;
 
@@ -29,7 +30,10 @@ export interface HistoryFiles {
 
 interface RecentHistory {
   readonly increment: Increment;
-  /** All recorded alerts and downtimes, not only the entries added since the full history file was written. */
+  /**
+   * The complete list of alerts and downtimes. Unlike the metric values, this list is not limited to what is new since
+   * the full history was saved.
+   */
   readonly incidents: readonly Incident[];
 }
 
@@ -55,8 +59,8 @@ export class HistoryStore {
   }
 
   /**
-   * Saves the history if a save is due. Call this every 30 seconds. `step` counts these calls, and restarts at 0 when
-   * the history is replaced.
+   * Saves the history to disk if a save is due. Call this every 30 seconds. `step` is the number of 30-second intervals
+   * recorded so far, and starts again at 0 when the node switches to another history.
    */
   update(recap: Recap, step: number): void {
     const whole = this.#whole;

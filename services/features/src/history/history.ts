@@ -41,8 +41,8 @@ export interface History {
 }
 
 /**
- * How long a new node looks for an earlier node of the same name, in order to inherit its history. After this time, the
- * network has forgotten the earlier node.
+ * A new node inherits the history of an earlier node with the same name. The new node searches for such a node for this
+ * long, which is how long the network remembers a node that is gone.
  */
 const maxSearchMs = limits.retentionMs;
 
@@ -58,8 +58,8 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
   let log = new IncidentLog(saved, version, start.wallMs);
   let publisher = new HistoryPublisher({ publish, phase, roomBytes });
   /**
-   * The number of the last 30-second interval that was handled. The initial -1 makes the node publish its saved history
-   * at once, because other nodes drop its old records when it restarts.
+   * The number of the last 30-second interval for which the history was updated. If a saved history was loaded, the
+   * initial -1 forces that history to be published at once. Other nodes drop a node's records when that node restarts.
    */
   let step = saved === null ? 0 : -1;
   let oldNodes = new Set<NodeId>();
@@ -67,7 +67,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
   let conditionIds: readonly string[] = [];
   let searchesUntilMs = saved === null ? start.monotonicMs + maxSearchMs : start.monotonicMs;
   let judged: readonly string[] = [];
-  /** The recorded series that have fired an alert since this node started. */
+  /** The ids of the series in the history that have fired an alert at any time since this node started. */
   let everJudged: readonly string[] = [];
   const selectSeries = (fileSystems: readonly string[]): void => {
     const chosen = chooseSeries({ judged, recorded: recorder.recorded, fileSystems });
@@ -90,8 +90,8 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     return now;
   };
   const checkMembers = (): void => {
-    // Treat a node as an old release only if it lacks support for history updates twice in a row. A node that has just
-    // connected has not yet announced what it supports.
+    // A node that has just connected has not yet announced whether it can read incremental history updates. So count a
+    // node as an old release only if two calls in a row find it without that capability.
     const present = options.oldNodes();
     hasOldNodes = present.some((id) => oldNodes.has(id));
     oldNodes = new Set(present);
@@ -112,8 +112,8 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     record: (readings) => {
       const now = readClock();
       continuePredecessor(now);
-      // File systems are not part of every measurement. If this measurement has none, do not change which series are
-      // recorded.
+      // Not every measurement includes the file systems. Choose the series for the history again only if this
+      // measurement does.
       const fileSystems = fullestFileSystems(readings);
       if (fileSystems.length > 0) selectSeries(fileSystems);
       recorder.update(readings, now);

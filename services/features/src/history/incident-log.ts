@@ -16,10 +16,16 @@ export interface SavedIncidents {
 /** The list of this machine's past alerts and downtimes. All times are Unix times by this node's clock. */
 export class IncidentLog {
   #incidents: readonly Incident[];
-  /** The timestamps that were saved by earlier runs of the node. They are not corrected when the system clock jumps. */
+  /**
+   * The incident timestamps that were loaded from disk at startup. If the system clock jumps, only newer timestamps are
+   * corrected.
+   */
   readonly #savedTimesMs: ReadonlySet<number | null | undefined>;
 
-  /** Restores the saved incidents and adds the downtime since they were saved. `saved` is null at the first start. */
+  /**
+   * Restores the saved incidents, and records the time since they were saved as a downtime of this node. `saved` is
+   * null at the node's first start.
+   */
   constructor(saved: SavedIncidents | null, version: string, nowMs: number) {
     const incidents = saved?.incidents ?? [];
     const sinceMs = saved?.endMs ?? nowMs;
@@ -47,7 +53,8 @@ export class IncidentLog {
     const updated = this.#incidents.map((incident) => {
       const condition = current.get(incident.id);
       if (condition === undefined) return ended(incident, nowMs);
-      // An alert that lasted through a restart still has its original start time, and so continues its incident.
+      // Start a new incident only if the alert began after the old incident ended. An alert that kept firing while this
+      // node restarted has its original start time, and so continues the old incident.
       const isOver = incident.untilMs !== null && incident.untilMs < Math.min(nowMs - pauseMs, condition.sinceMs);
       if (isOver) return incident;
       current.delete(incident.id);
@@ -63,8 +70,8 @@ export class IncidentLog {
   }
 
   /**
-   * Corrects this run's timestamps after the system clock was set. Timestamps of earlier runs stay, because usually the
-   * clock was wrong only since the boot.
+   * Shifts the incident timestamps after the system clock has jumped by `stepMs`. Timestamps from before this process
+   * started are left alone, because usually the clock was wrong only since the boot.
    */
   onClockStep(stepMs: number): void {
     const moved = (atMs: number): number => (this.#savedTimesMs.has(atMs) ? atMs : Math.max(0, atMs + stepMs));
@@ -83,6 +90,6 @@ export class IncidentLog {
 }
 
 function ended(incident: Incident, atMs: number): Incident {
-  // The end must not precede the start, even if the clock was set back.
+  // An incident must not end before it began, even if the system clock was set back.
   return incident.untilMs === null ? { ...incident, untilMs: Math.max(incident.sinceMs, atMs) } : incident;
 }

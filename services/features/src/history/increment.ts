@@ -7,7 +7,7 @@ import type { RecordKind } from '../record-kind.js';
 import { detailsOf, hasSameLengths, maxDetailsBytes, readDetails, writeDetails } from './recap-detail.js';
 import { maxOwnSteps, type Recap, type RecapSeries, recapSteps, type RecapValues } from './record.js';
 
-/** The new values of one series in a history update. To save space, one value may summarize several intervals. */
+/** The new values of one series in an incremental history update. To save space, the values may be downsampled. */
 export type IncrementSeries = Omit<RecapSeries, 'metric'>;
 
 export interface Increment {
@@ -15,13 +15,13 @@ export interface Increment {
   readonly recapEndMs: number;
   /** The time up to which this history update has values, in Unix milliseconds by its node's clock. */
   readonly endMs: number;
-  /** How many 30-second intervals have passed since the end of the full history snapshot. */
+  /** The number of 30-second intervals between the end of the full history snapshot and the end of this update. */
   readonly steps: number;
   /** The new values of each series, in the same order as in the full history snapshot. */
   readonly series: readonly IncrementSeries[];
 }
 
-/** The facts about a full history snapshot that are needed to build incremental updates to it. */
+/** The fields of a full history snapshot that a node must remember in order to build incremental updates later. */
 export interface IncrementBase {
   readonly endMs: number;
   readonly lag: number;
@@ -31,16 +31,16 @@ export interface IncrementBase {
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 export const maxIncrementSteps = recapSteps.day.max * ratio;
 /**
- * Maximum number of values for one series in a history update. A series has a value every 30 seconds for the last hour,
- * and a value every 5 minutes for the last day.
+ * Maximum number of values for one series in an incremental history update. `hour` limits the values at 30-second
+ * resolution, and `day` limits the values at 5-minute resolution.
  */
 const maxValuesOf = { hour: 90, day: 30 } as const;
 const maxTimeMs = 8.64e15;
 const maxByte = 254;
 const missingByte = 255;
 /**
- * A history update is sent with extra precision only if it has at least this many values. A shorter update covers too
- * little time to be worth the bytes.
+ * An incremental history update includes high-precision copies of its series only if each series has at least this many
+ * values at 30-second resolution. For a shorter period, the precision is not worth the bytes.
  */
 const minValuesForDetails = 8;
 
@@ -49,16 +49,16 @@ export function baseOf({ endMs, lag, series }: Recap): IncrementBase {
 }
 
 /**
- * Returns how many 30-second intervals (at most an hour's worth) and 5-minute intervals have ended since a history
- * snapshot.
+ * Returns how many new values a series has gained in the `steps` × 30 seconds since a history snapshot. `hour` counts
+ * values at 30-second resolution, up to an hour's worth. `day` counts values at 5-minute resolution.
  */
 function intervalsSince(lag: number, steps: number): { readonly hour: number; readonly day: number } {
   return { hour: Math.min(steps, recapSteps.hour.max), day: Math.floor((lag + steps) / ratio) };
 }
 
 /**
- * Splits a time range into buckets for downsampling, with wider buckets for older values. Returns how many intervals
- * ago each bucket begins, oldest first, followed by 0.
+ * Splits the last `intervals` time intervals into `groups` buckets for downsampling. Older buckets are wider. Returns
+ * the bucket boundaries, oldest first, each as a number of intervals before now. The last boundary is 0.
  */
 function groupEnds(intervals: number, groups: number): number[] {
   const ends: number[] = [];
@@ -71,7 +71,8 @@ const mean = (values: readonly number[]): number => values.reduce((sum, value) =
 const maximum = (values: readonly number[]): number => Math.max(...values);
 
 /**
- * Downsamples the newest `intervals` values to at most `maxValues` values. `combine` merges the values of one bucket.
+ * Takes the newest values of a series, as many as `intervals` says, and downsamples them to at most `maxValues` values.
+ * `combine` merges the values of one bucket.
  */
 function downsample(values: RecapValues, intervals: number, maxValues: number, combine: typeof mean): RecapValues {
   const ends = groupEnds(intervals, Math.min(intervals, maxValues)).map((ago) => Math.max(0, values.length - ago));
@@ -81,7 +82,7 @@ function downsample(values: RecapValues, intervals: number, maxValues: number, c
   });
 }
 
-/** Undoes downsampling by repeating each bucket's value, so that there is one value for each interval again. */
+/** Reverses `downsample`: repeats each downsampled value once for every time interval that the value covers. */
 function expand(values: RecapValues, intervals: number): RecapValues {
   const ends = groupEnds(intervals, values.length);
   const expanded: (number | undefined)[] = [];
@@ -92,8 +93,8 @@ function expand(values: RecapValues, intervals: number): RecapValues {
 }
 
 /**
- * Builds an update with the history values that were recorded since the last full snapshot (`base`). That snapshot is
- * `steps` × 30 seconds old. Each list of values is downsampled to at most `maxValues` entries.
+ * Builds an incremental history update, which has the values recorded since the last full snapshot (`base`). `steps` is
+ * the age of that snapshot in units of 30 seconds. Each list of values is downsampled to at most `maxValues` entries.
  */
 export function makeIncrement(base: IncrementBase, present: Recap, steps: number, maxValues: number): Increment {
   const intervals = intervalsSince(base.lag, steps);
@@ -110,7 +111,8 @@ export function makeIncrement(base: IncrementBase, present: Recap, steps: number
 }
 
 /**
- * A series that joins the values of a full history snapshot and of a later update. The join happens at the first read.
+ * A history series made of the values of a full snapshot, followed by the values of an incremental update. The two
+ * lists are concatenated only when they are first read.
  */
 class ContinuedSeries implements RecapSeries {
   readonly metric: string;
@@ -175,8 +177,9 @@ function encodeIncrement({ recapEndMs, endMs, steps, series }: Increment): Uint8
     const values = [...hour, ...day, ...dayMaxima];
     const known = values.filter((value) => value !== undefined);
     const [low, high] = known.length === 0 ? [0, 0] : [Math.min(...known), Math.max(...known)];
-    // Choose the quantization step. 31 bits are enough for a Unix time in seconds, and dividing first avoids an
-    // overflow.
+    // Choose the smallest quantization step with which the series' range fits in one byte. The step need not be finer
+    // than 1/2^31 of the lowest value, which keeps a Unix time exact to the second. Divide before subtracting to avoid
+    // an overflow.
     const smallestUnit = Math.max(high / (maxByte - 1) - low / (maxByte - 1), Math.abs(low) / 2 ** 31);
     const exponent = smallestUnit === 0 ? 0 : Math.ceil(Math.log2(smallestUnit));
     const multipleOf = (value: number): number => Math.round(value / 2 ** exponent);
@@ -203,7 +206,8 @@ function decodeIncrement(payload: Uint8Array): Increment | null {
     series.push({ hour: read(hours), day: read(days), dayMaxima: read(days) });
   }
   if (reader.failed) return null;
-  // The high-precision copies at the end are optional, so ignore trailing bytes that do not parse (PROTOCOL 4.13).
+  // An update may end with high-precision copies of some series. These copies are optional, so ignore the remaining
+  // bytes if they do not parse (PROTOCOL 4.13).
   const details = reader.remaining === 0 ? [] : readDetails(reader);
   for (const { index, ...copy } of reader.failed ? [] : details) {
     const original = series[index];

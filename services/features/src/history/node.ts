@@ -24,8 +24,8 @@ export const historyFeature: Feature = {
     const history = await openHistory({
       files: { whole: storage(historyFile), recent: storage(recentHistoryFile) },
       publish,
-      // Derive from the node's id when this node publishes its history, so that nodes do not all publish at once. The
-      // id's first byte is skipped, because it already times other traffic (PROTOCOL 8.8).
+      // Use the node's id to stagger the times at which nodes publish their histories. Skip the id's first byte,
+      // because that byte already staggers other traffic (PROTOCOL 8.8).
       phase: Number.parseInt(self.id.slice(2, 6), 16) / 0x1_0000,
       roomBytes: () => roomForYieldingRecords({ network, self }),
       clock,

@@ -16,8 +16,8 @@ const maxStepByte = 253;
 const zeroByte = 254;
 const missingByte = 255;
 /**
- * The finest and the coarsest precision with which a series can be stored, as exponents of two. The coarsest has an
- * error of at most 4.5 %, and the finest keeps a Unix time exact to the second.
+ * The smallest and largest quantization step on the logarithmic scale, as exponents of two. The largest step gives a
+ * rounding error of at most 4.5 %. The smallest step keeps a Unix time exact to the second.
  */
 const logExponents = { min: -32, max: -3 } as const;
 /** Maximum size in bytes of the header that precedes a series' encoded values. */
@@ -32,7 +32,8 @@ export function writeValues(writer: Writer, values: PackedValues): Writer {
   const lowest = isLinear ? Number.NEGATIVE_INFINITY : high - (maxStepByte - 1) * 2 ** logExponents.max;
   const low = Math.min(high, ...positions.filter((position) => position >= lowest));
   const finestStep = isLinear ? Math.max(-low / 2 ** 31, 2 ** -1_000) : 2 ** logExponents.min;
-  // Choose the quantization step as a power of two. Dividing before subtracting avoids an overflow.
+  // Choose the smallest power of two as the quantization step with which the series' range fits in one byte. Divide
+  // before subtracting to avoid an overflow.
   const exponent = Math.ceil(Math.log2(Math.max(high / (maxStepByte - 1) - low / (maxStepByte - 1), finestStep)));
   const base = Math.round(low / 2 ** exponent);
   const byteOf = (value: number | undefined): number => {

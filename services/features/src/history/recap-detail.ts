@@ -13,7 +13,7 @@ import { type Recap, type RecapSeries, recapSteps } from './record.js';
 type SeriesValues = Omit<RecapSeries, 'metric'>;
 
 export interface SeriesDetail extends SeriesValues {
-  /** Which series this is a high-precision copy of, as an index into the history snapshot or update. */
+  /** The index of the original, low-precision series in the history snapshot or incremental update. */
   readonly index: number;
 }
 
@@ -26,12 +26,15 @@ export interface RecapDetail {
 export const maxDetailedSeries = 4;
 /** A history series gets a high-precision copy if its rounding error can exceed this fraction of its typical value. */
 const maxRelativeError = 0.05;
-/** A rounding error below this value is too small to see in a chart, so it never justifies a high-precision copy. */
+/**
+ * A rounding error below this value is too small to see in a chart. A history series with such a small error gets no
+ * high-precision copy.
+ */
 const minAbsoluteError = 0.000_5;
 
 /**
- * Finds the series that lose the most precision when their values are rounded to `steps` equal levels. Returns these
- * series, so that they can be sent again with more precision.
+ * Returns the history series that should be sent a second time with more precision. These are the series that lose the
+ * most when their range is divided into only `steps` equal levels.
  */
 export function detailsOf(series: readonly SeriesValues[], steps: number): SeriesDetail[] {
   return series
@@ -39,7 +42,8 @@ export function detailsOf(series: readonly SeriesValues[], steps: number): Serie
       const means = [...hour, ...day].filter((value) => value !== undefined);
       const all = [...means, ...dayMaxima.filter((value) => value !== undefined)];
       const error = (Math.max(...all) - Math.min(...all)) / steps / 2;
-      // Take the lower quartile as the typical value, because rounding hurts the small values most.
+      // Use the lower quartile as the series' typical value, because the relative rounding error is largest for small
+      // values.
       const sizes = Float64Array.from(means.filter((value) => value > 0)).sort();
       const typical = sizes[sizes.length >> 2] ?? Number.POSITIVE_INFINITY;
       const isFlattened = error > Math.max(maxRelativeError * typical, minAbsoluteError) && Math.min(...all) >= 0;
@@ -50,7 +54,10 @@ export function detailsOf(series: readonly SeriesValues[], steps: number): Serie
     .map(({ detail }) => detail);
 }
 
-/** Returns high-precision copies of the series that the one-byte encoding of this history snapshot would flatten. */
+/**
+ * A history snapshot stores each value in one byte, which is too coarse for a series with a high peak. Returns
+ * high-precision copies of such series.
+ */
 export function recapDetailOf({ endMs, series }: Recap): RecapDetail {
   return { recapEndMs: endMs, series: detailsOf(series.slice(0, limits.maxRecapSeries), 254) };
 }

@@ -37,7 +37,10 @@ export interface RecapSeries {
 /** The earlier node of the same name from which this node has inherited the older part of its history. */
 export interface RecapPredecessor {
   readonly nodeId: NodeId;
-  /** How many of the newest 30-second intervals this node measured itself, instead of inheriting them. */
+  /**
+   * The length of the newest part of the history, which this node measured itself, in units of 30 seconds. Older values
+   * were inherited from the node that this node replaced.
+   */
   readonly ownSteps: number;
 }
 
@@ -62,7 +65,10 @@ export interface Incident {
 export interface Recap {
   /** The time up to which this history has values, in Unix milliseconds by its node's clock. */
   readonly endMs: number;
-  /** The number of 30-second intervals since the last 5-minute interval ended, from 0 to 9. */
+  /**
+   * The history has values at 30-second and at 5-minute resolution. This is how many 30-second values (0 to 9) are
+   * newer than the newest 5-minute value.
+   */
   readonly lag: number;
   /** The earlier node from which older values were inherited. Absent if this node measured all values itself. */
   readonly predecessor?: RecapPredecessor;
@@ -77,8 +83,8 @@ const maxTimeMs = 8.64e15;
 const ratio = recapSteps.day.seconds / recapSteps.hour.seconds;
 const maxLag = ratio - 1;
 /**
- * A node may inherit the history of a node that it replaces. After this many 30-second intervals, a little over a day,
- * all inherited values have aged out.
+ * The longest time that a history can cover, a little over a day, in units of 30 seconds. Once a node has measured for
+ * this long, its history has no values left that it inherited from a replaced node.
  */
 export const maxOwnSteps = recapSteps.day.max * ratio + maxLag;
 /** Each history value is stored as one byte, where 0 stands for the minimum of its series and 254 for the maximum. */

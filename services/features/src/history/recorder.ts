@@ -27,7 +27,9 @@ interface Series {
   hour: Values;
   day: Values;
   dayMaxima: Values;
-  /** The 30-second interval (`short`) and the 5-minute interval (`long`) that are still being filled. */
+  /**
+   * The measurements collected so far for the series' next 30-second mean (`short`) and next 5-minute mean (`long`).
+   */
   short: Interval;
   long: Interval;
   /** When the newest value was measured. */
@@ -45,16 +47,15 @@ const emptyInterval = (): Interval => ({ sum: 0, weight: 0, max: Number.NEGATIVE
 export class Recorder {
   #metrics: ReadonlySet<string> = new Set();
   /**
-   * The names, without attributes, of the metrics being recorded. Checking a name first avoids building an id for every
-   * reading.
+   * The names of the recorded metrics, without attributes. Readings are first filtered by name, which is cheaper than
+   * building the full series id of every reading.
    */
   #names: ReadonlySet<string> = new Set();
   readonly #series = new Map<string, Series>();
   /** The end of the newest complete 30-second interval, on the monotonic clock. */
   #endMs: number;
-  /** The number of complete 30-second intervals since this process started. */
   #steps = 0;
-  /** The number of 30-second intervals since the last 5-minute interval ended. */
+  /** How many 30-second means have been recorded since the newest 5-minute mean. */
   #lag: number;
 
   #predecessor: RecapPredecessor | undefined;
@@ -76,20 +77,21 @@ export class Recorder {
       const values = { hour: [...hour], day: [...day], dayMaxima: [...dayMaxima] };
       this.#series.set(metric, { ...values, short: emptyInterval(), long, total: null });
     }
-    // Insert a gap for the downtime. If the clock was set back, insert no gap, so that the values stay in order.
+    // Record the time in which the node was down as missing values. If the system clock was set back, add no missing
+    // values and simply continue, so that the history stays in order.
     const missed = Math.max(0, Math.floor((now.wallMs - recap.endMs) / stepMs));
     for (let i = 0; i < Math.min(missed, recapSteps.day.max * ratio); i++) this.#endStep();
-    // A history that was inherited from a replaced node ends before this node started. Do not count the time in between
-    // as measured by this node.
+    // If the history was just inherited from a replaced node, the gap added above precedes this node's start. Reset
+    // `ownSteps` to 0, so that the gap does not count as measured by this node.
     if (recap.predecessor?.ownSteps === 0) this.#predecessor = recap.predecessor;
   }
 
-  /** The number of complete 30-second intervals since recording began. */
+  /** The number of complete 30-second intervals since this node began to record its metric history. */
   get steps(): number {
     return this.#steps;
   }
 
-  /** The series that have a value in the last day. */
+  /** The ids of the series that have at least one value in the 24-hour history. */
   get recorded(): string[] {
     const isKnown = (value: number | undefined): boolean => value !== undefined;
     return [...this.#series]
@@ -97,7 +99,7 @@ export class Recorder {
       .map(([id]) => id);
   }
 
-  /** Records these metrics from now on, and discards the history of all other metrics. */
+  /** Sets which metrics are recorded from now on, and discards the history of all other metrics. */
   select(metrics: readonly string[]): void {
     this.#metrics = new Set(metrics);
     this.#names = new Set(metrics.map((id) => id.replace(/\{.*/s, '')));
@@ -116,7 +118,7 @@ export class Recorder {
     }
   }
 
-  /** Returns the history up to the end of the newest complete interval. */
+  /** Returns a snapshot of the history. The 30-second interval that is still in progress is left out. */
   recap({ monotonicMs, wallMs }: Now, incidents: readonly Incident[]): Recap {
     const endMs = Math.max(0, Math.round(wallMs - (monotonicMs - this.#endMs)));
     const series: RecapSeries[] = [...this.#series].map(([metric, { hour, day, dayMaxima }]) => ({

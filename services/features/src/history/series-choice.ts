@@ -1,12 +1,15 @@
-/** Chooses which series get a 24-hour history. Only a few fit, so the choice favours what a post-mortem needs. */
+/**
+ * Chooses which series get a 24-hour history. A published history has room for only a few series, so the series that
+ * help most in a post-mortem are preferred.
+ */
 import { mainMetrics } from '@starling/contract';
 import { limits, metricId } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { maxMetricBytes, maxSeriesBytes, seriesBytes } from './record.js';
 
 /**
- * The machine's main metrics, which have the highest priority for the 24-hour history. Starling's own CPU and memory
- * are not listed, because series with an alert matter more.
+ * The machine's main metrics, which are chosen first for the 24-hour history. Starling's own CPU and memory usage is
+ * left out here, so that it does not take the place of a series with a firing alert.
  */
 const machineMetrics = mainMetrics.filter((id) => !id.startsWith('process.'));
 const contextMetrics = [
@@ -21,8 +24,8 @@ export interface SeriesCandidates {
   /** The ids of the series that are firing an alert at present. */
   readonly judged: readonly string[];
   /**
-   * The series that are already being recorded. They remain selected after their alert has ended, so that their history
-   * is not lost.
+   * The series that already have a history. A series that was chosen because of an alert stays chosen after the alert
+   * ends, so that its history is not lost.
    */
   readonly recorded: readonly string[];
   readonly fileSystems: readonly string[];

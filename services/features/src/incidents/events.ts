@@ -5,8 +5,8 @@ import { withText } from '../finder.js';
 import type { LoggedIncident } from './incident.js';
 
 /**
- * The kinds of findings that have their own type of timeline event, such as the event `failed` for a missing node. The
- * node sends these events to clients directly.
+ * Maps some finding ids to a dedicated type of timeline event: a `missing` node gives a `failed` event, for example.
+ * The node sends events of these types to clients directly. All other findings give a `condition` event.
  */
 const ownTypes: ReadonlyMap<string, TimelineEvent['type']> = new Map([
   ['missing', 'failed'],
@@ -32,8 +32,8 @@ export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
   // If a node was first "silent" and then "missing", omit the "silent" event, so that the timeline shows the outage
   // only once.
   if (type === 'suspect' && outcome !== 'open' && outcome !== 'resolved') return [];
-  // Leave out the field `conditions` (the list of alerts) if the event is about a node going down or coming back.
-  // Clients take a `recovered` event without that field to mean that the node is back.
+  // If the event is about a node going down or coming back, leave out its list of alerts (`conditions`). API clients
+  // rely on this: they read a `recovered` event without that list as "the node is back".
   const isPresence = type === 'cut-off' || (type !== 'condition' && isAbsence(finding));
   const isOfNetwork = subject.type !== 'node' || causeOf(finding.cause).class === 'network';
   const common = {

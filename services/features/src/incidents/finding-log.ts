@@ -11,13 +11,13 @@ import { outcomesIn } from './outcome.js';
 
 export const incidentLimits = {
   /**
-   * Maximum number of closed incidents. Brief states, such as a late node, are dropped first, and then the oldest
-   * incidents.
+   * Maximum number of closed incidents that the log keeps. Incidents of brief and harmless findings, such as a node
+   * that reports late, are dropped first. After that, the oldest incidents are dropped.
    */
   maxClosed: 2_000,
   /**
-   * When the incident log is full, old incidents are dropped first from nodes that have more than this many. One noisy
-   * node thus cannot crowd out the other nodes.
+   * When the incident log is full, a node with more than this many closed incidents loses its old incidents first. One
+   * noisy node thus cannot push the incidents of other nodes out of the log.
    */
   closedSharePerNode: 200,
   /**
@@ -31,22 +31,31 @@ export const incidentLimits = {
   /** While an incident's severity stays the same, a changed text is recorded at most this often. */
   stepIntervalMs: 30_000,
   /**
-   * Open incidents are saved at least this often. After a crash, an incident is assumed to have lasted up to this much
-   * longer.
+   * Open incidents are saved at least this often. If this node crashes, its open incidents are assumed to have
+   * continued for up to this long after the last save.
    */
   saveIntervalMs: 10 * 60_000,
 } as const;
 
-/** Two start times this close together count as equal. Rounding and network delay cause such differences. */
+/**
+ * Two start times of a finding count as equal if they differ by at most this much. Rounding and network delay cause
+ * such differences.
+ */
 const sameStartMs = 5_000;
-/** A finding that begins more than this long after its previous incident was last seen opens a new incident. */
+/**
+ * If a finding returns more than this long after it was last seen, it opens a new incident instead of continuing its
+ * previous incident.
+ */
 const newOccurrenceMs = 120_000;
-/** For this long after its start, a node logs no "silent" incidents: all nodes look silent until it has connected. */
+/**
+ * For this long after this node starts, it logs no incidents about other nodes being silent. Every node looks silent
+ * until this node has connected to the network.
+ */
 const startupMs = 30_000;
 
 /**
- * Returns when a node's alert began, calculated from the age of the record and so independent of that node's clock.
- * Returns undefined if unknown.
+ * Returns when an alert of the given node began, or undefined if that is unknown. The time is calculated from the age
+ * of the node's published record, so a wrong clock on that node has no effect.
  */
 export type ConditionStart = (node: string, id: string) => number | undefined;
 
@@ -66,8 +75,9 @@ export class FindingLog {
   readonly #newestIds = new Map<string, string>();
   readonly #openIds = new Set<string>();
   /**
-   * The incidents whose timestamps must be corrected if the system clock jumps, because this process wrote them. The
-   * value says whether it wrote the start and the end (`both`), or only the end (`last`).
+   * The incidents with timestamps that were set since this process started, by id. These timestamps are corrected if
+   * the system clock jumps. The value says which timestamps are meant: start and end (`both`), or only the end
+   * (`last`).
    */
   readonly #datedHere = new Map<string, 'both' | 'last'>();
 
@@ -87,8 +97,8 @@ export class FindingLog {
   }
 
   /**
-   * Adds the incidents that were saved before a restart. An open incident is closed with the outcome `unknown`, and
-   * reopens if its finding returns.
+   * Restores the incidents that were saved before a restart. An incident that was still open is closed with the outcome
+   * `unknown`. It is reopened if its finding appears again.
    */
   restore(saved: readonly LoggedIncident[]): void {
     for (const incident of [...saved].sort((a, b) => a.startMs - b.startMs)) {
@@ -135,14 +145,14 @@ export class FindingLog {
     for (const id of vanishedIds) {
       const incident = this.#byId.get(id);
       if (incident === undefined) continue;
-      // If the same finding has opened a newer incident, close the older incident. It must have ended while this node
-      // was not watching.
+      // If a newer incident exists for the same finding, close this older incident. The problem must have ended and
+      // returned without this node seeing the end.
       if (this.#newestIds.get(incident.finding.key) !== id) this.#change({ ...incident, outcome: 'unknown' });
       else {
         const outcome = this.isWithdrawn(incident.finding) ? 'withdrawn' : outcomeOf(incident.finding);
         if (outcome !== 'open') this.#change({ ...incident, outcome, lastMs: Math.max(incident.startMs, nowMs) });
-        // A node publishes only a limited number of alerts, and the incidents of its unlisted alerts stay open. Limit
-        // their number, so that one node cannot fill the whole incident log.
+        // A node publishes only some of its alerts if too many fire. An alert that vanishes from such a list may still
+        // be firing, so its incident stays open. Limit these incidents, so that one node cannot fill the log.
         else if (incident.finding.isCondition) {
           const hidden = countUp(hiddenByNode, incident.finding.node);
           if (hidden > incidentLimits.maxHiddenPerNode) this.#change({ ...incident, outcome: 'unknown' });
@@ -153,8 +163,8 @@ export class FindingLog {
   }
 
   /**
-   * Corrects this run's timestamps after the system clock was set. Timestamps of earlier runs stay, because usually the
-   * clock was wrong only since the boot.
+   * Shifts the incident timestamps if the system clock has jumped. Timestamps from before this process started are left
+   * alone, because usually the clock was wrong only since the boot.
    */
   #followClock(now: Now): void {
     const stepMs = this.#clockSteps.take(now);
@@ -177,14 +187,15 @@ export class FindingLog {
   }
 
   /**
-   * Returns the existing incident, open or closed, that a finding continues. Returns undefined for a new occurrence.
+   * Returns the open or closed incident to which a finding belongs, or undefined if the finding needs a new incident.
    */
   #continued(finding: Finding, startMs: number): LoggedIncident | undefined {
     const newest = this.#byId.get(this.#newestIds.get(finding.key) ?? '');
     if (newest === undefined || startMs <= newest.startMs + sameStartMs) return newest;
     if (newest.outcome === 'open' && finding.since === null) return newest;
-    // Most findings get a new start time when this node restarts, so a later start alone does not mean a new incident.
-    // Rule alerts and missing nodes keep their start time, so for them a later start does mean a new incident.
+    // The finding began later than its last incident. That does not prove a new problem, because most findings get a
+    // new start time when this node restarts. Only rule alerts and missing nodes keep their start time across a
+    // restart, so they get a new incident.
     const mayHaveLasted =
       newest.outcome === 'open' || (newest.outcome === 'unknown' && !finding.isCondition && !isAbsence(finding));
     return mayHaveLasted && startMs <= newest.lastMs + newOccurrenceMs ? newest : undefined;
@@ -193,8 +204,8 @@ export class FindingLog {
   #open(finding: Finding, startMs: number, nowMs: number): void {
     if (this.#openIds.size >= incidentLimits.maxOpen) return;
     let id = incidentIdOf(finding.key, startMs);
-    // An incident's id contains its start second. If the clock was set back and the id is taken, use the next free
-    // second.
+    // An incident's id contains its start time in seconds, so the id may already exist if the clock was set back. In
+    // that case, add seconds until the id is unique.
     for (let laterMs = 1_000; this.#byId.has(id); laterMs += 1_000) id = incidentIdOf(finding.key, startMs + laterMs);
     this.#datedHere.set(id, 'both');
     const steps = [stepOf(finding, 0)];
@@ -202,15 +213,15 @@ export class FindingLog {
   }
 
   #continue(known: LoggedIncident, finding: Finding, nowMs: number): void {
-    // Keep details that only the older finding has, such as the changes that preceded it. Whether the finding is muted
-    // is always taken from the newer finding.
+    // Carry over fields that only the incident's earlier finding has, such as the list of preceding changes. Do not
+    // carry over `silence` and `isQuiet`: only the current finding decides whether notifications are muted.
     const { silence: _silence, isQuiet: _isQuiet, ...kept } = known.finding;
     const incident: LoggedIncident = {
       ...known,
       outcome: 'open',
       lastMs: Math.max(known.startMs, nowMs),
-      // During a service outage, the check may briefly have no result. Such a transient finding must not replace the
-      // outage as the incident's description.
+      // Do not let a transient finding replace a lasting finding as the incident's description. For example, a service
+      // check may briefly have no result in the middle of an outage.
       finding:
         isTransient(finding) && !isTransient(known.finding)
           ? known.finding
@@ -255,7 +266,6 @@ export class FindingLog {
   }
 }
 
-/** Adds one to the count of the node, and returns the new count. */
 function countUp(counts: Map<string, number>, node: string): number {
   const count = (counts.get(node) ?? 0) + 1;
   counts.set(node, count);

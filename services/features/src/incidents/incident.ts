@@ -22,7 +22,10 @@ export interface LoggedIncident extends Pick<IncidentInfo, 'id' | 'outcome' | 's
   readonly startMs: number;
   /** For an open incident, when its finding was last seen. For a closed incident, its end. */
   readonly lastMs: number;
-  /** The incident's finding at its worst moment, but with the newest annotations, such as silences. */
+  /**
+   * The finding behind the incident. Its severity, text and values come from the worst moment of the incident. Its
+   * other fields, such as a silence, are the most recent.
+   */
   readonly finding: Finding;
   /** How the finding's severity and text changed during the incident, oldest first. */
   readonly steps: readonly IncidentStep[];
@@ -41,7 +44,10 @@ export function measuredValueOf({ cause, evidence }: Finding): number | null {
   return typeof value === 'number' ? value : null;
 }
 
-/** Returns the newer finding, but with the older finding's severity, text and values if the older finding was worse. */
+/**
+ * Merges two versions of a finding. The severity, text and values come from the worse version, and all other fields
+ * come from the newer version.
+ */
 export function withWorstOf(older: Finding, newer: Finding): Finding {
   if (!isWorse(older, newer)) return newer;
   const { severity, text, sentence, phrase, pluralPhrase, evidence } = older;
@@ -76,8 +82,8 @@ export function describeIncident(incident: LoggedIncident, nowMs: number): Incid
 }
 
 /**
- * Finds an incident by id. An id from another node may have a slightly different start time, so the closest incident of
- * the same finding is accepted too.
+ * Finds an incident by id. An id contains the incident's start time, on which nodes may disagree slightly. So if no id
+ * matches exactly, the same finding's incident that is closest in time is returned.
  */
 export function findIncident(incidents: readonly LoggedIncident[], id: string): LoggedIncident | undefined {
   const wanted = parseIncidentId(id);

@@ -22,8 +22,8 @@ export function outcomesIn(
   return (vanished) => {
     const others = presentByNode.get(vanished.node) ?? [];
     if (others.some(({ cause }) => causeOf(cause).replaces?.includes(vanished.cause))) return 'replaced';
-    // If a machine's finding has vanished and a network-wide finding of the same kind exists, the first was merged into
-    // the second and is not resolved. This does not apply to service checks, which are never merged.
+    // If a network-wide finding of the same kind exists, the vanished finding was merged into it and is not resolved.
+    // Findings about service checks are exempt, because they are never merged.
     const canBeMerged = vanished.subject.type !== 'network' && vanished.evidence['check'] === undefined;
     if (canBeMerged && causesOfNetwork.has(vanished.cause)) return 'replaced';
     const subjects = vanished.subject.nodes.map((id) => nodesById.get(id));
@@ -31,7 +31,8 @@ export function outcomesIn(
     if (subjects.length > 0 && (isAboutSingleNodes ? subjects.some(isRemoved) : subjects.every(isRemoved)))
       return 'removed';
     if (isViewIncomplete && vanished.node !== asOf.node) return 'open';
-    // Keep the incidents of an absent node open, because that node cannot report whether the problem persists.
+    // If the finding is about a node that is not alive, keep its incident open. That node cannot report whether the
+    // problem persists.
     if (isAboutSingleNodes && subjects.some((node) => node?.state !== 'alive')) {
       if (!isAbsence(vanished)) return 'open';
       return others.some(isAbsence) ? 'replaced' : 'removed';
