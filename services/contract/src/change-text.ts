@@ -13,7 +13,8 @@ export function describeChangesBefore(findings: readonly Finding[]): string[] {
   const clauses = changes.map((change) => {
     const place = change.node !== '' && findings.some(({ node }) => node !== change.node) ? `, on ${change.name}` : '';
     const minutes = Math.round((Date.parse(since ?? change.time) - Date.parse(change.time)) / 60_000);
-    return `${minutes >= 1 ? `${minutes} min` : 'just'} before${place}: ${change.text}`;
+    const lead = minutes >= 120 ? `${Math.round(minutes / 60)} h` : `${minutes} min`;
+    return `${minutes >= 1 ? lead : 'just'} before${place}: ${change.text}`;
   });
   return [...(shared === undefined ? [] : [shared.text]), ...clauses].map(printable);
 }

@@ -44,7 +44,8 @@ export const finding = object(
     changes: {
       type: 'array',
       items: change,
-      description: 'At most two changes from the 15 minutes before `since`, newest first; absent if there are none',
+      description:
+        'At most two changes from the 15 minutes before `since` (a day for a forecast), newest first; absent if there are none',
     },
     shared: {
       ...sharedFact,

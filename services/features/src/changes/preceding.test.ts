@@ -48,6 +48,16 @@ function draftOf(subject: FindingDraft['subject'], text: string): FindingDraft {
 }
 
 describe('a finding of one machine', () => {
+  it('names older changes of the service that grows, if the finding is a forecast', () => {
+    const changes = [before(300, 'upgraded', 'checkout'), before(20, 'upgraded', 'openssl')];
+    const text = 'memory will run out in about 3 hours; growing: checkout.service';
+    const drafts = [{ ...draftOf('a', text), cause: 'running-out' }, draftOf('b', text)];
+    expect(sentencesOf({ a: { changes }, b: { changes }, c: { changes } }, drafts)).toEqual({
+      a: '5 h before: checkout was upgraded',
+      b: '',
+    });
+  });
+
   it('names the changes of its own machine from the 15 minutes before it began', () => {
     const changes = [
       before(16, 'upgraded', 'old'),

@@ -73,8 +73,13 @@ function candidatesFor(
   { nameOf }: FinderView,
 ): PlacedChange[] {
   const startMs = Date.parse(finding.since ?? '');
-  const isInWindow = ({ atMs }: PlacedChange): boolean =>
-    atMs >= startMs - precedingWindowMs && atMs <= startMs + toleranceMs;
+  // A leak is found long after it began, so a forecast also gets older changes of the service that the forecast names.
+  const windowMsOf = (change: PlacedChange): number =>
+    finding.cause === 'running-out' && isRelated(change, finding.text.toLowerCase())
+      ? sharedWindowMs
+      : precedingWindowMs;
+  const isInWindow = (change: PlacedChange): boolean =>
+    change.atMs >= startMs - windowMsOf(change) && change.atMs <= startMs + toleranceMs;
   const places = new Set([null, ...finding.subject.nodes]);
   if (finding.node !== '') return [...places].flatMap((node) => byNode.get(node)).filter(isInWindow);
   const words = wordsOf([finding.sentence, ...Object.values(finding.evidence)].join(' '));
