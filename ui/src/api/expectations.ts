@@ -9,7 +9,8 @@ const retirePath: Routes['retireExpectation']['path'] = '/v1/expectations/retire
 const scopePath: Routes['getScope']['path'] = '/v1/scope';
 
 export const fetchScope = (from: string | null): Promise<ScopeResponse> => request(urlOf(scopePath, from));
-export const fetchExpectations = (node: string, from: string | null): Promise<ExpectationsResponse> =>
-  request(urlOf(listPath, from, { node }));
+/** @param node null for all nodes */
+export const fetchExpectations = (node: string | null, from: string | null): Promise<ExpectationsResponse> =>
+  request(urlOf(listPath, from, node === null ? {} : { node }));
 export const requestRetirement = (node: string, what: string, from: string | null): Promise<ExpectationsResponse> =>
   request(urlOf(retirePath, from, { node, what }), 'POST');

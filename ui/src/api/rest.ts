@@ -154,6 +154,7 @@ export const addSilence = (fields: Readonly<Record<string, string>>, from: strin
   request<SilencesResponse>(urlOf(paths.silences, from, fields), 'POST');
 export const cancelSilence = (id: string, from: string | null) =>
   request<SilencesResponse>(urlOf(paths.cancelSilence(encodeURIComponent(id)), from), 'POST');
-export const fetchIncidents = (from: string | null) => request<IncidentsResponse>(urlOf('/v1/incidents', from));
+export const fetchIncidents = (from: string | null, query: Readonly<Record<string, string>> = {}) =>
+  request<IncidentsResponse>(urlOf('/v1/incidents', from, query));
 export const fetchIncident = (id: string, from: string | null) =>
   request<IncidentResponse>(urlOf(`/v1/incidents/${encodeURIComponent(id)}`, from));

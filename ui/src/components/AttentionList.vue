@@ -1,8 +1,10 @@
 <script setup lang="ts">
 /** What needs attention: the findings of each machine together, and one row for a cause that many machines share. */
 import { ref } from 'vue';
+import type { Finding } from '@starling/contract';
 import type { AttentionItem } from '../domain/attention.js';
 import { formatCount, formatSince } from '../domain/format.js';
+import { incidentIdOfFinding } from '../domain/logged-incidents.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import ChangesBefore from './ChangesBefore.vue';
@@ -16,14 +18,27 @@ const opened = ref<string | null>(null);
 /** Thousands of names help nobody; the table has them all. */
 const maxNames = 200;
 
-function open({ key, nodes: [first, ...others] }: AttentionItem) {
-  if (first !== undefined && others.length === 0) page.node = first.id;
+/** Returns the finding of a row about a service, whose chart is on the page of its incident. */
+function serviceOf({ findings: [first, ...others] = [], nodes }: AttentionItem): Finding | undefined {
+  return first?.node === '' && others.length === 0 && nodes.length <= 1 ? first : undefined;
+}
+
+const isClickable = (item: AttentionItem): boolean => item.nodes.length > 0 || serviceOf(item) !== undefined;
+
+function open(item: AttentionItem) {
+  const {
+    key,
+    nodes: [first, ...others],
+  } = item;
+  const service = serviceOf(item);
+  if (service !== undefined) page.showIncident(incidentIdOfFinding(service, network.view.value));
+  else if (first !== undefined && others.length === 0) page.node = first.id;
   else opened.value = opened.value === key ? null : key;
 }
 </script>
 
 <template>
-  <section v-if="network.attention.value.length > 0" aria-label="Needs attention" class="attention">
+  <section v-if="network.attention.value.length > 0" aria-label="Needs attention" class="attention band">
     <ul>
       <li
         v-for="item in network.attention.value"
@@ -32,16 +47,16 @@ function open({ key, nodes: [first, ...others] }: AttentionItem) {
         :class="{ continued: item.isContinued }"
       >
         <component
-          :is="item.nodes.length === 0 ? 'div' : 'button'"
+          :is="isClickable(item) ? 'button' : 'div'"
           class="item"
-          :type="item.nodes.length === 0 ? undefined : 'button'"
+          :type="isClickable(item) ? 'button' : undefined"
           :aria-expanded="item.nodes.length > 1 ? opened === item.key : undefined"
           @click="open(item)"
         >
           <SeverityIcon :severity="item.severity" />
           <span class="what">
             <span class="visually-hidden">{{ item.severity }}: </span><strong class="title">{{ item.title }}</strong
-            ><span :class="{ secondary: item.title !== item.findings?.[0]?.name }">{{ item.text }}</span>
+            ><span :class="{ secondary: item.nodes.length > 1 || item.findings === undefined }">{{ item.text }}</span>
             <SilenceNote :findings="item.findings ?? []" />
             <ChangesBefore :findings="item.findings ?? []" />
           </span>
@@ -72,13 +87,6 @@ function open({ key, nodes: [first, ...others] }: AttentionItem) {
 </template>
 
 <style scoped>
-.attention {
-  flex: none;
-  max-height: 34vh;
-  overflow: auto;
-  border-bottom: 1px solid var(--border);
-  background: var(--surface);
-}
 [data-cause] {
   display: grid;
   grid-template-columns: minmax(0, 1fr) auto;
@@ -135,33 +143,38 @@ button.item:hover {
   padding: 4px 16px 12px 36px;
 }
 @media (max-width: 760px) {
-  .attention,
   .nodes {
     max-height: none;
   }
+  /* The text gets the whole width. The start and the link share a line below the text. */
+  [data-cause] {
+    position: relative;
+    display: block;
+  }
   .item {
-    grid-template-columns: 12px minmax(0, 1fr) auto;
+    grid-template-columns: 12px auto minmax(0, 1fr);
+    gap: 0 8px;
   }
   .what {
     grid-column: 2 / -1;
   }
-  .traits {
-    grid-column: 2;
+  .since {
+    grid-area: 2 / 2;
+    min-width: 0;
+    min-height: 20px;
   }
-  .title {
-    display: block;
+  .traits {
+    grid-area: 2 / 3;
+    margin-right: 56px;
+  }
+  .advice {
+    position: absolute;
+    right: 0;
+    bottom: 0;
+    padding: 6px 16px 6px 8px;
   }
   .continued .title {
     position: absolute;
-  }
-  .traits:empty {
-    display: none;
-  }
-  .what:has(+ .traits:empty) {
-    grid-column: 2;
-  }
-  .since {
-    min-width: 0;
   }
 }
 </style>

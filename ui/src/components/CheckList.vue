@@ -8,12 +8,13 @@ import { usePage } from '../stores/page.js';
 import SeverityIcon from './SeverityIcon.vue';
 import StateIcon from './StateIcon.vue';
 
-const props = defineProps<{ answer: ChecksResponse; error: string | null }>();
+/** `isSingle`: the list shows one check with all its places, on the page of an incident. */
+const props = defineProps<{ answer: ChecksResponse; error: string | null; isSingle?: boolean }>();
 const page = usePage();
 /** The graph stays on the first screen, so a long list is folded. */
 const maxFoldedRows = 5;
 const maxFoldedPlaces = 3;
-const isUnfolded = ref(false);
+const isUnfolded = ref(props.isSingle);
 
 const nowMs = computed(() => Date.parse(props.answer.asOf.time));
 const sorted = computed(() => worstChecksFirst(props.answer.checks));
@@ -30,12 +31,22 @@ function placesOf({ places }: CheckInfo): CheckInfo['places'] {
 </script>
 
 <template>
-  <section aria-labelledby="checks-title" class="checks" :class="{ stale: error !== null }">
+  <section
+    aria-labelledby="checks-title"
+    class="checks"
+    :class="[isSingle ? 'single' : 'band', { stale: error !== null }]"
+  >
     <header>
-      <h2 id="checks-title">Services</h2>
+      <h2 id="checks-title">{{ isSingle ? 'The service now' : 'Services' }}</h2>
       <span v-if="error !== null" role="status">Not up to date: {{ error }}</span>
-      <span v-else class="secondary">{{ upCount }} of {{ sorted.length }} up</span>
-      <button v-if="canUnfold" type="button" class="link" :aria-expanded="isUnfolded" @click="isUnfolded = !isUnfolded">
+      <span v-else-if="!isSingle" class="secondary">{{ upCount }} of {{ sorted.length }} up</span>
+      <button
+        v-if="canUnfold && !isSingle"
+        type="button"
+        class="link"
+        :aria-expanded="isUnfolded"
+        @click="isUnfolded = !isUnfolded"
+      >
         {{ isUnfolded ? 'Show less' : 'Show all' }}
       </button>
       <span class="legend secondary">Last 24 hours from each place</span>
@@ -92,11 +103,11 @@ function placesOf({ places }: CheckInfo): CheckInfo['places'] {
 </template>
 
 <style scoped>
-.checks {
-  flex: none;
-  max-height: 36vh;
-  overflow: auto;
-  border-bottom: 1px solid var(--border);
+.single {
+  margin-bottom: 12px;
+  padding: 4px 0 8px;
+  border: 1px solid var(--border);
+  border-radius: 6px;
   background: var(--surface);
 }
 header {
@@ -175,9 +186,6 @@ rect.failed {
   opacity: 0.4;
 }
 @media (max-width: 760px) {
-  .checks {
-    max-height: none;
-  }
   .row {
     grid-template-columns: 12px minmax(0, 1fr);
     padding-bottom: 8px;

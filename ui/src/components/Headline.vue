@@ -20,8 +20,8 @@ const sentence = computed(() => {
   const nodes = [...view.nodes.values()].map(({ node }) => node);
   return headlineOf(nodes, network.findings.value, (iso) => formatSince(Date.parse(iso), network.shownMs.value));
 });
-/** The verdict, and what follows its colon. */
-const parts = computed(() => sentence.value.split(/(?<=:)(?= )(.*)/s));
+/** The verdict, and the causes from the colon on. */
+const parts = computed(() => sentence.value.split(/(: .*)/s));
 const severity = computed(() => network.findings.value[0]?.severity ?? 'good');
 const age = computed(() => {
   const { value: view } = network.view;

@@ -56,7 +56,7 @@ const boxes = computed(() => {
   // Without any name, the nodes have no zones, or too many to draw.
   const unnamed = zones.some(({ name }) => name !== '') ? 'no zone' : zones.length === 1 ? 'all nodes' : 'nodes';
   const alive = [...(network.view.value?.nodes.values() ?? [])].filter(({ node }) => node.state === 'alive').length;
-  const isPartial = isLarge && page.pastMs === null && reporters.value < alive;
+  const isPartial = isLarge && page.pastMs === null && reporters.value > 0 && reporters.value < alive;
   return zones.flatMap((zone) => {
     const area = layout.value.areas.get(zone.key);
     if (area === undefined || (!isLarge && zones.length === 1 && zone.name === '')) return [];
@@ -135,7 +135,7 @@ function restyle(): void {
 watch([width, height, canvas], () => canvas.value?.resize(), { flush: 'post' });
 // On each tick instead of each message: drawing hundreds of nodes is the most expensive work of this page.
 watch(
-  [network.nowMs, canvas, palette, width, height, hovered, opened, () => page.pastMs, () => page.search],
+  [network.nowMs, canvas, palette, width, height, hovered, opened, reporters, () => page.pastMs, () => page.search],
   () => {
     canvas.value?.place(layout.value.places);
     canvas.value?.connect(edges.value, palette.value);
@@ -150,7 +150,7 @@ function onArrivals(nodes: readonly ShownNode[]): void {
   const { value: shown } = mesh;
   const others = nodes.filter(({ id }) => id !== selfId);
   for (const { ageSeconds: age } of others) delaySeconds.value = 0.95 * (delaySeconds.value ?? age) + 0.05 * age;
-  if (selfId === undefined || shown === null) return;
+  if (selfId === undefined || shown === null || reporters.value === 0) return;
   if (paused.value || reducedMotion.value || page.pastMs !== null || document.hidden) return;
   const visible = others.filter(({ id }) => network.matches.value.has(id)).slice(0, maxParticles);
   // One for each vertex: a folded zone sends hundreds.

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 /** A row of the table. */
 import { type Finding, printable } from '@starling/contract';
+import type { Trend } from '../domain/machine-summary.js';
 import type { ShownNode } from '../domain/network-view.js';
 import { isDown, stateText } from '../domain/node-state.js';
 import NodeName from './NodeName.vue';
@@ -18,6 +19,8 @@ export interface Gauge {
   readonly share: number;
   /** Of the finding that it explains. */
   readonly severity: Finding['severity'] | null;
+  /** The last hour of the value; null if the column has no trend. */
+  readonly trend: Trend | null;
 }
 
 defineProps<{
@@ -38,6 +41,10 @@ defineProps<{
   age: string | null;
   /** The age of the values of a node that does not report, if no column shows it; otherwise null. */
   lastSeen: string | null;
+  /** The uptime and the ports; may be empty. */
+  summary: string;
+  /** The ports with their programs, one in each line. */
+  ports: string;
   tabStop: boolean;
 }>();
 const emit = defineEmits<{ select: [] }>();
@@ -64,6 +71,7 @@ const emit = defineEmits<{ select: [] }>();
       <div v-if="lastSeen !== null" class="small secondary truncate">
         {{ node.state === 'left' ? 'shut down' : 'last seen' }} {{ lastSeen }} ago
       </div>
+      <div v-else-if="summary !== ''" class="summary small secondary truncate" :title="ports">{{ summary }}</div>
     </td>
     <td v-if="problem !== null" class="problem truncate" :title="details">{{ problem }}</td>
     <td v-for="gauge in gauges" :key="gauge.column" class="gauge" :class="[`of-${gauge.column}`, gauge.severity]">
@@ -72,6 +80,9 @@ const emit = defineEmits<{ select: [] }>();
           >{{ gauge.number }}<span class="unit">{{ gauge.unit }}</span></span
         ><span v-if="gauge.note !== ''" class="note small muted" :title="gauge.note"
           ><NodeName :name="gauge.note" /></span
+        ><svg v-if="gauge.trend !== null" class="trend" role="img" viewBox="0 0 100 100" preserveAspectRatio="none">
+          <title>Last hour: {{ gauge.trend.text }}</title>
+          <path :d="gauge.trend.path" /></svg
       ></span>
       <span class="track"><span class="bar" :style="{ width: `${Math.ceil(100 * gauge.share)}%` }" /></span>
     </td>
@@ -122,6 +133,28 @@ td:last-child {
   min-width: 0;
   overflow: hidden;
 }
+.trend {
+  flex: 0 1 56px;
+  align-self: center;
+  min-width: 0;
+  height: 16px;
+  overflow: visible;
+  /* The box shows the range from 0 to 100 %. */
+  background: color-mix(in srgb, currentColor 9%, transparent);
+  color: var(--bar);
+}
+.warning .trend,
+.critical .trend,
+.down .trend {
+  color: inherit;
+}
+.trend path {
+  fill: none;
+  stroke: currentColor;
+  stroke-width: 1.3;
+  stroke-linejoin: round;
+  vector-effect: non-scaling-stroke;
+}
 .track,
 .bar {
   display: block;
@@ -161,6 +194,24 @@ td:last-child {
   .note {
     display: none;
   }
+  /* The trend takes the place of the bar. */
+  .text:has(.trend) {
+    display: block;
+  }
+  .text:has(.trend) + .track {
+    display: none;
+  }
+  .trend {
+    display: block;
+    width: 100%;
+    height: 14px;
+  }
+  .track {
+    margin: 5px 0;
+  }
+  .summary {
+    white-space: normal;
+  }
   /* Two lines instead of an abbreviation. */
   .name :deep(span) {
     display: inline;
@@ -168,6 +219,7 @@ td:last-child {
     overflow-wrap: anywhere;
   }
   td:has(.name) {
+    padding-block: 4px;
     font-size: 12px;
     line-height: 15px;
   }

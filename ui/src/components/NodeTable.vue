@@ -4,11 +4,13 @@ import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { type Finding, printable } from '@starling/contract';
 import { positionIn } from '../domain/colour-scale.js';
 import { formatCount, formatMetric, formatSince, formatSpan } from '../domain/format.js';
+import { describePorts, summaryOf } from '../domain/machine-summary.js';
 import { ageSeconds } from '../domain/network-view.js';
 import { labelOf } from '../domain/node-groups.js';
 import { foldFine, rowOf, rowsOf, type NodeRow as Row, type SortColumn } from '../domain/node-rows.js';
-import { causesOfVital, maxOverviewNodes, type VitalName, vitalNames } from '../domain/vitals.js';
+import { isAboutVital, maxOverviewNodes, type VitalName, vitalNames } from '../domain/vitals.js';
 import { useAllValues } from '../stores/all-values.js';
+import { useMachineSummaries } from '../stores/machine-summaries.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import NodeRow, { type Gauge } from './NodeRow.vue';
@@ -17,6 +19,7 @@ import NodeRow, { type Gauge } from './NodeRow.vue';
 const props = defineProps<{ isBrief: boolean }>();
 const network = useNetwork();
 const all = useAllValues();
+const summaries = useMachineSummaries();
 const page = usePage();
 const body = useTemplateRef<HTMLElement>('body');
 
@@ -88,13 +91,14 @@ function gaugesOf(row: Row, fullTraffic: number): Gauge[] {
       column,
       note: column === 'disk' && row.vitals.mountpoint !== '/' ? printable(row.vitals.mountpoint) : '',
       share: Math.min(1, (value ?? 0) / (isShare ? 1 : fullTraffic)),
-      severity: row.findings.find(({ cause }) => causesOfVital[column].includes(cause))?.severity ?? null,
+      severity: row.findings.find((finding) => isAboutVital(finding, column))?.severity ?? null,
+      trend: summaries.trend(row.known.node.id, column),
     };
   });
   if (!hasMetric.value) return gauges;
   const share = row.metric === null ? 0 : Math.min(1, positionIn(network.scale.value, row.metric));
   const quantity = formatMetric(row.metric, metric.value.unit, metric.value.name);
-  return [...gauges, { ...quantity, column: 'metric', note: '', share, severity: null }];
+  return [...gauges, { ...quantity, column: 'metric', note: '', share, severity: null, trend: null }];
 }
 
 const rows = computed(() => {
@@ -114,11 +118,18 @@ const rows = computed(() => {
     problem: hasProblems.value ? row.findings.map((finding) => problemText(finding, nowMs)).join(', ') : null,
     details: row.findings.map(({ text }) => text).join('\n'),
     labels: labels.value.map((label) => labelOf(row.known.node, label)),
+    ...summaryFieldsOf(row),
     gauges: gaugesOf(row, fullTraffic),
     age: props.isBrief ? null : formatSpan(ageSeconds(row.known, nowMs)),
     lastSeen: props.isBrief && row.known.node.state !== 'alive' ? formatSpan(ageSeconds(row.known, nowMs)) : null,
   }));
 });
+
+function summaryFieldsOf({ known: { node } }: Row): { summary: string; ports: string } {
+  const expectations = summaries.expectations.value.get(node.id) ?? [];
+  const uptime = node.state === 'alive' ? all.value.get(node.id)?.readings.get('system.uptime') : null;
+  return { summary: summaryOf(uptime ?? null, expectations), ports: describePorts(expectations) };
+}
 
 function problemText({ phrase, since }: Finding, nowMs: number) {
   return `${phrase}${since === null ? '' : ` since ${formatSince(Date.parse(since), nowMs)}`}`;
@@ -216,7 +227,7 @@ defineExpose({ focus: () => body.value?.querySelector<HTMLElement>('[data-row-li
   --row-height: 44px;
 }
 .scroll {
-  --row-height: 34px;
+  --row-height: 38px;
   height: 100%;
   overflow: auto;
   container-type: inline-size;

@@ -4,7 +4,7 @@ import { computed, nextTick, ref, useTemplateRef } from 'vue';
 import { useClipboard } from '@vueuse/core';
 import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.js';
 import { fittingSpan, type TimeSpan, timeSpanNames, timeSpans } from '../domain/time-axis.js';
-import type { TimelineEntry } from '../domain/timeline-entries.js';
+import type { EntryItem, TimelineEntry } from '../domain/timeline-entries.js';
 import { maxOverviewNodes } from '../domain/vitals.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
@@ -53,16 +53,24 @@ function timeText({ isRoutine, fromMs }: TimelineEntry): string {
   return isRoutine ? '' : (formatSince(fromMs, network.nowMs.value).split(' ')[0] ?? '');
 }
 
-/** Marks a problem as resolved, since its text does not show that. */
-function endText({ isProblem, fromMs, untilMs }: TimelineEntry): string {
+/** Says that a problem has ended, since its text does not show that. Only a good value counts as resolved. */
+function endText({ isProblem, fromMs, untilMs, items }: TimelineEntry): string {
   if (!isProblem || untilMs === null) return '';
-  return untilMs === fromMs ? 'resolved' : `resolved after ${formatSpan((untilMs - fromMs) / 1_000)}`;
+  const verb = items.every(({ incident }) => incident?.outcome === 'resolved') ? 'resolved' : 'ended';
+  return `${verb} after ${formatSpan((untilMs - fromMs) / 1_000)}`;
+}
+
+const hasPage = ({ node, incident }: EntryItem): boolean => node !== null || incident !== null;
+
+function show({ node, incident }: EntryItem): void {
+  if (incident !== null && incident.finding.since !== null) page.showIncident(incident.id);
+  else if (node !== null) page.node = node;
 }
 
 const opened = ref<string | null>(null);
 function open({ key, items: [first, ...others] }: TimelineEntry) {
   if (others.length > 0) opened.value = opened.value === key ? null : key;
-  else if (first?.node) page.node = first.node;
+  else if (first !== undefined) show(first);
 }
 
 const list = useTemplateRef('list');
@@ -107,7 +115,7 @@ async function openFromChart(key: string) {
         <button
           type="button"
           class="entry"
-          :disabled="entry.items.length === 1 && entry.items[0]?.node === null"
+          :disabled="entry.items.length === 1 && !entry.items.some(hasPage)"
           :aria-expanded="entry.items.length > 1 ? opened === entry.key : undefined"
           @click="open(entry)"
         >
@@ -120,7 +128,7 @@ async function openFromChart(key: string) {
         <ol v-if="opened === entry.key" class="items">
           <li v-for="item in entry.items.slice(-maxRows)" :key="item.key">
             <time class="muted">{{ formatTimeOfDay(item.atMs) }}</time>
-            <button v-if="item.node !== null" type="button" class="link" @click="page.node = item.node">
+            <button v-if="hasPage(item)" type="button" class="link" @click="show(item)">
               {{ item.text }}
             </button>
             <span v-else>{{ item.text }}</span>

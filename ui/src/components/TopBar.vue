@@ -179,5 +179,16 @@ const theme = computed(() => themes[page.theme]);
   .wide-only {
     display: none;
   }
+  .bar {
+    gap: 8px;
+    padding-right: 4px;
+  }
+  .from {
+    flex: none;
+    max-width: 30vw;
+  }
+  .end {
+    gap: 0;
+  }
 }
 </style>

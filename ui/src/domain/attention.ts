@@ -39,15 +39,19 @@ const minTimesUsual = 8;
 export function attentionOf(view: NetworkView, findings: readonly Finding[]): AttentionItem[] {
   const nodes = [...view.nodes.values()].map(({ node }) => node);
   const rows = findingRowsOf(findings).map((row): AttentionItem => {
-    const [{ key, cause, severity, subject }] = row.findings;
+    const [{ key, cause, severity, subject, evidence }] = row.findings;
     const named = new Map(
       row.findings.flatMap((finding) => finding.subject.nodes.map((id) => [id, nameOf(view, id)] as const)),
     );
+    const isHostedCheck = subject.type === 'network' && evidence['check'] !== undefined && named.size === 1;
+    const traits = subject.type === 'zone' || isHostedCheck ? [] : traitsOf(nodes, new Set(named.keys()));
+    const { title, text } = wordsOf(row);
     return {
       key: row.type === 'cause' ? cause : key,
       severity,
-      ...wordsOf(row),
-      traits: subject.type === 'zone' ? [] : traitsOf(nodes, new Set(named.keys())),
+      title: isHostedCheck && row.findings.length === 1 ? `${title} on ${[...named.values()].join()}` : title,
+      text,
+      traits,
       since: startOf(row.findings),
       nodes: [...named].map(([id, shown]) => ({ id, name: shown })).sort(compareNames),
       findings: row.findings,
@@ -59,17 +63,12 @@ export function attentionOf(view: NetworkView, findings: readonly Finding[]): At
 
 /** A row says its fault once: either the title names the cause, or the text does. */
 function wordsOf({ type, findings }: FindingRow): Pick<AttentionItem, 'title' | 'text'> {
-  const [{ cause, name, text, phrase }, ...others] = findings;
+  const [{ cause, name, text, sentence }, ...others] = findings;
+  if (type === 'cause' && others.some((finding) => finding.name !== name))
+    return { title: titleOf(findings), text: text === cause ? '' : `such as ${sentence}` };
   const more = others.length === 0 ? '' : `, and ${formatCount(others.length)} more like it`;
-  if (type === 'machine') return { title: name, text: `${text}${more}` };
-  const title = titleOf(findings);
-  // The text of a missing node may go on: "missing, or cut off from node-1 and 4 more".
-  if (cause === 'missing') return { title, text: text.replace(/^missing(?:, )?/, '') };
-  if (others.some((finding) => finding.name !== name)) return { title, text: `such as ${name}: ${text}` };
-  const beginning = `${name} ${phrase}: `;
-  return text.startsWith(beginning)
-    ? { title, text: text.slice(beginning.length) }
-    : { title: name, text: `${text}${more}` };
+  // The text of a finding about a zone or about the network may be a whole sentence.
+  return text === sentence ? { title: `${text}${more}`, text: '' } : { title: name, text: `${text}${more}` };
 }
 
 /** Nodes that find nothing wrong, but have a much higher value than most others. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../test/support/findings.js';
-import { type ChartFacts, contentOf, legendOf } from './chart-content.js';
+import { axisEndMs, type ChartFacts, contentOf, legendOf } from './chart-content.js';
 import type { Chart } from './machine-charts.js';
 import { idOf } from './sample-network.fixture.js';
 
@@ -27,11 +27,40 @@ it('has the limits and incidents of its own metric, and every absence', () => {
   const findings = ['m', 'other'].map((metric, i) =>
     findingOf(idOf(1), metric, { evidence: { metric, threshold: i + 1 } }),
   );
-  const incidents = ['m', 'other', 'memory-used', 'missing'].map((id) => ({
-    ...{ id, cause: id, key: id, text: '', severity: 'warning' as const, fromMs, untilMs: null },
+  const incidents = [...findings, findingOf(idOf(1), 'memory-used'), findingOf(idOf(1), 'missing')].map((finding) => ({
+    id: finding.id,
+    outcome: 'open' as const,
+    finding,
+    fromMs,
+    untilMs: null,
   }));
   const { thresholds, bands } = contentOf(chart, factsOf([0.5], { findings, incidents }));
   expect([thresholds, bands.map(({ label }) => label)]).toEqual([[1], ['', '', 'missing']]);
+});
+
+it('continues a share to 100 % at the forecast time, on at most half of the axis, and only for the present', () => {
+  const withForecast = { ...chart, lines: [{ metric: 'm', label: 'used', timeLeftMetric: 'left' }] };
+  const contentAfter = (value: number, isLive = true): ReturnType<typeof contentOf> => {
+    const findings = [findingOf(idOf(1), 'running-out', { evidence: { metric: 'left', value, threshold: 86_400 } })];
+    return contentOf(withForecast, factsOf([0.7, 0.8, null], { findings, isLive }));
+  };
+  expect(contentAfter(10)).toMatchObject({
+    thresholds: [],
+    forecasts: [{ fromMs: fromMs + 15_000, fromValue: 0.8, fullAtMs: fromMs + 40_000 }],
+  });
+  const axisEnds = [contentAfter(10), contentAfter(600), contentAfter(10, false)].map(axisEndMs);
+  expect(axisEnds).toEqual([fromMs + 41_000, fromMs + 60_000, fromMs + 30_000]);
+});
+
+it('draws CPU time as a share of all CPUs if their number is known', () => {
+  const modes = { ...chart, title: 'Modes', isShare: false, isCpuTime: true };
+  const facts = factsOf([2]);
+  const series = new Map([...facts.series, ['system.cpu.logical.count', { fromMs, stepMs: 10_000, values: [8] }]]);
+  const contents = [contentOf(modes, { ...facts, series }), contentOf(modes, facts)];
+  expect(contents.map((content) => [content.chart.title, content.lines[0]?.values])).toEqual([
+    ['Modes', [0.25]],
+    ['Modes, in % of one CPU', [2]],
+  ]);
 });
 
 it('draws a time as its age', () => {

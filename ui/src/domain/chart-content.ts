@@ -1,9 +1,9 @@
 /** What one chart of a machine draws: its lines, the median of the others, the limits of rules, and incidents as bands. */
 import { type Finding, isTimestamp, unixSecondsOf } from '@starling/contract';
 import { isAbsence } from '@starling/features';
+import type { DatedIncident } from './logged-incidents.js';
 import { type Chart, explains, metricOf } from './machine-charts.js';
 import { type Series, timesOf, stepValueAt } from './series.js';
-import type { NodeIncident } from './timeline-entries.js';
 import type { Period } from './view-history.js';
 
 export interface PlotLine {
@@ -25,6 +25,14 @@ export interface PlotTick {
   readonly text: string;
 }
 
+/** A straight line from the newest value of a share to the time at which the share will reach 100 %. */
+export interface PlotForecast {
+  readonly fromMs: number;
+  readonly fromValue: number;
+  readonly fullAtMs: number;
+  readonly colour: string;
+}
+
 export interface PlotContent {
   readonly chart: Chart;
   readonly period: Period;
@@ -33,6 +41,7 @@ export interface PlotContent {
   readonly bands: readonly PlotBand[];
   readonly thresholds: readonly number[];
   readonly ticks: readonly PlotTick[];
+  readonly forecasts: readonly PlotForecast[];
   /** Whether the values are the ages of times, in seconds. */
   readonly isAge: boolean;
 }
@@ -50,11 +59,14 @@ export interface ChartFacts {
   readonly series: ReadonlyMap<string, Series>;
   readonly median: Series | undefined;
   readonly findings: readonly Finding[];
-  readonly incidents: readonly NodeIncident[];
+  readonly incidents: readonly DatedIncident[];
   readonly changes?: readonly PlotTick[];
+  /** True if the period ends now. Only then can a chart have a forecast. */
+  readonly isLive?: boolean;
 }
 
-export function contentOf(chart: Chart, facts: ChartFacts): PlotContent {
+export function contentOf(planned: Chart, facts: ChartFacts): PlotContent {
+  const { chart, divisor } = asShareOfCpus(planned, facts);
   const own = chart.lines.map(({ metric }) => facts.series.get(metric));
   const axis = own.find((series) => series !== undefined);
   const timesMs = axis === undefined ? [] : timesOf(axis);
@@ -64,7 +76,7 @@ export function contentOf(chart: Chart, facts: ChartFacts): PlotContent {
     timesMs.map((atMs) => {
       const value = stepValueAt(series, atMs);
       if (value === null) return null;
-      return isTime ? atMs / 1_000 - unixSecondsOf(value) : chart.isShare ? Math.min(1, value) : value;
+      return isTime ? atMs / 1_000 - unixSecondsOf(value) : chart.isShare ? Math.min(1, value / divisor) : value;
     });
   const lines = chart.lines.map(({ label }, i): PlotLine => ({
     label,
@@ -84,8 +96,39 @@ export function contentOf(chart: Chart, facts: ChartFacts): PlotContent {
   return {
     chart: isTime ? { ...chart, title: `${chart.title}: age`, name: '', unit: 's' } : chart,
     ...{ period: facts.period, timesMs, lines, thresholds, bands: bandsOf(chart, facts), isAge: isTime },
+    forecasts: facts.isLive === true ? forecastsOf(chart, facts, timesMs, lines) : [],
     ticks: (facts.changes ?? []).filter(({ atMs }) => atMs >= facts.period.fromMs && atMs <= facts.period.toMs),
   };
+}
+
+/** A chart of CPU time becomes a share of all CPUs if their number is known. Otherwise 100 % stand for one CPU. */
+function asShareOfCpus(chart: Chart, { series }: ChartFacts): { readonly chart: Chart; readonly divisor: number } {
+  if (chart.isCpuTime !== true) return { chart, divisor: 1 };
+  const cpus = series.get('system.cpu.logical.count')?.values.findLast((value) => value !== null) ?? 0;
+  if (cpus > 0) return { chart: { ...chart, isShare: true }, divisor: cpus };
+  return { chart: { ...chart, title: `${chart.title}, in % of one CPU` }, divisor: 1 };
+}
+
+function forecastsOf(
+  chart: Chart,
+  { findings, period }: ChartFacts,
+  timesMs: readonly number[],
+  lines: readonly PlotLine[],
+): PlotForecast[] {
+  return chart.lines.flatMap(({ timeLeftMetric }, i) => {
+    const secondsLeft = findings.find((finding) => metricOf(finding) === timeLeftMetric)?.evidence['value'];
+    const { values = [], colour = '' } = lines[i] ?? {};
+    const last = values.findLastIndex((value) => value !== null);
+    if (typeof secondsLeft !== 'number' || last < 0) return [];
+    const fullAtMs = period.toMs + 1_000 * secondsLeft;
+    return { fromMs: timesMs[last] ?? period.toMs, fromValue: values[last] ?? 0, fullAtMs, colour };
+  });
+}
+
+/** Returns the end of the time axis. A forecast extends the axis, but the measured values keep half of the width. */
+export function axisEndMs({ period: { fromMs, toMs }, forecasts }: PlotContent): number {
+  const wantedMs = Math.max(toMs, ...forecasts.map(({ fullAtMs }) => fullAtMs + 0.1 * (fullAtMs - toMs)));
+  return Math.min(wantedMs, toMs + (toMs - fromMs));
 }
 
 /** A line that ends this long before the last step of its chart has stopped. */
@@ -124,15 +167,16 @@ export function isEmptyFileSystem({ chart, lines, bands, thresholds }: PlotConte
   return isFileSystem && !hasProblem && values.length > 0 && values.every((value) => value < emptyShare);
 }
 
-function bandsOf(chart: Chart, { period, findings, incidents }: ChartFacts): PlotBand[] {
+function bandsOf(chart: Chart, { period, incidents }: ChartFacts): PlotBand[] {
   return incidents.flatMap((incident) => {
-    const { id, cause, severity, fromMs, untilMs } = incident;
+    const { finding, fromMs, untilMs } = incident;
+    const { cause, severity } = finding;
     const toMs = untilMs ?? period.toMs;
     if (toMs < period.fromMs || fromMs > period.toMs) return [];
     // An absence explains a gap in every chart. A node in a crash loop has values between its crashes.
-    if (isAbsence(incident) && cause !== 'crash-loop')
+    if (isAbsence(finding) && cause !== 'crash-loop')
       return { fromMs, toMs, colour: '--text-muted', label: cause.replace('-', ' ') };
-    if (!explains(chart, findings.find((finding) => finding.id === id) ?? incident)) return [];
+    if (!explains(chart, finding)) return [];
     return { fromMs, toMs, colour: severity === 'critical' ? '--failed' : '--suspect', label: '' };
   });
 }

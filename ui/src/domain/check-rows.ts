@@ -1,5 +1,5 @@
 /** The rows of the list "Services". */
-import type { CheckInfo, ChecksResponse } from '@starling/contract';
+import type { CheckInfo, ChecksResponse, Finding } from '@starling/contract';
 import { formatSince } from './format.js';
 
 /** What each digit of a strip stands for. */
@@ -19,6 +19,11 @@ export function worstChecksFirst(checks: readonly CheckInfo[]): CheckInfo[] {
   const rank = ({ state, certificate }: CheckInfo): number =>
     2 * stateOrder.indexOf(state) - Number(certificate?.isExpiring === true);
   return [...checks].sort((a, b) => rank(a) - rank(b));
+}
+
+/** Whether a finding is about this check. */
+export function isCheckOf({ name, cause }: CheckInfo, finding: Finding): boolean {
+  return cause === undefined ? finding.evidence['check'] === name : finding.cause === cause;
 }
 
 export function runsOf(strip: string): StripRun[] {

@@ -1,10 +1,29 @@
+import type { Finding, IncidentInfo } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { chartWindowOf, splitCode } from './incident-text.js';
+import { findingOf } from '../../../test/support/findings.js';
+import { chartWindowOf, describeNotification, splitCode } from './incident-text.js';
 
 const hourMs = 3_600_000;
 
 it('the chart of a past incident shows the time before and after it', () => {
-  expect(chartWindowOf(10 * hourMs, 12 * hourMs, 100 * hourMs)).toEqual({ spanMs: 4 * hourMs, endMs: 13 * hourMs });
+  expect(chartWindowOf(10 * hourMs, 12 * hourMs, 20 * hourMs)).toEqual({ spanMs: 4 * hourMs, endMs: 13 * hourMs });
+});
+
+it('the chart of an incident before the last day is wide enough for values in steps of two hours', () => {
+  expect(chartWindowOf(30 * hourMs, 30.5 * hourMs, 100 * hourMs)).toEqual({
+    spanMs: 48.5 * hourMs,
+    endMs: 54.5 * hourMs,
+  });
+});
+
+it.each<[Partial<Finding>, Partial<IncidentInfo>, string]>([
+  [{ notified: { by: 'web-1', receivers: ['ntfy ntfy.sh'] }, isQuiet: true }, {}, 'ntfy ntfy.sh (sent by web-1)'],
+  [{ isQuiet: true }, {}, 'Nobody: this finding is only shown.'],
+  [{}, { source: 'recorded' }, 'Unknown: this node did not see the incident.'],
+  [{}, {}, 'No node has reported a notification yet.'],
+])('an incident says who was notified: %j %j', (fields, more, text) => {
+  const incident = { source: 'observed', end: null, finding: { ...findingOf('a', 'missing'), ...fields }, ...more };
+  expect(describeNotification(incident as IncidentInfo)).toBe(text);
 });
 
 it('the chart of an open or recent incident reaches the present', () => {

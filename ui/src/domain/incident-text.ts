@@ -1,5 +1,5 @@
 /** The words and the time window in which the web UI shows an incident. */
-import { formatSpan, type IncidentInfo } from '@starling/contract';
+import { formatSpan, type IncidentInfo, printable } from '@starling/contract';
 
 const outcomeTexts: Readonly<Record<string, string>> = {
   open: 'still open',
@@ -11,11 +11,27 @@ const outcomeTexts: Readonly<Record<string, string>> = {
 };
 
 /** The chart shows at least this much time before and after an incident. */
-const minMarginMs = 10 * 60_000;
+const minMarginMs = 20 * 60_000;
+/** Values that are older than a day have steps of two hours, so an older incident needs a wider window. */
+const minOldMarginMs = 24 * 3_600_000;
+const dayMs = 86_400_000;
 
 /** Such as `30 min 00 s, resolved`. */
 export function describeDuration({ durationSeconds, outcome }: IncidentInfo): string {
   return `${formatSpan(durationSeconds)}, ${outcomeTexts[outcome] ?? outcome}`;
+}
+
+/** Says who was notified of an incident, or why nobody was. */
+export function describeNotification({ finding, source, end }: IncidentInfo): string {
+  const { notified, silence, isQuiet } = finding;
+  if (notified !== undefined) {
+    const receivers = notified.receivers.length === 0 ? 'The receivers' : notified.receivers.join(', ');
+    return printable(`${receivers} (sent by ${notified.by})`);
+  }
+  if (source === 'recorded') return 'Unknown: this node did not see the incident.';
+  if (isQuiet === true) return 'Nobody: this finding is only shown.';
+  if (silence !== undefined) return 'Nobody: the finding was silenced.';
+  return end === null ? 'No node has reported a notification yet.' : 'No node reported a notification.';
 }
 
 /** Returns a window that also shows how the machine was before and after. `endMs` is null if the window reaches now. */
@@ -24,7 +40,8 @@ export function chartWindowOf(
   untilMs: number | null,
   nowMs: number,
 ): { readonly spanMs: number; readonly endMs: number | null } {
-  const marginMs = Math.max(minMarginMs, ((untilMs ?? nowMs) - fromMs) / 2);
+  const leastMarginMs = nowMs - fromMs > dayMs ? minOldMarginMs : minMarginMs;
+  const marginMs = Math.max(leastMarginMs, ((untilMs ?? nowMs) - fromMs) / 2);
   const endMs = untilMs === null || untilMs + marginMs >= nowMs ? null : untilMs + marginMs;
   return { spanMs: (endMs ?? nowMs) - fromMs + marginMs, endMs };
 }

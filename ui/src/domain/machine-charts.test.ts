@@ -46,10 +46,17 @@ it('puts the charts that explain findings first, also for a metric that has none
   ).toEqual(['Raid degraded', 'Disk /srv', 'CPU']);
 });
 
+it('explains a forecast with the chart of the resource that runs out, and draws no chart of the time left', () => {
+  const timeLeft = 'starling.time_left{resource="space on /srv"}';
+  const withForecast = new Map([...metrics, [timeLeft, metricOf('starling.time_left')]]);
+  const titles = chartsOf(withForecast, [about('running-out', timeLeft)]).map(({ title }) => title);
+  expect([titles[0], titles.length]).toEqual(['Disk /srv', chartsOf(metrics, []).length]);
+});
+
 it('finds the chart of a problem that has ended by its id', () => {
   expect(
     drawn()
-      .filter((chart) => explains(chart, { id: 'filesystem-full:/' }))
+      .filter((chart) => explains(chart, { id: 'filesystem-full:/', cause: 'filesystem-full', evidence: {} }))
       .map(({ title }) => title),
   ).toEqual(['Disk /']);
 });
@@ -92,7 +99,7 @@ it('draws the modes of the CPU without idle time, swap beside memory, and the li
   const charts = chartsOf(definitions, []).filter(({ lines }) => lines.length > 0);
   expect(charts.map(({ title, lines }) => [title, ...lines.map(({ label }) => label)])).toEqual([
     ['Memory', 'used', 'swap'],
-    ['CPU by mode, in % of one CPU', 'user', 'steal'],
+    ['CPU by mode', 'user', 'steal'],
     ['Limits of the kernel', 'conntrack'],
   ]);
 });
@@ -106,6 +113,7 @@ describe('the chart of a file system', () => {
     bands: [],
     thresholds,
     ticks: [],
+    forecasts: [],
     isAge: false,
   });
 

@@ -1,5 +1,6 @@
 /** Which charts the page of a machine has, and which findings each of them explains. */
 import { type Finding, type MetricInfo, printable } from '@starling/contract';
+import { timeLeftIdOf } from '@starling/features';
 import { isRatio, metricTitle } from './format.js';
 import { drawnMetric, shownMetric } from './metric-choice.js';
 import { isOwnMetric } from './metric-groups.js';
@@ -8,6 +9,8 @@ export interface ChartLine {
   /** Id. */
   readonly metric: string;
   readonly label: string;
+  /** The id of the metric that tells how long this share will last; absent if the share gets no forecast. */
+  readonly timeLeftMetric?: string | undefined;
 }
 
 export interface Chart {
@@ -20,6 +23,8 @@ export interface Chart {
   readonly minTop: number;
   /** The axis ends at 100 %. */
   readonly isShare: boolean;
+  /** The values are seconds of CPU time per second. */
+  readonly isCpuTime?: boolean;
   /** Empty if the machine does not report the metric. */
   readonly lines: readonly ChartLine[];
   /** The ids or causes of the findings that it explains. */
@@ -75,11 +80,21 @@ const afterDisks: readonly ChartPlan[] = [
     minTop: 0.002,
   },
   {
-    title: 'CPU by mode, in % of one CPU',
+    title: 'CPU by mode',
     lines: { 'system.cpu.time': '' },
     causes: ['cpu-steal', 'cpu-throttled'],
     isOptional: true,
     minTop: 0.1,
+  },
+  {
+    title: 'Memory by state',
+    lines: {
+      'system.memory.usage': 'used',
+      'starling.memory.cache': 'cache',
+      'starling.memory.free': 'free',
+      'system.paging.usage': 'swap used',
+    },
+    isOptional: true,
   },
   { title: 'Load over a minute', lines: { 'system.cpu.load_average.1m': 'tasks' }, isOptional: true, minTop: 1 },
   { title: 'Limits of the kernel', lines: { 'starling.kernel.limit.utilization': '' }, isOptional: true },
@@ -105,7 +120,7 @@ export function chartsOf(definitions: ReadonlyMap<string, MetricInfo>, findings:
       return chart.lines.length === 0 && plan.isOptional === true ? [] : chart;
     });
   const charts = [...planned(beforeDisks), ...fileSystemCharts(metrics), ...planned(afterDisks)];
-  const drawn = new Set(charts.flatMap(({ lines }) => lines.map(({ metric }) => metric)));
+  const drawn = new Set(charts.flatMap(({ lines }) => lines.flatMap(metricsOfLine)));
   const judged = new Set(findings.map(metricOf));
   const others = metrics.filter(
     ([id, { name }]) => !drawn.has(id) && (judged.has(id) || isOwnMetric(name) || name.startsWith('starling.check.')),
@@ -118,11 +133,14 @@ export function chartsOf(definitions: ReadonlyMap<string, MetricInfo>, findings:
   return all.sort((a, b) => rank(a) - rank(b));
 }
 
-/** Whether the chart shows the cause of a problem. Of one that has ended, only the id is known. */
-export function explains(chart: Chart, problem: Pick<Finding, 'id'> & Partial<Pick<Finding, 'evidence'>>): boolean {
-  const metric = problem.evidence?.['metric'];
-  if (chart.lines.some((line) => line.metric === metric)) return true;
-  return chart.causes.some((cause) => problem.id === cause || problem.id.startsWith(`${cause}:`));
+/** Whether the chart shows the cause of a finding. A finding from the signed history of a node has no evidence. */
+export function explains(chart: Chart, { id, cause, evidence }: Pick<Finding, 'id' | 'cause' | 'evidence'>): boolean {
+  const hasMetric = chart.lines.flatMap(metricsOfLine).some((metric) => metric === evidence['metric']);
+  return hasMetric || chart.causes.includes(cause) || chart.causes.includes(id);
+}
+
+function metricsOfLine({ metric, timeLeftMetric }: ChartLine): string[] {
+  return timeLeftMetric === undefined ? [metric] : [metric, timeLeftMetric];
 }
 
 /** The id of the metric that a rule judged; empty for other findings. */
@@ -137,12 +155,18 @@ function chartOf({ title, lines, causes = [], collector, minTop }: ChartPlan, me
   const [first] = members;
   const { name: metricName, unit } = first === undefined ? { name: '', unit: '' } : shownMetric(...first);
   // With its name, CPU time would get the unit "% of a CPU", for which the axis has no room.
-  const name = metricName === 'system.cpu.time' ? '' : metricName;
+  const isCpuTime = metricName === 'system.cpu.time';
+  const name = isCpuTime ? '' : metricName;
   return {
     ...{ key: `${title} ${first?.[0] ?? ''}`, title, name, unit, causes, minTop: minTop ?? 0 },
     ...(collector !== undefined && { collector }),
+    isCpuTime,
     isShare: minTop === undefined && (isRatio(name, unit) || name.startsWith('starling.pressure.')),
-    lines: members.slice(0, maxLines).map(([metric, info]) => ({ metric, label: lines[info.name] || labelOf(info) })),
+    lines: members.slice(0, maxLines).map(([metric, info]) => ({
+      metric,
+      label: lines[info.name] || labelOf(info),
+      timeLeftMetric: timeLeftIdOf(info),
+    })),
   };
 }
 

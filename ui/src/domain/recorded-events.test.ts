@@ -37,44 +37,12 @@ it('keeps what the recorded events cannot know', () => {
   const seen: Happened[] = [
     [50, 'left', 'forgotten'],
     [60, 'peer-up', 'a'],
-    [95, 'condition', 'a', ['disk']],
     [101, 'joined', 'c'],
   ];
-  const recorded: Happened[] = [
-    [20, 'condition', 'a', ['disk']],
-    [30, 'recovered', 'a', ['disk']],
-  ];
-  expect(merged(seen, recorded).slice(2)).toEqual([
+  expect(merged(seen, [[20, 'joined', 'a']])).toEqual([
+    '20 joined a',
     '50 left forgotten',
     '60 peer-up a',
-    '95 condition a',
     '101 joined c',
   ]);
-});
-
-it('has an event about the network once, although both the stream and the recorded events have it', () => {
-  const event = {
-    type: 'condition' as const,
-    node: null,
-    name: 'zone-b',
-    time: '',
-    text: '',
-    conditions: ['zone'],
-    nodes: [],
-  };
-  const events = [{ key: 0, atMs: 0, event }];
-  expect(withRecorded(events, { events, untilMs: 1 }, () => true)).toEqual(events);
-});
-
-it('has the incidents of a forgotten node once, and those that the node saw before its restart', () => {
-  const seen: Happened[] = [
-    [60, 'failed', 'forgotten'],
-    [70, 'clock', 'a'],
-  ];
-  const recorded: Happened[] = [
-    [10, 'condition', 'a', ['crash-loop']],
-    [59, 'failed', 'forgotten'],
-    [70, 'clock', 'a', ['clock']],
-  ];
-  expect(merged(seen, recorded)).toEqual(['10 condition a', '59 failed forgotten', '70 clock a']);
 });

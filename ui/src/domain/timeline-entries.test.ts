@@ -1,152 +1,85 @@
-import type { TimelineEvent } from '@starling/contract';
-import { findingOf } from '../../../test/support/findings.js';
+import type { Finding, TimelineEvent } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { idOf } from './sample-network.fixture.js';
-import { emptyTimeline, withEvents } from './timeline.js';
-import { incidentsOf, type OngoingProblem, timelineEntries } from './timeline-entries.js';
+import { findingOf } from '../../../test/support/findings.js';
+import { type DatedIncident, withPresentFindings } from './logged-incidents.js';
+import { viewOfSnapshot } from './network-view.js';
+import { idOf, nodeOf, snapshotOf } from './sample-network.fixture.js';
+import { timelineEntries } from './timeline-entries.js';
 
-const startMs = Date.UTC(2026, 11, 17, 12);
-const endMs = startMs + 3_600_000;
-const atMinute = (minute: number) => startMs + minute * 60_000;
+const minute = 60_000;
 
-/** `[minute, type, node, conditions, other fields]` */
-type Happened = readonly [number, TimelineEvent['type'], number, string[]?, Partial<TimelineEvent>?];
+type Happened = readonly [minute: number, type: TimelineEvent['type'], node: number];
 
-const entriesOf = (happened: readonly Happened[], ongoing: readonly OngoingProblem[] = []) => {
-  const events = happened.map(([minute, type, node, conditions, fields]) => ({
-    ...{ type, node: idOf(node), name: `node-${node}`, time: new Date(atMinute(minute)).toISOString() },
-    ...{ text: `node-${node} ${type}.`, ...(conditions && { conditions }), ...fields },
+const findingOn = (node: number, cause: string): Finding =>
+  findingOf(idOf(node), cause, { name: `node-${node}`, severity: 'warning', isCondition: true, text: 'too much' });
+
+function incident(finding: Finding, from: number, until: number | null): DatedIncident {
+  const outcome = until === null ? 'open' : 'resolved';
+  return { id: `${finding.key} ${from}`, outcome, finding, fromMs: from * minute, untilMs: until && until * minute };
+}
+
+function summary(happened: readonly Happened[], incidents: readonly DatedIncident[] = []): unknown[] {
+  const events = happened.map(([at, type, node], key) => ({
+    key,
+    atMs: at * minute,
+    event: { type, node: idOf(node), name: `node-${node}`, time: '', text: `node-${node} ${type}.` },
   }));
-  const asOf = { node: idOf(0), name: 'node-0', time: new Date(endMs).toISOString() };
-  return timelineEntries(withEvents(emptyTimeline, events, asOf, endMs).events, ongoing);
-};
-const minutes = (atMs: number | null) => (atMs === null ? null : (atMs - startMs) / 60_000);
-const summary = (...given: Parameters<typeof entriesOf>) =>
-  entriesOf(...given).map(({ text, fromMs, untilMs }) => [text, minutes(fromMs), minutes(untilMs)]);
-const problem = (cause: string, node: number, sinceMinute: number | null): OngoingProblem => ({
-  ...findingOf(idOf(node), cause, { name: `node-${node}`, severity: 'warning', isCondition: true, text: 'too much' }),
-  sinceMs: sinceMinute === null ? null : atMinute(sinceMinute),
-});
+  return timelineEntries(events, incidents).map(({ text, fromMs, untilMs }) => [
+    text,
+    fromMs / minute,
+    untilMs && untilMs / minute,
+  ]);
+}
 
 it('makes one entry of the same events of several nodes within a short time', () => {
-  expect(
-    summary([...([1, 2, 3].map((node) => [node, 'joined', node]) as Happened[]), [4, 'left', 1], [30, 'joined', 4]]),
-  ).toEqual([
+  const joins = [1, 2, 3].map((node): Happened => [node, 'joined', node]);
+  expect(summary([...joins, [4, 'left', 1], [30, 'joined', 4]])).toEqual([
     ['node-4 joined.', 30, 30],
     ['node-1 left.', 4, 4],
     ['3 nodes joined', 1, 3],
   ]);
 });
 
-it('shows a problem from its start to its end', () => {
-  const waiting = ['io-pressure'];
-  expect(
-    summary([
-      ...([1, 2].map((node) => [node, 'condition', node, waiting]) as Happened[]),
-      ...([11, 14].map((minute, i) => [minute, 'recovered', i + 1, waiting]) as Happened[]),
-    ]),
-  ).toEqual([
-    ['Resolved: 2 nodes wait for their disks', 11, 14],
+it('folds all connections into one entry', () => {
+  const happened: Happened[] = [
+    [1, 'peer-up', 1],
+    [50, 'peer-down', 1],
+  ];
+  expect(summary(happened)).toEqual([['2 connections opened or closed', 1, 50]]);
+});
+
+it('shows the incidents of one cause from the first start to the last end, and open incidents apart', () => {
+  const incidents = [11, 14, null].map((until, i) => incident(findingOn(i + 1, 'io-pressure'), i + 1, until));
+  expect(summary([], incidents)).toEqual([
+    ['node-3: too much', 3, null],
     ['2 nodes wait for their disks', 1, 14],
   ]);
 });
 
-it.each([
-  ['critical', undefined, 'critical'],
-  ['warning', 'critical', 'critical'],
-  ['warning', 'warning', 'warning'],
-] as const)('shows a resolved problem that began as %s and ended as %s as %s', (first, last, shown) => {
-  const entries = entriesOf([
-    [1, 'condition', 1, ['disk'], { severity: first }],
-    [9, 'recovered', 1, ['disk'], { ...(last && { severity: last }) }],
-  ]);
-  expect(entries.map(({ severity }) => severity)).toEqual(['good', shown]);
-});
-
-it('shows faults of the network from their start to their end', () => {
-  const ofPair = (name: string) => ({ node: null, name, nodes: [], text: `${name}: cannot reach each other.` });
-  const happened: Happened[] = [
-    [1, 'condition', 0, ['network-cut:a:b'], ofPair('a and b')],
-    [2, 'condition', 0, ['network-cut:c:d'], ofPair('c and d')],
-    [9, 'recovered', 0, ['network-cut:a:b'], ofPair('a and b')],
-    [20, 'recovered', 0, ['network-cut:c:d'], ofPair('c and d')],
+it('counts the repeated incidents of one node, and does not word a pair as a node', () => {
+  const busy = findingOn(1, 'io-pressure');
+  const cutOf = (name: string): Finding => ({ ...findingOn(0, 'network-cut'), node: '', sentence: `${name}: cut` });
+  const incidents = [
+    incident(busy, 1, 2),
+    incident(busy, 3, 4),
+    incident(cutOf('a'), 5, 9),
+    incident(cutOf('b'), 6, 7),
   ];
-  expect(summary(happened).at(-1)).toEqual(['a and b: cannot reach each other, and 1 more like it', 1, 20]);
-});
-
-it('counts a node that is silent and then missing once', () => {
-  const gone: Happened[] = [
-    [1, 'suspect', 1],
-    [2, 'failed', 1],
-    [2, 'suspect', 2],
-    [3, 'failed', 2],
-  ];
-  const missing = [problem('missing', 1, 0.5), problem('missing', 2, 1)];
-  expect(summary(gone, missing)).toEqual([['2 nodes are missing', 0.5, null]]);
-  expect(summary([...gone, [20, 'recovered', 1], [21, 'joined', 2]])).toEqual([
-    ['node-2 joined.', 21, 21],
-    ['node-1 recovered.', 20, 20],
-    ['2 nodes are missing', 1, 21],
+  expect(summary([], incidents)).toEqual([
+    ['a: cut (and 1 more like it)', 5, 9],
+    ['node-1 waits for its disks, 2 times', 1, 4],
   ]);
 });
 
-it('shows a present problem whose event is forgotten, and ends one that is no longer present', () => {
-  const events: Happened[] = [[5, 'condition', 1, ['cpu-busy']]];
-  expect(summary(events, [problem('io-pressure', 2, -600)])).toEqual([
-    ['node-1 condition.', 5, 5],
-    ['node-2: too much.', -600, null],
-  ]);
-  expect(summary(events, [problem('clock', 2, null)])).toHaveLength(1);
-});
-
-it('shows a problem that outlasts another one of the same node', () => {
-  const events: Happened[] = [
-    [1, 'clock', 1],
-    [2, 'suspect', 1],
-    [3, 'recovered', 1],
-  ];
-  expect(summary(events, [problem('clock', 1, null)])).toContainEqual(['node-1 clock.', 1, null]);
-});
-
-it('does not count an outage that has ended among those that last', () => {
-  const events: Happened[] = [...([1, 2, 3].map((node) => [node, 'failed', node]) as Happened[]), [4, 'recovered', 1]];
-  expect(summary(events, [problem('missing', 2, 2), problem('missing', 3, 3)])).toEqual([
-    ['node-1 recovered.', 4, 4],
-    ['2 nodes are missing', 2, null],
-    ['node-1 failed.', 1, 4],
-  ]);
-});
-
-it('lists the incidents of one node, with one for an outage whose silence was noticed after its start', () => {
-  const dated = (['failed', 'suspect', 'recovered'] as const).map((type, i) => ({
-    ...{ key: i, atMs: atMinute(i), event: { type, node: idOf(1), name: 'node-1', time: '', text: type } },
-  }));
-  const incidents = incidentsOf(idOf(1), dated, [problem('cpu-busy', 1, 5)]);
-  expect(incidents.map(({ id, fromMs, untilMs }) => [id, minutes(fromMs), minutes(untilMs)])).toEqual([
-    ['missing', 0, 2],
-    ['cpu-busy', 5, null],
-  ]);
-  expect(incidentsOf(idOf(2), dated, [])).toEqual([]);
-});
-
-it('does not show the outage of a node as ended when a finding about its zone stands for it', () => {
-  const zone = {
-    ...problem('zone-unreachable', 1, 1),
-    node: '',
-    name: 'b',
-    subject: { type: 'zone' as const, nodes: [idOf(1)] },
-  };
-  expect(summary([[1, 'failed', 1]], [zone])).toEqual([['b: too much.', 1, null]]);
-});
-
-it('folds all connections into one entry', () => {
-  const entries = entriesOf([
-    [1, 'peer-up', 1],
-    [2, 'failed', 2],
-    [50, 'peer-down', 1],
-  ]);
-  expect(entries.map(({ text, isRoutine }) => [text, isRoutine])).toEqual([
-    ['node-2 failed.', false],
-    ['2 connections opened or closed', true],
+it('adds a present finding only if the log has no open incident for it', () => {
+  const snapshot = snapshotOf([nodeOf(0)]);
+  const view = viewOfSnapshot(snapshot, 60 * minute);
+  const since = new Date(Date.parse(snapshot.asOf.time) - 10 * minute).toISOString();
+  const [logged, returned] = [1, 2].map((node) => ({ ...findingOn(node, 'cpu-busy'), since })) as [Finding, Finding];
+  const all = withPresentFindings([incident(logged, 49, null), incident(returned, 5, 6)], [logged, returned], view);
+  expect(all.map(({ finding, fromMs, outcome }) => `${finding.name} ${fromMs / minute} ${outcome}`)).toEqual([
+    'node-2 5 resolved',
+    'node-1 49 open',
+    'node-2 50 open',
   ]);
 });

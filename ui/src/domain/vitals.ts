@@ -1,4 +1,5 @@
 /** The four values that compare machines at a glance. */
+import type { Finding } from '@starling/contract';
 import type { KnownNode } from './network-view.js';
 
 /** Up to this number, the page requests all values of all nodes, and shows the table beside the graph. */
@@ -14,20 +15,28 @@ export type Vitals = Readonly<Record<VitalName, number | null>> & {
 };
 
 /** The causes of the findings that each value explains. */
-export const causesOfVital: Readonly<Record<VitalName, readonly string[]>> = {
+const causesOfVital: Readonly<Record<VitalName, readonly string[]>> = {
   cpu: ['cpu-busy'],
   memory: ['memory-used'],
   disk: ['filesystem-full'],
   network: [],
 };
 
+/** The forecast of the memory. Importing the function that builds this id would add the forecasts to the first load. */
+const memoryTimeLeft = 'starling.time_left{resource="memory"}';
+
+/** Whether a column of the table shows the value behind a finding. */
+export function isAboutVital({ cause, evidence }: Finding, vital: VitalName): boolean {
+  return causesOfVital[vital].includes(cause) || (vital === 'memory' && evidence['metric'] === memoryTimeLeft);
+}
+
 const fileSystem = /^system\.filesystem\.utilization\{.*mountpoint="(.*)"\}/;
 
 /** @param all the readings of all metrics, which may be older than those of the stream */
 export function vitalsOf({ node, readings }: KnownNode, all: KnownNode['readings'] = new Map()): Vitals {
   // In a large network, only a condition tells of a full disk other than the root.
-  const full = (node.conditions ?? []).flatMap(({ id, metric, value }) =>
-    id.startsWith('filesystem-full') && metric !== undefined ? [[metric, value ?? null] as const] : [],
+  const full = (node.conditions ?? []).flatMap(({ metric, value }) =>
+    metric !== undefined && fileSystem.test(metric) ? [[metric, value ?? null] as const] : [],
   );
   const values = new Map([...full, ...all, ...readings]);
   let [disk, mountpoint, network]: [number | null, string, number | null] = [null, '', null];

@@ -8,7 +8,7 @@ import { usePoll } from './poll.js';
 
 export interface ShownMesh {
   readonly mesh: ComputedRef<Mesh | null>;
-  /** How many nodes have told their connections. */
+  /** How many nodes have told their connections; 0 until the gateway has answered. */
   readonly reporters: ComputedRef<number>;
 }
 
@@ -30,11 +30,18 @@ export function useMesh(opened: Readonly<Ref<string | null>>): ShownMesh {
     const badLinks = answer?.badLinks.map((link) => ({ ...link, figure: faultFigure(link) })) ?? [];
     return { badLinks: links.error.value === null ? badLinks : null, zonePaths: answer?.zones ?? [] };
   });
+  const isWaiting = computed(
+    () => page.pastMs === null && connections.answer.value === null && connections.error.value === null,
+  );
   const mesh = computed(() => {
     const { value: view } = network.view;
     const routes = page.pastMs === null ? network.routes.value : new Map();
-    return view && meshOf({ view, reports: reports.value, ...judged.value, routes, opened: opened.value });
+    const drawn = view && meshOf({ view, reports: reports.value, ...judged.value, routes, opened: opened.value });
+    // The connections of the shown node alone would look like a star, which the network is not.
+    return drawn && isWaiting.value ? { ...drawn, edges: [], connections: 0 } : drawn;
   });
-  const reporters = computed(() => new Set([network.view.value?.asOf.node, ...reports.value.map(({ id }) => id)]).size);
+  const reporters = computed(() =>
+    isWaiting.value ? 0 : new Set([network.view.value?.asOf.node, ...reports.value.map(({ id }) => id)]).size,
+  );
   return { mesh, reporters };
 }

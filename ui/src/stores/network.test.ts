@@ -25,11 +25,24 @@ it('requests the targets once, and then follows the updates of the gateway', asy
   rig.receive(snapshot);
   await settled();
   expect([rig.asked, targets()]).toEqual([
-    ['/v1/gateway', '/v1/events?target=node-2&from=24h'],
+    ['/v1/gateway', '/v1/events?target=node-2&from=24h', '/v1/incidents?target=node-2&from=24h'],
     ['node-1', 'node-2'],
   ]);
   rig.receive(JSON.stringify({ type: 'targets', targets: [{ name: 'node-1' }, { name: 'node-3' }] }));
   expect(targets()).toEqual(['node-1', 'node-3']);
+});
+
+it.each([
+  ['the incident log', (): unknown => ({ asOf: snapshotOf([]).asOf, incidents: [] }), []],
+  ['the events of a node without that log', (): unknown => new Response('{}', { status: 404 }), ['node-1 is hot.']],
+])('takes the past problems of the timeline from %s', async (_, answer, texts) => {
+  rig = new NetworkRig();
+  rig.answers.set('/v1/incidents?from=24h', answer());
+  const message = snapshotOf([nodeOf(0)]);
+  const event = { type: 'condition', node: idOf(1), name: 'node-1', time: message.asOf.time, text: 'node-1 is hot.' };
+  rig.receive(JSON.stringify({ ...message, events: [event] }));
+  await settled();
+  expect(rig.network.entries.value.map(({ text }) => text)).toEqual(texts);
 });
 
 it('says that a missing zone is cut off while the gateway sees one of its nodes report', () => {
@@ -57,7 +70,7 @@ it('says that a missing zone is cut off while the gateway sees one of its nodes 
   expect(headlineIfRunning(9)).toBe('The network needs attention: b is cut off or down.');
   expect(headlineIfRunning(2)).toBe('The network needs attention: b is cut off.');
   expect(rig.network.attention.value).toMatchObject([
-    { title: 'b is cut off', text: 'node-2 is running, but out of reach of node-0; no side reaches node-1' },
+    { text: '', title: 'b is cut off: node-2 is running, but out of reach of node-0; no side reaches node-1' },
   ]);
 });
 

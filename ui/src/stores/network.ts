@@ -35,13 +35,15 @@ import {
 } from '../domain/network-view.js';
 import { usefulLabels } from '../domain/node-groups.js';
 import { matcher } from '../domain/node-rows.js';
+import { repeatsIncident } from '../domain/recorded-events.js';
 import { stabilizeRoutes, type StableRoute } from '../domain/routes.js';
 import { listTargets, type TargetOption } from '../domain/targets.js';
-import { type DatedEvent, emptyTimeline, withEvents, withSnapshotEvents, type Timeline } from '../domain/timeline.js';
-import { ongoingProblems, timelineEntries, type TimelineEntry } from '../domain/timeline-entries.js';
+import { emptyTimeline, withEvents, withSnapshotEvents, type Timeline } from '../domain/timeline.js';
+import { timelineEntries, type TimelineEntry } from '../domain/timeline-entries.js';
 import { ViewHistory } from '../domain/view-history.js';
 import { pageTimeMs, useClock } from './clock.js';
 import { useColourMetric, type ColourMetric } from './colour-metric.js';
+import { useIncidentLog } from './incident-log.js';
 import { usePage } from './page.js';
 import { useEvents } from './recorded-events.js';
 import { useRequest } from './request.js';
@@ -59,8 +61,6 @@ export interface Network extends ColourMetric {
   readonly nowMs: Readonly<Ref<number>>;
   readonly routes: Readonly<ShallowRef<ReadonlyMap<string, StableRoute>>>;
   readonly timeline: Readonly<ShallowRef<Timeline>>;
-  /** Those of `timeline`, corrected and completed by what the nodes recorded. Oldest first. */
-  readonly events: ComputedRef<readonly DatedEvent[]>;
   /** What happened up to now, newest first. */
   readonly entries: ComputedRef<readonly TimelineEntry[]>;
   /** The nodes whose view the gateway can show; the designated one is the first. */
@@ -295,6 +295,7 @@ export function provideNetwork(): Network {
     view.value === null ? [] : usefulLabels(view.value, new Set(findings.value.map(({ node }) => node)), before?.[0]),
   );
   const events = useEvents(newest, timeline);
+  const log = useIncidentLog(newest, presentFindings, { from: '24h' });
   const network: Network = {
     view,
     newest,
@@ -302,10 +303,10 @@ export function provideNetwork(): Network {
     shownMs: computed(() => (page.pastMs === null ? nowMs.value : (view.value?.readAtMs ?? page.pastMs))),
     routes,
     timeline,
-    events,
     entries: computed(() => {
-      const { value: now } = newest;
-      return timelineEntries(events.value, now === null ? [] : ongoingProblems(now, presentFindings.value));
+      // A node without an incident log knows its past problems only as events.
+      const shown = log.isUnsupported.value ? events.value : events.value.filter((event) => !repeatsIncident(event));
+      return timelineEntries(shown, log.incidents.value);
     }),
     targets,
     status: computed(() =>

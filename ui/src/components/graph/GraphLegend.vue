@@ -13,6 +13,7 @@ const page = usePage();
 
 const entries = computed(() => {
   if (page.pastMs !== null) return [{ kind: 'link', text: 'past connections are not recorded' }];
+  if (props.reporters === 0) return [{ kind: 'link', text: 'asking the nodes for their connections ...' }];
   const { connections, edges } = props.mesh;
   const alive = [...(network.view.value?.nodes.values() ?? [])].filter(({ node }) => node.state === 'alive').length;
   const source =

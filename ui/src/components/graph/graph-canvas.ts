@@ -1,6 +1,7 @@
 /** Draws the graph with vis-network. Positions come from the layout, in the pixels of the container; physics and zoom are off. */
-import { DataSet } from 'vis-data';
-import { Network, type Edge, type Node as GraphNode, type Options } from 'vis-network';
+// The builds `esnext` contain no polyfills, which are a third of the other builds.
+import { DataSet } from 'vis-data/esnext';
+import { Network, type Edge, type Node as GraphNode, type Options } from 'vis-network/esnext';
 import type { Place } from '../../domain/graph-layout.js';
 import type { MeshEdge } from '../../domain/mesh.js';
 import { drawLabel, drawSymbol, type Box, type NodeStyle, type Palette, type SymbolPlace } from './node-symbol.js';

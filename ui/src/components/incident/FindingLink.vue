@@ -1,17 +1,15 @@
 <script setup lang="ts">
 /** A link from a finding to the page of its incident, which says what the cause means and what to do. */
 import { computed } from 'vue';
-import { type Finding, incidentIdOf } from '@starling/contract';
+import type { Finding } from '@starling/contract';
+import { incidentIdOfFinding } from '../../domain/logged-incidents.js';
 import { useNetwork } from '../../stores/network.js';
 import IncidentLink from './IncidentLink.vue';
 
 const props = defineProps<{ finding: Finding }>();
 const network = useNetwork();
 
-/** A node finds an incident by any time at which the incident was open. */
-const incident = computed(() =>
-  incidentIdOf(props.finding.key, Date.parse(props.finding.since ?? network.view.value?.asOf.time ?? '')),
-);
+const incident = computed(() => incidentIdOfFinding(props.finding, network.view.value));
 </script>
 
 <template>

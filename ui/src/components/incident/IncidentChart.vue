@@ -1,52 +1,77 @@
 <script setup lang="ts">
 /** The charts that explain an incident of one machine, with the incident as a band. */
 import { computed, ref } from 'vue';
-import type { Finding } from '@starling/contract';
 import { contentOf, firstKnownMs } from '../../domain/chart-content.js';
 import { chartWindowOf } from '../../domain/incident-text.js';
+import type { DatedIncident } from '../../domain/logged-incidents.js';
 import { chartsOf, explains, metricOf } from '../../domain/machine-charts.js';
 import { pageTimeMs } from '../../stores/clock.js';
+import { useMachineChanges } from '../../stores/machine-changes.js';
 import { useMachineHistory } from '../../stores/machine-history.js';
+import { useNetwork } from '../../stores/network.js';
+import ChangeList from '../machine/ChangeList.vue';
 import ChartCard from '../machine/ChartCard.vue';
 
-/** The times are on the page clock. The component is created anew when the incident ends. */
-const props = defineProps<{ finding: Finding; fromMs: number; untilMs: number | null }>();
+/** The component is created anew when the incident ends. */
+const props = defineProps<{ incident: DatedIncident; node: { readonly id: string; readonly name: string } }>();
+const network = useNetwork();
 
 /** If no chart explains the incident, as for an absence, these many charts show the state of the machine. */
 const generalCharts = 2;
 const canDraw = document.createElement('canvas').getContext('2d') !== null;
-const timeWindow = chartWindowOf(props.fromMs, props.untilMs, pageTimeMs());
-const history = useMachineHistory(
-  props.finding.node,
-  () => timeWindow,
-  () => [metricOf(props.finding)].filter((metric) => metric !== ''),
+const changeTimesMs = (props.incident.finding.changes ?? []).map(({ time }) => Date.parse(time));
+const timeWindow = chartWindowOf(
+  Math.min(props.incident.fromMs, ...changeTimesMs),
+  props.incident.untilMs,
+  pageTimeMs(),
 );
+const history = useMachineHistory(
+  props.node.id,
+  () => timeWindow,
+  () => [metricOf(props.incident.finding)].filter((metric) => metric !== ''),
+);
+const changes = useMachineChanges(props.node.id);
 const cursorMs = ref<number | null>(null);
+
+const present = computed(() => network.presentFindings.value.find(({ key }) => key === props.incident.finding.key));
 
 const contents = computed(() => {
   const { value: answer } = history.answer;
   if (answer === null || !canDraw) return [];
-  const { finding, fromMs, untilMs } = props;
-  const incidents = [{ ...finding, fromMs, untilMs }];
+  const { finding, untilMs } = props.incident;
+  const facts = {
+    ...answer,
+    median: undefined,
+    // A forecast needs the present value, and the incident has the worst value.
+    findings: [untilMs === null ? (present.value ?? finding) : finding],
+    incidents: [props.incident],
+    changes: changes.answer.value ?? [],
+    isLive: untilMs === null && present.value !== undefined,
+  };
   const charts = chartsOf(answer.metrics, [finding]);
   const explaining = charts.filter((chart) => explains(chart, finding));
-  return (explaining.length > 0 ? explaining : charts.slice(0, generalCharts))
-    .map((chart) => contentOf(chart, { ...answer, median: undefined, findings: [finding], incidents }))
+  // A chart has a band for the causes that it lists.
+  const general = charts.slice(0, generalCharts).map((chart) => ({ ...chart, causes: [finding.cause] }));
+  return (explaining.length > 0 ? explaining : general)
+    .map((chart) => contentOf(chart, facts))
     .filter((content) => Number.isFinite(firstKnownMs(content)));
 });
 </script>
 
 <template>
-  <div v-if="contents.length > 0" class="charts">
-    <ChartCard
-      v-for="content in contents"
-      :key="content.chart.key"
-      :content="content"
-      note=""
-      :cursor-ms="cursorMs"
-      @point="cursorMs = $event"
-    />
-  </div>
+  <template v-if="contents[0] !== undefined">
+    <div class="charts">
+      <ChartCard
+        v-for="content in contents"
+        :key="content.chart.key"
+        :content="content"
+        :note="`on ${node.name}`"
+        :cursor-ms="cursorMs"
+        @point="cursorMs = $event"
+      />
+    </div>
+    <ChangeList :changes="changes.answer.value ?? []" :period="contents[0].period" :cursor-ms="cursorMs" />
+  </template>
   <p v-else-if="history.answer.value !== null || history.error.value !== null" class="secondary">
     No values are known for this period.
   </p>
@@ -57,5 +82,6 @@ const contents = computed(() => {
   display: grid;
   grid-template-columns: repeat(auto-fit, minmax(min(100%, 400px), 1fr));
   gap: 12px;
+  margin-bottom: 8px;
 }
 </style>

@@ -1,21 +1,25 @@
 <script setup lang="ts">
-/** The page of one incident: what happened, where and when, what changed before, what to do, and the chart. */
+/** The page of one incident: what happened, where and when, what changed before, who was notified, what to do, and the chart. */
 import { computed } from 'vue';
 import { describeChangesBefore, printable } from '@starling/contract';
 import { formatCount, formatDateTime } from '../../domain/format.js';
-import { describeDuration, splitCode } from '../../domain/incident-text.js';
+import { describeDuration, describeNotification, splitCode } from '../../domain/incident-text.js';
 import { nameOf } from '../../domain/network-view.js';
+import { isAboutService } from '../../stores/checks.js';
+import { pageTimeMs } from '../../stores/clock.js';
 import { useIncident } from '../../stores/incidents.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
 import SeverityIcon from '../SeverityIcon.vue';
 import SilenceNote from '../SilenceNote.vue';
 import IncidentChart from './IncidentChart.vue';
+import IncidentCheck from './IncidentCheck.vue';
 import IncidentFrame from './IncidentFrame.vue';
 
 /** The component is created anew for each incident. */
 const props = defineProps<{ id: string }>();
 const maxNames = 20;
+const stripMs = 86_400_000;
 
 const network = useNetwork();
 const page = usePage();
@@ -26,11 +30,16 @@ const shown = computed(() => {
   const { incident, meaning, advice, pageMsOf } = answer.value;
   const { finding, start, end } = incident;
   const { value: view } = network.newest;
+  const untilMs = end === null ? null : pageMsOf(end);
   return {
+    id: incident.id,
+    outcome: incident.outcome,
     incident,
     finding,
     fromMs: pageMsOf(start),
-    untilMs: end === null ? null : pageMsOf(end),
+    untilMs,
+    /** The strip of a check covers the last day. */
+    hasStrip: isAboutService(finding) && (untilMs === null || untilMs > pageTimeMs() - stripMs),
     /** Nodes that were forgotten meanwhile have no page. */
     nodes: finding.subject.nodes.flatMap((id) => (view?.nodes.has(id) ? { id, name: nameOf(view, id) } : [])),
     changes: describeChangesBefore([finding]),
@@ -82,12 +91,13 @@ const timeText = (atMs: number): string => formatDateTime(new Date(atMs).toISOSt
           <template v-if="shown.untilMs !== null">to {{ timeText(shown.untilMs) }}</template>
           ({{ describeDuration(shown.incident) }})
         </dd>
-        <template v-if="shown.changes.length > 0">
-          <dt>What changed</dt>
-          <dd>
-            <p v-for="change in shown.changes" :key="change">{{ change }}</p>
-          </dd>
-        </template>
+        <dt>What changed</dt>
+        <dd>
+          <p v-for="change in shown.changes" :key="change">{{ change }}</p>
+          <p v-if="shown.changes.length === 0" class="secondary">No related change is recorded.</p>
+        </dd>
+        <dt>Notified</dt>
+        <dd :class="{ secondary: shown.finding.notified === undefined }">{{ describeNotification(shown.incident) }}</dd>
         <template v-for="(text, title) in shown.explanations" :key="title">
           <dt>{{ title }}</dt>
           <dd>
@@ -101,12 +111,12 @@ const timeText = (atMs: number): string => formatDateTime(new Date(atMs).toISOSt
           </dd>
         </template>
       </dl>
+      <IncidentCheck v-if="shown.hasStrip" :finding="shown.finding" />
       <IncidentChart
-        v-if="shown.finding.node !== '' && shown.nodes.length > 0"
-        :key="shown.incident.outcome"
-        :finding="shown.finding"
-        :from-ms="shown.fromMs"
-        :until-ms="shown.untilMs"
+        v-if="shown.nodes[0] !== undefined && shown.finding.subject.nodes.length === 1"
+        :key="shown.outcome"
+        :incident="shown"
+        :node="shown.nodes[0]"
       />
     </template>
   </IncidentFrame>

@@ -50,12 +50,19 @@ watch(
 onBeforeUnmount(() => plot?.destroy());
 
 const legend = computed(() => {
-  const { chart, period } = props.content;
-  return legendOf(props.content, props.cursorMs).map(({ value, oldAtMs, ...entry }) => {
+  const { chart, period, forecasts } = props.content;
+  const ofValues = legendOf(props.content, props.cursorMs).map(({ value, oldAtMs, ...entry }) => {
     const quantity = formatQuantity(value, chart.unit, chart.name);
     const note = oldAtMs === null ? '' : ` (last reported ${formatSince(oldAtMs, period.toMs)})`;
     return { ...entry, text: `${quantity}${note}` };
   });
+  const ofForecasts = forecasts.map(({ colour, fullAtMs }) => ({
+    label: 'forecast',
+    colour,
+    style: 'dotted',
+    text: `full at ${formatSince(fullAtMs, period.toMs)}`,
+  }));
+  return [...ofValues, ...ofForecasts];
 });
 
 const description = computed(() => {

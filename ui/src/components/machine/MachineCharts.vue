@@ -4,12 +4,12 @@ import { computed, ref, shallowRef, useTemplateRef, watch } from 'vue';
 import { type Finding, printable } from '@starling/contract';
 import { formatSince, formatTimeOfDay } from '../../domain/format.js';
 import { contentOf, firstKnownMs, isEmptyFileSystem, type PlotContent } from '../../domain/chart-content.js';
+import type { DatedIncident } from '../../domain/logged-incidents.js';
 import { type Chart, chartsOf, explains, metricOf } from '../../domain/machine-charts.js';
 import { capacityOf } from '../../domain/machine-facts.js';
 import type { KnownNode } from '../../domain/network-view.js';
 import { isDown } from '../../domain/node-state.js';
 import { chartRangeNames, chartRanges, fittingRange, zoomedPeriod } from '../../domain/series.js';
-import type { NodeIncident } from '../../domain/timeline-entries.js';
 import type { Period } from '../../domain/view-history.js';
 import { pageTimeMs } from '../../stores/clock.js';
 import { useMachineChanges } from '../../stores/machine-changes.js';
@@ -24,7 +24,7 @@ const props = defineProps<{
   known: KnownNode;
   details: NodeDetails;
   findings: readonly Finding[];
-  incidents: readonly NodeIncident[];
+  incidents: readonly DatedIncident[];
 }>();
 const network = useNetwork();
 const page = usePage();
@@ -41,9 +41,12 @@ const canDraw = document.createElement('canvas').getContext('2d') !== null;
 const endedMs = computed(() =>
   isDown(props.known.node.state) ? props.known.readAtMs - 1_000 * props.known.node.ageSeconds : null,
 );
+/** Returns the start of a finding and the times of the changes before it. */
+const timesOf = ({ since, changes = [] }: Finding): number[] =>
+  [...(since === null ? [] : [since]), ...changes.map(({ time }) => time)].map((time) => Date.parse(time));
 /** Chosen once, so that the charts do not change while somebody reads them. */
 const fitting = fittingRange(
-  [...props.findings.flatMap(({ since }) => (since === null ? [] : Date.parse(since))), endedMs.value ?? pageTimeMs()],
+  [...props.findings.flatMap(timesOf), endedMs.value ?? pageTimeMs()],
   page.pastMs ?? pageTimeMs(),
 );
 const range = computed(() => page.range ?? fitting);
@@ -64,7 +67,7 @@ const form = computed(() =>
   JSON.stringify([
     [...(props.details.newest.value?.metrics.keys() ?? [])],
     props.findings.map(({ key, evidence }) => [key, evidence['threshold']]),
-    props.incidents.map(({ id, severity, untilMs }) => [id, severity, untilMs]),
+    props.incidents.map(({ id, finding, untilMs }) => [id, finding.severity, untilMs]),
   ]),
 );
 const charts = shallowRef<readonly Chart[]>([]);
@@ -87,7 +90,8 @@ watch(
     contents.value = charts.value.flatMap((chart) => {
       const median = medians.answer.value?.get(comparedLine(chart) ?? '');
       if (answer === null) return [];
-      const content = contentOf(chart, { ...answer, median, findings, incidents, changes: changes.answer.value ?? [] });
+      const facts = { ...answer, median, findings, incidents, changes: changes.answer.value ?? [] };
+      const content = contentOf(chart, { ...facts, isLive: timeWindow().endMs === null });
       return isEmptyFileSystem(content) ? [] : content;
     });
   },

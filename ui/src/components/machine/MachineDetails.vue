@@ -14,17 +14,18 @@ import {
   threeDigits,
   type Quantity,
 } from '../../domain/format.js';
+import type { DatedIncident } from '../../domain/logged-incidents.js';
 import { type KnownNode, routeLabel, sendingText } from '../../domain/network-view.js';
 import { absenceDescriptions, absenceReason } from '../../domain/node-state.js';
-import type { NodeIncident } from '../../domain/timeline-entries.js';
 import { useNetwork } from '../../stores/network.js';
 import type { NodeDetails } from '../../stores/node-detail.js';
+import IncidentLink from '../incident/IncidentLink.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 import FactList, { type Fact } from './FactList.vue';
 import MetricList from './MetricList.vue';
 import VerifiedBadge from './VerifiedBadge.vue';
 
-const props = defineProps<{ known: KnownNode; details: NodeDetails; incidents: readonly NodeIncident[] }>();
+const props = defineProps<{ known: KnownNode; details: NodeDetails; incidents: readonly DatedIncident[] }>();
 const network = useNetwork();
 const { copy, copied } = useClipboard({ legacy: true });
 const nodeId = props.known.node.id;
@@ -117,13 +118,16 @@ const certificate = computed<Fact[]>(() => {
 <template>
   <div class="details">
     <div class="sections">
-      <section v-if="ended.length > 0" aria-label="Resolved problems">
-        <h2>Resolved problems</h2>
+      <section v-if="ended.length > 0" aria-label="Past incidents">
+        <h2>Past incidents</h2>
         <ul>
-          <li v-for="{ key, severity, fromMs, text, ms } in ended" :key="key">
-            <SeverityIcon :severity="severity" />
-            <span class="muted">&nbsp;{{ formatSince(fromMs, network.nowMs.value) }}</span> {{ text }}
-            <span v-if="ms > 0" class="secondary">It lasted {{ formatSpan(ms / 1_000) }}.</span>
+          <li v-for="{ id, finding, fromMs, ms } in ended" :key="id">
+            <SeverityIcon :severity="finding.severity" />
+            <span class="muted">&nbsp;{{ formatSince(fromMs, network.nowMs.value) }}&nbsp;</span>
+            <IncidentLink :incident="id">{{
+              printable(finding.node === nodeId ? finding.text : finding.sentence)
+            }}</IncidentLink>
+            <span v-if="ms > 0" class="secondary">&nbsp;for {{ formatSpan(ms / 1_000) }}</span>
           </li>
         </ul>
       </section>

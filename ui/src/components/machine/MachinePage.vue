@@ -6,7 +6,7 @@ import { formatSince, formatSpan } from '../../domain/format.js';
 import { factsOf } from '../../domain/machine-facts.js';
 import { ageSeconds, nameOf } from '../../domain/network-view.js';
 import { isDown, stateDescriptions, stateText } from '../../domain/node-state.js';
-import { incidentsOf, ongoingProblems } from '../../domain/timeline-entries.js';
+import { useIncidentLog } from '../../stores/incident-log.js';
 import { useNetwork } from '../../stores/network.js';
 import { useNodeDetail } from '../../stores/node-detail.js';
 import { usePage } from '../../stores/page.js';
@@ -34,11 +34,10 @@ const charts = useTemplateRef('charts');
 const known = computed(() => network.view.value?.nodes.get(props.nodeId) ?? null);
 const name = computed(() => (network.view.value === null ? '' : nameOf(network.view.value, props.nodeId)));
 const findings = computed(() => network.findingsByNode.value.get(props.nodeId) ?? []);
-const incidents = computed(() => {
-  const { value: view } = network.newest;
-  const own = network.presentFindings.value.filter(({ subject }) => subject.nodes.includes(props.nodeId));
-  return view === null ? [] : incidentsOf(props.nodeId, network.events.value, ongoingProblems(view, own));
-});
+const presentFindings = computed(() =>
+  network.presentFindings.value.filter(({ subject }) => subject.nodes.includes(props.nodeId)),
+);
+const { incidents } = useIncidentLog(network.newest, presentFindings, { node: props.nodeId, from: '366d' });
 const facts = computed(() => {
   const { value: detail } = details.newest;
   const described = detail === null ? [] : factsOf(detail.node, detail.metrics);

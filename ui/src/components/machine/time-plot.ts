@@ -1,7 +1,7 @@
 /** Draws values over time with uPlot. All plots share one cursor. */
 import uPlot from 'uplot';
 import 'uplot/dist/uPlot.min.css';
-import type { PlotContent, PlotLine } from '../../domain/chart-content.js';
+import { axisEndMs, type PlotContent, type PlotLine } from '../../domain/chart-content.js';
 import { formatDateTime, formatQuantity, formatTimeOfDay } from '../../domain/format.js';
 import { wholeSeconds } from '../../domain/page-url.js';
 import { roundCeiling } from '../../domain/series.js';
@@ -75,7 +75,7 @@ export class TimePlot {
       ...{ width, height: plotHeight, ms: 1, padding: [8, 18, 0, 0], legend: { show: false } },
       cursor: { y: false, sync: { key: 'machine' }, drag: { setScale: false, dist: 6 }, points: { size: 6 } },
       scales: {
-        x: { range: () => [wholeSeconds(this.#content.period.fromMs), wholeSeconds(this.#content.period.toMs)] },
+        x: { range: () => [wholeSeconds(this.#content.period.fromMs), wholeSeconds(axisEndMs(this.#content))] },
         y: { range: () => this.#valueRange() },
       },
       axes: [
@@ -92,7 +92,11 @@ export class TimePlot {
       series: [{}, ...this.#content.lines.map((line, i) => this.#series(line, isFilled && i === 0))],
       hooks: {
         drawClear: [(plot) => this.#drawBands(plot)],
-        draw: [(plot) => this.#drawThresholds(plot), (plot) => this.#drawTicks(plot)],
+        draw: [
+          (plot) => this.#drawThresholds(plot),
+          (plot) => this.#drawTicks(plot),
+          (plot) => this.#drawForecasts(plot),
+        ],
         setCursor: [
           (plot) => {
             const { left = -1, event } = plot.cursor;
@@ -161,6 +165,29 @@ export class TimePlot {
     ctx.restore();
   }
 
+  #drawForecasts(plot: uPlot): void {
+    const { ctx, bbox } = plot;
+    const pointOf = (atMs: number, value: number): [number, number] => [
+      plot.valToPos(atMs, 'x', true),
+      plot.valToPos(value, 'y', true),
+    ];
+    ctx.save();
+    ctx.beginPath();
+    ctx.rect(bbox.left, 0, bbox.width, bbox.top + bbox.height);
+    ctx.clip();
+    ctx.lineWidth = 2 * devicePixelRatio;
+    ctx.lineCap = 'round';
+    ctx.setLineDash([0, 5 * devicePixelRatio]);
+    for (const { fromMs, fromValue, fullAtMs, colour } of this.#content.forecasts) {
+      ctx.strokeStyle = this.#read(colour);
+      ctx.beginPath();
+      ctx.moveTo(...pointOf(fromMs, fromValue));
+      ctx.lineTo(...pointOf(fullAtMs, 1));
+      ctx.stroke();
+    }
+    ctx.restore();
+  }
+
   #drawThresholds(plot: uPlot): void {
     const { ctx, bbox } = plot;
     ctx.save();
@@ -178,10 +205,11 @@ export class TimePlot {
   }
 }
 
-/** Returns `2026-11`, `11-24`, `14:10` or `14:10:05`, by the distance between two labels. */
+/** Returns `2026-11`, `11-24`, `14:10` or `14:10:05`, by the distance between two labels. Midnight is a date. */
 function axisTime(atMs: number, stepMs: number): string {
   const dayMs = 86_400_000;
-  if (stepMs < dayMs) return formatTimeOfDay(atMs).slice(0, stepMs < 60_000 ? 8 : 5);
+  const time = formatTimeOfDay(atMs);
+  if (stepMs < dayMs && time !== '00:00:00') return time.slice(0, stepMs < 60_000 ? 8 : 5);
   const dateTime = formatDateTime(new Date(atMs).toISOString());
   return stepMs < 28 * dayMs ? dateTime.slice(5, 10) : dateTime.slice(0, 7);
 }

@@ -1,0 +1,31 @@
+/** The checks of the network, including the built-in checks of Kubernetes. */
+import type { ChecksResponse, Finding } from '@starling/contract';
+import { causeOf } from '@starling/features';
+import { fetchChecks, isNotFound } from '../api/rest.js';
+import { useNetwork } from './network.js';
+import { usePage } from './page.js';
+import { type Poll, usePoll } from './poll.js';
+
+const intervalMs = 5_000;
+
+export function isAboutService({ cause, evidence }: Finding): boolean {
+  return evidence['check'] !== undefined || causeOf(cause).class === 'service';
+}
+
+/** The answer is null for the past, and for a node of a release without checks. */
+export function useChecks(): Poll<ChecksResponse | null> {
+  const network = useNetwork();
+  const page = usePage();
+  const serviceFindings = (): string =>
+    network.presentFindings.value
+      .filter(isAboutService)
+      .map(({ id, cause }) => id + cause)
+      .join();
+  return usePoll({
+    // A new finding about a service repeats the request at once, so that the list does not contradict the headline.
+    wanted: () => (page.pastMs === null ? serviceFindings() : null),
+    intervalMs: () => intervalMs,
+    request: () =>
+      fetchChecks(page.from).catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error as Error))),
+  });
+}

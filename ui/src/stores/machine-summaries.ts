@@ -1,0 +1,54 @@
+/** The ports and the trends of all machines of a small network, for the rows of the table. */
+import { computed, type ComputedRef } from 'vue';
+import type { ExpectationInfo } from '@starling/contract';
+import { fetchExpectations } from '../api/expectations.js';
+import { fetchHistory, isNotFound } from '../api/rest.js';
+import { type Trend, trendOf } from '../domain/machine-summary.js';
+import { maxOverviewNodes, type VitalName } from '../domain/vitals.js';
+import { useNetwork } from './network.js';
+import { usePage } from './page.js';
+import { usePoll } from './poll.js';
+
+export interface MachineSummaries {
+  /** By node id. */
+  readonly expectations: ComputedRef<ReadonlyMap<string, readonly ExpectationInfo[]>>;
+  /** Returns the last hour of a column, or null if the column has no trend. */
+  readonly trend: (node: string, column: VitalName) => Trend | null;
+}
+
+const trendMetrics = { cpu: 'system.cpu.utilization', memory: 'system.memory.utilization' } as const;
+const trendMs = 3_600_000;
+const intervalMs = 30_000;
+
+/** Both are empty in a large network, for the past, and for a node that is too old to know them. */
+export function useMachineSummaries(): MachineSummaries {
+  const network = useNetwork();
+  const page = usePage();
+  const wanted = (): string | null => {
+    const count = network.view.value?.nodes.size ?? 0;
+    return page.pastMs === null && count <= maxOverviewNodes ? String(count) : null;
+  };
+  const ignoreNotFound = (error: unknown): Promise<null> =>
+    isNotFound(error) ? Promise.resolve(null) : Promise.reject(error as Error);
+  const ports = usePoll({
+    // A port that closes is a finding, so a change of the findings repeats the request.
+    wanted: () => wanted() && `${wanted()} ${network.presentFindings.value.length}`,
+    intervalMs: () => intervalMs,
+    request: () => fetchExpectations(null, page.from).catch(ignoreNotFound),
+  });
+  const trends = usePoll({
+    wanted,
+    intervalMs: () => intervalMs,
+    request: async () => {
+      const columns = Object.entries(trendMetrics).map(async ([column, metric]) => {
+        const answer = await fetchHistory(null, page.from, metric, trendMs, 0).catch(ignoreNotFound);
+        return (answer?.series ?? []).map(({ node, means }) => [`${node} ${column}`, trendOf(means)] as const);
+      });
+      return new Map((await Promise.all(columns)).flat());
+    },
+  });
+  return {
+    expectations: computed(() => new Map(ports.answer.value?.nodes.map(({ id, expectations }) => [id, expectations]))),
+    trend: (node, column) => trends.answer.value?.get(`${node} ${column}`) ?? null,
+  };
+}
