@@ -12,7 +12,14 @@ export const browserSkipReason =
 export function launchBrowser(): Promise<Browser> {
   return chromium.launch({
     ...(browserPath === undefined ? {} : { executablePath: browserPath }),
-    args: ['--no-sandbox', '--disable-dev-shm-usage'],
+    args: [
+      '--no-sandbox',
+      '--disable-dev-shm-usage',
+      // An emulated graphics card needs more CPU time than the page itself.
+      '--disable-gpu',
+      '--disable-software-rasterizer',
+      '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+    ],
   });
 }
 
@@ -37,7 +44,9 @@ export async function openPage(
   options: BrowserContextOptions & { readonly before?: (page: Page) => Promise<unknown> } = {},
 ): Promise<OpenPage> {
   const { before, ...context } = options;
-  const page = await (await browser.newContext({ viewport: { width: 1440, height: 900 }, ...context })).newPage();
+  // The moving dots of the graph would keep a core busy.
+  const defaults = { viewport: { width: 1440, height: 900 }, reducedMotion: 'reduce' } as const;
+  const page = await (await browser.newContext({ ...defaults, ...context })).newPage();
   page.setDefaultTimeout(actionDeadlineMs);
   const complaints: string[] = [];
   page.on(
@@ -47,13 +56,10 @@ export async function openPage(
       complaints.push(`${message.type()}: ${message.text()} (${message.location().url})`),
   );
   page.on('pageerror', (error) => complaints.push(`exception: ${error.message}`));
-  await page.route(
-    (target) => target.origin !== new URL(url).origin && target.protocol.startsWith('http'),
-    (route) => {
-      complaints.push(`request to ${route.request().url()}`);
-      return route.abort();
-    },
-  );
+  page.on('request', (request) => {
+    const { origin, protocol } = new URL(request.url());
+    if (origin !== new URL(url).origin && protocol.startsWith('http')) complaints.push(`request to ${request.url()}`);
+  });
   await before?.(page);
   await page.goto(url);
   return { page, complaints };

@@ -109,6 +109,16 @@ const slowRows: readonly Row[] = [
   [gauge('system.process.count', '{process}', whole), ({ noise }) => 300 * noise],
   [gauge('starling.thread.count', '{thread}', whole), ({ noise }) => 900 * noise],
   [gauge('starling.open_file.count', '{file}', whole), ({ noise }) => 5_000 * noise],
+  [gauge('starling.memory.cache', 'By', tenthOfMegabyte), ({ memoryUsed }) => 0.7 * (1 - memoryUsed) * memoryBytes],
+  [gauge('starling.memory.free', 'By', tenthOfMegabyte), ({ memoryUsed }) => 0.3 * (1 - memoryUsed) * memoryBytes],
+  [
+    gauge('starling.kernel.limit.utilization', '1', thousandth, { limit: 'tracked connections' }),
+    ({ noise }) => 0.2 * noise,
+  ],
+  [
+    gauge('system.filesystem.utilization', '1', thousandth, { 'system.filesystem.mountpoint': '/dev/shm' }),
+    () => 0.001,
+  ],
   [gauge('system.paging.usage', 'By', tenthOfMegabyte, { 'system.paging.state': 'used' }), none],
   [counter('system.paging.operations', '{operation}', whole, paging('in')), none],
   [counter('system.paging.operations', '{operation}', whole, paging('out')), none],

@@ -4,6 +4,7 @@ import { limits, type MemberState, type NodeId, pickMany, seededRandom } from '@
 import type { Certificates } from '@starling/runtime/certificates';
 import { clusterTagOf, makeCredential, verifyCredential } from '../../services/node/src/certificates/credential.js';
 import { MadeUpNode, newVersion, zones } from './made-up-node.js';
+import { MadeUpShop, type ShopFault, shopMachines } from './made-up-shop.js';
 import { MadeUpView } from './made-up-view.js';
 
 export const situations = {
@@ -15,8 +16,22 @@ export const situations = {
   busy: 'the CPUs of all nodes are busy',
   'died-last-night': 'one node has been missing for ten hours',
   'cut-off': 'the designated node does not reach any other',
+  shop: 'the six machines of a web shop are well, but a disk was full last week',
+  'shop-web-server': 'the web server of the shop is dead',
+  'shop-leak': 'a service of the shop leaks memory',
+  'shop-dns': 'the shop runs on Kubernetes, and cluster DNS is dead',
+  'shop-bad-day': 'the shop has all three faults',
 } as const;
 export type Situation = keyof typeof situations;
+
+/** The situations of the shop, which always has six machines. */
+const shopFaults: Partial<Record<Situation, readonly ShopFault[]>> = {
+  shop: [],
+  'shop-web-server': ['web-server'],
+  'shop-leak': ['leak'],
+  'shop-dns': ['dns'],
+  'shop-bad-day': ['web-server', 'leak', 'dns'],
+};
 
 export interface MadeUpNetworkOptions {
   /** How many: at least 4. */
@@ -35,12 +50,14 @@ const late = { period: 13, age: 5 };
 /** Between readings in the past. After a longer pause, the conditions would begin anew. */
 const readingIntervalMs = 30_000;
 const maxViews = 12;
-/** With `four-faults`, the samples of this time are replayed, as far as nodes keep them. */
+/** With `four-faults` and in the shop, the samples of this time are replayed, as far as nodes keep them. */
 const replayed = { ms: 15 * minute, intervalMs: 5_000 };
 
 export class MadeUpNetwork {
   /** That of the designated node, and that of a node in the other region. With `four-faults`, those of all that run. */
   readonly views: readonly MadeUpView[];
+  /** Null in other situations than those of the shop. */
+  readonly shop: MadeUpShop | null;
   #nodes: readonly MadeUpNode[];
   readonly #intervalMs: number;
   #nowMs = 0;
@@ -48,12 +65,18 @@ export class MadeUpNetwork {
   #partitionedAtMs = Number.POSITIVE_INFINITY;
 
   constructor(options: MadeUpNetworkOptions) {
-    const { nodes: count, seed, situation, cluster, certificates } = options;
+    const { seed, situation, cluster, certificates } = options;
+    const faults = shopFaults[situation];
+    const count = faults === undefined ? options.nodes : shopMachines.length;
     const nowMs = Date.now();
     const sampleIntervalMs = 1_000 * Math.max(1, count / limits.maxSamplesPerSecond);
     this.#intervalMs = sampleIntervalMs;
     const common = { seed, cluster, certificates, sampleIntervalMs, nowMs };
-    this.#nodes = Array.from({ length: count }, (_, index) => new MadeUpNode({ ...common, index }));
+    this.#nodes = Array.from(
+      { length: count },
+      (_, index) => new MadeUpNode({ ...common, index, identity: faults && shopMachines[index] }),
+    );
+    this.shop = faults === undefined ? null : new MadeUpShop(this.#nodes, faults, nowMs);
     this.#arrange(situation, nowMs);
     const random = seededRandom(seed);
     const clock = { now: () => ({ monotonicMs: this.#nowMs, wallMs: this.#nowMs }) };
@@ -67,7 +90,7 @@ export class MadeUpNetwork {
       return new MadeUpView({ self, peers, nodes: this.#nodes, clock, sampleIntervalMs });
     };
     const running = this.#nodes.slice(0, maxViews).flatMap(({ hasFailed }, index) => (hasFailed ? [] : index));
-    this.views = (situation === 'four-faults' ? running : [0, 1]).map(viewOf);
+    this.views = (situation === 'four-faults' || this.shop !== null ? running : [0, 1]).map(viewOf);
     this.#replay(options, nowMs);
   }
 
@@ -151,7 +174,7 @@ export class MadeUpNetwork {
       const lastMs = hasFailed ? troubledAtMs : nowMs - (age + phase) * this.#intervalMs;
       for (let atMs = changedAtMs; atMs < lastMs; atMs += readingIntervalMs)
         at(atMs, () => node.measure(atMs) && this.#publish(node, atMs));
-      if (situation === 'four-faults' && !hasFailed)
+      if ((situation === 'four-faults' || this.shop !== null) && !hasFailed)
         for (let atMs = nowMs - replayed.ms; atMs < lastMs; atMs += replayed.intervalMs)
           at(atMs, () => this.#publish(node, atMs, true));
       const lastTimes = [this.#partitionedAtMs - phase * this.#intervalMs, lastMs];

@@ -16,12 +16,13 @@ import {
   signingInputOfBundle,
   toMultiple,
 } from '@starling/gossip';
-import { type Condition, encodeConditions, encodeRecap, recapSteps } from '@starling/features';
+import { type Condition, encodeConditions, encodeRecap, recapSteps, type RecordKind } from '@starling/features';
 import { mainMetrics } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { clusterTagOf, makeCredential } from '../../services/node/src/certificates/credential.js';
 import { ConditionMonitor } from '../../services/features/src/conditions/condition-monitor.js';
 import { defaultRules } from '../../services/features/src/conditions/rules.js';
+import { TimeLeft } from '../../services/features/src/resources/time-left.js';
 import type { NodeProof } from '../../services/node/src/network-reader.js';
 import type { Reading } from '../../services/node/src/telemetry/reading.js';
 import { fastMetrics, Machine, slowMetrics } from './made-up-machine.js';
@@ -35,10 +36,14 @@ const descriptorSequence = 1;
 const slowSampleInterval = 10;
 const dayMs = 86_400_000;
 const recapIntervalMs = 600_000;
+/** Votes count only while they are fresh. */
+const featureRecordIntervalMs = 120_000;
 
 export interface MadeUpNodeOptions {
   /** Its position in the network, from which name, labels and version follow. */
   readonly index: number;
+  /** Replaces the name, the labels and the version that follow from `index`. */
+  readonly identity?: { readonly name: string; readonly zone: string } | undefined;
   readonly seed: number;
   readonly cluster: string;
   readonly certificates: TlsCertificates;
@@ -64,6 +69,10 @@ export class MadeUpNode {
   lossRatio = 0;
   /** Changes the machine before each reading. */
   develop: (atMs: number) => void = () => undefined;
+  /** Returns the value of a metric at a past time, by metric id. Other metrics have always had about their present value. */
+  readonly pastValues = new Map<string, (atMs: number) => number>();
+  /** Follows the text of each condition. */
+  explanation: string | null = null;
   /** Nodes on different sides of a partition do not reach each other. */
   side = 0;
   publishedAtMs = 0;
@@ -71,7 +80,12 @@ export class MadeUpNode {
   readonly #clusterTag: Uint8Array;
   readonly #key: KeyObject;
   readonly #clockOffsetMs: number;
-  readonly #monitor = new ConditionMonitor(defaultRules);
+  readonly #monitor = new ConditionMonitor(defaultRules, {
+    explain: () => (this.explanation === null ? [] : [this.explanation]),
+  });
+  readonly #timeLeft = new TimeLeft();
+  readonly #featureRecords: ((atMs: number) => BundleRecord)[] = [];
+  #featureRecordsAtMs = Number.NEGATIVE_INFINITY;
   #sequence = 0;
   #recapAtMs = Number.NEGATIVE_INFINITY;
   #readings: readonly Reading[] = [];
@@ -79,7 +93,7 @@ export class MadeUpNode {
   #newConditions: readonly Condition[] | null = null;
 
   constructor(options: MadeUpNodeOptions) {
-    const { index, seed, cluster, nowMs } = options;
+    const { index, identity, seed, cluster, nowMs } = options;
     const random = seededRandom(seed * 65_537 + index);
     const row = Math.floor(index / zones.length);
     const zone = zones[index % zones.length] as string;
@@ -90,12 +104,19 @@ export class MadeUpNode {
     const d = createHash('sha256').update(`${seed} ${index}`).digest('base64url');
     this.#key = createPrivateKey({ format: 'jwk', key: { kty: 'OKP', crv: 'Ed25519', d, x: '' } });
     this.id = Buffer.from(this.#key.export({ format: 'jwk' }).x ?? '', 'base64url').toString('hex');
-    this.name = `${pool}-${zone}-${String(Math.floor(row / pools.length) + 1).padStart(2, '0')}`;
-    this.version = row % 5 === 0 ? newVersion : '0.1.0';
-    this.labels = { region: zone.slice(0, -1), zone, pool, kernel: random() < 0.7 ? '6.8.0-45' : '6.1.0-28' };
+    this.name = identity?.name ?? `${pool}-${zone}-${String(Math.floor(row / pools.length) + 1).padStart(2, '0')}`;
+    this.version = identity !== undefined || row % 5 === 0 ? newVersion : '0.1.0';
+    const kernel = random() < 0.7 ? '6.8.0-45' : '6.1.0-28';
+    this.labels =
+      identity === undefined ? { region: zone.slice(0, -1), zone, pool, kernel } : { zone: `zone-${identity.zone}` };
     this.machine = new Machine(random, Math.round(nowMs - dayMs * (1 + 20 * random())));
     this.phase = random();
     this.#clockOffsetMs = Math.round(20 * (random() - 0.5));
+  }
+
+  /** Publishes a record of a feature from now on. */
+  addRecord<Value>(kind: RecordKind<Value>, valueAt: (atMs: number) => Value): void {
+    this.#featureRecords.push((atMs) => ({ kind: kind.number, payload: kind.encode(valueAt(Math.round(atMs))) }));
   }
 
   /** Reads and judges the machine. Returns whether it has a new condition. */
@@ -104,7 +125,9 @@ export class MadeUpNode {
     this.#readings = this.machine.read(atMs);
     // The others have no conditions, and judging them would take a third of the time.
     if (atMs < this.changedAtMs) return false;
-    const changes = this.#monitor.update(this.#readings, true, { monotonicMs: atMs, wallMs: atMs });
+    if (this.pastValues.size > 0) this.#timeLeft.update(this.#readings, atMs);
+    const readings = [...this.#readings, ...this.#timeLeft.readings()];
+    const changes = this.#monitor.update(readings, true, { monotonicMs: atMs, wallMs: atMs });
     this.#newConditions = changes?.current ?? this.#newConditions;
     return changes !== null && changes.begun.length > 0;
   }
@@ -129,6 +152,10 @@ export class MadeUpNode {
     if (this.#newConditions !== null)
       records.push({ kind: kinds.conditions, payload: encodeConditions(this.#newConditions) });
     if (recap !== null) records.push({ kind: kinds.recap, payload: recap });
+    if (atMs - this.#featureRecordsAtMs >= featureRecordIntervalMs) {
+      this.#featureRecordsAtMs = atMs;
+      records.push(...this.#featureRecords.map((recordAt) => recordAt(atMs)));
+    }
     this.#newConditions = null;
     this.#sequence = Math.max(this.#sequence + 1, Math.round((atMs - machine.startedAtMs) / sampleIntervalMs));
     this.publishedAtMs = atMs;
@@ -136,7 +163,7 @@ export class MadeUpNode {
       ...{ origin: this.id, incarnation: 1, sequence: this.#sequence, lifetimeMs: 1.2 * sampleIntervalMs },
       clusterTag: this.#clusterTag,
       timeMs: Math.round(atMs) + this.#clockOffsetMs,
-      records,
+      records: records.sort((a, b) => a.kind - b.kind),
     });
     const bundle = decodeBundle(appendSignature(unsigned, new Uint8Array(64)), this.id);
     if (!bundle.ok) throw new Error(`The bundle of a made-up node is ${bundle.reason}.`);
@@ -157,8 +184,10 @@ export class MadeUpNode {
       const valuesOf = (step: { readonly seconds: number; readonly max: number }) =>
         Array.from({ length: step.max }, (_, i) => {
           const thenMs = atMs - 1_000 * step.seconds * (step.max - i);
-          const wave = 0.9 + 0.1 * Math.sin((2 * Math.PI * thenMs) / dayMs + 0.7 * i);
-          return wave * (thenMs < this.changedAtMs && this.changedAtMs < atMs ? before : now);
+          const swing = id === 'system.cpu.utilization' ? 0.1 : 0.005;
+          const wave = 1 + swing * Math.sin((2 * Math.PI * thenMs) / dayMs + 0.7 * i);
+          const usual = wave * (thenMs < this.changedAtMs && this.changedAtMs < atMs ? before : now);
+          return this.pastValues.get(id)?.(thenMs) ?? usual;
         });
       const ofDay = valuesOf(day);
       return { metric: id, hour: valuesOf(hour), day: ofDay, dayMaxima: ofDay.map((mean) => 1.1 * mean) };

@@ -1,14 +1,19 @@
-/** Tests in a real browser what the page shows of real nodes. `situations.test.ts` has the rest, with made-up ones. */
+/** Tests in a real browser what the page shows of six real nodes. `situations.test.ts` has the rest, with made-up ones. */
 import type { RecordResponse } from '@starling/contract';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { WebSocket } from 'ws';
+import { NotificationServer } from '../integration/notification-server.js';
 import { type ClusterProcess, startCluster } from '../support/cluster-process.js';
 import { eventually } from '../support/eventually.js';
+import { type ReverseProxyOptions, startReverseProxy } from '../support/reverse-proxy.js';
+import { expectReadable } from './accessibility.js';
 import { closeBrowser, launchBrowser, type OpenPage, openPage, browserSkipReason } from './browser.js';
 
 const deadlineMs = 45_000;
 let cluster: ClusterProcess;
 let browser: Browser;
+let receiver: NotificationServer;
 const opened: OpenPage[] = [];
 
 async function open(
@@ -36,17 +41,44 @@ async function waitForText(page: Page, id: string, wanted: RegExp | string): Pro
 const waitForVerdict = (page: Page, verdict: string) =>
   page.locator(`[data-testid=verified-badge][data-verdict=${verdict}]`).waitFor({ timeout: deadlineMs });
 
+const waitForLiveState = (page: Page): Promise<void> =>
+  page.locator('[data-testid=live-state][data-state=live]').waitFor();
+
+/** The browser may complain about such a page, so the caller checks the complaints. */
+async function openThroughProxy(path: string, options: ReverseProxyOptions): Promise<OpenPage> {
+  const proxy = await startReverseProxy(cluster.url, options);
+  const proxied = await openPage(browser, `${proxy.url}${path}`);
+  onTestFinished(async () => {
+    await proxied.page.context().close();
+    await proxy.close();
+  });
+  return proxied;
+}
+
+/** Opens many streams, as other pages would, from one address of this machine. */
+async function openStreams(count: number, localAddress: string): Promise<void> {
+  const url = new URL('/v1/stream', cluster.url.replace('http', 'ws'));
+  const sockets = Array.from({ length: count }, () =>
+    new WebSocket(url, { localAddress }).on('error', () => undefined),
+  );
+  onTestFinished(() => sockets.forEach((socket) => socket.terminate()));
+  await eventually('the streams to open', () => sockets.every(({ readyState }) => readyState !== WebSocket.CONNECTING));
+}
+
 async function command(...args: string[]): Promise<void> {
   expect(await cluster.command(...args)).toMatchObject({ code: 0, stderr: '' });
 }
 
 describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => {
   beforeAll(async () => {
-    [cluster, browser] = await Promise.all([startCluster({ nodes: 4, ratio: 0.3 }), launchBrowser()]);
+    receiver = await NotificationServer.open();
+    const options = { nodes: 6, ratio: 0.3, isDemo: true, notify: `http://127.0.0.1:${receiver.port}/` };
+    [cluster, browser] = await Promise.all([startCluster(options), launchBrowser()]);
   });
   afterAll(async () => {
     await closeBrowser(browser);
     expect(await cluster?.stop()).toBe(0);
+    receiver.close();
   });
   afterEach(async () => {
     const closing = opened.splice(0);
@@ -54,33 +86,52 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     expect(closing.flatMap(({ complaints }) => complaints)).toEqual([]);
   });
 
-  it('says that all nodes report, lists their values, and draws their mesh while records arrive', async () => {
-    const page = await open();
-    await waitForText(page, 'headline', 'All 4 nodes report.');
-    await waitForText(page, 'node-row', /node-1\s+[\d.]+%\s+[\d.]+%\s+[\d.]+%.*B\/s/s);
+  it('says that all nodes report, lists their values and services, and draws their mesh while records arrive', async () => {
+    const page = await open('', { reducedMotion: 'no-preference' });
+    await waitForText(page, 'headline', 'All 6 nodes report.');
+    await waitForText(page, 'graph-legend', /^\s*\d+ connections\s+records reach node-1/);
+    const dots = (): Promise<string> =>
+      page.locator('canvas.overlay').evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());
+    const first = await dots();
+    await eventually('the dots move', async () => (await dots()) !== first);
+    await page.keyboard.press('p');
+    await waitForText(page, 'node-row', /node-1\s+up \d.*\s[\d.]+%\s+[\d.]+%\s+[\d.]+%.*B\/s/s);
     expect(await page.getByTestId('zone').allInnerTexts()).toEqual(['zone-a', 'zone-b']);
-    // The designated node has at most three.
-    await waitForText(page, 'graph-legend', /^\s*[4-6] connections\s+records reach node-1/);
-    expect(await text(page, 'hint')).toContain('starling kill node-4');
-    const canvas = page.locator('canvas').first();
-    await canvas.waitFor();
-    const first = await canvas.screenshot();
-    await eventually('the picture changes', async () => !(await canvas.screenshot()).equals(first));
+    expect(await text(page, 'hint')).toMatch(/starling kill shop.*starling kill node-6/s);
+    const check = page.locator('[data-check=shop]', { hasText: /up from 3 of 3 places\s*http:.*[\d.]+ m?s/ });
+    await check
+      .getByRole('img', { name: /^No failure since/ })
+      .nth(2)
+      .waitFor();
+    await expectReadable(page);
   });
 
-  it('shows the values of a node as they change, and verifies them', async () => {
+  it('verifies the values of a node as they change, and detects a record with a flipped bit', async () => {
     const page = await open('?view=table');
-    await row(page, 'node-3').click();
+    await row(page, 'node-3').getByRole('link').press('Enter');
     await waitForVerdict(page, 'verified');
     await waitForText(page, 'machine-facts', /kernel \d.* CPUs? · .*B memory · up .* · zone-a$/);
-    await page.locator('[data-testid=chart][data-title=Memory] canvas').waitFor();
+    await page.locator('[data-title="Memory by state"]', { hasText: /used \d.*cache \d.*free \d/ }).waitFor();
     await page.getByText('All values').click();
     const values = () => page.getByRole('region', { name: 'Starling itself' }).innerText();
     const before = await values();
     await eventually('its values change', async () => (await values()) !== before);
-    const checkedRecord = async () => /record ([\d,]+)/.exec(await text(page, 'verified-badge'))?.[1];
-    const first = await checkedRecord();
-    await eventually('a newer record is checked', async () => (await checkedRecord()) !== first, deadlineMs);
+    await page.getByText('All values').click();
+    await page.route(/\/v1\/nodes\/[0-9a-f]{64}\/record\b/, async (route) => {
+      const answer = await route.fetch();
+      const record = (await answer.json()) as RecordResponse;
+      const [newest, ...older] = record.bundles;
+      const bytes = Buffer.from(newest?.bytes ?? '', 'base64');
+      const at = bytes.length - 80;
+      bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
+      await route.fulfill({
+        response: answer,
+        json: { ...record, bundles: [{ ...newest, bytes: bytes.toString('base64') }, ...older] },
+      });
+    });
+    await waitForVerdict(page, 'refused');
+    expect(await text(page, 'verified-badge')).toContain('This node did not sign record');
+    await page.unrouteAll({ behavior: 'wait' });
     await page.getByRole('link', { name: 'All nodes' }).click();
     await page.getByRole('slider', { name: 'Time shown' }).press('ArrowLeft');
     await row(page, 'node-3').click();
@@ -88,58 +139,72 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     expect(await text(page, 'verified-badge')).toContain('Past records');
   });
 
-  it('detects a record with a flipped bit', async () => {
-    const page = await open('?view=table', {
-      before: (fresh) =>
-        fresh.route(/\/v1\/nodes\/[0-9a-f]{64}\/record\b/, async (route) => {
-          const answer = await route.fetch();
-          const record = (await answer.json()) as RecordResponse;
-          const [newest, ...older] = record.bundles;
-          const bytes = Buffer.from(newest?.bytes ?? '', 'base64');
-          const at = bytes.length - 80;
-          bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
-          await route.fulfill({
-            response: answer,
-            json: { ...record, bundles: [{ ...newest, bytes: bytes.toString('base64') }, ...older] },
-          });
-        }),
-    });
-    await row(page, 'node-2').click();
-    await waitForVerdict(page, 'refused');
-    expect(await text(page, 'verified-badge')).toContain('This node did not sign record');
+  it('leads from a dead web service to its incident, which says what changed before and who was notified', async () => {
+    const page = await open('?view=table');
+    expect((await fetch(`${cluster.url}/v1/changes?text=deploy+42`, { method: 'POST' })).status).toBe(200);
+    await page.locator('[data-check=shop]').waitFor();
+    await command('kill', 'shop');
+    await page
+      .locator('[data-check=shop]', { hasText: /down from 3 of 3 places since \d\d:\d\d: connection refused/ })
+      .waitFor();
+    await waitForText(page, 'headline', /^A service needs attention/);
+    await page.locator('[data-cause=check-down] button').press('Enter');
+    await waitForText(
+      page,
+      'incidents',
+      /before: "deploy 42" was marked\s+Notified\s+webhook 127\.0\.0\.1\S* \(sent by node-\d\)/,
+    );
+    const [{ sender = '' } = {}] = receiver.about('shop', 'check-down');
+    expect(await text(page, 'incidents')).toContain(`(sent by ${sender})`);
+    await page
+      .getByRole('img', { name: /^Failures between .* and now$/ })
+      .nth(2)
+      .waitFor();
+    await expectReadable(page);
+    await command('start', 'shop');
+    await page.locator('[data-check=shop][data-state=up]').waitFor();
   });
 
-  it('names a killed node until somebody says that it will not return', async () => {
+  it('names a killed node until somebody says that it will not return, and keeps its incident in the timeline', async () => {
     const page = await open('?view=table');
-    await command('kill', 'node-4');
-    await waitForText(page, 'headline', /^1 of 4 nodes needs attention \(since \d\d:\d\d\): node-4 is missing\.$/);
+    await command('kill', 'node-6');
+    await waitForText(page, 'headline', /^1 of 6 nodes needs attention \(since \d\d:\d\d\): node-6 is missing\.$/);
     expect(await page.title()).toMatch(/^1 needs attention – /);
-    await page.getByRole('region', { name: 'Needs attention' }).getByRole('button').click();
+    await page.locator('[data-cause=missing] button').click();
     await page.getByRole('button', { name: 'Forget this node' }).click();
     await page.getByRole('button', { name: 'Forget', exact: true }).click();
-    await waitForText(page, 'headline', 'All 3 nodes report.');
-    await command('start', 'node-4');
-    await waitForText(page, 'headline', 'All 4 nodes report.');
+    await waitForText(page, 'headline', 'All 5 nodes report.');
+    await page.getByRole('button', { name: 'Timeline', exact: true }).click();
+    await page
+      .getByTestId('event-row')
+      .filter({ hasText: /node-6: missing.* ended after/ })
+      .click();
+    await waitForText(page, 'incidents', /then the node was removed/);
+    // The page of the machine may have asked for the node just after the node was forgotten.
+    expect(
+      opened
+        .at(-1)
+        ?.complaints.splice(0)
+        .filter((complaint) => !/404.*\/v1\/nodes\//.test(complaint)),
+    ).toEqual([]);
   });
 
   it('shows a node that joins, and the network as that node sees it', async () => {
     const page = await open('?view=table');
     await command('add');
-    await row(page, 'node-5').waitFor({ timeout: deadlineMs });
+    await row(page, 'node-7').waitFor({ timeout: deadlineMs });
     await page.getByRole('button', { name: 'View from another node' }).click();
-    await page.getByRole('menuitemradio', { name: 'node-5' }).click();
-    await waitForText(page, 'view-from', 'node-5');
-    await waitForText(page, 'headline', 'All 5 nodes report.');
+    await page.getByRole('menuitemradio', { name: 'node-7' }).click();
+    await waitForText(page, 'view-from', 'node-7');
+    await waitForText(page, 'headline', 'All 6 nodes report.');
     await page.goBack();
     await waitForText(page, 'view-from', 'node-1');
-    await command('stop', 'node-5');
-    await waitForText(page, 'headline', /^4 of 5 nodes report; node-5 shut down at/);
-    await page.goto(cluster.url);
-    await row(page, 'node-5')
+    await command('stop', 'node-7');
+    await waitForText(page, 'headline', /^5 of 6 nodes report; node-7 shut down at/);
+    await page.getByRole('button', { name: 'Overview' }).click();
+    await row(page, 'node-7')
       .getByText(/^\s*shut down .* ago\s*$/)
       .waitFor({ timeout: deadlineMs });
-    await command('forget', 'node-5');
-    await waitForText(page, 'headline', 'All 4 nodes report.');
   });
 
   it('offers other nodes when the wanted one is not a target of the gateway', async () => {
@@ -151,5 +216,49 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     const complaints = opened.at(-1)?.complaints.splice(0) ?? [];
     expect(complaints.filter((one) => !/target=nobody/.test(one))).toEqual([]);
     expect(complaints).not.toEqual([]);
+  });
+
+  it('works under the path prefix of a proxy, also without the final slash', async () => {
+    const { page, complaints } = await openThroughProxy('/network?view=table', {
+      prefix: '/network',
+      passesUpgrades: true,
+    });
+    await waitForLiveState(page);
+    // Without the slash, the browser requests the assets once at the wrong place before the page adds the slash.
+    expect(complaints.splice(0).filter((complaint) => !complaint.includes('/assets/'))).toEqual([]);
+    await row(page, 'node-2').click();
+    await waitForVerdict(page, 'verified');
+    expect([new URL(page.url()).pathname, complaints]).toEqual(['/network/', []]);
+  });
+
+  it('names the proxy when it does not pass on WebSockets', async () => {
+    const { page } = await openThroughProxy('/', { prefix: '', passesUpgrades: false });
+    await page.getByText('The gateway answers, but the WebSocket to it does not open.').waitFor();
+    expect(await page.getByRole('main').innerText()).toContain('pass on the headers Upgrade, Connection and Host');
+  });
+
+  it('opens while another address holds too many streams, and says when it makes room for its own address', async () => {
+    await openStreams(200, '127.0.0.2');
+    const page = await open('?view=table');
+    await waitForLiveState(page);
+    await openStreams(128, '127.0.0.1');
+    await page.getByText('Too many pages are open, so the gateway disconnected this one.').waitFor();
+    opened.at(-1)?.complaints.splice(0);
+  });
+
+  it('shows the view of another node while the designated one hangs, even if it is opened then', async () => {
+    const { page } = await openThroughProxy('/?view=table', { prefix: '', passesUpgrades: true });
+    await waitForLiveState(page);
+    await command('pause', 'node-1');
+    const notice = /^node-1 has not answered since \d\d:\d\d\. This is the view of node-\d\.$/;
+    await page.getByText(notice).waitFor();
+    await page.reload();
+    await page.getByText(notice).waitFor();
+    await waitForLiveState(page);
+    expect((await cluster.command('status')).stderr).toMatch(
+      /^node-1 has not answered since .* UTC\. This is the view of node-\d\.$/m,
+    );
+    await command('resume', 'node-1');
+    await page.getByText('node-1 answers again and will soon be shown.').waitFor();
   });
 });

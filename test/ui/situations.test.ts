@@ -1,20 +1,23 @@
-/** What the page says in known situations, in a real browser, and whether everybody can read and use it. */
-import { AxeBuilder } from '@axe-core/playwright';
+/** What the page says about made-up networks in known situations, and whether everybody can read and use the page. */
+import http from 'node:http';
+import { type ChangesMessage, type GatewayMessage, paths, type SnapshotMessage } from '@starling/contract';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { WebSocket } from 'ws';
+import { nextMessage } from '../support/web-socket.js';
+import { desktop, expectReadable, phone } from './accessibility.js';
 import { browserSkipReason, closeBrowser, launchBrowser, openPage } from './browser.js';
 import type { Situation } from './made-up-network.js';
 import { type StandIn, startStandIn } from './stand-in.js';
 
-const desktop = { width: 1440, height: 900 };
-const phone = { width: 390, height: 844 };
+/** Release 0.1.0 needed 275 kB with gzip, and the first load may be 20 kB larger. */
+const maxFirstLoadKilobytes = 295;
 
 let browser: Browser;
-const closing: (() => Promise<unknown>)[] = [];
 
 async function open(standIn: StandIn, query = '', options: Parameters<typeof openPage>[2] = {}): Promise<Page> {
   const { page, complaints } = await openPage(browser, standIn.url + query, options);
-  closing.push(async () => {
+  onTestFinished(async () => {
     await page.context().close();
     expect(complaints).toEqual([]);
   });
@@ -22,55 +25,62 @@ async function open(standIn: StandIn, query = '', options: Parameters<typeof ope
   return page;
 }
 
-/** Findings of axe-core, as text. */
-async function accessibilityProblems(page: Page): Promise<string[]> {
-  const { violations } = await new AxeBuilder({ page }).analyze();
-  return violations.flatMap(({ id, nodes }) =>
-    nodes.map(({ html, failureSummary }) => `${id}: ${html}\n${failureSummary}`),
-  );
+/** Starts a made-up network for the tests of the enclosing `describe`. */
+function shareStandIn(nodes: number, situation: Situation): () => StandIn {
+  let standIn: StandIn;
+  beforeAll(async () => void (standIn = await startStandIn({ nodes, situation, seed: 1 })));
+  afterAll(() => standIn?.close());
+  return () => standIn;
+}
+
+const waitForText = (page: Page, selector: string, hasText: RegExp): Promise<void> =>
+  page.locator(selector, { hasText }).first().waitFor();
+
+async function bottomOf(page: Page, selector: string): Promise<number> {
+  const box = await page.locator(selector).boundingBox();
+  return box === null ? Number.NaN : box.y + box.height;
+}
+
+function transferredBytes(url: string): Promise<number> {
+  return new Promise((resolve, reject) => {
+    const request = http.get(url, { headers: { 'accept-encoding': 'gzip' } }, (response) => {
+      let bytes = 0;
+      response.on('data', (chunk: Buffer) => (bytes += chunk.length)).on('end', () => resolve(bytes));
+    });
+    request.on('error', reject);
+  });
 }
 
 describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => {
-  beforeAll(async () => {
-    browser = await launchBrowser();
-  });
+  beforeAll(async () => void (browser = await launchBrowser()));
   afterAll(() => closeBrowser(browser));
-  afterEach(async () => {
-    for (const close of closing.splice(0).reverse()) await close();
-  });
 
-  it.each<[Situation, number, RegExp, RegExp[]]>([
-    ['healthy', 10, /^All 10 nodes report\.$/, []],
-    [
-      'one-cause',
-      10,
-      /^1 of 10 nodes needs attention \(since .* waits for its disks\.$/,
-      [/Processes waited for disks/],
-    ],
-    ['two-causes', 300, /^20 of 300 nodes need attention/, [/are missing/, /14 nodes wait for their disks/, /silent/]],
-    ['partition', 10, /^5 of 10 nodes are cut off \(since/, [/5 nodes are cut off.*region us-east-2/s]],
-    ['busy', 300, /^All 300 nodes have busy CPUs \(since/, [/300 nodes have busy CPUs/]],
-    ['died-last-night', 300, /^1 of 300 nodes needs attention \(since .* is missing\.$/, [/-01\s*missing.*since/s]],
-    ['cut-off', 10, /^1 of 10 nodes needs attention \(since .* is cut off\.$/, [/cut off from all 9/]],
-  ])('says on the first screen what is wrong: %s with %i nodes', async (situation, nodes, headline, causes) => {
-    const standIn = await startStandIn({ nodes, situation, seed: 1 });
-    closing.push(() => standIn.close());
-    const page = await open(standIn);
+  it.each<[Situation, RegExp, RegExp]>([
+    ['partition', /^5 of 10 nodes are cut off \(since/, /5 nodes are cut off.*region us-east-2/s],
+    ['cut-off', /^1 of 10 nodes needs attention \(since .* is cut off\.$/, /cut off from all 9/],
+  ])('says in one row what is wrong: %s', async (situation, headline, cause) => {
+    const standIn = await startStandIn({ nodes: 10, situation, seed: 1 });
+    onTestFinished(() => standIn.close());
+    const page = await open(standIn, '?view=map');
     // The findings of the other side of a partition arrive with the gateway's first comparison of views.
-    await expect.poll(() => page.getByTestId('headline').innerText(), { timeout: 30_000 }).toMatch(headline);
-    const items = await page.getByRole('region', { name: 'Needs attention' }).locator('[data-cause]').all();
-    expect(items).toHaveLength(causes.length);
-    for (const [i, cause] of causes.entries()) {
-      expect(await items[i]?.innerText()).toMatch(cause);
-      expect((await items[i]?.boundingBox())?.y).toBeLessThan(desktop.height / 2);
-    }
+    await expect
+      .poll(
+        () =>
+          page
+            .getByTestId('headline')
+            .textContent()
+            .then((text) => text?.trim()),
+        { timeout: 30_000 },
+      )
+      .toMatch(headline);
+    expect(await page.locator('[data-cause]').allInnerTexts()).toEqual([expect.stringMatching(cause)]);
   });
 
   it('shows the network at a moment from before the page was opened', async () => {
     const standIn = await startStandIn({ nodes: 10, situation: 'died-last-night', seed: 1 });
-    closing.push(() => standIn.close());
+    onTestFinished(() => standIn.close());
     const at = (hoursAgo: number) => new Date(Date.now() - hoursAgo * 3_600_000).toISOString();
-    const page = await open(standIn, `?at=${at(11)}`);
+    const page = await open(standIn, `?view=map&at=${at(11)}`);
     const headline = page.getByTestId('headline');
     await headline.getByText('All 10 nodes report.').waitFor();
     expect(await page.title()).toMatch(/^1 needs attention/);
@@ -85,146 +95,178 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     expect(await page.getByTestId('live-state').innerText()).toMatch(/^[78] h .* ago$/);
   });
 
-  describe('with six nodes, four of them in trouble', () => {
-    let standIn: StandIn;
-    beforeAll(async () => {
-      standIn = await startStandIn({ nodes: 6, situation: 'four-faults', seed: 1 });
-    });
-    afterAll(() => standIn?.close());
+  describe('of a shop with a dead web server, dead cluster DNS and a memory leak', () => {
+    const standIn = shareStandIn(6, 'shop-bad-day');
 
-    it('leads from a finding to the chart that explains it, and zooms all charts together', async () => {
-      const page = await open(standIn);
-      await page
-        .getByTestId('node-row')
-        .filter({ hasText: /99\.9%\s*\/srv\/data/ })
-        .waitFor();
-      await page.getByText('30 % loss').first().waitFor();
-      expect(await accessibilityProblems(page)).toEqual([]);
-      await page.getByRole('button', { name: '/srv/data is 99.9 % full' }).click();
-      const chart = page.getByTestId('chart').first();
-      await chart
-        .getByRole('img', { name: /^Disk \/srv\/data: used from 60\.0 % to 99\.9 %, median of others/ })
-        .waitFor();
-      for (const colorScheme of ['dark', 'light'] as const) {
-        await page.emulateMedia({ colorScheme });
-        expect(await accessibilityProblems(page), colorScheme).toEqual([]);
-      }
-      const plot = page.locator('[data-title=CPU] .u-over');
-      const { width = 0 } = (await plot.boundingBox()) ?? {};
-      await plot.dragTo(plot, {
-        sourcePosition: { x: 0.4 * width, y: 50 },
-        targetPosition: { x: 0.6 * width, y: 50 },
-        steps: 4,
-      });
-      await chart.getByRole('img', { name: /used from [78]\d\.\d % to [89]\d\.\d %/ }).waitFor();
-    });
-
-    it('has the charts of a machine that died an hour ago, on a phone, and says why some are missing', async () => {
-      const page = await open(standIn, '', { viewport: phone, isMobile: true, hasTouch: true });
-      await page.getByTestId('node-row').nth(5).waitFor();
-      const [table, timeline] = await Promise.all([
-        page.getByTestId('table').boundingBox(),
-        page.getByRole('slider').boundingBox(),
+    it('has faults, services, machines and the graph on the first screen, within the budget of the first load', async () => {
+      const files = [standIn().url];
+      let releaseConnections = (): void => undefined;
+      const released = new Promise<void>((resolve) => (releaseConnections = resolve));
+      const before = async (fresh: Page): Promise<void> => {
+        fresh.on('request', (request) => request.url().includes('/assets/') && files.push(request.url()));
+        await fresh.route('**/v1/connections', (route) => released.then(() => route.continue()), { times: 1 });
+      };
+      const page = await open(standIn(), '', { before });
+      await waitForText(page, '[data-testid=graph-legend]', /^\s*asking the nodes for their connections \.\.\.\s*$/);
+      releaseConnections();
+      await waitForText(page, '[data-testid=graph-legend]', /^\s*\d\d connections\s+records/);
+      expect(await page.locator('[data-cause]').allInnerTexts()).toEqual([
+        expect.stringMatching(/shop on web-1.*connection refused\s+2 min before, on web-1: nginx .*since \d/s),
+        expect.stringMatching(/cluster DNS fails on all machines\s+1 min before.*coredns was rolled out.*since \d/s),
+        expect.stringMatching(/app-2\s*memory will run out in .*checkout was upgraded.*since \d/s),
       ]);
-      expect((table?.y ?? 0) + (table?.height ?? 0)).toBeLessThan(timeline?.y ?? 0);
-      await page.locator('[data-testid=node-row][data-state=failed]').tap();
-      await page.locator('[data-title=CPU] canvas').waitFor();
-      expect(await page.getByRole('button', { pressed: true }).innerText()).toBe('6 h');
+      await waitForText(page, '[data-check=shop]', /certificate until .* \(59 days\)/);
+      await waitForText(page, '[data-check="Cluster DNS"]', /down on 6 of 6 machines/);
+      expect(await page.locator('[data-check][data-state=up] .name').allInnerTexts()).toEqual([
+        'Service addresses',
+        'API server',
+      ]);
+      await waitForText(page, '[data-node-name=web-1]', /up \d+ d · ports 80, 443 closed · port 22/);
+      await waitForText(page, '[data-node-name=app-2] .of-memory.warning', /Last hour: from (49|50) % to [78]\d %/);
+      expect(await bottomOf(page, '[data-testid=graph-legend]')).toBeLessThan(desktop.height);
+      const bytes = await Promise.all(files.map(transferredBytes));
+      expect(bytes.reduce((sum, size) => sum + size) / 1_000).toBeLessThan(maxFirstLoadKilobytes);
+      await expectReadable(page);
+
+      await page.locator('[data-cause=cluster-dns] button').press('Enter');
       await page
-        .getByRole('listitem')
-        .filter({ hasText: /Disk I\/O.*Nodes keep these values for 15 minutes only/ })
+        .getByTestId('incidents')
+        .getByRole('img', { name: /^Failures between/ })
+        .nth(5)
         .waitFor();
-      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(phone.width);
+    });
+
+    it('leads from the leak to its chart with a forecast, and zooms all charts together', async () => {
+      const page = await open(standIn(), '?view=map&range=15m');
+      await page.locator('[data-cause=running-out] button').click();
+      const memory = page.getByTestId('chart').first();
+      await memory.filter({ hasText: /^Memory.*median of others.*forecast\s*full at \d\d:\d\d/s }).waitFor();
+      const titles = await page.getByTestId('chart').locator('strong').allInnerTexts();
+      expect(titles).toEqual(expect.arrayContaining(['CPU by mode', 'Memory by state', 'Limits of the kernel']));
+      expect(titles).not.toContain('Disk /dev/shm');
+      await expectReadable(page);
+      const description = (): Promise<string | null> => memory.getByRole('img').getAttribute('aria-label');
+      const plot = page.locator('[data-title=CPU] .u-over');
+      await plot.dragTo(plot, { sourcePosition: { x: 40, y: 50 }, targetPosition: { x: 100, y: 50 }, steps: 4 });
+      await expect.poll(description, { timeout: 30_000 }).toMatch(/^Memory: used from [67]\d\.\d % to [67]\d\.\d %/);
+      expect(await memory.innerText()).not.toContain('forecast');
+    });
+
+    it('leads in two steps of the keyboard to an incident of last week, with its chart', async () => {
+      const page = await open(standIn(), '?view=map');
+      await page.getByRole('link', { name: 'Incidents' }).press('Enter');
+      const link = page.getByRole('link', { name: 'db-1: /srv/data is 99.0 % full' });
+      await link.waitFor();
+      await expectReadable(page);
+      await link.press('Enter');
+      await page.getByRole('img', { name: /^Disk \/srv\/data: used from 6\d\.\d % to 9\d\.\d %/ }).waitFor();
+      expect(await page.getByTestId('incidents').innerText()).toMatch(
+        /Where\s+db-1\s+When\s+from .*5 h 31 min, resolved.*restore-dump\.service was started\s+Notified\s+slack/s,
+      );
+      await expectReadable(page);
     });
   });
 
-  describe('with 300 nodes, 20 of them in trouble', () => {
-    let standIn: StandIn;
-    beforeAll(async () => {
-      standIn = await startStandIn({ nodes: 300, situation: 'two-causes', seed: 1 });
-    });
-    afterAll(() => standIn?.close());
+  it('has the charts of a machine that died an hour ago, on a phone, and says why some are missing', async () => {
+    const standIn = await startStandIn({ nodes: 6, situation: 'four-faults', seed: 1 });
+    onTestFinished(() => standIn.close());
+    const page = await open(standIn, '', { viewport: phone, isMobile: true, hasTouch: true });
+    await page.getByText('30 % loss').first().waitFor();
+    expect(await bottomOf(page, '[data-testid=table]')).toBeLessThan(await bottomOf(page, '[role=slider]'));
+    await page.locator('[data-testid=node-row][data-state=failed]').tap();
+    await page.locator('[data-title=CPU] canvas').waitFor();
+    expect(await page.getByRole('button', { pressed: true }).innerText()).toBe('6 h');
+    await waitForText(page, 'li', /Disk I\/O.*Nodes keep these values for 15 minutes only/);
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(phone.width);
+  });
 
-    it('says that versions are mixed, and lists the older nodes', async () => {
-      const page = await open(standIn, '?view=table');
-      const versions = page.getByRole('button', { name: '2 versions' });
-      expect(await versions.getAttribute('title')).toMatch(/^Versions are mixed: 0\.2\.0 on \d+ nodes; 0\.1\.0 on /);
-      await versions.click();
-      await expect.poll(() => page.getByRole('searchbox').inputValue()).toBe('-0.2.0');
+  describe('with 1,000 nodes, 67 of them in trouble', () => {
+    const standIn = shareStandIn(1_000, 'two-causes');
+
+    it('gets a stream that begins with less than 300 kB, and then has less than 100 kB/s', async () => {
+      const socket = new WebSocket(`${standIn().url.replace('http', 'ws')}${paths.stream}`);
+      onTestFinished(() => socket.terminate());
+      let kilobytes = () => 0;
+      socket.once('upgrade', ({ socket: { bytesRead }, socket: connection }) => {
+        kilobytes = () => (connection.bytesRead - bytesRead) / 1_000;
+      });
+      await nextMessage<SnapshotMessage>(socket);
+      const firstKilobytes = kilobytes();
+      // The clock of the made-up network jumps with its first delivery, so the period begins with the first changes.
+      let startMs: number | undefined;
+      let seconds = 0;
+      await new Promise<void>((resolve) =>
+        socket.on('message', (data: Buffer) => {
+          const message = JSON.parse(data.toString()) as ChangesMessage | GatewayMessage;
+          if (message.type !== 'changes') return;
+          startMs ??= Date.parse(message.asOf.time);
+          seconds = (Date.parse(message.asOf.time) - startMs) / 1_000;
+          if (seconds >= 3) resolve();
+        }),
+      );
+      const perSecond = (kilobytes() - firstKilobytes) / seconds;
+      expect(firstKilobytes).toBeLessThan(300);
+      expect(perSecond).toBeLessThan(100);
     });
 
-    it.each(['graph', 'map', 'table'])('has a %s that everybody can read', async (view) => {
-      const page = await open(standIn, `?view=${view}`);
-      const attention = page.getByRole('region', { name: 'Needs attention' });
-      await attention.getByRole('button', { name: /missing/ }).click();
-      await page.getByTestId(view === 'graph' ? 'graph-legend' : view).waitFor();
-      for (const colorScheme of ['light', 'dark'] as const) {
-        await page.emulateMedia({ colorScheme });
-        expect(await accessibilityProblems(page), colorScheme).toEqual([]);
+    it('has every cause on the first screen, and a map, a table and a graph that everybody can read', async () => {
+      const page = await open(standIn());
+      expect(await page.getByTestId('headline').innerText()).toMatch(/^67 of 1,000 nodes need attention/);
+      const causes = [/9 nodes are missing/, /48 nodes wait for their disks/, /10 nodes are silent/];
+      expect(await page.locator('[data-cause]').allInnerTexts()).toEqual(
+        causes.map((cause) => expect.stringMatching(cause)),
+      );
+      // The second size is a desktop at a zoom of 200 %.
+      for (const viewport of [phone, { width: desktop.width / 2, height: desktop.height / 2 }, desktop]) {
+        await page.setViewportSize(viewport);
+        expect(await bottomOf(page, '.attention')).toBeLessThanOrEqual(viewport.height);
       }
-    });
-
-    it.each([
-      ['a phone', { viewport: phone, isMobile: true, hasTouch: true }],
-      [
-        'a desktop at 200 % zoom',
-        { viewport: { width: desktop.width / 2, height: desktop.height / 2 }, deviceScaleFactor: 2 },
-      ],
-    ])('shows all causes on the first screen of %s', async (_, options) => {
-      const page = await open(standIn, '', options);
-      const list = await page.getByRole('region', { name: 'Needs attention' }).boundingBox();
-      expect((list?.y ?? 0) + (list?.height ?? 0)).toBeLessThanOrEqual(options.viewport.height);
-      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(options.viewport.width);
-    });
-
-    it('can be used with the keyboard alone', async () => {
-      const page = await open(standIn);
-      const focused = () =>
-        page.evaluate(
-          () => document.activeElement?.getAttribute('data-node-name') ?? document.activeElement?.textContent,
-        );
+      await page.locator('[data-cause=io-pressure] .item').click();
+      await page.getByTestId('map').waitFor();
+      await expectReadable(page);
       await page.keyboard.press('v');
       await page.getByTestId('table').waitFor();
-      expect(new URL(page.url()).searchParams.get('view')).toBe('table');
+      await expectReadable(page);
+      await page.keyboard.press('v');
+      await page.locator('[data-testid=zone] button', { hasText: /us-east-2b\s+19 need attention/ }).click();
+      await page.locator('[data-testid=zone] [aria-expanded=true]').waitFor();
+      await expectReadable(page);
+      await page.locator('[data-cause] .nodes button').first().click();
+      await page.getByTestId('chart').first().getByText('median of others').waitFor();
+    });
+
+    it('can be used with the keyboard alone, also in a browser that cannot draw the graph', async () => {
+      const withoutCanvas = (fresh: Page): Promise<unknown> =>
+        fresh.addInitScript(() => (HTMLCanvasElement.prototype.getContext = () => null));
+      const page = await open(standIn(), '?view=graph&search=nobody', { before: withoutCanvas });
+      const press = (name: string): Promise<void> => page.locator('button', { hasText: name }).press('Enter');
+      await page.getByText('None of the 1,000 nodes matches “nobody”.').waitFor();
+      expect(await page.locator('button', { hasText: 'Graph' }).getAttribute('title')).toContain('no canvas support');
+      await press('Clear search');
       await page.keyboard.press('/');
-      await page.keyboard.type('disks');
-      await page.getByText('14 of 300').waitFor();
+      await page.keyboard.insertText('disks');
+      await page.getByText('48 of 1,000').waitFor();
       await page.keyboard.press('ArrowDown');
       await page.keyboard.press('ArrowDown');
-      const name = await focused();
+      const name = await page.locator('[data-row-link]:focus').getAttribute('aria-label');
       await page.keyboard.press('Enter');
-      expect(await page.getByTestId('node-panel').getByRole('heading').first().innerText()).toBe(name?.trim());
+      expect(await page.locator('[data-testid=node-panel] h1').innerText()).toBe(name);
       await page.keyboard.press('Escape');
       await page.locator('[data-row-link]:focus').waitFor();
-    });
 
-    it('closes a menu with Escape, and nothing else', async () => {
-      const page = await open(standIn, '?view=table');
-      await page.getByRole('slider', { name: 'Time shown' }).press('ArrowLeft');
-      await page.getByRole('button', { name: 'Choose a metric' }).press('Enter');
-      await page.getByRole('menu').waitFor();
+      const versions = await page.locator('button', { hasText: '2 versions' }).getAttribute('title');
+      expect(versions).toMatch(/^Versions are mixed: 0\.2\.0 on \d+ nodes; 0\.1\.0 on /);
+      await press('2 versions');
+      await expect.poll(() => page.locator('input[type=search]').inputValue()).toBe('-0.2.0');
+
+      // Escape closes a menu, and does not also return to the present.
+      await page.locator('[role=slider]').press('ArrowLeft');
+      await page.locator('[aria-label="Choose a metric"]').press('Enter');
+      await page.locator('[role=menu]').waitFor();
       await page.keyboard.press('v');
       await page.keyboard.press('Escape');
-      await page.getByRole('menu').waitFor({ state: 'detached' });
-      expect([
-        await page.getByRole('button', { name: 'Live' }).count(),
-        await page.getByTestId('table').count(),
-      ]).toEqual([1, 1]);
-    });
-
-    it('says so when a search finds nothing', async () => {
-      const page = await open(standIn, '?search=nobody');
-      await page.getByText('None of the 300 nodes matches “nobody”.').waitFor();
-      await page.getByRole('button', { name: 'Clear search' }).click();
-      await page.getByTestId('map').waitFor();
-    });
-
-    it('shows the table instead of the graph when the browser cannot draw', async () => {
-      const withoutCanvas = (page: Page) =>
-        page.addInitScript(() => (HTMLCanvasElement.prototype.getContext = () => null));
-      const page = await open(standIn, '?view=graph', { before: withoutCanvas });
-      await page.getByTestId('table').waitFor();
-      expect(await page.getByRole('button', { name: 'Graph' }).getAttribute('title')).toContain('no canvas support');
+      await page.locator('[role=menu]').waitFor({ state: 'detached' });
+      expect([await page.locator('button.live').count(), await page.getByTestId('table').count()]).toEqual([1, 1]);
     });
   });
 });

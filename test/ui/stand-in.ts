@@ -5,12 +5,11 @@ import { openGateway } from '@starling/gateway';
 import type { NodeId } from '@starling/gossip';
 import { createLog } from '@starling/runtime';
 import { checkCertificates, TrustedRoots } from '@starling/runtime/certificates';
-import { describeScope } from '../../services/features/src/expectations/scope.js';
 import { type Api, startApi } from '../../services/node/src/api/api.js';
 import { createTestAuthority } from '../support/authority.js';
-import { findingsOfView } from '../support/network-view.js';
 import { MadeUpNetwork, type MadeUpNetworkOptions } from './made-up-network.js';
 import type { MadeUpView } from './made-up-view.js';
+import { featuresOf } from './stand-in-features.js';
 
 const cluster = 'acme-prod';
 const host = '127.0.0.1';
@@ -42,20 +41,14 @@ export async function startStandIn({ port = 0, ...options }: StandInOptions): Pr
   const network = new MadeUpNetwork({ ...options, cluster, certificates });
   const log = createLog({ level: 'warn', format: 'pretty' }, process.stderr);
   const apis: Api[] = [];
-  const serve = async ({ self, state }: MadeUpView) => {
+  const serve = async (view: MadeUpView) => {
+    const { self, state } = view;
     const api = await startApi({
       ...{ view: state, cluster, log, version: self.version, listen: { host, port: 0 }, tls: () => certificates },
       clock: { now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }) },
       dismiss: (ids) => network.forget(ids),
       onViewed: () => undefined,
-      findings: findingsOfView(state),
-      handlers: {
-        listChanges: () => ({ asOf: state.asOf(), changes: [], omitted: 0, withoutJournal: [] }),
-        listChecks: () => ({ asOf: state.asOf(), slotSeconds: 1_800, checks: [] }),
-        listExpectations: () => ({ asOf: state.asOf(), nodes: [] }),
-        getScope: () => ({ asOf: state.asOf(), ...describeScope({ lists: [undefined], checks: 0, senders: 1 }) }),
-        getNetwork: () => ({ asOf: state.asOf(), nodes: [], zones: [], badLinks: network.badLinks(), findings: [] }),
-      },
+      ...featuresOf(network, view),
     });
     apis.push(api);
     return { name: self.name, url: new URL(`https://${host}:${api.address.port}`) };

@@ -1,0 +1,60 @@
+/** The features of a made-up node: the real finders and handlers, over the records that the made-up nodes publish. */
+import type { RouteHandlers } from '@starling/contract';
+import { type FinderView, finderViewOf } from '@starling/features';
+import { fromHex } from '@starling/gossip';
+import { changeHandlers } from '../../services/features/src/changes/handlers.js';
+import { withPrecedingChanges } from '../../services/features/src/changes/preceding.js';
+import { checkFindings } from '../../services/features/src/checks/findings.js';
+import { reportCheck } from '../../services/features/src/checks/report.js';
+import { slotMs } from '../../services/features/src/checks/strip.js';
+import { type CheckVerdict, verdictsOf } from '../../services/features/src/checks/verdicts.js';
+import { clusterHealthFindings } from '../../services/features/src/cluster-health/findings.js';
+import { clusterCheckRows } from '../../services/features/src/cluster-health/rows.js';
+import { expectationHandlers } from '../../services/features/src/expectations/handlers.js';
+import type { RetireRequests } from '../../services/features/src/expectations/retire-requests.js';
+import type { FeatureContext } from '../../services/features/src/feature.js';
+import { Deliveries } from '../../services/features/src/notifications/deliveries.js';
+import { keysOf } from '../../services/features/src/notifications/told-counts.js';
+import type { Findings } from '../../services/node/src/findings.js';
+import { findingsOfView } from '../support/network-view.js';
+import type { MadeUpNetwork } from './made-up-network.js';
+import { shopReceivers } from './made-up-shop.js';
+import type { MadeUpView } from './made-up-view.js';
+
+export function featuresOf(
+  network: MadeUpNetwork,
+  { self, state }: MadeUpView,
+): { readonly findings: Findings; readonly handlers: Partial<RouteHandlers> } {
+  const { shop } = network;
+  const findings = findingsOfView(state);
+  const verdicts = (view: FinderView): CheckVerdict[] => (shop === null ? [] : verdictsOf(shop.assignment, view));
+  if (shop !== null) {
+    findings.log.restore(shop.pastIncidents);
+    findings.add({
+      findings: (view) => [...checkFindings(verdicts(view), view, () => 0), ...clusterHealthFindings(view)],
+    });
+    findings.add({ review: withPrecedingChanges, reviewStage: 'annotate' });
+    const deliveries = new Deliveries(() => shopReceivers);
+    const keys = findings.current().map((finding) => fromHex(keysOf(finding).begun) ?? new Uint8Array());
+    deliveries.onRecord(
+      network.views[0]?.self.id ?? '',
+      keys.map((key) => ({ key, count: 1 })),
+    );
+    findings.add({ review: (present, view) => deliveries.annotate(present, view), reviewStage: 'annotate' });
+  }
+  const policy = (): unknown => ({ checks: [...(shop?.assignment.keys() ?? [])] });
+  // The routes that only read need no other part of the context.
+  const context = { network: state, self, clock: state, policy } as unknown as FeatureContext;
+  const { listExpectations, getScope } = expectationHandlers(context, {} as RetireRequests);
+  const handlers: Partial<RouteHandlers> = {
+    ...(listExpectations && getScope && { listExpectations, getScope }),
+    listChanges: changeHandlers(context, () => Promise.resolve()).listChanges,
+    listChecks: () => {
+      const view = finderViewOf({ asOf: state.asOf(), nodes: state.statuses(), record: state.record.bind(state) });
+      const checks = [...verdicts(view).map((verdict) => reportCheck(verdict, view)), ...clusterCheckRows(view)];
+      return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks };
+    },
+    getNetwork: () => ({ asOf: state.asOf(), nodes: [], zones: [], badLinks: network.badLinks(), findings: [] }),
+  };
+  return { findings, handlers };
+}
