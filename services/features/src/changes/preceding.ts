@@ -13,8 +13,8 @@ export const precedingWindowMs = 15 * 60_000;
 /** Maximum number of possible causes, such as a recent upgrade, that one finding mentions. */
 const maxNamed = 2;
 /**
- * A change may be dated this much after the start of a finding and still count as preceding it. The margin is needed
- * because some timestamps are rounded to whole seconds.
+ * Some timestamps are rounded to whole seconds. A change therefore still counts as preceding a finding if the change's
+ * timestamp is at most this much later than the finding's start.
  */
 const toleranceMs = 1_000;
 /**
@@ -52,7 +52,10 @@ export function withPrecedingChanges(findings: readonly Finding[], view: FinderV
   });
 }
 
-/** Returns the changes of all machines that may have preceded a finding without a machine of its own. */
+/**
+ * Returns the changes on all machines that may have preceded any finding that is not about a single machine, such as a
+ * failed service check.
+ */
 function changesBeforeNetworkFindings(findings: readonly Finding[], changes: NetworkChanges): PlacedChange[] {
   const startsMs = findings.flatMap(({ node, since }) => (node === '' && since !== null ? Date.parse(since) : []));
   if (startsMs.length === 0) return [];
@@ -62,9 +65,9 @@ function changesBeforeNetworkFindings(findings: readonly Finding[], changes: Net
 }
 
 /**
- * Returns the recent changes that may have caused a finding. These are the changes on the affected machines, and users'
- * notes for the whole network. If the finding is not about a machine, changes of anything that its text names count
- * too.
+ * Returns the recent changes that may have caused a finding: changes on the affected machines, and notes that users
+ * added for the whole network. If the finding is not about a single machine, the result also has changes to any package
+ * or service that the finding's text mentions.
  */
 function candidatesFor(
   finding: Finding,
