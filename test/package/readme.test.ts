@@ -3,7 +3,6 @@
  * address of ntfy are replaced, so that the commands leave the checkout and the internet alone.
  */
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -37,7 +36,7 @@ const ntfy = createServer((request, response) => {
 let pagePort = 0;
 
 beforeAll(async () => {
-  await once(ntfy.listen(0, '127.0.0.1'), 'listening');
+  await new Promise<void>((resolve) => ntfy.listen(0, '127.0.0.1', resolve));
   [pagePort = 0] = await freePorts(1);
 });
 afterAll(() => {
@@ -70,10 +69,7 @@ function startShell(command: string): { output: () => string; exitCode: Promise<
   let output = '';
   let isRunning = true;
   for (const stream of [shell.stdout, shell.stderr]) stream.on('data', (part: Buffer) => (output += part.toString()));
-  const exitCode = once(shell, 'close').then(([code]: unknown[]) => {
-    isRunning = false;
-    return code;
-  });
+  const exitCode = new Promise((resolve) => shell.on('close', resolve)).finally(() => (isRunning = false));
   const interrupt = (): void => {
     if (isRunning && shell.pid !== undefined) process.kill(-shell.pid, 'SIGINT');
   };

@@ -14,7 +14,7 @@ export interface ReadmeStep {
   readonly waitsFor?: { readonly path: string; readonly answer: RegExp };
 }
 
-const findingsWith = (answer: RegExp): ReadmeStep['waitsFor'] => ({ path: '/v1/findings', answer });
+const findingsWith = (answer: RegExp): NonNullable<ReadmeStep['waitsFor']> => ({ path: '/v1/findings', answer });
 
 export const demoWalkthrough: readonly ReadmeStep[] = [
   { command: 'npm start', output: /Starting 10 nodes, each connected to 30 %[^]*Open http/ },
