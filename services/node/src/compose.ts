@@ -79,6 +79,7 @@ async function startParts(base: NodeBase, seeds: readonly Seed[], onStop: (stop:
     seeds,
     sample: (nextInMs) => measuring.sampler.sample(nextInMs),
     onEvent: (event, now) => {
+      base.onWork?.(now.monotonicMs);
       endpoint.metrics.onEvent(event);
       features.onEvent(event, now);
       if (event.type === 'views-compared') incidents.tick(now);

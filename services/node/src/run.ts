@@ -6,6 +6,7 @@ import closeWithGrace from 'close-with-grace';
 import { composeNode } from './compose.js';
 import { exitCodes, StartError } from './errors.js';
 import { readSettings, settingDefinitions, withoutSecrets } from './settings.js';
+import { V8Tuning } from './v8-tuning.js';
 
 /** The process exits after this time even if the node has not stopped; leaving takes less than 2 s, milliseconds. */
 const stopTimeoutMs = 5_000;
@@ -20,9 +21,7 @@ const output = new LogOutput(process.stdout);
 async function main(): Promise<void> {
   const help = settingsHelp(settingDefinitions, process.argv.slice(2));
   if (help !== null) return void process.stdout.write(help);
-  // By default, V8 lets the heap grow to four times its live size before it collects. This is no limit: a heap that needs more gets
-  // it. It is set here so that it holds however the node is started.
-  setFlagsFromString('--heap-growing-percent=20');
+  const v8Tuning = new V8Tuning({ setFlag: setFlagsFromString, cpuTimeMs, nodeVersion: process.versions.node });
   const settings = readSettings(process.env, process.argv.slice(2));
   const log = createLog(settings.log, output);
   log.info(withoutSecrets(settings), 'Settings');
@@ -40,6 +39,9 @@ async function main(): Promise<void> {
       log.error({ err: error }, 'Fatal error; the node stops');
       process.exitCode = exitCodes.software;
       stopProcess();
+    },
+    onWork: (nowMs) => {
+      if (v8Tuning.switchIfBusy(nowMs)) log.info('This node is busy, and now uses more memory to save CPU time');
     },
     stopProcess,
     stopping: stopping.signal,
@@ -62,6 +64,11 @@ async function main(): Promise<void> {
     },
   );
   await starting;
+}
+
+function cpuTimeMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
 }
 
 /** Node.js waits for its threads at the exit, and a request to a mount that hangs never ends. A signal needs no thread. */

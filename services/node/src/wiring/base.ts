@@ -13,6 +13,8 @@ export interface ProcessContext {
   readonly logLinesDropped: () => number;
   /** Called when the node cannot continue and must be stopped. */
   readonly onFatalError: (error: Error) => void;
+  /** Called for each event of the engine, with the monotonic time. */
+  readonly onWork?: (nowMs: number) => void;
   /** Stops the node as a signal does. A SIGTERM that follows is not a second signal, which would end the process at once. */
   readonly stopProcess: () => void;
   /** Cancels the request for the first certificate. */

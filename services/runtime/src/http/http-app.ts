@@ -18,7 +18,7 @@ const maxCertificateBytes = 10_000;
 export interface ServerLimits {
   readonly maxBodyBytes: number;
   readonly maxHeaderBytes: number;
-  /** A request must be complete within this time. */
+  /** A request must be complete within this time. A late request is closed after at most half of this time more. */
   readonly requestTimeoutMs: number;
   /** How long a connection may wait for its next request. */
   readonly keepAliveTimeoutMs: number;
@@ -33,8 +33,8 @@ export function serverOptions(limits: ServerLimits, tls: https.ServerOptions | n
     requestTimeout: limits.requestTimeoutMs,
     headersTimeout: limits.requestTimeoutMs,
     keepAliveTimeout: limits.keepAliveTimeoutMs,
-    // How often Node.js checks the timeouts of requests, milliseconds.
-    connectionsCheckingInterval: 1_000,
+    // Node.js checks the timeouts of requests at this interval even without connections, and each check wakes an idle node.
+    connectionsCheckingInterval: Math.ceil(limits.requestTimeoutMs / 2),
   };
   return {
     logger: false,

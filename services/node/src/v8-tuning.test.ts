@@ -1,0 +1,52 @@
+import { execFileSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { V8Tuning } from './v8-tuning.js';
+
+function startTuning(nodeVersion = '20.20.2') {
+  const flags: string[] = [];
+  let nowMs = 0;
+  let cpuTimeMs = 5_000;
+  const tuning = new V8Tuning({ setFlag: (flag) => flags.push(flag), cpuTimeMs: () => cpuTimeMs, nodeVersion });
+  tuning.switchIfBusy(nowMs);
+  /** Returns the seconds in which the tuning switched. */
+  const work = (seconds: number, coreShare: number): number[] => {
+    const switches: number[] = [];
+    for (let second = 1; second <= seconds; second++) {
+      nowMs += 1_000;
+      cpuTimeMs += 1_000 * coreShare;
+      if (tuning.switchIfBusy(nowMs)) switches.push(second);
+    }
+    return switches;
+  };
+  return { flags, work };
+}
+
+it('a node with little work and short bursts keeps the compilers off', () => {
+  const { flags, work } = startTuning();
+  for (let round = 0; round < 10; round++) expect([...work(1, 1), ...work(600, 0.04)]).toEqual([]);
+  expect(flags).toContain('--no-turbofan');
+  expect(flags).not.toContain('--turbofan');
+});
+
+it('a node that joins a large network switches once and within seconds, even after a long idle time', () => {
+  const { flags, work } = startTuning();
+  work(86_400, 0.005);
+  expect(work(60, 1)).toEqual([3]);
+  expect(flags).toEqual(expect.arrayContaining(['--sparkplug', '--turbofan', '--no-optimize-for-size']));
+});
+
+it('a node with a steady load of a tenth of a core switches within a minute', () => {
+  expect(startTuning().work(60, 0.1)).toHaveLength(1);
+});
+
+it('the Maglev compiler is only switched where Node.js uses it by default', () => {
+  expect(startTuning('22.12.0').flags).not.toContain('--no-maglev');
+  expect(startTuning('24.21.0').flags).toContain('--no-maglev');
+});
+
+it('this version of V8 knows all flags', () => {
+  const { flags, work } = startTuning(process.versions.node);
+  work(3, 1);
+  const knownFlags = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' });
+  for (const flag of flags) expect(knownFlags).toContain(`  --${flag.replace(/^--(no-)?|=.*/g, '')} (`);
+});

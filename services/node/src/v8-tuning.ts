@@ -1,0 +1,60 @@
+/**
+ * Configures V8 for little memory, and switches to V8's usual speed once the node has a lot of work.
+ *
+ * Most nodes use less than a hundredth of a core. For them, V8's compilers and its large young generation cost more
+ * memory and CPU time than they save. A node in a large network, or one that reads a huge exporter, needs both. The
+ * node sets the flags itself, so that they apply however it is started.
+ */
+
+export interface V8Process {
+  readonly setFlag: (flag: string) => void;
+  /** CPU time of all threads since the start of the process. */
+  readonly cpuTimeMs: () => number;
+  readonly nodeVersion: string;
+}
+
+/** A node is busy once its CPU time exceeds this share of a core by `burstCpuMs`, in any period. */
+const busyCoreShare = 0.06;
+const burstCpuMs = 2_000;
+const checkIntervalMs = 1_000;
+
+export class V8Tuning {
+  readonly #process: V8Process;
+  /** The flags that turn on V8's compilers, without the leading dashes. */
+  readonly #compilers: readonly string[];
+  #isBusy = false;
+  #excessCpuMs = 0;
+  #lastCheck: { readonly atMs: number; readonly cpuTimeMs: number } | null = null;
+
+  /** Create it after the program is loaded: V8 ignores every code cache once a flag has changed. */
+  constructor(process: V8Process) {
+    this.#process = process;
+    const hasMaglev = Number.parseInt(process.nodeVersion, 10) >= 24;
+    this.#compilers = ['sparkplug', 'turbofan', ...(hasMaglev ? ['maglev'] : [])];
+    for (const compiler of this.#compilers) process.setFlag(`--no-${compiler}`);
+    process.setFlag('--optimize-for-size');
+    process.setFlag('--semi-space-growth-factor=1');
+    // By default, V8 lets the heap grow to four times its live size before it collects. This flag sets no heap limit.
+    process.setFlag('--heap-growing-percent=20');
+  }
+
+  /**
+   * Call it whenever the node works, so that the check needs no timer. Returns true at the moment of the switch.
+   * The node never switches back, because the memory of the compilers would stay resident.
+   */
+  switchIfBusy(nowMs: number): boolean {
+    const last = this.#lastCheck;
+    if (this.#isBusy || (last !== null && nowMs - last.atMs < checkIntervalMs)) return false;
+    const cpuTimeMs = this.#process.cpuTimeMs();
+    this.#lastCheck = { atMs: nowMs, cpuTimeMs };
+    if (last === null) return false;
+    const allowedCpuMs = busyCoreShare * (nowMs - last.atMs);
+    this.#excessCpuMs = Math.max(0, this.#excessCpuMs + cpuTimeMs - last.cpuTimeMs - allowedCpuMs);
+    if (this.#excessCpuMs < burstCpuMs) return false;
+    this.#isBusy = true;
+    for (const compiler of this.#compilers) this.#process.setFlag(`--${compiler}`);
+    this.#process.setFlag('--no-optimize-for-size');
+    this.#process.setFlag('--semi-space-growth-factor=2');
+    return true;
+  }
+}
