@@ -53,8 +53,8 @@ export function withPrecedingChanges(findings: readonly Finding[], view: FinderV
 }
 
 /**
- * Returns the changes on all machines that may have preceded any finding that is not about a single machine, such as a
- * failed service check.
+ * Some findings, such as a failed service check, are not about a single machine. Returns the changes of all machines from
+ * shortly before the first such finding until the last.
  */
 function changesBeforeNetworkFindings(findings: readonly Finding[], changes: NetworkChanges): PlacedChange[] {
   const startsMs = findings.flatMap(({ node, since }) => (node === '' && since !== null ? Date.parse(since) : []));

@@ -28,7 +28,7 @@ export class RulesSource {
   #seriesDoubts: RuleSet['doubts'] = new Map();
   /**
    * The rules file is applied only after two polls have read the same content. These fields hold the content that was
-   * last applied and the content that was last read, or the read error instead.
+   * last applied and the content that was last read. For an unreadable file, the error text counts as the content.
    */
   #applied = '';
   #seen = '';

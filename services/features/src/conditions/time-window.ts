@@ -1,8 +1,8 @@
 /** Maximum number of points that a rule's sliding window stores. More points would hardly change the result. */
 const maxPoints = 60;
 /**
- * A long gap between two values empties the sliding window. Gaps up to this length never do, because some metrics are
- * read only every 100 s.
+ * A gap between two values must be at least this long to empty the sliding window, because some metrics are read only
+ * every 100 s.
  */
 const minPauseMs = 150_000;
 

@@ -100,7 +100,10 @@ export function readDetails(reader: Reader): SeriesDetail[] {
   return details;
 }
 
-/** Returns the maximum encoded size of the high-precision copies, if each series has `valueCount` values. */
+/**
+ * A history series with a large peak is published a second time, at higher precision. Returns the maximum encoded size
+ * of these copies, if each series has `valueCount` values.
+ */
 export function maxDetailsBytes(valueCount: number): number {
   return 1 + maxDetailedSeries * (1 + 3 * packedOverheadBytes + valueCount);
 }

@@ -1,6 +1,6 @@
 /**
- * Collects the confirmed reports about Kubernetes machines from all clusters, and links each to the machine's Starling
- * node.
+ * Collects the reports about Kubernetes machines on which enough Starling nodes agree, and links each report to the
+ * Starling node of that machine.
  */
 import type { NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder.js';

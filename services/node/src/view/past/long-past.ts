@@ -19,8 +19,8 @@ export function isLongRange({ fromMs, stepMs }: TimeRange, nowMs: number): boole
 /** Returns each given metric's long-term history: first the month, which is finer, and then the year. */
 export function longValuesOf(read: LongRecapReader, metrics: ReadonlySet<string>): Map<string, PastValues[]> {
   const values = new Map<string, PastValues[]>();
-  // Use the year's daily means only for the time before the last month, because they would hide outages that the month
-  // shows as gaps.
+  // A node has a fine history of about 30 days and a coarse history of a year. Use the coarse history only for older
+  // times, because its daily means would hide short outages.
   const monthStartsMs = new Map<string, number>();
   for (const span of ['month', 'year'] as const) {
     const { endMs = 0, stepMs = 0, series = [] } = read(span) ?? {};
