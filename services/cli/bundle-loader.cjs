@@ -19,11 +19,13 @@ const scriptsByCachePath = new Map();
 
 /**
  * V8 would accept the cache of any source of equal length, so the file name contains a hash of the source.
- * V8 rejects the cache of another version or of other flags. With both in the hash, such a cache is not even read.
+ * V8 rejects the cache of another version or of other V8 flags, so the hash also contains the version and the one V8
+ * flag with which Starling is started.
  * @param {Buffer} source
  */
 function cachePathOf(source) {
-  const hash = createHash('sha256').update([process.version, process.arch, ...process.execArgv].join(' '));
+  const v8Flags = process.execArgv.filter((flag) => flag.startsWith('--max-semi-space-size'));
+  const hash = createHash('sha256').update([process.version, process.arch, ...v8Flags].join(' '));
   return join(cacheFolder, hash.update(source).digest('hex'));
 }
 

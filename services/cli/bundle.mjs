@@ -9,10 +9,10 @@
  * The binary of the QUIC library stays outside, as the only dependency of the npm package. Its loader, `@matrixai/quic`, must
  * not be one: it names binaries for other platforms that cannot be installed, and `npm ci` then rejects the lock file.
  */
-import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'vite';
+import { buildCodeCache } from './code-cache.mjs';
 import { root } from './setup.mjs';
 
 /**
@@ -20,9 +20,6 @@ import { root } from './setup.mjs';
  * leaves these calls unresolved, because the source of the packages would stay in the memory of every server.
  */
 const unusedByFastify = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'];
-
-/** A code cache fits one set of flags. Services start without flags, or with the flag of the image and the packages. */
-const cachedFlagSets = [[], ['--max-semi-space-size=4']];
 
 const entrySource = `import { createRequire } from 'node:module';
 
@@ -35,10 +32,7 @@ for (const service of process.argv.slice(2)) {
   removeBundle(dist);
   await buildChunks(join(folder, 'src', 'main.ts'), dist);
   copyFileSync(join(import.meta.dirname, 'bundle-loader.cjs'), join(dist, 'bundle.cjs'));
-  for (const flags of cachedFlagSets) {
-    const args = [...flags, join(import.meta.dirname, 'write-code-cache.cjs'), join(dist, 'bundle.cjs')];
-    execFileSync(process.execPath, args, { env: {}, stdio: ['ignore', 'ignore', 'inherit'] });
-  }
+  buildCodeCache(process.execPath, dist);
   // The entry is written last, because its time marks the bundle as current.
   writeFileSync(join(dist, 'bundle.js'), entrySource);
 }

@@ -1,5 +1,5 @@
-import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -39,4 +39,21 @@ it('a bundle runs from its source if the files of its code cache are no code cac
   expect(caches).toHaveLength(2);
   for (const name of caches) writeFileSync(join(folder, 'code-cache', name), 'written by another program');
   expect(runBundle(folder)).toBe('old');
+});
+
+it('V8 accepts the code cache of the node under the flags of the image', () => {
+  const dockerfile = readFileSync(join(cli, '..', '..', 'Dockerfile'), 'utf8');
+  const entryPoint = /^ENTRYPOINT (.*services\/node\/.*)$/m.exec(dockerfile)?.[1] ?? '';
+  const flags = (JSON.parse(entryPoint) as string[]).filter((word) => word.startsWith('--'));
+  const reportCaches = `import vm from 'node:vm';
+    vm.Script = class extends vm.Script {
+      constructor(source, options) {
+        super(source, options);
+        console.error(this.cachedDataRejected === false ? 'cached' : 'compiled');
+      }
+    };`;
+  const preload = `--import=data:text/javascript,${encodeURIComponent(reportCaches)}`;
+  const program = join(cli, '..', 'node', 'dist', 'bundle.js');
+  const { stderr } = spawnSync(process.execPath, [...flags, preload, program, '--help'], { env: {}, encoding: 'utf8' });
+  expect(new Set(stderr.trim().split('\n'))).toEqual(new Set(['cached']));
 });
