@@ -34,6 +34,9 @@ export class V8Tuning {
     for (const compiler of this.#compilers) process.setFlag(`--no-${compiler}`);
     process.setFlag('--optimize-for-size');
     process.setFlag('--semi-space-growth-factor=1');
+    // The HTTP parser of undici is WebAssembly. Optimizing it for a few notifications would take 30 MiB at the peak.
+    process.setFlag('--no-wasm-dynamic-tiering');
+    process.setFlag('--no-wasm-tier-up');
     // By default, V8 lets the heap grow to four times its live size before it collects. This flag sets no heap limit.
     process.setFlag('--heap-growing-percent=20');
   }
