@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parse, parseAllDocuments } from 'yaml';
+import { parse } from 'yaml';
 import { isInstalled } from '../support/installed.mjs';
 
 export const root = join(import.meta.dirname, '..', '..');
@@ -67,11 +67,19 @@ export function template(args: readonly string[], release = 'starling'): Process
 export function objects(args: readonly string[] = [], release = 'starling'): KubernetesObject[] {
   const { status, stdout, stderr } = template([...everyApi, ...args], release);
   if (status !== 0) throw new Error(stderr);
-  // Kubernetes reads YAML 1.1, in which `on` and `1e5` are not strings.
-  const documents = parseAllDocuments(stdout, { version: '1.1' });
-  // For example a duplicate key.
-  for (const error of documents.flatMap(({ errors }) => errors)) throw error;
-  return documents.flatMap((document) => (document.contents === null ? [] : [document.toJS() as KubernetesObject]));
+  return parseObjects(stdout);
+}
+
+/** Parsed objects by their text. Most objects are equal in most renderings, and parsing takes longer than rendering. */
+const parsed = new Map<string, KubernetesObject | null>();
+
+/** Returns the objects in the output of helm. @throws if the YAML is invalid, for example with a duplicate key. */
+export function parseObjects(output: string): KubernetesObject[] {
+  return output.split(/^---$/m).flatMap((text) => {
+    // Kubernetes reads YAML 1.1, in which `on` and `1e5` are not strings.
+    if (!parsed.has(text)) parsed.set(text, parse(text, { version: '1.1' }) as KubernetesObject | null);
+    return structuredClone(parsed.get(text)) ?? [];
+  });
 }
 
 /** The `--set` options of the only command in the manual that contains this text. */

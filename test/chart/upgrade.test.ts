@@ -3,7 +3,6 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseAllDocuments } from 'yaml';
 import { isInHistory, releases, skipReason, unpack } from '../compatibility/releases.js';
 import {
   chart,
@@ -13,6 +12,7 @@ import {
   helmSkipReason,
   type KubernetesObject,
   objects,
+  parseObjects,
   run,
   valueAt,
 } from './helm.js';
@@ -22,7 +22,7 @@ function render(folder: string, ...args: string[]): KubernetesObject[] {
   if (status !== 0) throw new Error(`${args.join(' ')}: ${stderr}`);
   // Helm prints these for a value that is missing.
   expect(stdout).not.toMatch(/<no value>|<nil>|%!\w\(/);
-  return parseAllDocuments(stdout).flatMap((document) => (document.toJS() as KubernetesObject | null) ?? []);
+  return parseObjects(stdout);
 }
 
 /** What an upgrade must not lose, and what Kubernetes cannot change. */
