@@ -1,19 +1,9 @@
-/** The files that are new since 0.1.0 keep their format, and every stored file has a fixture. */
+/** The stored files keep their format, and every stored file has a fixture. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { StoredFile } from '../../services/features/src/feature.js';
 import { lastRelease } from './releases.js';
-import { operatorSamples, samples } from './samples.js';
+import { fileInMemory, operatorSamples, samples } from './samples.js';
 import { declaredDataFiles, filesIn, fixtures } from './stored-files.js';
-
-function fileInMemory(): StoredFile & { text: string | null } {
-  const file = {
-    text: null as string | null,
-    read: async <T>(parse: (text: string) => T) => (file.text === null ? null : parse(file.text)),
-    write: async (text: string) => void (file.text = text),
-  };
-  return file;
-}
 
 it.each(Object.entries({ ...samples, ...operatorSamples }))(
   '%s is written as in its fixture, and read whole',

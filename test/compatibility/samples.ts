@@ -1,5 +1,5 @@
 /**
- * A sample of each stored file that 0.1.0 does not have. samples.test.ts compares what today's code writes with the
+ * A sample of each stored file that is binary or newer than 0.1.0. samples.test.ts compares what today's code writes with the
  * fixture, and reads the fixture back. To add a file, add its sample here, and let the test write the fixture:
  *
  *     npx vitest run --project compatibility test/compatibility/samples.test.ts --update
@@ -20,6 +20,8 @@ import { formatSavedVotes, parseSavedVotes } from '../../services/features/src/c
 import { parseSavedHealth } from '../../services/features/src/cluster-health/saved-health.js';
 import { parseStoredExpectations } from '../../services/features/src/expectations/stored.js';
 import type { StoredFile } from '../../services/features/src/feature.js';
+import { openHistory } from '../../services/features/src/history/history.js';
+import { type HistoryFiles, HistoryStore } from '../../services/features/src/history/history-store.js';
 import { formatIncidents, parseIncidents } from '../../services/features/src/incidents/stored-incidents.js';
 import { LongHistory } from '../../services/features/src/long-history/long-history.js';
 import { packPolicy, unpackPolicy } from '../../services/features/src/policy/packing.js';
@@ -27,6 +29,12 @@ import { policyEntryKey, policyKind } from '../../services/features/src/policy/r
 import type { EntryDraft, ReplicatedEntry, ReplicatedKind } from '../../services/features/src/replicated/entries.js';
 import { type Replica, replicate } from '../../services/features/src/replicated/node.js';
 import { parseStoredPeaks } from '../../services/features/src/resources/stored-peaks.js';
+import {
+  decodeRevocations,
+  encodeRevocations,
+  revocationsKind,
+} from '../../services/features/src/revocations/record.js';
+import { decodeSilence, encodeSilence, silencesKind } from '../../services/features/src/silences/record.js';
 
 export interface Sample {
   readonly write: (file: StoredFile) => Promise<unknown>;
@@ -37,6 +45,15 @@ export interface Sample {
 
 const timeMs = Date.UTC(2027, 0, 15, 8);
 const nodeId = 'ab'.repeat(32);
+
+export function fileInMemory(): StoredFile & { text: string | null } {
+  const file = {
+    text: null as string | null,
+    read: async <T>(parse: (text: string) => T) => (file.text === null ? null : parse(file.text)),
+    write: async (text: string) => void (file.text = text),
+  };
+  return file;
+}
 
 /** Returns the sample of a file that has one function to format and one function to parse it. */
 function textSample<Value>(
@@ -88,6 +105,52 @@ const incidents = textSample(formatIncidents, parseIncidents, [
   },
 ]);
 
+const cpuMetric = { name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge', exponent: -3 } as const;
+
+/** Records five minutes that end in a crash. A condition begins so late that only `history-recent` has the condition. */
+async function recordUntilCrash(files: HistoryFiles): Promise<void> {
+  let elapsedMs = 0;
+  const history = await openHistory({
+    files,
+    clock: { now: () => ({ monotonicMs: elapsedMs, wallMs: timeMs + elapsedMs }) },
+    predecessor: () => null,
+    version: '0.2.0',
+    nodeCount: () => 1,
+    oldNodes: () => [],
+    publish: () => undefined,
+    phase: 0,
+  });
+  const condition = {
+    id: 'cpu-busy',
+    severity: 'warning',
+    metric: cpuMetric.name,
+    value: 0.5,
+    threshold: 0.4,
+    text: 'The CPU is busy',
+  } as const;
+  for (; elapsedMs <= 300_000; elapsedMs += 1_000) {
+    if (elapsedMs === 120_000) history.onConditions([{ ...condition, sinceMs: timeMs + elapsedMs }]);
+    history.record([{ metric: cpuMetric, value: 0.5 }]);
+  }
+}
+
+const wholeHistory: Sample = {
+  write: (file) => recordUntilCrash({ whole: file, recent: fileInMemory() }),
+  read: async (file) =>
+    (await new HistoryStore({ whole: file, recent: fileInMemory() }).read())?.series.map(({ metric }) => metric),
+  expected: [cpuMetric.name],
+};
+
+const recentHistory: Sample = {
+  write: (file) => recordUntilCrash({ whole: fileInMemory(), recent: file }),
+  read: async (file) => {
+    const whole = fileInMemory();
+    await recordUntilCrash({ whole, recent: fileInMemory() });
+    return JSON.stringify(await new HistoryStore({ whole, recent: file }).read());
+  },
+  expected: expect.stringContaining('The CPU is busy'),
+};
+
 function openLongHistory(file: StoredFile, elapsedMs: () => number): Promise<LongHistory> {
   const clock = { now: () => ({ monotonicMs: elapsedMs(), wallMs: timeMs + elapsedMs() }) };
   return LongHistory.open({ file, clock, publish: () => undefined, phase: 0, nodeCount: () => 1, roomBytes: () => 0 });
@@ -98,8 +161,7 @@ const longHistory: Sample = {
   write: async (file) => {
     let elapsedMs = 0;
     const history = await openLongHistory(file, () => elapsedMs);
-    const metric = { name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge', exponent: -3 } as const;
-    for (; elapsedMs <= 86_400_000; elapsedMs += 60_000) history.record([{ metric, value: 0.5 }], []);
+    for (; elapsedMs <= 86_400_000; elapsedMs += 60_000) history.record([{ metric: cpuMetric, value: 0.5 }], []);
     await history.save();
   },
   read: async (file) => {
@@ -189,6 +251,16 @@ export const operatorSamples: Readonly<Record<string, Sample>> = {
   },
 };
 
+const revocations = [{ name: 'web-4', node: nodeId, key: 'cd'.repeat(16), atMs: timeMs }];
+const silence = {
+  node: 'web-2',
+  label: 'zone=a',
+  rule: 'missing',
+  reason: 'repair',
+  by: 'web-1',
+  client: { name: 'web-3', key: 'cd'.repeat(16) },
+};
+
 /** The files of the data directory. */
 export const samples: Readonly<Record<string, Sample>> = {
   'changes.json': textSample(journal.serializeState, journal.parseJournalFile, {
@@ -235,7 +307,9 @@ export const samples: Readonly<Record<string, Sample>> = {
     loops: [{ unit: 'shop.service', count: 5, result: 'exit-code' }],
     retirements: ['0123456789abcd 012345'],
   }),
+  history: wholeHistory,
   'history-long': longHistory,
+  'history-recent': recentHistory,
   'incidents-recent.json': incidents,
   'incidents.json': incidents,
   'peaks.json': textSample(JSON.stringify, parseStoredPeaks, [{ resource: 'memory', share: 0.85, atMs: timeMs }]),
@@ -246,5 +320,17 @@ export const samples: Readonly<Record<string, Sample>> = {
     [policyEntryKey, 'rules: {}\n'],
   ),
   'receiver-addresses.json': addresses,
+  'revocations.json': replicaSample(
+    revocationsKind,
+    { key: 'list', expiresAtMs: null, value: encodeRevocations(revocations) },
+    ({ value }) => decodeRevocations(value),
+    revocations,
+  ),
   'seed-addresses.json': addresses,
+  'silences.json': replicaSample(
+    silencesKind,
+    { key: '0123abcd', expiresAtMs: timeMs + 3_600_000, value: encodeSilence(silence) },
+    ({ value }) => decodeSilence(value),
+    silence,
+  ),
 };

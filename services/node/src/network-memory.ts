@@ -49,7 +49,7 @@ interface SavedDismissal extends BundleReference {
 }
 
 /** The content of the file. */
-interface Memory {
+export interface SavedMemory {
   readonly bundles: readonly SavedBundle[];
   readonly dismissals: readonly SavedDismissal[];
   /** The origins of `bundles` that had failed. Earlier releases do not write it. */
@@ -249,7 +249,7 @@ export class NetworkMemory {
     this.#saveIsDue = this.#haveMembersChanged = false;
     this.#savedAtMs = this.#options.clock.now().monotonicMs;
     const savedAtMs = Math.round(this.#options.clock.now().wallMs);
-    const memory: Memory = { ...this.#nodesToSave(), dismissals: this.#dismissals, savedAtMs };
+    const memory: SavedMemory = { ...this.#nodesToSave(), dismissals: this.#dismissals, savedAtMs };
     const text = `${JSON.stringify(memory)}\n`;
     this.#savedLength = text.length;
     this.#budget.spend(text.length, this.#savedAtMs);
@@ -282,7 +282,7 @@ export class NetworkMemory {
       yield { id, hasFailed: this.#failedBefore.has(id), bundles, longHistory: [] };
   }
 
-  #nodesToSave(): Pick<Memory, 'bundles' | 'failed'> {
+  #nodesToSave(): Pick<SavedMemory, 'bundles' | 'failed'> {
     const saved = { bundles: [] as SavedBundle[], failed: [] as NodeId[] };
     let length = 0;
     const longHistories: SavedBundle[] = [];
@@ -317,9 +317,9 @@ function originOf(bundle: SavedBundle): NodeId {
 }
 
 /** @throws Error with a message for people */
-function parseMemory(text: string): Memory {
+function parseMemory(text: string): SavedMemory {
   const isNumber = (value: unknown) => Number.isSafeInteger(value);
-  const { bundles, dismissals, failed, savedAtMs } = JSON.parse(text) as Partial<Memory>;
+  const { bundles, dismissals, failed, savedAtMs } = JSON.parse(text) as Partial<SavedMemory>;
   const isValid =
     Array.isArray(bundles) &&
     bundles.every(({ createdAtMs, bytes }) => isNumber(createdAtMs) && typeof bytes === 'string') &&
