@@ -11,6 +11,7 @@ import { problems, schemas } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { exitCodes } from '../../services/node/src/errors.js';
 import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
+import { runInProcess } from '../support/command-in-process.js';
 import { eventually } from '../support/eventually.js';
 import { deadlineMs, fillQueues, type Gateway, getJson, queueSettings, run, startGateway, today } from './programs.js';
 import { root } from './releases.js';
@@ -77,7 +78,9 @@ afterAll(async () => {
 
 /** The commands below `path` and their flags. */
 async function commandLine(path: readonly string[] = [], helpAbove = ''): Promise<string[]> {
-  const { stdout } = await run(today.cli, [...path, '--help']);
+  const args = [...path, '--help'];
+  const isServer = path[0] === 'node' || path[0] === 'gateway';
+  const { stdout } = await (isServer ? run(today.cli, args) : runInProcess(args));
   const entries = prefixed(['starling', ...path].join(' '), optionsOf(stdout));
   // An argument with fixed values, as in `notify test`, has the help of its command.
   if (stdout === helpAbove) return entries;

@@ -4,8 +4,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freePorts } from '../../services/cli/src/cluster/free-ports.js';
+import { runInProcess } from '../support/command-in-process.js';
 
 const root = join(import.meta.dirname, '..', '..');
 type Changes = Readonly<Record<string, string>>;
@@ -29,6 +30,14 @@ describe('A command', () => {
   const starling = join(root, 'services', 'cli', 'bin', 'starling.mjs');
   const folder = mkdtempSync(join(tmpdir(), 'starling-commands-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  /** Runs a command in this process, unless the command starts a server. */
+  async function runCommand(args: readonly string[]): Promise<Result> {
+    if (args[0] === 'node' || args[0] === 'gateway') return run([starling, ...args], { STARLING_TEST_FOLDER: folder });
+    vi.stubEnv('STARLING_TEST_FOLDER', folder);
+    const { code, stdout, stderr } = await runInProcess(args).finally(() => vi.unstubAllEnvs());
+    return { code, output: stdout + stderr };
+  }
 
   it.each<readonly [string, readonly string[], number, string]>([
     ['that does not exist', ['fly'], 2, 'Unknown command: fly'],
@@ -65,7 +74,7 @@ describe('A command', () => {
       'http://127.0.0.1:9 does not answer',
     ],
   ])('%s is explained', async (_what, args, code, word) => {
-    const result = await run([starling, ...args], { STARLING_TEST_FOLDER: folder });
+    const result = await runCommand(args);
     expect(result).toEqual({ code, output: expect.stringContaining(word) });
     expect(result.output).not.toMatch(/^ {4}at /m);
   });
@@ -73,7 +82,7 @@ describe('A command', () => {
   it.each(['cluster', 'add', 'kill', 'status', 'verify'])(
     '%s --help prints the usage and no error',
     async (command) => {
-      const { code, output } = await run([starling, command, '--help'], { STARLING_TEST_FOLDER: folder });
+      const { code, output } = await runCommand([command, '--help']);
       expect([code, output]).toEqual([0, expect.stringMatching(`^Usage: starling ${command} `)]);
     },
   );
@@ -125,7 +134,7 @@ describe('A command', () => {
   });
 
   it('that starts a gateway reports all missing and invalid settings', async () => {
-    const result = await run([join(root, 'services', 'gateway', 'dist', 'main.js')], {
+    const result = await run([join(root, 'services', 'gateway', 'dist', 'bundle.js')], {
       STARLING_GATEWAY_LISTEN: 'here',
       STARLING_GATEWAY_TARGET: 'x',
     });

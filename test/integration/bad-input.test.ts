@@ -1,5 +1,5 @@
 /**
- * Mistakes of operators. The real process reports each with a message that names the thing and the next step, and an exit
+ * Mistakes of operators. The node reports each with a message that names the thing and the next step, and an exit
  * code or status, but no stack trace. The identity of the node survives.
  */
 import { spawnSync } from 'node:child_process';
@@ -7,11 +7,16 @@ import { chmodSync, chownSync, mkdirSync, readFileSync, rmSync, truncateSync, wr
 import { createServer } from 'node:net';
 import { createSocket } from 'node:dgram';
 import { join } from 'node:path';
+import { createLog } from '@starling/runtime';
 import { afterAll, afterEach, beforeAll, describe, expect, it, type TestContext } from 'vitest';
 import { WebSocket } from 'ws';
+import { composeNode } from '../../services/node/src/compose.js';
+import { StartError } from '../../services/node/src/errors.js';
 import { openIdentity } from '../../services/node/src/identity/identity.js';
+import { readSettings } from '../../services/node/src/settings.js';
 import { createTestAuthority, type LeafOptions, serverAuth } from '../support/authority.js';
 import { eventually } from '../support/eventually.js';
+import { apartFromMachine } from '../support/probes-off.mjs';
 import { requestApi, cluster, type NodeProcess, type Program, ProcessNetwork, writeLeaf } from './node-process.js';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -55,21 +60,48 @@ async function onSmallDisk(context: TestContext) {
 }
 
 type Changes = Readonly<Record<string, string>>;
+/** The empty prefix, which starts the node in a plain process. */
+const ownProcess: readonly string[] = [];
 
-/** Expects the process to end with this code and message, without losing its identity. */
+/** Starts a node inside the test process, which is much cheaper than a new process, and returns why the start has failed. */
+async function failToStart(variables: Changes): Promise<{ readonly code: number; readonly output: string }> {
+  try {
+    const settings = readSettings({ ...apartFromMachine, ...variables }, []);
+    const node = await composeNode(settings, {
+      log: createLog({ level: 'error', format: 'json' }, process.stderr),
+      logLinesDropped: () => 0,
+      onFatalError: () => undefined,
+      stopProcess: () => undefined,
+      stopping: new AbortController().signal,
+    });
+    await node.stop();
+    return { code: 0, output: 'The node has started.' };
+  } catch (error) {
+    if (!(error instanceof StartError)) throw error;
+    return { code: error.exitCode, output: error.message };
+  }
+}
+
+/**
+ * Expects the start to fail with this code and message, without losing the identity.
+ * @param prefix is given if the node needs its own process, and is the command that starts the process
+ */
 async function expectStartupError(
   program: Program,
   changes: Changes,
   code: number,
   words: readonly string[],
-  prefix: readonly string[] = [],
+  prefix?: readonly string[],
 ): Promise<void> {
   const path = (name: string) => join(program.dataDir, name);
   const before = {
     key: readFileSync(path('identity.key')),
     incarnation: Number(readFileSync(path('incarnation'), 'utf8')),
   };
-  const ended = await network.run({ ...program, settings: { ...program.settings, ...changes }, prefix }).ended;
+  const settings = { ...program.settings, ...changes };
+  const ended = await (prefix === undefined
+    ? failToStart(settings)
+    : network.run({ ...program, settings, prefix }).ended);
   for (const word of words) expect(ended.output).toContain(word);
   expect(ended.output).not.toMatch(/^ {4}at /m);
   expect(ended.code).toBe(code);
@@ -100,13 +132,19 @@ describe('A node does not start', () => {
       STARLING_API_LISTEN: '0.0.0.0:1',
       STARLING_SAMPLE_INTERVAL: 'often',
     };
-    await expectStartupError(await prepared(), changes, 78, [
-      'STARLING_LISTN is not a setting; did you mean STARLING_LISTEN?',
-      'STARLING_CONNECTION_RATIO: "3"',
-      'STARLING_API_PLAINTEXT=true needs a loopback address',
-      'STARLING_SAMPLE_INTERVAL: "often"',
-      'docs/reference/settings.md',
-    ]);
+    await expectStartupError(
+      await prepared(),
+      changes,
+      78,
+      [
+        'STARLING_LISTN is not a setting; did you mean STARLING_LISTEN?',
+        'STARLING_CONNECTION_RATIO: "3"',
+        'STARLING_API_PLAINTEXT=true needs a loopback address',
+        'STARLING_SAMPLE_INTERVAL: "often"',
+        'docs/reference/settings.md',
+      ],
+      ownProcess,
+    );
   });
 
   it('with values from an env file that are ambiguous', async () => {
@@ -240,7 +278,7 @@ describe('A node does not start', () => {
     const socket = createSocket('udp4');
     await new Promise<void>((resolve) => socket.bind(Number(port), host, resolve));
     undo.push(() => new Promise((resolve) => socket.close(() => resolve())));
-    await expectStartupError(program, {}, 69, [program.address, 'taken', 'STARLING_LISTEN']);
+    await expectStartupError(program, {}, 69, [program.address, 'taken', 'STARLING_LISTEN'], ownProcess);
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     undo.push(() => new Promise((resolve) => server.close(() => resolve())));
@@ -279,6 +317,7 @@ describe('A node does not start', () => {
       { STARLING_TRANSPORT: 'quic', NODE_OPTIONS: `--import=${elsewhere}` },
       78,
       ['linux arm64', 'x86-64 with glibc', 'STARLING_TRANSPORT=auto'],
+      ownProcess,
     );
   });
 });
@@ -350,7 +389,7 @@ describe('A gateway', () => {
   it('does not start with an invalid file of targets, and names the file', async () => {
     const file = join(network.folder, 'targets');
     writeFileSync(file, 'a=https://127.0.0.1:1\nnode-2 127.0.0.1:2\n');
-    const ended = spawnSync(process.execPath, [join(root, 'services', 'gateway', 'dist', 'main.js')], {
+    const ended = spawnSync(process.execPath, [join(root, 'services', 'gateway', 'dist', 'bundle.js')], {
       env: {
         PATH: process.env['PATH'] ?? '',
         STARLING_GATEWAY_TARGETS: 'node-1=https://127.0.0.1:3',
@@ -393,6 +432,7 @@ describe('A node that runs', () => {
     await leafWith(program, {});
     await eventually('it is ready again', async () => (await readyz()) === '200 ready\n', 20_000);
     expect(node?.isRunning).toBe(true);
+    await node?.kill();
   });
 });
 
