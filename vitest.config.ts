@@ -1,6 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { compiledFile, importCompiled } from './test/support/compiled.js';
 import { testPath } from './test/support/installed.mjs';
+import { LongFilesFirst } from './test/support/sequencer.js';
 
 process.env['PATH'] = testPath;
 
@@ -8,7 +9,7 @@ interface ProjectOptions {
   readonly timeoutMs: number;
   /** Whether the tests import the sources. Other tests import the compiled code, which is faster but cannot be mocked. */
   readonly sources?: boolean;
-  /** Whether each file gets a new process. Loading all modules again would take half of the time of the unit tests. */
+  /** Whether each file gets a new process, which has to load all modules again. Tests that measure their own memory need one. */
   readonly isolated?: boolean;
   /** Whether the tests use fast-check. */
   readonly properties?: boolean;
@@ -46,6 +47,7 @@ function project(name: string, include: string[], options: ProjectOptions) {
 
 export default defineConfig({
   test: {
+    sequence: { sequencer: LongFilesFirst },
     projects: [
       project('unit', ['services/*/src/**/*.test.ts', 'ui/src/**/*.test.ts', 'test/documents/**/*.test.ts'], {
         timeoutMs: 180_000,
@@ -57,12 +59,11 @@ export default defineConfig({
         properties: true,
       }),
       project('simulation', ['test/simulation/**/*.test.ts', 'test/scenarios/**/*.test.ts'], { timeoutMs: 240_000 }),
-      project('conformance', ['test/conformance/**/*.test.ts'], { timeoutMs: 60_000, sources: true, isolated: true }),
-      project('integration', ['test/integration/**/*.test.ts'], { timeoutMs: 180_000, isolated: true, nodes: true }),
+      project('conformance', ['test/conformance/**/*.test.ts'], { timeoutMs: 60_000, isolated: true }),
+      project('integration', ['test/integration/**/*.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('ui', ['test/ui/**/*.test.ts'], { timeoutMs: 180_000, isolated: true, nodes: true }),
       project('compatibility', ['test/compatibility/**/*.test.ts'], {
         timeoutMs: 240_000,
-        isolated: true,
         nodes: true,
         release: true,
       }),

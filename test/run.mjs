@@ -1,7 +1,7 @@
 /**
  * `npm test`: installs what is missing, then runs the type checks and the default projects. The last line sums up.
  * `npm test -- --only unit,property` runs some of the checks and of the projects of vitest.config.ts.
- * `npm test -- --thorough` lets the random tests try four times as many cases.
+ * `npm test -- --thorough` lets the random tests try four times as many cases, and starts larger networks of real nodes.
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -22,7 +22,7 @@ const computingPriority = 4;
 const stages = [
   {
     // These tests start real processes and often wait for them, so several files run at once on any number of CPUs.
-    processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 4 },
+    processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 6 },
     // In the group above, these long files would start last, and keep one CPU idle at the end.
     browser: { projects: ['ui'], workers: 2 },
     // These tests only compute. They get a lower priority, and use the time that the other groups leave.
@@ -75,6 +75,7 @@ requirePackages();
 requireBuild();
 // Otherwise two groups would compile the simulator at the same time.
 step('Building the simulator', process.execPath, [tool('@typescript', 'native', 'bin', 'tsc'), '-b', 'test/simulator']);
+process.env.STARLING_TEST_COMPILED = '1';
 await installation;
 
 mkdirSync(join(root, 'test-results'), { recursive: true });

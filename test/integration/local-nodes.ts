@@ -1,5 +1,6 @@
 /** A local cluster inside the test, whose processes can be killed and queried one by one. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodesResponse, PeersResponse } from '@starling/contract';
@@ -27,6 +28,7 @@ export class LocalNodes {
     this.#client = {
       ...leafIn(join(places.certs, 'gateway')),
       ca: readFileSync(join(places.certs, 'trust', 'ca.crt'), 'utf8'),
+      agent: new Agent({ keepAlive: true }),
     };
   }
 
@@ -53,6 +55,7 @@ export class LocalNodes {
 
   /** Kills everything. */
   async close(): Promise<void> {
+    this.#client.agent?.destroy();
     await this.cluster.stop();
     rmSync(this.#folder, { recursive: true, force: true });
   }

@@ -1,7 +1,7 @@
 /** Real node processes under an authority of one test, each with a folder, an address and ports of its own. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { request } from 'node:https';
+import { Agent, request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { NodeSummary, NodeResponse, NodesResponse, SelfResponse } from '@starling/contract';
@@ -47,6 +47,7 @@ export class NodeProcess {
   readonly program: Program;
   readonly #child: ChildProcess;
   readonly #client: IssuedLeaf & { readonly ca: string };
+  readonly #agent = new Agent({ keepAlive: true });
   readonly ended: Promise<ExitResult>;
   output = '';
 
@@ -65,6 +66,7 @@ export class NodeProcess {
     this.ended = new Promise((resolve) => {
       this.#child.once('close', (code, signal) => {
         cancelCleanup();
+        this.#agent.destroy();
         resolve({ code, signal, output: this.output });
       });
     });
@@ -89,7 +91,11 @@ export class NodeProcess {
 
   /** The body of an API response over mutual TLS; null unless the status is 200. */
   text(path: string): Promise<string | null> {
-    return requestApi(this.program.apiPort, path, { ...this.#client, host: this.program.apiHost }).then(
+    return requestApi(this.program.apiPort, path, {
+      ...this.#client,
+      host: this.program.apiHost,
+      agent: this.#agent,
+    }).then(
       ({ status, body }) => (status === 200 ? body : null),
       () => null,
     );
@@ -143,6 +149,8 @@ export interface ApiClient {
   readonly cert?: string;
   readonly key?: string;
   readonly ca: string;
+  /** Keeps the connection for later requests, since a TLS handshake costs ten times as much as a request. */
+  readonly agent?: Agent;
 }
 
 /** Rejects when the connection or its authentication fails. */
@@ -162,8 +170,8 @@ export function requestApi(
         host: '127.0.0.1',
         port,
         path,
-        ...client,
         agent: false,
+        ...client,
         checkServerIdentity: () => undefined,
         method: options.method ?? 'GET',
         headers: { ...options.headers },
@@ -177,7 +185,12 @@ export function requestApi(
       },
     );
     asked.on('timeout', () => asked.destroy(new Error('no answer')));
-    asked.on('error', reject);
+    asked.on('error', (error: NodeJS.ErrnoException) => {
+      // The server may have closed a kept connection, for example by a restart.
+      const wasClosed = asked.reusedSocket && ['ECONNRESET', 'EPIPE'].includes(error.code ?? '');
+      if (wasClosed) resolve(requestApi(port, path, client, options));
+      else reject(error);
+    });
     asked.end(options.body);
   });
 }

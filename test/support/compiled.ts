@@ -28,6 +28,8 @@ export const importCompiled: Plugin = {
 
 /** The global setup of vitest: compiles what has changed. A type error is printed, and does not stop the tests. */
 export function setup(): void {
+  // test/run.mjs has compiled everything, and each of its projects would check that again.
+  if (process.env['STARLING_TEST_COMPILED'] === '1') return;
   const compiler = join(root, 'node_modules', '@typescript', 'native', 'bin', 'tsc');
   spawnSync(process.execPath, [compiler, '-b', '.', 'test/simulator'], { cwd: root, stdio: 'inherit' });
 }

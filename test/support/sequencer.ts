@@ -1,0 +1,21 @@
+/**
+ * Starts the test files that take longest first. Vitest does so only after it has timed a run, and in a fresh clone the
+ * longest files would start last and leave the CPUs idle at the end.
+ */
+import { relative } from 'node:path';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** These files wait for real timers of the nodes, such as the time until a notification. The longest file comes first. */
+const longFiles = ['partition', 'notifications', 'changes', 'silences', 'alertmanager', 'mail', 'history', 'hosts'].map(
+  (name) => `test/integration/${name}.test.ts`,
+);
+
+export class LongFilesFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rankOf = ({ moduleId }: TestSpecification): number => {
+      const index = longFiles.indexOf(relative(this.ctx.config.root, moduleId));
+      return index === -1 ? longFiles.length : index;
+    };
+    return (await super.sort(files)).sort((a, b) => rankOf(a) - rankOf(b));
+  }
+}
