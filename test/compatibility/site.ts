@@ -114,7 +114,7 @@ export class Site {
       STARLING_API_LISTEN: `127.0.0.1:${apiPort}`,
       // TLS would check the certificates against the real clock.
       STARLING_API_PLAINTEXT: 'true',
-      STARLING_SAMPLE_INTERVAL: '200ms',
+      STARLING_SAMPLE_INTERVAL: '500ms',
       // A fixture must not contain the mount points and the kernel of the machine that wrote it.
       STARLING_COLLECTORS_OFF: 'filesystem,system',
       STARLING_RULES: this.file('rules.json'),

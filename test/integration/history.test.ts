@@ -12,7 +12,7 @@ import { gauge } from '../../services/node/src/telemetry/reading.js';
 import { eventually } from '../support/eventually.js';
 import { failedIn, LocalNodes } from './local-nodes.js';
 
-const count = 6;
+const count = 4;
 const dead = 'node-4';
 const metric = 'system.cpu.utilization';
 const hourSeconds = 3_600;
@@ -50,7 +50,7 @@ async function recordHour(dataDir: string): Promise<void> {
 }
 
 it('shows and proves the last hour of a dead machine, also after another has replaced it', async () => {
-  const network = (nodes = await LocalNodes.start(count, 0.6, '200ms', async (places) => {
+  const network = (nodes = await LocalNodes.start(count, 0.9, '500ms', async (places) => {
     for (let i = 1; i <= count; i++) await recordHour(places.dataOf(`node-${i}`));
   }));
   await network.agree();

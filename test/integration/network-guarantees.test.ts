@@ -12,16 +12,19 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { createTestAuthority } from '../support/authority.js';
 import { eventually } from '../support/eventually.js';
+import { isThorough } from '../support/repetitions.js';
 import { credentialsOf, leafUri, openEndpoint } from '../support/transport-endpoint.js';
 import { failedIn, LocalNodes } from './local-nodes.js';
 import { MaliciousPeer } from './malicious-peer.js';
 import { ProcessNetwork } from './node-process.js';
 
-const size = 12;
+const size = isThorough ? 12 : 8;
 const ratio = 0.3;
 /** Target number of connections (docs/PROTOCOL.md 6.1) and the tolerated surplus (6.8). */
 const target = Math.ceil(ratio * size);
 const surplus = 3;
+/** The largest share of all records that one node may send. In a small network, one node may be the peer of most others. */
+const maxShareOfOneNode = isThorough ? 0.5 : 0.8;
 let nodes: LocalNodes;
 
 beforeAll(async () => {
@@ -72,7 +75,7 @@ describe('Guarantee 4: Gossip', () => {
     const total = sent.reduce((sum, one) => sum + one, 0);
     // Broadcast would send a record `size - 1` times, flooding `target` times.
     expect(total / (after.merged - before.merged)).toBeLessThan(2);
-    expect(Math.max(...sent)).toBeLessThan(0.5 * total);
+    expect(Math.max(...sent)).toBeLessThan(maxShareOfOneNode * total);
   });
 
   it('sends a late joiner the records that were published before it started', async () => {

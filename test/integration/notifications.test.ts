@@ -1,4 +1,4 @@
-/** Nodes tell people what is wrong, without a hub: half of ten nodes can do so, and all but one of the ten die. */
+/** Nodes tell people what is wrong, without a hub: half of the nodes can do so, and all nodes but one die. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodesResponse } from '@starling/contract';
@@ -6,6 +6,7 @@ import { afterEach, expect, it } from 'vitest';
 import { main } from '../../services/cli/src/main.js';
 import { noRules } from '../support/cluster-process.js';
 import { eventually } from '../support/eventually.js';
+import { isThorough } from '../support/repetitions.js';
 import { disagreementOf } from './local-nodes.js';
 import { type NodeProcess, ProcessNetwork } from './node-process.js';
 import { NotificationServer } from './notification-server.js';
@@ -13,8 +14,8 @@ import { NotificationServer } from './notification-server.js';
 /** The senders wait longer for one another soon after their start. */
 const toldWithinMs = 60_000;
 const survivor = 'node-5';
-const otherSenders = ['node-1', 'node-2', 'node-3', 'node-4'];
-const others = ['node-6', 'node-7', 'node-8', 'node-9', 'node-10'];
+const otherSenders = ['node-1', 'node-2', ...(isThorough ? ['node-3', 'node-4'] : [])];
+const others = ['node-6', 'node-7', 'node-8', ...(isThorough ? ['node-9', 'node-10'] : [])];
 const closing: (() => Promise<void> | void)[] = [];
 
 afterEach(async () => {

@@ -36,7 +36,8 @@ export async function startHosts(senders: number, addresses: readonly string[]) 
         `host-${i + 1}`,
         hosts.slice(0, 2).map(({ address }) => address),
         {
-          ...{ STARLING_RULES: rules, STARLING_SAMPLE_INTERVAL: '500ms', STARLING_API_PLAINTEXT: 'true' },
+          STARLING_RULES: rules,
+          STARLING_API_PLAINTEXT: 'true',
           ...(i === 0 && { STARLING_TEXTFILES: textFiles }),
           ...(i < senders && { STARLING_NOTIFY: addresses.join() }),
         },

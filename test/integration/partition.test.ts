@@ -16,13 +16,14 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { noRules } from '../support/cluster-process.js';
 import { eventually } from '../support/eventually.js';
+import { isThorough } from '../support/repetitions.js';
 import { disagreementOf, failedIn } from './local-nodes.js';
 import { cluster, type NodeProcess, ProcessNetwork } from './node-process.js';
 import { NotificationServer } from './notification-server.js';
 import { PartitionedNetwork, namespaceSkipReason } from './network-partition.js';
 
 const reason = namespaceSkipReason();
-const perSide = 5;
+const perSide = isThorough ? 5 : 3;
 const deadlineMs = 90_000;
 /** For a busy machine, milliseconds. */
 const busyMs = 480_000;
@@ -65,7 +66,8 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
         const listen = `${side.address(number)}:9740`;
         const program = await network.prepare(`${side.name}-${number}`, seeds, {
           STARLING_LISTEN: listen,
-          STARLING_CONNECTION_RATIO: '0.3',
+          // In the largest network, each node seeks three peers, so not all nodes are connected to each other.
+          STARLING_CONNECTION_RATIO: String(3 / (2 * perSide)),
           STARLING_RULES: rules,
           STARLING_NOTIFY: `http://${side.testHost}:${server.port}`,
         });
@@ -166,7 +168,7 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
       await eventually('the gateway sees that all agree', () => disagreement() === null, deadlineMs);
       const side = (name: string, other: string) =>
         expect.stringMatching(
-          `^(${name}-\\d: missing, or cut off from ${other}-\\d and 4 more, since .* UTC(\\n|$)){${perSide}}$`,
+          `^(${name}-\\d: missing, or cut off from ${other}-\\d[^\\n]* and (${perSide - 1} more|${other}-\\d), since .* UTC(\\n|$)){${perSide}}$`,
         ) as string;
       expect(server.texts.filter((text) => !text.startsWith('Resolved')).sort()).toEqual([
         side('left', 'right'),

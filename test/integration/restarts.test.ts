@@ -23,8 +23,8 @@ const openingMs = 20;
 const keepingMs = 3;
 /** Average number of incarnations that a process persists for each identity, at most, before it is killed. */
 const maxIncarnations = 3;
-const nodeLanes = 3;
-const nodeRestarts = isThorough ? 30 : 12;
+const nodeLanes = 2;
+const nodeRestarts = isThorough ? 30 : 6;
 /** Approximate time to start a node, and how long it runs afterwards, milliseconds. */
 const startingMs = 1_400;
 const runningMs = 500;

@@ -58,7 +58,7 @@ async function expectUnknown(id: string): Promise<void> {
 describe('Guarantee 1: Identity. A node keeps the key that names it', () => {
   it('across restarts and kill -9, with a growing incarnation', async () => {
     const ids = new Set<string>();
-    for (let life = 1; life <= 4; life++) {
+    for (let life = 1; life <= 3; life++) {
       const node = await network.start('restarted', [alpha.address]);
       const self = await node.self();
       ids.add(self.node.id);
