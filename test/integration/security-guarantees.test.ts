@@ -24,8 +24,10 @@ let maliciousPeerCount = 0;
 
 beforeAll(async () => {
   network = await ProcessNetwork.open();
-  alpha = await network.start('alpha');
-  beta = await network.start('beta', [alpha.address]);
+  // A fixed interval prevents idle mode, in which the tests would wait 15 s for the next record.
+  const settings = { STARLING_SAMPLE_INTERVAL: '1s' };
+  alpha = await network.start('alpha', [], settings);
+  beta = await network.start('beta', [alpha.address], settings);
   betaId = await beta.id();
   await eventually('alpha knows beta', async () => (await alpha.node(betaId))?.state === 'alive', 30_000);
 });

@@ -5,10 +5,20 @@
 import { relative } from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** These files wait for real timers of the nodes, such as the time until a notification. The longest file comes first. */
-const longFiles = ['partition', 'notifications', 'changes', 'silences', 'alertmanager', 'mail', 'history', 'hosts'].map(
-  (name) => `test/integration/${name}.test.ts`,
-);
+/** These files wait for real timers of the nodes, such as the time until a notification. The longest come first. */
+const longFiles = [
+  'test/compatibility/mixed-network.test.ts',
+  'test/integration/partition.test.ts',
+  'test/compatibility/stored-data.test.ts',
+  'test/integration/silences.test.ts',
+  'test/integration/notifications.test.ts',
+  'test/integration/hosts.test.ts',
+  'test/integration/changes.test.ts',
+  'test/integration/alertmanager.test.ts',
+  'test/integration/mail.test.ts',
+  'test/integration/bad-input.test.ts',
+  'test/integration/security-guarantees.test.ts',
+];
 
 export class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
