@@ -15,7 +15,7 @@ it('three senders produce one mail when a problem fires, and one in the same thr
   const authorityFile = join(network.folder, 'mail-ca.crt');
   writeFileSync(rules, noRules);
   writeFileSync(authorityFile, network.authority.root);
-  const common = { STARLING_RULES: rules };
+  const common = { STARLING_RULES: rules, STARLING_SAMPLE_INTERVAL: '1s' };
   const sender = {
     ...common,
     STARLING_NOTIFY: servers.map(({ address }) => `${address}?to=ops@example.org`).join(','),

@@ -37,6 +37,7 @@ export async function startHosts(senders: number, addresses: readonly string[]) 
         hosts.slice(0, 2).map(({ address }) => address),
         {
           STARLING_RULES: rules,
+          STARLING_SAMPLE_INTERVAL: '1s',
           STARLING_API_PLAINTEXT: 'true',
           ...(i === 0 && { STARLING_TEXTFILES: textFiles }),
           ...(i < senders && { STARLING_NOTIFY: addresses.join() }),
