@@ -54,7 +54,8 @@ export async function runSteps(crowd, quick) {
   const diedAtMs = Date.now();
   process.kill(nodes[last].pid, 'SIGKILL');
   const death = await observe(living);
-  const knownAtMs = await Promise.all(living.map((node) => failureTimeAt(node, `node-${last}`)));
+  const knownAtMs = [];
+  for (const node of living) knownAtMs.push(await failureTimeAt(node, `node-${last}`));
   return {
     idlePercent: mean(idle),
     gatewayRatio: share(withGateway) / share(idle),
@@ -83,7 +84,8 @@ class Watcher {
   async #run(node) {
     for (let isLast = false; !isLast; await sleep(isLast ? 0 : 2_000)) {
       isLast = this.#isStopped;
-      const { nodes } = JSON.parse(await node.get('/v1/nodes', { isKeptAlive: true }));
+      // A saturated machine may fail to answer.
+      const { nodes = [] } = JSON.parse((await node.get('/v1/nodes', { isKeptAlive: true })) ?? '{}');
       this.agesSeconds.push(...nodes.map(({ ageSeconds }) => ageSeconds));
     }
   }
@@ -99,7 +101,9 @@ class Watcher {
 async function failureTimeAt(node, name) {
   let atMs;
   await until(`the failure of ${name}`, async () => {
-    const { asOf, nodes } = JSON.parse(await node.get('/v1/nodes'));
+    const answer = await node.get('/v1/nodes');
+    if (answer === null) return false;
+    const { asOf, nodes } = JSON.parse(answer);
     const { state, stateSinceSeconds } = nodes.find((member) => member.name === name);
     atMs = Date.parse(asOf.time) - 1_000 * stateSinceSeconds;
     return state === 'failed';
