@@ -39,7 +39,7 @@ const stages = [
     bench: { projects: ['bench'], workers: 1, onRequest: true },
   },
   // These tests mostly wait, so many files run at once.
-  { incidents: { projects: ['incidents'], workers: 6, onRequest: true } },
+  { incidents: { projects: ['incidents'], workers: 9, onRequest: true } },
 ];
 
 const tool = (...path) => join(root, 'node_modules', ...path);
