@@ -112,7 +112,7 @@ export class MadeUpShop {
   /** The memory of app-2 has grown steadily since a deployment. */
   #plantLeak(): void {
     const node = this.#node('app-2');
-    const startMs = this.#nowMs - 32 * minute;
+    const startMs = this.#nowMs - 36 * minute;
     const usedAt = (atMs: number): number => Math.min(0.94, 0.5 + (0.01 * Math.max(0, atMs - startMs)) / minute);
     node.changedAtMs = startMs - 10 * minute;
     node.develop = (atMs): void => void (node.machine.memoryUsed = usedAt(atMs));
