@@ -28,7 +28,7 @@ export async function measure({ quick }) {
         value:
           files.reduce((sum, file) => sum + gzipSync(readFileSync(pathOf(`../../ui/dist${file}`))).length, 0) / 1_000,
         unit: 'kB',
-        atMost: 299,
+        atMost: 295,
         from: `${files.length} files, gzip`,
       },
       {

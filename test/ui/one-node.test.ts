@@ -108,7 +108,7 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     await page.getByRole('button', { name: '1 y', exact: true }).click();
     await page.getByRole('img', { name: /^Memory: used from \d.* to (?:79|80)\.\d %/ }).waitFor();
     await page.getByRole('img', { name: /^Check passed/ }).waitFor();
-    expect(page.url()).toContain('range=1y');
+    await expect.poll(() => page.url(), { timeout: deadlineMs }).toContain('range=1y');
 
     const content = page.getByTestId('incidents');
     await page.getByRole('link', { name: /^Advice for host-1: Queue/ }).click();

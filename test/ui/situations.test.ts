@@ -144,6 +144,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       const titles = await page.getByTestId('chart').locator('strong').allInnerTexts();
       expect(titles).toEqual(expect.arrayContaining(['CPU by mode', 'Memory by state', 'Limits of the kernel']));
       expect(titles).not.toContain('Disk /dev/shm');
+      await waitForText(page, '.findings', /cluster DNS fails on all machines/);
       await expectReadable(page);
       const description = (): Promise<string | null> => memory.getByRole('img').getAttribute('aria-label');
       const plot = page.locator('[data-title=CPU] .u-over');
@@ -163,6 +164,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       expect(await page.getByTestId('incidents').innerText()).toMatch(
         /Where\s+db-1\s+When\s+from .*5 h 31 min, resolved.*restore-dump\.service was started\s+Notified\s+slack/s,
       );
+      await waitForText(page, '[data-testid=chart]', /values at .*used\s*9\d\.\d %/s);
       await expectReadable(page);
     });
   });

@@ -28,6 +28,12 @@ function placesOf({ places }: CheckInfo): CheckInfo['places'] {
   if (isUnfolded.value || places.length <= maxFoldedPlaces) return places;
   return [...places].sort((a, b) => Number(a.state === 'up') - Number(b.state === 'up')).slice(0, maxFoldedPlaces);
 }
+
+type Place = CheckInfo['places'][number];
+
+const labelOf = ({ label, name, zone }: Place): string => (label === zone ? `${name} in ${zone}` : label);
+/** An outage that lasts is red, even if the present slot began with probes that passed. */
+const stripOf = ({ strip, state }: Place): string => (state === 'down' ? `${strip.slice(0, -1)}2` : strip);
 </script>
 
 <template>
@@ -75,7 +81,7 @@ function placesOf({ places }: CheckInfo): CheckInfo['places'] {
           <li v-for="place in placesOf(check)" :key="place.node">
             <button type="button" class="place" :title="place.reason ?? place.name" @click="page.node = place.node">
               <span class="label truncate" :class="place.state"
-                >{{ place.label }}<template v-if="place.state !== 'up'">: {{ place.state }}</template></span
+                >{{ labelOf(place) }}<template v-if="place.state !== 'up'">: {{ place.state }}</template></span
               >
               <svg
                 role="img"
@@ -85,7 +91,7 @@ function placesOf({ places }: CheckInfo): CheckInfo['places'] {
               >
                 <title>{{ describeStrip(place.strip, answer, nowMs) }}</title>
                 <rect
-                  v-for="{ start, length, result } in runsOf(place.strip)"
+                  v-for="{ start, length, result } in runsOf(stripOf(place))"
                   :key="start"
                   :class="result"
                   :x="start"

@@ -165,6 +165,10 @@ td:last-child {
   margin-bottom: 2px;
   background: var(--border);
 }
+/* The capacity of a link is unknown, and a full bar would look like a saturated link. */
+.of-network .track {
+  visibility: hidden;
+}
 .bar {
   background: var(--bar);
 }

@@ -76,10 +76,8 @@ const vitals = computed(() =>
 const hasMetric = computed(
   () => !props.isBrief && !['', 'system.cpu.utilization', 'system.memory.utilization'].includes(metric.value.id),
 );
-/** The bar of the busiest node is full only above this, so that idle machines look idle. Bytes per second. */
-const minFullTraffic = 2 ** 20;
 
-function gaugesOf(row: Row, fullTraffic: number): Gauge[] {
+function gaugesOf(row: Row): Gauge[] {
   const gauges = vitals.value.map((column): Gauge => {
     const value = row.vitals[column];
     const isShare = column !== 'network';
@@ -90,7 +88,7 @@ function gaugesOf(row: Row, fullTraffic: number): Gauge[] {
       ...(isShare && percent !== null ? { number: percent, unit: '%' } : formatMetric(value, 'By/s', '')),
       column,
       note: column === 'disk' && row.vitals.mountpoint !== '/' ? printable(row.vitals.mountpoint) : '',
-      share: Math.min(1, (value ?? 0) / (isShare ? 1 : fullTraffic)),
+      share: isShare ? Math.min(1, value ?? 0) : 0,
       severity: row.findings.find((finding) => isAboutVital(finding, column))?.severity ?? null,
       trend: summaries.trend(row.known.node.id, column),
     };
@@ -108,7 +106,6 @@ const rows = computed(() => {
     const known = view?.nodes.get(id);
     return view === null || known === undefined ? [] : rowOf(view, facts.value, known);
   });
-  const fullTraffic = Math.max(minFullTraffic, ...shown.map((row) => row.vitals.network ?? 0));
   return shown.map((row) => ({
     id: row.known.node.id,
     node: row.known.node,
@@ -119,7 +116,7 @@ const rows = computed(() => {
     details: row.findings.map(({ text }) => text).join('\n'),
     labels: labels.value.map((label) => labelOf(row.known.node, label)),
     ...summaryFieldsOf(row),
-    gauges: gaugesOf(row, fullTraffic),
+    gauges: gaugesOf(row),
     age: props.isBrief ? null : formatSpan(ageSeconds(row.known, nowMs)),
     lastSeen: props.isBrief && row.known.node.state !== 'alive' ? formatSpan(ageSeconds(row.known, nowMs)) : null,
   }));

@@ -1,7 +1,7 @@
 import type { Finding, IncidentInfo } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../test/support/findings.js';
-import { chartWindowOf, describeNotification, splitCode } from './incident-text.js';
+import { chartWindowOf, describeNotification, fillAdvice, splitCode } from './incident-text.js';
 
 const hourMs = 3_600_000;
 
@@ -29,6 +29,16 @@ it.each<[Partial<Finding>, Partial<IncidentInfo>, string]>([
 it('the chart of an open or recent incident reaches the present', () => {
   expect(chartWindowOf(10 * hourMs, null, 12 * hourMs)).toEqual({ spanMs: 3 * hourMs, endMs: null });
   expect(chartWindowOf(10 * hourMs, 12 * hourMs, 12.5 * hourMs)).toEqual({ spanMs: 3.5 * hourMs, endMs: null });
+});
+
+it('advice names the check and the mount point, unless a shell would read the name as more than a word', () => {
+  const diskAt = (path: string): string => `system.filesystem.utilization{system.filesystem.mountpoint="${path}"}`;
+  const evidences: Finding['evidence'][] = [{ check: 'shop' }, { metric: diskAt('/srv') }, { metric: diskAt('/a;b') }];
+  expect(evidences.map((evidence) => fillAdvice('<name> <mount point>', { evidence }))).toEqual([
+    'shop <mount point>',
+    '<name> /srv',
+    '<name> <mount point>',
+  ]);
 });
 
 it('the commands in advice are marked as code', () => {

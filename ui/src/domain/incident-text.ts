@@ -1,5 +1,6 @@
 /** The words and the time window in which the web UI shows an incident. */
-import { formatSpan, type IncidentInfo, printable } from '@starling/contract';
+import { type Finding, formatSpan, type IncidentInfo, printable } from '@starling/contract';
+import { mountpointOf } from './vitals.js';
 
 const outcomeTexts: Readonly<Record<string, string>> = {
   open: 'still open',
@@ -44,6 +45,16 @@ export function chartWindowOf(
   const marginMs = Math.max(leastMarginMs, ((untilMs ?? nowMs) - fromMs) / 2);
   const endMs = untilMs === null || untilMs + marginMs >= nowMs ? null : untilMs + marginMs;
   return { spanMs: (endMs ?? nowMs) - fromMs + marginMs, endMs };
+}
+
+/** Fills the placeholders of advice. People paste its commands into a shell, so a value with other characters is left out. */
+export function fillAdvice(advice: string, { evidence }: Pick<Finding, 'evidence'>): string {
+  const values = { '<name>': evidence['check'], '<mount point>': mountpointOf(String(evidence['metric'])) };
+  return Object.entries(values).reduce(
+    (text, [placeholder, value]) =>
+      typeof value === 'string' && /^[\w/][\w./-]*$/.test(value) ? text.replaceAll(placeholder, value) : text,
+    advice,
+  );
 }
 
 /** Splits advice at its backticks. Every second part is code. */

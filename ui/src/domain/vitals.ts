@@ -32,6 +32,11 @@ export function isAboutVital({ cause, evidence }: Finding, vital: VitalName): bo
 
 const fileSystem = /^system\.filesystem\.utilization\{.*mountpoint="(.*)"\}/;
 
+/** Returns the mount point of a metric of file system utilization, or undefined for another metric. */
+export function mountpointOf(metricId: string): string | undefined {
+  return fileSystem.exec(metricId)?.[1];
+}
+
 /** @param all the readings of all metrics, which may be older than those of the stream */
 export function vitalsOf({ node, readings }: KnownNode, all: KnownNode['readings'] = new Map()): Vitals {
   // In a large network, only a condition tells of a full disk other than the root.
@@ -42,7 +47,7 @@ export function vitalsOf({ node, readings }: KnownNode, all: KnownNode['readings
   let [disk, mountpoint, network]: [number | null, string, number | null] = [null, '', null];
   for (const [id, value] of values) {
     if (value === null) continue;
-    const path = fileSystem.exec(id)?.[1];
+    const path = mountpointOf(id);
     if (path !== undefined && value > (disk ?? -1)) [disk, mountpoint] = [value, path];
     if (id.startsWith('system.network.io{') && node.state === 'alive') network = (network ?? 0) + value;
   }

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 /** The charts that explain an incident of one machine, with the incident as a band. */
 import { computed, ref } from 'vue';
-import { contentOf, firstKnownMs } from '../../domain/chart-content.js';
+import { contentOf, firstKnownMs, type PlotContent } from '../../domain/chart-content.js';
+import { formatSince } from '../../domain/format.js';
 import { chartWindowOf } from '../../domain/incident-text.js';
 import type { DatedIncident } from '../../domain/logged-incidents.js';
 import { chartsOf, explains, metricOf } from '../../domain/machine-charts.js';
@@ -56,6 +57,21 @@ const contents = computed(() => {
     .map((chart) => contentOf(chart, facts))
     .filter((content) => Number.isFinite(firstKnownMs(content)));
 });
+
+/** Returns the time of the highest value during an incident that has ended. The legend shows the values of that time. */
+function peakMsOf({ timesMs, lines }: PlotContent): number | null {
+  const { fromMs, untilMs } = props.incident;
+  const during = timesMs.flatMap((atMs, i) => {
+    const value = lines[0]?.values[i] ?? null;
+    return value !== null && untilMs !== null && atMs >= fromMs && atMs <= untilMs ? { atMs, value } : [];
+  });
+  return during.sort((a, b) => b.value - a.value)[0]?.atMs ?? null;
+}
+
+function noteOf(content: PlotContent): string {
+  const atMs = cursorMs.value ?? peakMsOf(content);
+  return `on ${props.node.name}${atMs === null ? '' : `, values at ${formatSince(atMs, pageTimeMs())}`}`;
+}
 </script>
 
 <template>
@@ -65,8 +81,8 @@ const contents = computed(() => {
         v-for="content in contents"
         :key="content.chart.key"
         :content="content"
-        :note="`on ${node.name}`"
-        :cursor-ms="cursorMs"
+        :note="noteOf(content)"
+        :cursor-ms="cursorMs ?? peakMsOf(content)"
         @point="cursorMs = $event"
       />
     </div>

@@ -36,7 +36,7 @@ const startOf = (start: string): string => formatDateTime(new Date(answer.value?
       />
       <ol aria-label="Incidents, newest first">
         <li v-for="incident in matching.slice(0, maxRows)" :key="incident.id" data-testid="incident-row">
-          <SeverityIcon :severity="incident.finding.severity" />
+          <SeverityIcon :severity="incident.end === null ? incident.finding.severity : 'info'" />
           <IncidentLink :incident="incident.id" class="what"
             ><span class="visually-hidden">{{ incident.finding.severity }}: </span
             >{{ printable(incident.finding.sentence) }}</IncidentLink

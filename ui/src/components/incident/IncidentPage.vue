@@ -3,7 +3,7 @@
 import { computed } from 'vue';
 import { describeChangesBefore, printable } from '@starling/contract';
 import { formatCount, formatDateTime } from '../../domain/format.js';
-import { describeDuration, describeNotification, splitCode } from '../../domain/incident-text.js';
+import { describeDuration, describeNotification, fillAdvice, splitCode } from '../../domain/incident-text.js';
 import { nameOf } from '../../domain/network-view.js';
 import { isAboutService } from '../../stores/checks.js';
 import { pageTimeMs } from '../../stores/clock.js';
@@ -43,7 +43,7 @@ const shown = computed(() => {
     /** Nodes that were forgotten meanwhile have no page. */
     nodes: finding.subject.nodes.flatMap((id) => (view?.nodes.has(id) ? { id, name: nameOf(view, id) } : [])),
     changes: describeChangesBefore([finding]),
-    explanations: { 'What it means': meaning, 'What to do': advice },
+    explanations: { 'What it means': meaning, 'What to do': fillAdvice(advice, finding) },
     /** The incident has the worst value. This is the present value, if it differs. */
     present: network.presentFindings.value.find(
       ({ key, text }) => end === null && key === finding.key && text !== finding.text,
@@ -61,10 +61,13 @@ const timeText = (atMs: number): string => formatDateTime(new Date(atMs).toISOSt
   >
     <template v-if="shown !== null">
       <dl>
-        <dt>Cause</dt>
+        <dt>Severity</dt>
         <dd>
-          <SeverityIcon :severity="shown.finding.severity" /> {{ shown.finding.severity }},
-          <code class="mono">{{ printable(shown.finding.cause) }}</code>
+          <SeverityIcon :severity="shown.untilMs === null ? shown.finding.severity : 'info'" />
+          {{ shown.untilMs === null ? '' : 'was' }} {{ shown.finding.severity }}
+          <span class="secondary"
+            >(finding <code class="mono">{{ printable(shown.finding.cause) }}</code>)</span
+          >
           <SilenceNote v-if="shown.untilMs === null" :findings="[shown.finding]" />
         </dd>
         <template v-if="shown.present">

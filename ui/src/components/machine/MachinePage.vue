@@ -34,6 +34,13 @@ const charts = useTemplateRef('charts');
 const known = computed(() => network.view.value?.nodes.get(props.nodeId) ?? null);
 const name = computed(() => (network.view.value === null ? '' : nameOf(network.view.value, props.nodeId)));
 const findings = computed(() => network.findingsByNode.value.get(props.nodeId) ?? []);
+/** A fault of the whole cluster, such as dead DNS, affects this machine too. A check of another service does not. */
+const listed = computed(() => [
+  ...findings.value,
+  ...network.findings.value.filter(
+    ({ subject, evidence }) => subject.type === 'network' && subject.nodes.length === 0 && !('check' in evidence),
+  ),
+]);
 const presentFindings = computed(() =>
   network.presentFindings.value.filter(({ subject }) => subject.nodes.includes(props.nodeId)),
 );
@@ -76,8 +83,8 @@ const areDetailsDue = useTimeout(detailsDelayMs);
         />
       </div>
       <p class="facts secondary" data-testid="machine-facts">{{ facts.join(' · ') }}</p>
-      <ul v-if="findings.length > 0" class="findings" aria-label="Problems of this node">
-        <li v-for="finding in findings" :key="finding.key">
+      <ul v-if="listed.length > 0" class="findings" aria-label="Problems of this node">
+        <li v-for="finding in listed" :key="finding.key">
           <SeverityIcon :severity="finding.severity" />
           <span
             ><strong>{{ finding.node === nodeId ? finding.text : finding.sentence }}</strong>
