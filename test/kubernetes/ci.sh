@@ -40,14 +40,10 @@ add_results() { # name of a report; adds its results to the sums
 # This file stops DNS, cert-manager and the API server for the whole cluster, so it runs alone.
 alone=test/kubernetes/health.test.ts
 STARLING_TEST_ALONE=true run_tests alone "$alone"
-# This file takes as long as all others together and mostly waits, so it runs beside them.
-longest=test/kubernetes/machines.test.ts
-run_tests longest "$longest" &
-# This file bounds the delay of records, which the pods of further files would lengthen on a machine with two cores.
+# This file bounds the delay of records, which the pods of other files would lengthen on a machine with two cores.
 timed=test/kubernetes/disturbances.test.ts
 run_tests timed "$timed"
-run_tests rest --maxWorkers 2 --exclude "$alone" --exclude "$longest" --exclude "$timed"
-wait
-for name in alone longest timed rest; do add_results "$name"; done
+run_tests rest --maxWorkers 3 --exclude "$alone" --exclude "$timed"
+for name in alone timed rest; do add_results "$name"; done
 
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

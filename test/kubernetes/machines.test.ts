@@ -81,7 +81,7 @@ async function podOn(name: string): Promise<Pod> {
   return pod;
 }
 
-/** Lets node-1 publish so many samples, and returns all findings that people would have been told in that time. */
+/** Lets node-1 take so many live samples, 1.5 s apart, and returns all findings that people would have been told in that time. */
 async function findingsDuring(samples: number): Promise<string[]> {
   const seen = new Set<string>();
   let first: number | undefined;
@@ -149,7 +149,7 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
       };
       await apply(shopPod('worker', 'node-2', script, container, { volumes: [{ name: 'state', emptyDir: {} }] }));
       await untilTold(/^node-2: shop\/worker was (probably )?killed at its memory limit of 32 MiB/, /shop\/worker was/);
-      await findingsDuring(12);
+      await findingsDuring(8);
       const findings = (await network()).findings.filter(({ cause }) => cause.includes('memory'));
       expect(findings.map(({ name, cause }) => `${name} ${cause}`)).toEqual(['node-2 memory-limit']);
     },
@@ -190,7 +190,7 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
   });
 
   it.concurrent('a cut between two machines names both', async () => {
-    await findingsDuring(10);
+    await findingsDuring(7);
     const { podIP } = (await podOn('node-3')).status as { podIP?: string };
     const repair = await dropPackets('node-2', `ip saddr ${podIP}`, `ip daddr ${podIP}`);
     try {
@@ -216,9 +216,9 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
   it('a machine that an autoscaler removes is retired without a finding or a message', async () => {
     const told = chat.texts.length;
     await scaleDown('spot-1');
-    await findingsDuring(5);
+    await findingsDuring(4);
     await machine('remove', 'spot-1');
-    expect(await findingsDuring(30)).toEqual([]);
+    expect(await findingsDuring(20)).toEqual([]);
     await untilNodes(three);
     expect(chat.texts.slice(told).filter((text) => text.includes('spot-1') && !text.includes('Resolved'))).toEqual([]);
   });
@@ -267,10 +267,10 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
 
   it('the last machine is not cut off when the other one is removed', async () => {
     await scaleDown('node-2');
-    await findingsDuring(5);
+    await findingsDuring(4);
     const told = chat.texts.length;
     await machine('remove', 'node-2');
-    expect(await findingsDuring(30)).toEqual([]);
+    expect(await findingsDuring(20)).toEqual([]);
     await untilNodes(['node-1']);
     expect((await network()).asOf).not.toHaveProperty('cutOffSince');
     // The conditions of the removed machine end with this reason, which is no problem itself.

@@ -101,6 +101,31 @@ describe('A quiet network', () => {
     expect([dead.length, new Set(heard.map(({ origin }) => origin)).size]).toEqual([2, 22]);
   });
 
+  it.each([5, 24])('of %i nodes delays no values of a reader by three intervals while pods are replaced', (size) => {
+    for (let seed = 1; seed <= repetitions(8); seed++) {
+      const { world, nodes, act, run, read } = quietNetwork(size, { seed });
+      const reader = nodes[0]!;
+      const arrivedAtMs = new Map<string, number>();
+      const readFor = (seconds: number) => {
+        for (let i = 0; i < seconds; i++) {
+          read(reader);
+          for (const { node, origin, atMs } of run(1_000)) if (node === reader) arrivedAtMs.set(origin, atMs);
+          expect(world.nowMs - Math.min(...arrivedAtMs.values())).toBeLessThan(3 * limits.liveIntervalMs);
+        }
+      };
+      for (const node of nodes.slice(1, 5)) {
+        readFor(12);
+        act(() => world.leave(node));
+        run(100);
+        arrivedAtMs.delete(node.key.id);
+        readFor(3);
+        act(() => world.start(world.add()));
+      }
+      readFor(15);
+      expect(arrivedAtMs.size).toBe(size);
+    }
+  });
+
   it('wakes while more nodes are read than live samples can serve', () => {
     const { nodes, run, read, quietCount } = quietNetwork(10);
     for (const reader of nodes.slice(0, limits.maxReaders + 1)) read(reader);
