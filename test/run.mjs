@@ -22,9 +22,9 @@ const computingPriority = 4;
 const stages = [
   {
     // These tests start real processes and often wait for them, so several files run at once on any number of CPUs.
-    processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 6 },
+    processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 4 },
     // In the group above, these long files would start last, and keep one CPU idle at the end.
-    browser: { projects: ['ui'], workers: 2 },
+    browser: { projects: ['ui'], workers: 2, hasOwnNetwork: true },
     // These tests only compute. They get a lower priority, and use the time that the other groups leave.
     computing: {
       projects: ['unit', 'property', 'simulation', 'chart'],
@@ -35,7 +35,7 @@ const stages = [
   // These tests measure the processes and the memory of the whole machine, which other tests would change.
   { machine: { projects: ['machine'], workers: 1 } },
   {
-    package: { projects: ['package'], workers: 1, onRequest: true },
+    package: { projects: ['package'], workers: 2, onRequest: true },
     bench: { projects: ['bench'], workers: 1, onRequest: true },
   },
   // These tests mostly wait, so many files run at once.
@@ -120,8 +120,17 @@ function firstLineOf({ failureMessages = [] }) {
   return failureMessages.join(' ').split('\n', 1)[0].slice(0, 1_000);
 }
 
+/**
+ * Returns the command that gives a program its own network namespace, or nothing without the right to make one.
+ * Chromium aborts its requests whenever another test adds a network interface, which also needs that right.
+ */
+function networkNamespace() {
+  const command = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+  return spawnSync(command[0], [...command.slice(1), 'true']).status === 0 ? command : [];
+}
+
 /** Runs the chosen projects of a group. Returns the exit code and vitest's JSON report. */
-async function runGroup(group, { projects: all, workers, priority }) {
+async function runGroup(group, { projects: all, workers, priority, hasOwnNetwork }) {
   const projects = all.filter((project) => chosen.includes(project));
   const title = projects.join(', ');
   const empty = { numPassedTests: 0, numFailedTests: 0, numPendingTests: 0, numTodoTests: 0, testResults: [] };
@@ -137,7 +146,8 @@ async function runGroup(group, { projects: all, workers, priority }) {
     '--reporter=json',
     `--outputFile.json=${file}`,
   ];
-  const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
+  const [command, ...words] = [...(hasOwnNetwork ? networkNamespace() : []), process.execPath, ...args];
+  const child = spawn(command, words, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
   if (priority !== undefined) setPriority(child.pid, priority);
   child.stdout.pipe(process.stdout, { end: false });
   child.stderr.pipe(process.stderr, { end: false });

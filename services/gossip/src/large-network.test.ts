@@ -71,17 +71,18 @@ describe('In a large network, a node', () => {
   });
 });
 
-it('a new text of a condition does not keep a network of 200 awake (PROTOCOL 8.15)', () => {
+it('a new text of a condition causes no urgent bundle in a network of 200 (PROTOCOL 8.15)', () => {
   const rig = new CoreRig({ isQuietEnabled: true });
   const connection = rig.connect(toyKey(9, 1));
   for (let i = 1; i < 200; i++) rig.push(connection, [firstBundleOf(toyKey(9, i))]);
   rig.feed({ type: 'sampled', values: [1] });
-  const wakesWith = (isUrgent: boolean) => {
+  const isSentAtOnce = (isUrgent: boolean) => {
+    rig.clear();
     rig.feed({ type: 'records-submitted', records: [{ kind: kinds.conditions, payload, isUrgent }] });
     rig.advance(1_000);
-    return rig.engine.bundlesOf(rig.key.id).some(({ bundle }) => !bundle.has(kinds.sample));
+    return rig.all('bundle-merged').some(({ bundle }) => !bundle.has(kinds.sample));
   };
-  expect([wakesWith(false), wakesWith(true)]).toEqual([false, true]);
+  expect([isSentAtOnce(false), isSentAtOnce(true)]).toEqual([false, true]);
 });
 
 describe('A member whose credential was published hours ago (PROTOCOL 5.13)', () => {
