@@ -1,5 +1,5 @@
 /**
- * `npm test`: installs what is missing, then runs the type checks and the default projects. The last line sums up.
+ * `npm test`: installs what is missing, builds, and runs the default projects. The last line sums up.
  * `npm test -- --only unit,property` runs some of the checks and of the projects of vitest.config.ts.
  * `npm test -- --thorough` lets the random tests try four times as many cases, and starts larger networks of real nodes.
  */
@@ -22,7 +22,7 @@ const computingPriority = 4;
 const stages = [
   {
     // These tests start real processes and often wait for them, so several files run at once on any number of CPUs.
-    processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 4 },
+    processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 5 },
     // In the group above, these long files would start last, and keep one CPU idle at the end.
     browser: { projects: ['ui'], workers: 2, hasOwnNetwork: true },
     // These tests only compute. They get a lower priority, and use the time that the other groups leave.
@@ -43,7 +43,7 @@ const stages = [
 ];
 
 const tool = (...path) => join(root, 'node_modules', ...path);
-/** Checks of the sources, by the name that `--only` takes. The checks of the style are slow, and run only on request. */
+/** Checks of the sources, by the name that `--only` takes. They run only on request; the build checks the services' types. */
 const checks = {
   types: {
     'types of the tests': [tool('@typescript', 'native', 'bin', 'tsc'), '-p', 'test'],
@@ -58,7 +58,7 @@ const checks = {
 
 const { values } = parseArgs({ options: { only: { type: 'string' }, thorough: { type: 'boolean' } } });
 const groups = stages.flatMap((stage) => Object.values(stage));
-const byDefault = ['types', ...groups.flatMap(({ projects, onRequest }) => (onRequest ? [] : projects))];
+const byDefault = groups.flatMap(({ projects, onRequest }) => (onRequest ? [] : projects));
 const chosen = values.only?.split(',') ?? byDefault;
 const known = [...Object.keys(checks), ...groups.flatMap(({ projects }) => projects)];
 if (!chosen.every((name) => known.includes(name))) fail(`--only takes some of ${known.join(', ')}.`);
@@ -125,7 +125,9 @@ function firstLineOf({ failureMessages = [] }) {
  * Chromium aborts its requests whenever another test adds a network interface, which also needs that right.
  */
 function networkNamespace() {
-  const command = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+  // The pair of interfaces gives the nodes network traffic to report.
+  const script = 'ip link set lo up && ip link add test0 type veth peer name test1 && exec "$@"';
+  const command = ['unshare', '--net', 'sh', '-c', script, 'sh'];
   return spawnSync(command[0], [...command.slice(1), 'true']).status === 0 ? command : [];
 }
 

@@ -87,9 +87,10 @@ describe('Guarantee 1: Identity. A node keeps the key that names it', () => {
   });
 
   it('and reports a copy that runs elsewhere, while the network counts one node', async () => {
-    const original = await network.start('original', [alpha.address]);
+    const settings = { STARLING_SAMPLE_INTERVAL: '1s' };
+    const original = await network.start('original', [alpha.address], settings);
     const id = await original.id();
-    const program = await network.prepare('copy', [alpha.address]);
+    const program = await network.prepare('copy', [alpha.address], settings);
     cpSync(original.program.dataDir, program.dataDir, { recursive: true, filter: (path) => !path.includes('claim') });
     const copy = network.run(program);
     await eventually(

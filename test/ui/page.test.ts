@@ -241,8 +241,9 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await openStreams(200, '127.0.0.2');
     const page = await open('?view=table');
     await waitForLiveState(page);
-    await openStreams(128, '127.0.0.1');
-    await page.getByText('Too many pages are open, so the gateway disconnected this one.').waitFor();
+    // The page soon reconnects, so the notice may be gone before the last stream has opened.
+    const notice = page.getByText('Too many pages are open, so the gateway disconnected this one.');
+    await Promise.all([notice.waitFor(), openStreams(128, '127.0.0.1')]);
     opened.at(-1)?.complaints.splice(0);
   });
 

@@ -145,7 +145,11 @@ class GossipEngine implements Engine {
       onCredentialMissing: (via, prefix) => this.#tree.requestCredential(via, prefix),
       onViolation: (via, reason) => this.#connections.refuse(via, `rejected record: ${reason}`),
       onOwnRecordsDropped: (droppedKinds) => this.#publisher.onRecordsDropped(droppedKinds),
-      onOwnConflict: (incarnation, sequence) => this.#publisher.onIdentityConflict(incarnation, sequence),
+      onOwnConflict: (incarnation, sequence) => {
+        this.#publisher.onIdentityConflict(incarnation, sequence);
+        // A new incarnation is a new start for the other nodes, which must not wait for the next sample of a quiet node.
+        this.#quiet.onJoining();
+      },
     });
     this.#connections = new ConnectionManager(this.#context, this.#outbox, {
       onHello: (...hello) => this.#overlay.addresses.recordHello(...hello),

@@ -80,7 +80,7 @@ it('a new text of a condition causes no urgent bundle in a network of 200 (PROTO
     rig.clear();
     rig.feed({ type: 'records-submitted', records: [{ kind: kinds.conditions, payload, isUrgent }] });
     rig.advance(1_000);
-    return rig.all('bundle-merged').some(({ bundle }) => !bundle.has(kinds.sample));
+    return rig.all('bundle-merged').some((merged) => !merged.kinds.includes(kinds.sample));
   };
   expect([isSentAtOnce(false), isSentAtOnce(true)]).toEqual([false, true]);
 });

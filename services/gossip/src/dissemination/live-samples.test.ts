@@ -123,6 +123,12 @@ describe('A quiet node', () => {
     expect(rig.engine.isQuiet()).toBe(isQuiet);
   });
 
+  it('wakes when another process uses its key, so that it publishes its new incarnation at once', () => {
+    const { rig, toLeft } = quietRig();
+    expect(rig.push(toLeft, [firstBundleOf(rig.key, 2)]).map(({ type }) => type)).toContain('measure');
+    expect(rig.engine.isQuiet()).toBe(false);
+  });
+
   it('answers a flood of requests with one sample each second', () => {
     const { rig, toRight } = quietRig();
     let answers = 0;
