@@ -3,7 +3,7 @@
  * `npm test -- --only unit,property` runs some of the checks and of the projects of vitest.config.ts.
  * `npm test -- --thorough` lets the random tests try four times as many cases, and starts larger networks of real nodes.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, setPriority } from 'node:os';
@@ -24,7 +24,7 @@ const stages = [
     // These tests start real processes and often wait for them, so several files run at once on any number of CPUs.
     processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 5 },
     // In the group above, these long files would start last, and keep one CPU idle at the end.
-    browser: { projects: ['ui'], workers: 2 },
+    browser: { projects: ['ui'], workers: 2, hasOwnNetwork: true },
     // These tests only compute. They get a lower priority, and use the time that the other groups leave.
     computing: {
       projects: ['unit', 'property', 'simulation', 'chart'],
@@ -120,8 +120,19 @@ function firstLineOf({ failureMessages = [] }) {
   return failureMessages.join(' ').split('\n', 1)[0].slice(0, 1_000);
 }
 
+/**
+ * Returns the command that gives a program its own network namespace, or nothing without the right to make one.
+ * Chromium aborts its requests whenever another test adds a network interface, which also needs that right.
+ */
+function networkNamespace() {
+  // The pair of interfaces gives the nodes network traffic to report.
+  const script = 'ip link set lo up && ip link add test0 type veth peer name test1 && exec "$@"';
+  const command = ['unshare', '--net', 'sh', '-c', script, 'sh'];
+  return spawnSync(command[0], [...command.slice(1), 'true']).status === 0 ? command : [];
+}
+
 /** Runs the chosen projects of a group. Returns the exit code and vitest's JSON report. */
-async function runGroup(group, { projects: all, workers, priority }) {
+async function runGroup(group, { projects: all, workers, priority, hasOwnNetwork }) {
   const projects = all.filter((project) => chosen.includes(project));
   const title = projects.join(', ');
   const empty = { numPassedTests: 0, numFailedTests: 0, numPendingTests: 0, numTodoTests: 0, testResults: [] };
@@ -137,7 +148,8 @@ async function runGroup(group, { projects: all, workers, priority }) {
     '--reporter=json',
     `--outputFile.json=${file}`,
   ];
-  const child = spawn(process.execPath, args, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
+  const [command, ...words] = [...(hasOwnNetwork ? networkNamespace() : []), process.execPath, ...args];
+  const child = spawn(command, words, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
   if (priority !== undefined) setPriority(child.pid, priority);
   child.stdout.pipe(process.stdout, { end: false });
   child.stderr.pipe(process.stderr, { end: false });

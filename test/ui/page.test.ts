@@ -241,9 +241,15 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await openStreams(200, '127.0.0.2');
     const page = await open('?view=table');
     await waitForLiveState(page);
-    // The page soon reconnects, so the notice may be gone before the last stream has opened.
     const notice = page.getByText('Too many pages are open, so the gateway disconnected this one.');
-    await Promise.all([notice.waitFor(), openStreams(128, '127.0.0.1')]);
+    // The gateway cuts off an evicted page at the next eviction, possibly before the page has learned the reason. So the
+    // last streams before the eviction of the page open one at a time.
+    await openStreams(60, '127.0.0.1');
+    const isShownAfterAnotherStream = async (): Promise<boolean> => {
+      await openStreams(1, '127.0.0.1');
+      return notice.isVisible();
+    };
+    await eventually('the page says that it was disconnected', isShownAfterAnotherStream, deadlineMs, 1_000);
     opened.at(-1)?.complaints.splice(0);
   });
 
