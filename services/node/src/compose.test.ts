@@ -9,6 +9,9 @@ import { Driver } from './driver/driver.js';
 import { createLog } from '@starling/runtime';
 import { readSettings } from './settings.js';
 
+// Unit tests share their workers. A module that an earlier file has loaded would not see the mock.
+vi.hoisted(() => vi.resetModules());
+
 const api = vi.hoisted(() => {
   const ending: { end: () => void } = { end: () => undefined };
   /** Resolves when the test calls `ending.end`. */

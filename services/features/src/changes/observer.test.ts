@@ -14,6 +14,9 @@ import { type JournalEntry, journalKind, maxChanges } from './record.js';
 import { RunningWorkloads } from './running-workloads.js';
 import { parseJournalFile, serializeState } from './stored-journal.js';
 
+// Unit tests share their workers. A module that an earlier file has loaded would not see the mock.
+vi.hoisted(() => vi.resetModules());
+
 // Simulate "permission denied" with a mock. File permissions would not work, because the tests may run as root.
 vi.mock('node:fs', async (importOriginal) => {
   const fs = await importOriginal<{ openSync: typeof openSync }>();
