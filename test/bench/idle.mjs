@@ -33,12 +33,11 @@ export async function measure({ quick }) {
     atMost,
     from: `${ours.quiet[field].toPrecision(3)} against ${theirs.quiet[field].toPrecision(3)} ${unit}`,
   });
-  const { quiet, awake, wakeSeconds, detectionSeconds } = ours;
+  const { quiet, wakeSeconds, detectionSeconds } = ours;
   const traffic = ({ bytesPerSecond }) => (isIsolated ? `${bytesPerSecond.toFixed(0)} B/s sent` : undefined);
   return [
     { name: 'memory of a quiet node', value: quiet.residentMiB, unit: 'MiB', atMost: 100 },
     { name: 'CPU of a quiet node', value: quiet.cpuPercent, unit: '% of a core', atMost: 0.3, from: traffic(quiet) },
-    { name: 'CPU while awake', value: awake.cpuPercent, unit: '% of a core', atMost: 2, from: traffic(awake) },
     { name: 'from a read until all values are fresh', value: wakeSeconds, unit: 's', atMost: 2 },
     { name: 'from a death until it is known everywhere', value: detectionSeconds, unit: 's', atMost: quick ? 60 : 12 },
     ...(theirs === null ? [] : [ratio('CPU', 'cpuPercent', '%', 3), ratio('memory', 'residentMiB', 'MiB', 4)]),

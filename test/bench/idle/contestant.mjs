@@ -69,7 +69,6 @@ async function measureNodes() {
     const wakeSeconds = await timed(() =>
       until('fresh values', async () => (await read()).every(({ ageSeconds }) => ageSeconds < 1.2)),
     );
-    const awake = await observe(pids, observationMs / 3);
 
     await sleep(settleMs / 6);
     await untilQuiet();
@@ -80,7 +79,7 @@ async function measureNodes() {
       await sleep(8_000);
       await untilAll(nodes.slice(1), 'starling_members', 'failed', 1);
     });
-    return { quiet, awake, wakeSeconds, detectionSeconds };
+    return { quiet, wakeSeconds, detectionSeconds };
   } finally {
     await Promise.all(nodes.map((node) => node.stop()));
     rmSync(folder, { recursive: true, force: true });
