@@ -1,6 +1,6 @@
 /**
- * What an incident or a reader costs 24 real nodes, as a multiple of their idle cost. With `--program`, the same steps
- * run first on that bundle of the node and the gateway beside it, for example those of an earlier release.
+ * What an incident or a reader costs 24 real nodes, as a multiple of their idle cost. `--program` names the node bundle
+ * of another build, such as an earlier release. The steps then run first with the node and the gateway of that build.
  */
 import { join } from 'node:path';
 import { root } from '../../services/cli/setup.mjs';

@@ -56,7 +56,7 @@ const replayed = { ms: 15 * minute, intervalMs: 5_000 };
 export class MadeUpNetwork {
   /** That of the designated node, and that of a node in the other region. With `four-faults`, those of all that run. */
   readonly views: readonly MadeUpView[];
-  /** Null in other situations than those of the shop. */
+  /** The made-up shop, or null if the situation has no shop. */
   readonly shop: MadeUpShop | null;
   #nodes: readonly MadeUpNode[];
   readonly #intervalMs: number;

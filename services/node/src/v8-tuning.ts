@@ -2,8 +2,8 @@
  * Configures V8 for little memory, and switches to V8's usual speed once the node has a lot of work.
  *
  * Most nodes use less than a hundredth of a core. For them, V8's compilers and its large young generation cost more
- * memory and CPU time than they save. A node in a large network, or one that reads a huge exporter, needs both. The
- * node sets the flags itself, so that they apply however it is started.
+ * memory and CPU time than they save. A node needs the compilers and the large young generation if its network is large,
+ * or if it reads a huge exporter. The node sets the flags itself, so that they apply however it is started.
  */
 
 export interface V8Process {

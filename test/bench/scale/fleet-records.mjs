@@ -17,7 +17,7 @@ const dayMs = 24 * hourMs;
 const zones = ['zone-a', 'zone-b', 'zone-c'];
 /** Each machine has a condition for this long on each day, so 2 % of the machines have a condition at any time. */
 const conditionMs = hourMs / 2;
-/** Of this many machines, two report that the link between them loses packets. */
+/** The fleet has one lossy link for each group of this many machines. Both ends of the link report the loss. */
 const machinesPerBadLink = 500;
 /** A journal has this many changes in a network of more than 200 nodes. */
 const journalLength = 12;

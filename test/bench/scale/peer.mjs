@@ -32,7 +32,7 @@ class SharingAllocator extends SlabAllocator {
   }
 }
 
-/** `records` are those of its features. */
+/** Opens a played peer of the measured node. `records` are the feature records that the peer publishes. */
 export async function openPeer({ identity, port, model, records, verifyCredential }) {
   const { name, nodeId, privateKey, tls } = identity;
   const random = createRandom();
@@ -126,7 +126,7 @@ export async function openPeer({ identity, port, model, records, verifyCredentia
   };
 }
 
-/** Returns the messages that graft the trees of the `wanted` machines, and prune those of all other machines. */
+/** Returns the messages that graft the trees of the `wanted` machines, and prune the trees of all other machines. */
 function treeMessages(all, wanted) {
   const messages = [];
   for (let from = 0; from < all.length; from += limits.maxRequestedOrigins) {
