@@ -34,7 +34,8 @@ async function expectMixedNetwork(change: Partial<Program>): Promise<void> {
   const reasons = async (node: NodeProcess) =>
     (await node.get<PeersResponse>('/v1/peers'))?.peers.map(({ name, tcpReason }) => `${name} ${tcpReason}`).sort();
   expect(new Set((await reasons(other))?.map((text) => text.split(' ')[1]))).toEqual(new Set(['no-quic']));
-  expect(await reasons(first)).toContain('second undefined');
+  // The second node may have learned of the first one through the third, before its own dial has succeeded.
+  await expect.poll(() => reasons(first), { timeout: deadlineMs }).toContain('second undefined');
 }
 
 const emptyProc = ['unshare', '--mount', 'sh', '-c', 'mount -t tmpfs none /proc && exec "$0" "$@"'];
