@@ -30,6 +30,7 @@ export function requirePackages() {
     'ci',
     ...local,
     '--include=dev',
+    '--prefer-offline',
     '--no-audit',
     '--no-fund',
     '--loglevel=error',
