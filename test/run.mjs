@@ -13,7 +13,7 @@ import { fail, requireBuild, requirePackages, requireNode, root, step } from '..
 import { describeMissingTool, missingTools } from './support/tools.mjs';
 
 /** The nice value of work that only computes. With a higher value, busy test processes would starve such work into timeouts. */
-const computingPriority = 4;
+const computingPriority = 10;
 
 /**
  * Groups of projects. The groups of one stage run at the same time, and the stages run one after the other. A project
@@ -22,9 +22,9 @@ const computingPriority = 4;
 const stages = [
   {
     // These tests start real processes and often wait for them, so several files run at once on any number of CPUs.
-    processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 5 },
+    processes: { projects: ['conformance', 'compatibility', 'integration'], workers: 4 },
     // In the group above, these long files would start last, and keep one CPU idle at the end.
-    browser: { projects: ['ui'], workers: 2, hasOwnNetwork: true },
+    browser: { projects: ['ui'], workers: 1, hasOwnNetwork: true },
     // These tests only compute. They get a lower priority, and use the time that the other groups leave.
     computing: {
       projects: ['unit', 'property', 'simulation', 'chart'],

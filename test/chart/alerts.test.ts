@@ -150,7 +150,7 @@ const alertCases: readonly (readonly [string, Series])[] = [
 ];
 
 /** Names of the alerts that fired within `part` before the end of the half hour. */
-function fired(series: Series, part: string, ruleFile = rules): string[] {
+function fired(series: Series, part: string, ruleFile = rules, evaluationInterval = '1m'): string[] {
   const test = join(folder, 'test.yaml');
   const names = [...new Set(alertCases.map(([name]) => name))];
   const group = {
@@ -162,7 +162,7 @@ function fired(series: Series, part: string, ruleFile = rules): string[] {
       exp_samples: [{ labels: '{}', value: 0 }],
     })),
   };
-  writeFileSync(test, stringify({ rule_files: [ruleFile], evaluation_interval: '1m', tests: [group] }));
+  writeFileSync(test, stringify({ rule_files: [ruleFile], evaluation_interval: evaluationInterval, tests: [group] }));
   const { status, stdout, stderr } = run('promtool', ['test', 'rules', test]);
   // promtool reports each expression that is not 0 as a failure, and quotes it.
   const found = names.filter((name) => `${stdout}${stderr}`.includes(`alertname=\\"${name}\\"`));
@@ -176,8 +176,8 @@ function documentedQuery(text: string): string {
   return lines.find((line) => line.startsWith('    ') && line.includes(text))?.trim() ?? '';
 }
 
-/** Names of the alerts that fire at the end of the half hour. */
-const firing = (series: Series) => fired(series, '1m');
+/** Names of the alerts that fire at the end of the half hour. Only the end counts, so the rules are evaluated less often. */
+const firing = (series: Series, ruleFile = rules) => fired(series, '1m', ruleFile, '5m');
 
 /** Members and peers of a pod, minute by minute. */
 function membership(name: string, alive: string, peers: string): Series {
@@ -333,7 +333,7 @@ describe.skipIf(!has('promtool'))('docs/monitoring/alerts.yaml', () => {
       );
     expect(fired(translate(healthySeries), '30m', plainRules)).toEqual([]);
     for (const [name, trouble] of alertCases)
-      expect(fired(translate({ ...healthySeries, ...trouble }), '1m', plainRules)).toEqual([name]);
+      expect(firing(translate({ ...healthySeries, ...trouble }), plainRules)).toEqual([name]);
   });
 });
 

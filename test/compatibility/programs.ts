@@ -56,7 +56,7 @@ export function queueSettings(network: ProcessNetwork, name: string): Record<str
   );
   const textfiles = join(network.folder, name, 'textfiles');
   mkdirSync(textfiles, { recursive: true });
-  return { STARLING_RULES: rules, STARLING_TEXTFILES: textfiles, STARLING_SAMPLE_INTERVAL: '500ms' };
+  return { STARLING_RULES: rules, STARLING_TEXTFILES: textfiles, STARLING_SAMPLE_INTERVAL: '1s' };
 }
 
 /** Sets the lengths of the queues of a node. A length above 1 is a condition. */

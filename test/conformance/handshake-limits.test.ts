@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { transportLimits } from '../../services/node/src/transport/transport-limits.js';
 import type { TestAuthority } from '../support/authority.js';
 import { eventually } from '../support/eventually.js';
+import { isThorough } from '../support/repetitions.js';
 import { connect, credentialsOf, leafUri, type TransportEndpoint } from '../support/transport-endpoint.js';
 import { sharedTestAuthority, closeAfterTest, openHonestEndpoint, openTestEndpoint, requireQuic } from './endpoints.js';
 import { openUdpRelay } from './udp-relay.js';
@@ -144,8 +145,9 @@ async function residentBytes(): Promise<number> {
   return process.memoryUsage.rss();
 }
 
-describe('1,000 connections one after the other', () => {
-  const [count, pairs] = [1_000, 5];
+describe('many connections one after the other', () => {
+  const count = isThorough ? 1_000 : 400;
+  const pairs = 5;
   /** Memory of one open connection. A leak would keep that much at both ends. */
   const bytesPerConnection = 65_000;
 

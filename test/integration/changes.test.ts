@@ -39,7 +39,7 @@ it('messages name what changed before a fault, and the journal and the year outl
   machine.startUnit('nginx.service');
   machine.startPod('shop/web-7d9c8b6f5d-x2x7k');
 
-  const common = { STARLING_RULES: rules, STARLING_SAMPLE_INTERVAL: '500ms', STARLING_API_PLAINTEXT: 'true' };
+  const common = { STARLING_RULES: rules, STARLING_SAMPLE_INTERVAL: '1s', STARLING_API_PLAINTEXT: 'true' };
   const sender = await network.start('web-1', [], { ...common, STARLING_NOTIFY: `http://127.0.0.1:${receiver.port}/` });
   const witness = await network.start('web-2', [sender.address], common);
   const program = await network.prepare('db-1', [sender.address, witness.address], {

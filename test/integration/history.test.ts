@@ -50,7 +50,7 @@ async function recordHour(dataDir: string): Promise<void> {
 }
 
 it('shows and proves the last hour of a dead machine, also after another has replaced it', async () => {
-  const network = (nodes = await LocalNodes.start(count, 0.9, '500ms', async (places) => {
+  const network = (nodes = await LocalNodes.start(count, 0.9, async (places) => {
     for (let i = 1; i <= count; i++) await recordHour(places.dataOf(`node-${i}`));
   }));
   await network.agree();

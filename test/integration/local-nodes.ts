@@ -36,14 +36,13 @@ export class LocalNodes {
   static async start(
     nodes: number,
     ratio: number,
-    sampleInterval = '1s',
     prepare: (places: ClusterPaths) => Promise<void> = () => Promise.resolve(),
   ): Promise<LocalNodes> {
     const folder = mkdtempSync(join(tmpdir(), 'starling-nodes-'));
     const places = clusterPaths(folder);
     const [port = 0] = await freePorts(1);
     const opened = await LocalCluster.open(
-      { nodes, ratio, port, seed: 7, sampleInterval, rules: null, notify: '' },
+      { nodes, ratio, port, seed: 7, sampleInterval: '1s', rules: null, notify: '' },
       places,
       () => undefined,
     );

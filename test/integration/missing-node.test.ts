@@ -31,7 +31,7 @@ async function misses(name: string, missing: readonly string[]): Promise<void> {
 }
 
 it('misses a dead node after all others restarted, until a person dismisses it', async () => {
-  const network = (nodes = await LocalNodes.start(4, 0.9, '500ms'));
+  const network = (nodes = await LocalNodes.start(4, 0.9));
   await network.agree();
   const deadId = (await network.view('node-1'))?.nodes.find(({ name }) => name === dead)?.id ?? '';
   network.member(dead).kill();

@@ -25,7 +25,7 @@ afterEach(async () => {
 async function startNodes(network: ProcessNetwork, notify: string): Promise<Map<string, NodeProcess>> {
   const rules = join(network.folder, 'rules.json');
   writeFileSync(rules, noRules);
-  const settings = { STARLING_RULES: rules, STARLING_SAMPLE_INTERVAL: '500ms' };
+  const settings = { STARLING_RULES: rules, STARLING_SAMPLE_INTERVAL: '1s' };
   // The command line can ask this one without a gateway.
   const first = await network.start(survivor, [], {
     ...settings,

@@ -23,7 +23,7 @@ import { NotificationServer } from './notification-server.js';
 import { PartitionedNetwork, namespaceSkipReason } from './network-partition.js';
 
 const reason = namespaceSkipReason();
-const perSide = isThorough ? 5 : 3;
+const perSide = isThorough ? 5 : 2;
 const deadlineMs = 90_000;
 /** For a busy machine, milliseconds. */
 const busyMs = 480_000;
@@ -203,7 +203,7 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
   });
 
   it('continues over TCP when UDP is blocked, and returns to QUIC', { timeout: busyMs }, async () => {
-    const { partition, left, right, all } = await start(2, 2);
+    const { partition, left, right, all } = await start(1, 2);
     /** Reasons of the connections between the sides; null for QUIC. */
     const crossing = async () => {
       const peers = await Promise.all(

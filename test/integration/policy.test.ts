@@ -71,7 +71,7 @@ beforeAll(async () => {
         {
           STARLING_OPERATOR_KEYS: operator.signer().id,
           STARLING_LABELS: `zone=zone-${index}`,
-          STARLING_SAMPLE_INTERVAL: '500ms',
+          STARLING_SAMPLE_INTERVAL: '1s',
           STARLING_API_PLAINTEXT: 'true',
           ...(index === 2 && { STARLING_TEXTFILES: textFiles() }),
         },

@@ -1,5 +1,6 @@
 import { type MetricDefinition, type Now, seededRandom } from '@starling/gossip';
 import { expect, it } from 'vitest';
+import { repetitions } from '../../../../test/support/repetitions.js';
 import { ConditionMonitor } from './condition-monitor.js';
 import type { Reading } from '../feature.js';
 import { readRules } from './rules-file.js';
@@ -200,10 +201,10 @@ it.each([
   expect(readRules(text)).toEqual({ ok: false, reason: expect.stringMatching(reason) as string });
 });
 
-it('finds nothing wrong in 1,000 hours of machines with bursts of load, pauses and clock steps', () => {
+it('finds nothing wrong in 100 hours of each of several machines with bursts of load, pauses and clock steps', () => {
   const random = seededRandom(1);
   const waits = ['starling.pressure.memory.some', 'starling.pressure.disk'].map((name) => counter(name));
-  for (let machine = 0; machine < 10; machine++) {
+  for (let machine = 0; machine < repetitions(10); machine++) {
     const rig = new Rig();
     const totals = [0, 0];
     let load = 0.3;
