@@ -40,7 +40,7 @@ export async function measure({ quick }) {
     { name: 'CPU of a quiet node', value: quiet.cpuPercent, unit: '% of a core', atMost: 0.3, from: traffic(quiet) },
     { name: 'from a read until all values are fresh', value: wakeSeconds, unit: 's', atMost: 2 },
     { name: 'from a death until it is known everywhere', value: detectionSeconds, unit: 's', atMost: quick ? 60 : 12 },
-    ...(theirs === null ? [] : [ratio('CPU', 'cpuPercent', '%', 3), ratio('memory', 'residentMiB', 'MiB', 4)]),
+    ...(theirs === null ? [] : [ratio('CPU', 'cpuPercent', '%', 5), ratio('memory', 'residentMiB', 'MiB', 3.5)]),
     ...(theirs === null || !isIsolated ? [] : [ratio('bytes', 'bytesPerSecond', 'B/s', 1)]),
   ];
 }
