@@ -41,7 +41,7 @@ add_results() { # name of a report; adds its results to the sums
 alone=test/kubernetes/health.test.ts
 STARLING_TEST_ALONE=true run_tests alone "$alone"
 # This file bounds the delay of records, which the pods of other files would lengthen on a machine with two cores.
-timed=test/kubernetes/disturbances.test.ts
+timed=test/kubernetes/rolling-restart.test.ts
 run_tests timed "$timed"
 run_tests rest --maxWorkers 3 --exclude "$alone" --exclude "$timed"
 for name in alone timed rest; do add_results "$name"; done

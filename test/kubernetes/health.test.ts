@@ -325,7 +325,9 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     await stage(Promise.resolve(() => machine('start', 'node-2')));
     forward?.close();
     forward = undefined;
-    await untilOnly(ofCause('missing'), /^node-2: /);
+    // The previous test has lost node-2 a moment ago, so the finding calls its connection flapping for two minutes.
+    const isAbsence = ({ cause }: Finding) => ['missing', 'connection-flapping'].includes(cause);
+    await untilOnly(isAbsence, /^node-2: /);
     for (const { metadata } of [await podOn('node-3'), await podOn('node-1', 'ui')]) {
       const { status, stdout, stderr } = await run('kubectl', [
         '--namespace',
