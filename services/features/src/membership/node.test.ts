@@ -13,7 +13,7 @@ it('rejections that a healthy network never has are a finding until ten minutes 
     clock: { now: () => now },
   } as FeatureContext<never>);
   const reject = (reason: RejectionReason) =>
-    feature.onEvent?.({ type: 'bundle-rejected', reason, via: 'b' } as EngineEvent, now);
+    feature.onEvent?.({ type: 'bundle-rejected', reason } as EngineEvent, now);
   const view = finderViewOf({ asOf: { node: 'a', name: 'a', time: '' }, nodes: [] });
   for (const reason of ['leaf-reused', 'superseded', 'credential-missing', 'equivocation'] as const) reject(reason);
   now.monotonicMs += rejectionMemoryMs - 1;
@@ -24,13 +24,4 @@ it('rejections that a healthy network never has are a finding until ten minutes 
   ]);
   now.monotonicMs += 1;
   expect(feature.findings?.(view)).toEqual([]);
-});
-
-it('stored records that an earlier root had signed are no finding', async () => {
-  const now = { monotonicMs: 0, wallMs: Date.UTC(2026, 0, 1) };
-  const context = { settings: {}, self: { id: 'a' }, clock: { now: () => now } } as FeatureContext<never>;
-  const feature = await membershipFeature.start(context);
-  const reason = 'credential-untrusted-chain';
-  feature.onEvent?.({ type: 'bundle-rejected', origin: 'b', via: null, verdict: 'ignore', reason }, now);
-  expect(feature.findings?.(finderViewOf({ asOf: { node: 'a', name: 'a', time: '' }, nodes: [] }))).toEqual([]);
 });

@@ -61,8 +61,7 @@ export const membershipFeature: Feature<typeof settings> = {
         if (event.type === 'dial-failed' || event.type === 'peer-down')
           refusal = describeRefusal(event.reason) ?? refusal;
         if (event.type === 'bundle-merged' && event.via !== null) refusal = null;
-        // Records from this node's own disk point to no faulty peer. After a new installation, they have the old root.
-        if (event.type !== 'bundle-rejected' || event.via === null) return;
+        if (event.type !== 'bundle-rejected') return;
         const { reason } = event;
         const known = rejections.get(reason);
         const { count, sinceMs } = known !== undefined && isRecent(known) ? known : { count: 0, sinceMs: now.wallMs };

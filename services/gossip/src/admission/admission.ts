@@ -343,7 +343,9 @@ export class Admission {
     this.#reject(arrival, origin.id, 'equivocation');
   }
 
-  #reject({ via }: BundleArrival, origin: NodeId | null, reason: RejectionReason): void {
+  #reject({ via, path }: BundleArrival, origin: NodeId | null, reason: RejectionReason): void {
+    // After a reinstallation, the stored bundles chain to the previous root, and nobody is at fault (PROTOCOL 8.14).
+    if (path === 'restored' && reason === 'credential-untrusted-chain') return;
     const limit = limitOfReason[reason];
     if (limit !== undefined) this.#context.reportLimitReached(limit);
     const isViolation = protocolViolations.has(reason);

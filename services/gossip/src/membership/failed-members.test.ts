@@ -289,3 +289,13 @@ it('does not revive a restored origin when the first peer has a later record tha
   rig.advance(10_000);
   expect(changes(rig).map(([, state]) => state)).toEqual(['suspect', 'failed']);
 });
+
+it('drops a restored origin whose root is no longer trusted, and reports only a damaged bundle as rejected', () => {
+  const rig = new CoreRig();
+  rig.credentialFacts = () => null;
+  const damaged = firstBundleOf(peer).subarray(0, 60);
+  const bundles = [firstBundleOf(failed), damaged].map((bytes) => ({ bytes, ageMs: 20_000 }));
+  rig.feed({ type: 'records-restored', bundles });
+  expect(changes(rig)).toEqual([]);
+  expect(rig.rejectionReasons()).toEqual(['malformed']);
+});
