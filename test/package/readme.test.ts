@@ -90,18 +90,23 @@ async function waitForAnswer(path: string, expected: RegExp): Promise<void> {
   await eventually(() => `${path} matches ${expected}, but is ${answer}`, isReached, deadlineMs, 500);
 }
 
-async function runSteps(steps: readonly ReadmeStep[]): Promise<void> {
+/** Returns what each command has printed until the end of the last one. */
+async function runSteps(steps: readonly ReadmeStep[]): Promise<string[]> {
+  const outputs: (() => string)[] = [];
   for (const { command, output, exitCode = 0, waitsFor } of steps) {
     if (waitsFor !== undefined) await waitForAnswer(waitsFor.path, waitsFor.answer);
     const shell = startShell(command);
     if (command.startsWith('npm start')) await eventually(shell.output, () => output.test(shell.output()), deadlineMs);
     else expect(await shell.exitCode, `${command}\n${shell.output()}`).toBe(exitCode);
     expect(shell.output(), command).toMatch(output);
+    outputs.push(shell.output);
   }
+  return outputs.map((read) => read());
 }
 
 it('`npm start` runs a demo, whose faults the commands of the second terminal stage and show', async () => {
-  await runSteps(demoWalkthrough);
+  const [terminal] = await runSteps(demoWalkthrough);
+  expect(terminal).not.toContain('unknown state');
   await waitForAnswer('/', /<script/);
   await waitForAnswer('/v1/nodes', /^(?![^]*"name":"node-7")[^]*"name":"node-11"/);
 });

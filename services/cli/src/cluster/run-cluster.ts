@@ -114,7 +114,9 @@ ${service === undefined ? '' : serviceHint}Ctrl+C stops the cluster.
 /** `expected`: how many nodes are starting; the headline would take those that have joined for the whole network. */
 function lineOf(status: NodesResponse, expected: number | null): string {
   if (expected !== null) return `${status.counts.alive} of ${expected} nodes report.`;
-  return headlineOf(status.nodes, status.findings ?? [], (iso) => timeOf(iso, status.asOf.time));
+  // A check has no result in the first seconds of its probers, which is not worth a line.
+  const findings = (status.findings ?? []).filter(({ cause, isQuiet }) => cause !== 'check-unknown' || !isQuiet);
+  return headlineOf(status.nodes, findings, (iso) => timeOf(iso, status.asOf.time));
 }
 
 /** Null while the gateway or its node does not answer. */
