@@ -12,7 +12,10 @@ import { parseArgs } from 'node:util';
 import { fail, requireBuild, requirePackages, requireNode, root, step } from '../services/cli/setup.mjs';
 import { describeMissingTool, missingTools } from './support/tools.mjs';
 
-/** The nice value of work that only computes. With a higher value, busy test processes would starve such work into timeouts. */
+/**
+ * The nice value of work that only computes. Real nodes use CPU time for as long as they run, so every delay of their
+ * tests adds work. More workers in the other groups would starve the computing tests into timeouts.
+ */
 const computingPriority = 10;
 
 /**

@@ -42,6 +42,11 @@ async function prepared(): Promise<Program> {
   return program;
 }
 
+/** An awake node reads its certificates every 10 s, and an idle node only every 30 s. */
+function awake(program: Program): Program {
+  return { ...program, settings: { ...program.settings, STARLING_SAMPLE_INTERVAL: '2s' } };
+}
+
 /** A node whose data directory is on a file system of 64 kB. */
 async function onSmallDisk(context: TestContext) {
   const program = await prepared();
@@ -362,7 +367,7 @@ describe('A node that runs', () => {
   });
 
   it('keeps its certificate when the new one is unusable', async () => {
-    const program = await prepared();
+    const program = awake(await prepared());
     const node = network.run(program);
     await node.self();
     await weakLeaf(program);
@@ -410,7 +415,7 @@ describe('A gateway', () => {
 
 describe('A node that runs', () => {
   it('is not ready while its certificate is expired, and reports it', async () => {
-    const program = await network.prepare('expiring');
+    const program = awake(await network.prepare('expiring'));
     const readyz = () =>
       fetch(`http://127.0.0.1:${program.metricsPort}/readyz`).then(
         async (answer) => `${answer.status} ${await answer.text()}`,

@@ -71,7 +71,7 @@ describe('a rolling restart under load', () => {
   });
 });
 
-/** So many clients that ask the visualizer for everything, one answer after the other. */
+/** Starts clients that request /v1/nodes from the gateway in a loop. */
 function startLoad(forward: Forward, clients: number): { answered: () => number; end: () => void } {
   const stop = new AbortController();
   let answers = 0;

@@ -28,8 +28,8 @@ export const otherPlans: Sizes = {
 export const constantCostPlans: Sizes = {
   'at-rest': { nodes: 12, seconds: 1_800, seeds: [1] },
   cost: { nodes: 36, seconds: 40, seeds: [1] },
-  // Ten of eleven nodes run.
-  detection: { nodes: isThorough ? 110 : 44, seconds: 50, seeds: [1] },
+  // 100 of them run.
+  detection: { nodes: 110, seconds: 50, seeds: [1] },
   watched: { nodes: 30, seconds: 110, seeds: [1] },
 };
 

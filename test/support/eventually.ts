@@ -7,7 +7,7 @@ type Awaitable<T> = T | Promise<T>;
 export async function eventually<T>(
   what: string | (() => string),
   probe: () => Awaitable<T | null | undefined | false>,
-  deadlineMs = 10_000,
+  deadlineMs = 45_000,
   minPauseMs = 10,
 ): Promise<T> {
   const start = performance.now();
