@@ -71,7 +71,9 @@ describe.skipIf(!canRun)('Hosts under systemd', () => {
     expect(await machines.run('web-2', 'stat -c "%a %U:%G" /etc/starling/certificate/tls.key')).toBe(
       '640 root:starling\n',
     );
-    expect(await machines.run('web-2', 'starling status || true')).not.toContain('over TCP');
+    // Under load, a connection may begin on TCP and change to QUIC later.
+    const status = () => machines.run('web-2', 'starling status || true');
+    await expect.poll(status, { timeout: 120_000, interval: 2_000 }).not.toContain('over TCP');
   });
 
   it('keep identity and settings when they join again, and serve HTTP on 0.0.0.0', async () => {
