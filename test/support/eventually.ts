@@ -7,7 +7,8 @@ type Awaitable<T> = T | Promise<T>;
 export async function eventually<T>(
   what: string | (() => string),
   probe: () => Awaitable<T | null | undefined | false>,
-  deadlineMs = 45_000,
+  // The default is below the transport's idle timeout, so that a timeout cannot pass for an expected close.
+  deadlineMs = 10_000,
   minPauseMs = 10,
 ): Promise<T> {
   const start = performance.now();
