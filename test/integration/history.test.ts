@@ -75,8 +75,10 @@ it('shows and proves the last hour of a dead machine, also after another has rep
     },
     deadlineMs,
   );
-  expect(means.length).toBeGreaterThan(50);
-  expect([...means].sort((a, b) => a - b)).toEqual(means);
+  // The recorded hour rises to 1. The last columns also contain the real load of the machine that runs the test.
+  const recorded = means.slice(0, 1 + means.findIndex((mean) => mean > 0.95));
+  expect(recorded.length).toBeGreaterThan(50);
+  expect([...recorded].sort((a, b) => a - b)).toEqual(recorded);
 
   let output = '';
   vi.spyOn(process.stdout, 'write').mockImplementation((text) => (output += String(text)) !== '');
