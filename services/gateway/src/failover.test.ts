@@ -1,4 +1,4 @@
-import type { UpstreamStatus } from '@starling/contract';
+import type { Fallback, UpstreamStatus } from '@starling/contract';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Failover } from './failover.js';
 import { gatewayLimits } from './gateway-limits.js';
@@ -8,6 +8,7 @@ import type { Target } from './target.js';
 class FakeTarget {
   state: 'up' | 'closed' | 'hanging' = 'up';
   isCatchingUp = false;
+  answerDelayMs = 0;
   checkedAtMs: number[] = [];
   upstream: UpstreamStatus = { state: 'connecting', since: '', detail: null };
 
@@ -20,6 +21,7 @@ class FakeTarget {
   async check(): Promise<boolean> {
     this.checkedAtMs.push(performance.now());
     if (this.state === 'hanging') await new Promise((resolve) => setTimeout(resolve, gatewayLimits.checkTimeoutMs));
+    if (this.answerDelayMs > 0) await new Promise((resolve) => setTimeout(resolve, this.answerDelayMs));
     const isUp = this.state === 'up';
     this.upstream = { ...this.upstream, state: isUp ? 'up' : 'unreachable', since: isUp ? '' : '14:22' };
     return isUp;
@@ -30,6 +32,7 @@ const names = ['node-1', 'node-2', 'node-3'];
 let nodes: FakeTarget[];
 let failover: Failover;
 let changes: number;
+let reportedFallback: Fallback | null;
 let isWatched: boolean;
 
 beforeEach(() => {
@@ -39,7 +42,10 @@ beforeEach(() => {
   nodes = names.map((name) => new FakeTarget(name));
   const targets = { designated: nodes[0] as unknown as Target, all: nodes as unknown as Target[] };
   const log = { info: () => undefined, warn: () => undefined };
-  const onChanged = () => (changes += 1);
+  const onChanged = () => {
+    changes += 1;
+    reportedFallback = failover.fallback;
+  };
   failover = new Failover({ targets, random: () => 0.5, isWatched: () => isWatched, onChanged, log });
   void failover.check();
 });
@@ -93,6 +99,30 @@ it('returns to the designated node only when that one has answered for long enou
   setStates('up');
   await pass((gatewayLimits.returnAfterMs + gatewayLimits.maxRetryMs) / 1_000 + 1);
   expect([failover.shown.name, failover.fallback]).toEqual(['node-1', null]);
+});
+
+it('fails over again long after the return of a designated node that answers later than the others', async () => {
+  (nodes[0] as FakeTarget).answerDelayMs = 10;
+  for (let outage = 0; outage < 3; outage++) {
+    setStates('closed', 'closed');
+    await pass(3);
+    expect(failover.shown.name).toBe('node-3');
+    setStates('up');
+    await pass(600);
+    expect(failover.shown.name).toBe('node-1');
+  }
+});
+
+it('reports that the designated node answers again if the shown node has changed during its check', async () => {
+  setStates('closed', 'closed');
+  await pass(3);
+  setStates('up', 'up');
+  await pass(10);
+  (nodes[0] as FakeTarget).answerDelayMs = 5_000;
+  await pass(1);
+  setStates('up', 'up', 'closed');
+  await pass(6);
+  expect(reportedFallback).toMatchObject({ shown: 'node-2', answersAgain: true });
 });
 
 it('keeps the designated node when no other answers, and contacts all of them less and less often', async () => {

@@ -117,8 +117,12 @@ export class Failover {
   async #checkDesignated(): Promise<void> {
     const { targets, random, onChanged } = this.#options;
     if (this.#shown === targets.designated || performance.now() < this.#designatedDueMs) return;
+    const isUp = await targets.designated.check();
+    // The shown target may have changed during the check. If the designated node is shown by now, the result is dropped,
+    // because `#backSinceMs` would take precedence over the next failure of that node.
+    if (this.#shown === targets.designated) return;
     const wasBack = this.#backSinceMs !== null;
-    if (await targets.designated.check()) {
+    if (isUp) {
       this.#designatedFailures = 0;
       // The time until it is shown again counts from when its view is complete.
       if (this.#backSinceMs === null || targets.designated.isCatchingUp) this.#backSinceMs = performance.now();
