@@ -39,6 +39,9 @@ export class FakeNode {
   status = 200;
   padding = '';
   streamStatus = 101;
+  /** Whether the node closes a connection instead of answering a second request on that connection. */
+  closesKeptConnections = false;
+  readonly #usedConnections = new WeakSet<Socket>();
   readonly #connections = new Set<Socket>();
   #server: https.Server | null = null;
   #port = 0;
@@ -53,6 +56,9 @@ export class FakeNode {
       { ...leaf, ca, requestCert: true, rejectUnauthorized: true },
       (request, response) => {
         this.requestedPaths.push(request.url ?? '');
+        if (this.closesKeptConnections && this.#usedConnections.has(request.socket))
+          return void request.socket.destroy();
+        this.#usedConnections.add(request.socket);
         response
           .writeHead(this.status, { 'content-type': 'application/json', 'x-secret': 'not for pages' })
           .end(JSON.stringify({ path: request.url, detail: 'words of the node', padding: this.padding }));

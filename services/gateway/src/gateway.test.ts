@@ -214,6 +214,15 @@ describe('requests', () => {
     }
   });
 
+  it('are sent again if the node has closed a kept connection, unless they are POST requests', async () => {
+    const url = `${paths.peers}?target=there`;
+    await rig.request(url);
+    rig.other.closesKeptConnections = true;
+    expect((await rig.request(url)).status).toBe(200);
+    expect((await rig.request(`${paths.forget(id)}?target=there`, { method: 'POST' })).status).toBe(502);
+    expect(rig.other.requestedPaths).toEqual([paths.peers, paths.peers, paths.peers, paths.forget(id)]);
+  });
+
   it('explain how to fix an unreachable node', async () => {
     await rig.node.kill();
     const answer = await rig.request(`${paths.self}?target=here`);

@@ -40,6 +40,7 @@ export class Target {
   #upstream: UpstreamStatus = { state: 'connecting', since: new Date().toISOString(), detail: null };
   /** When the node was last contacted, on the clock of `performance.now()`. */
   #statusAtMs = Number.NEGATIVE_INFINITY;
+  #isClosed = false;
   /** Whether its view was still incomplete at the last `check`. */
   isCatchingUp = false;
 
@@ -63,9 +64,9 @@ export class Target {
       : this.#upstream.state === 'up';
   }
 
-  /** Replaces the certificates. Requests in progress fail; open streams stay open. */
+  /** Replaces the certificates. Requests in progress may fail; open streams stay open. */
   renew(certificates: Certificates): void {
-    this.close();
+    this.#destroyAgents();
     [this.#requestAgent, this.#streamAgent] = this.#agents(certificates);
   }
 
@@ -136,8 +137,10 @@ export class Target {
         () => request.destroy(new Error(`no answer within ${(timeoutMs / 1_000).toFixed(1)} s`)),
         timeoutMs,
       );
+      let hasResponse = false;
       request.on('response', (response) => {
         clearTimeout(deadline);
+        hasResponse = true;
         if (response.statusCode === 403) this.markUnreachable(certificateRefusedReason);
         else this.markReachable();
         const end = setTimeout(
@@ -149,6 +152,11 @@ export class Target {
       });
       request.on('error', (error) => {
         clearTimeout(deadline);
+        // The end of a kept connection says nothing about the node, which may have closed the connection as idle or may
+        // have restarted. A GET request is therefore sent again. A POST request must not be sent twice.
+        const wasKeptConnectionClosed = request.reusedSocket && !hasResponse && isConnectionReset(error);
+        if (wasKeptConnectionClosed && method === 'GET' && !this.#isClosed)
+          return resolve(this.request(pathAndQuery, method, timeoutMs, isPlain, headers, signal));
         this.markUnreachable(connectionErrorReason(error));
         reject(error);
       });
@@ -184,6 +192,11 @@ export class Target {
   }
 
   close(): void {
+    this.#isClosed = true;
+    this.#destroyAgents();
+  }
+
+  #destroyAgents(): void {
     this.#requestAgent.destroy();
     this.#streamAgent.destroy();
   }
@@ -211,6 +224,10 @@ function nodeIdentityError({ subjectaltname }: PeerCertificate, cluster: string)
   return id?.cluster === cluster && id.form !== 'gateway'
     ? undefined
     : Object.assign(new Error(`not the certificate of a node of ${cluster}`), { code: 'NOT_A_NODE' });
+}
+
+function isConnectionReset({ code }: NodeJS.ErrnoException): boolean {
+  return code === 'ECONNRESET' || code === 'EPIPE';
 }
 
 /** For status 403. */
