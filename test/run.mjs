@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, setPriority } from 'node:os';
 import { join, relative } from 'node:path';
-import { parseArgs } from 'node:util';
+import { parseArgs, stripVTControlCharacters } from 'node:util';
 import { fail, requireBuild, requirePackages, requireNode, root, step } from '../services/cli/setup.mjs';
 import { describeMissingTool, missingTools } from './support/tools.mjs';
 
@@ -103,7 +103,7 @@ for (const { title, code, report } of reports) {
       counts.failed += 1;
     }
     for (const test of file.assertionResults) {
-      if (test.status === 'failed') process.stdout.write(`failed: ${test.fullName}: ${firstLineOf(test)}\n`);
+      if (test.status === 'failed') process.stdout.write(`failed: ${test.fullName}: ${describeFailure(test)}\n`);
       if (test.status !== 'pending' && test.status !== 'skipped') continue;
       const reason = /\(skipped: (.*?)\)/.exec(test.fullName)?.[1] ?? `see ${relative(root, file.name)}`;
       skipCounts.set(reason, (skipCounts.get(reason) ?? 0) + 1);
@@ -119,8 +119,12 @@ for (const name of missingTools(chosen)) process.stdout.write(`${describeMissing
 process.stdout.write(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`);
 process.exit(counts.failed === 0 && (counts.passed > 0 || (values.only === 'incidents' && counts.skipped > 0)) ? 0 : 1);
 
-function firstLineOf({ failureMessages = [] }) {
-  return failureMessages.join(' ').split('\n', 1)[0].slice(0, 1_000);
+/** Returns the error of a test in one line, with the places in the test file, since CI may keep only the end of the output. */
+function describeFailure({ failureMessages = [] }) {
+  const text = stripVTControlCharacters(failureMessages.join('\n'));
+  const message = text.split(/^\s+at /m, 1)[0].replaceAll(/\s+/g, ' ');
+  const places = text.match(/[\w-]+\.test\.ts:\d+/g) ?? [];
+  return `${message.slice(0, 800).trim()} (${places.slice(0, 3).join(', ')})`;
 }
 
 /**
