@@ -33,6 +33,8 @@ function project(name: string, include: string[], options: ProjectOptions) {
       environment: 'node',
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
+      // Vitest's default of one second is too short for a busy machine.
+      expect: { poll: { timeout: 30_000 } },
       setupFiles: properties ? ['test/support/fast-check.ts'] : [],
       globalSetup: [
         ...(sources ? [] : ['test/support/compiled.ts']),

@@ -91,10 +91,13 @@ it('an added node can be selected in the page and in the terminal, and the other
   });
 
   await cluster.command('kill', 'node-4');
-  await eventually('node-4 is away', async () => (await ask('/v1/nodes?target=node-4')).status === 502, deadlineMs);
-  expect((await ask<Problem>('/v1/nodes?target=node-4')).body.detail).toContain(
-    'node-4: nothing listens at its address',
-  );
+  // While the process ends, its kernel still accepts connections and then resets them.
+  await expect
+    .poll(() => ask<Problem>('/v1/nodes?target=node-4'), { timeout: deadlineMs })
+    .toMatchObject({
+      status: 502,
+      body: { detail: expect.stringContaining('node-4: nothing listens at its address') as string },
+    });
   await eventually(
     'the command shows a failed node',
     async () => (await cluster.command('status')).code === 3,

@@ -31,14 +31,14 @@ it('says why it has no history, tries again, and gets all metrics with one reque
   expect(history.error.value).toBe('The gateway does not answer.');
   rig.answers.set(addressOf('*'), answerOf('a'));
   await vi.advanceTimersByTimeAsync(5_000);
-  await vi.waitFor(() => expect([requests(), metrics(), history.error.value]).toEqual([[addressOf('*')], ['a'], null]));
+  await expect.poll(() => [requests(), metrics(), history.error.value]).toEqual([[addressOf('*')], ['a'], null]);
 });
 
 it('asks an older node for each metric, and leaves out those without a history', async () => {
   await open();
   rig.answers.set(addressOf('*'), unknown()).set(addressOf('a'), unknown()).set(addressOf('b'), answerOf('b'));
   await vi.advanceTimersByTimeAsync(5_000);
-  await vi.waitFor(() => expect([requests(), metrics()]).toEqual([['*', 'a', 'b'].map(addressOf), ['b']]));
+  await expect.poll(() => [requests(), metrics()]).toEqual([['*', 'a', 'b'].map(addressOf), ['b']]);
 });
 
 it('requests nothing while the page is hidden', async () => {

@@ -1,8 +1,7 @@
 import { spawn } from 'node:child_process';
-import { existsSync, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { eventually } from '../../../../test/support/eventually.js';
 import { Machine } from './machine.fixture.js';
 import { askMountHelper } from './mount-helper.js';
 import { openTelemetry } from './telemetry.js';
@@ -27,11 +26,14 @@ it.skipIf(process.platform !== 'linux')('measures through the helper, and names 
   await expect(ask(['/'], new AbortController().signal)).rejects.toThrow('the container that measures mounts');
   const helper = spawn(process.execPath, [script], { env: { SOCKET: socket } });
   onTestFinished(() => void helper.kill());
-  await eventually('the helper listens', () => existsSync(socket));
-  expect(await ask([machine.root, '/no/such/place'], new AbortController().signal)).toMatchObject([
-    { blocks: statfsSync(machine.root).blocks },
-    { message: 'its mount point is not visible to this process' },
-  ]);
+  // The file of the socket exists a moment before the helper listens, so the test repeats the request itself.
+  const askHelper = () => ask([machine.root, '/no/such/place'], new AbortController().signal);
+  await expect
+    .poll(askHelper)
+    .toMatchObject([
+      { blocks: statfsSync(machine.root).blocks },
+      { message: 'its mount point is not visible to this process' },
+    ]);
 
   const claimOf = (volume: string) => (volume === 'pvc-1' ? 'shop/data-postgres-0' : undefined);
   const telemetry = openTelemetry(machine.root, undefined, machine.root, { mounts: { ask, claimOf } });
