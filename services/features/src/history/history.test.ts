@@ -65,6 +65,19 @@ describe('a predecessor', () => {
     expect(node.shown?.predecessor).toMatchObject({ nodeId });
   });
 
+  it.each([
+    [0, true],
+    [300, true],
+    [900, false],
+  ])('is continued at the second start if the first run took %i s: %s', async (seconds, isContinued) => {
+    const node = new VirtualNode();
+    const first = await node.start();
+    node.runUntil(first, seconds, steady);
+    await first.close();
+    node.runUntil(await node.start({ predecessor: () => old }), seconds + 60, steady);
+    expect(node.shown?.predecessor?.nodeId).toBe(isContinued ? nodeId : undefined);
+  });
+
   it('is not named by a node that begins anew', async () => {
     const node = new VirtualNode();
     node.runUntil(await node.start(), 90, steady);

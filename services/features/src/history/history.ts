@@ -1,7 +1,7 @@
 /** Records and publishes the history of this machine, and saves the history for the next start. */
 import { mainMetrics } from '@starling/contract';
 import { limits, type NodeId, type Now } from '@starling/gossip';
-import type { Recap } from './record.js';
+import { type Recap, type RecapSeries, recapSteps, type RecapValues } from './record.js';
 import { ClockSteps } from '../clock-steps.js';
 import type { Condition } from '../conditions/record.js';
 import type { Reading } from '../feature.js';
@@ -47,6 +47,20 @@ export interface History {
 const maxSearchMs = limits.retentionMs;
 
 /**
+ * Returns true if a node with this saved history should search for a predecessor. The first run of a reinstalled node
+ * may end before it reaches a peer, for example because of a wrong seed. So the search continues at the next start until
+ * the node has measured for as long as the search may take.
+ */
+function mayInherit(saved: Recap | null): boolean {
+  if (saved === null) return true;
+  const durationMs = (values: RecapValues, { seconds }: { readonly seconds: number }): number =>
+    1_000 * seconds * values.filter((value) => value !== undefined).length;
+  const isShort = ({ hour, day }: RecapSeries): boolean =>
+    durationMs(hour, recapSteps.hour) < maxSearchMs && durationMs(day, recapSteps.day) < maxSearchMs;
+  return saved.predecessor === undefined && saved.series.every(isShort);
+}
+
+/**
  * Opens this machine's history. Never rejects: without a saved file or an inherited history, the history starts empty.
  */
 export async function openHistory(options: HistoryOptions): Promise<History> {
@@ -65,7 +79,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
   let oldNodes = new Set<NodeId>();
   let hasOldNodes = false;
   let conditionIds: readonly string[] = [];
-  let searchesUntilMs = saved === null ? start.monotonicMs + maxSearchMs : start.monotonicMs;
+  let searchesUntilMs = start.monotonicMs + (mayInherit(saved) ? maxSearchMs : 0);
   let judged: readonly string[] = [];
   /** The ids of the series in the history that have fired an alert at any time since this node started. */
   let everJudged: readonly string[] = [];

@@ -67,10 +67,6 @@ export class LongHistory {
   readonly #publishedPeriods = new Map<LongSpan, number>();
   readonly #spansWithValues = new Set<LongSpan>();
   #savedPeriod: number;
-  /**
-   * False if no saved history was found at startup. The node may then inherit the history of a node that it replaces.
-   */
-  readonly hadFile: boolean;
 
   /** Opens the month and year of history. Never rejects: without a readable file, the history starts empty. */
   static async open(options: LongHistoryOptions): Promise<LongHistory> {
@@ -84,7 +80,6 @@ export class LongHistory {
     this.#isShared = saved?.isShared ?? false;
     this.#startedAtMs = monotonicMs;
     this.#savedPeriod = Math.floor(wallMs / savePeriodMs);
-    this.hadFile = saved !== null;
   }
 
   /** Adds one measurement to the long-term history. `custom` lists the custom metrics that the user wants recorded. */

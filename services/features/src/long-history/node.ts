@@ -31,11 +31,12 @@ export const longHistoryFeature: Feature = {
     });
     network.provideOwnLongHistory((span) => history.recap(span));
 
-    // A node without a saved history may be replacing an earlier node with the same name. In that case it inherits the
-    // earlier node's month-long and year-long history. Wait for each separately, since gossip may deliver them at
-    // different times.
+    // This node may be replacing an earlier node with the same name. In that case the earlier node's month-long and
+    // year-long history fill the gaps in this node's history. Every start searches for the earlier node, because the
+    // first run may have reached no peer. Wait for month and year separately, since gossip may deliver them at different
+    // times.
     const searchEndMs = clock.now().monotonicMs + limits.retentionMs;
-    const awaitedSpans = new Set<LongSpan>(history.hadFile ? [] : ['month', 'year']);
+    const awaitedSpans = new Set<LongSpan>(['month', 'year']);
     let predecessor: NodeId | undefined;
     const continuePredecessor = (): void => {
       if (clock.now().monotonicMs > searchEndMs) return awaitedSpans.clear();
