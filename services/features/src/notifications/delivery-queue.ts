@@ -128,6 +128,9 @@ export class DeliveryQueue {
    * previous message if that has not been sent yet.
    */
   remind(reminder: Notification | null): void {
+    // Only a successful request ends a delivery error, so a reminder of resolved alerts is retried until it arrives.
+    const isOfResolvedAlerts = this.#reminder?.items.every(({ status }) => status === 'ended') ?? false;
+    if (reminder === null && isOfResolvedAlerts && this.#failure !== null) return;
     this.#reminder = reminder;
   }
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { AddressMemory } from '@starling/runtime';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createTestAuthority } from '../../../../test/support/authority.js';
 import { listenForTest, serveForTest } from '../../../../test/support/receiver-imitations.js';
 import type { DeliveryError } from './delivery-queue.js';
@@ -32,6 +32,16 @@ it.each([
   );
   expect(await send(`${origin.replace('//', `//${given}@`)}/hook/?token=1`, {}, { 'x-key': 'k' })).toBeNull();
   expect(received).toMatchObject([{ url: '/hook/?token=1', authorization: `Basic ${btoa(sent)}`, 'x-key': 'k' }]);
+});
+
+it('creates its connection pool again after the first attempt has failed', async () => {
+  const url = new URL(await serveForTest((_, response) => response.end()));
+  const options = { environment: {}, userAgent: 'test' };
+  const readLookup = vi.fn().mockImplementationOnce(() => expect.fail('too many open files'));
+  const client = new HttpClient(Object.defineProperty(options, 'lookup', { get: readLookup }));
+  onTestFinished(() => client.close());
+  await expect(client.send({ url })).rejects.toThrow('too many open files');
+  await expect(client.send({ url })).resolves.toBeUndefined();
 });
 
 it.each([301, 307, 308])('follows a redirect %d within one server with the same method and body', async (status) => {

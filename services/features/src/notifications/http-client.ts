@@ -68,7 +68,7 @@ export class HttpClient {
    */
   async send(request: HttpRequest): Promise<void> {
     const { timeoutMs = defaultTimeoutMs } = this.#options;
-    const dispatcher = await (this.#dispatcher ??= this.#createDispatcher());
+    const dispatcher = await this.#getDispatcher();
     const signal = AbortSignal.timeout(timeoutMs);
     // Race against a timeout of our own, because undici ignores the abort signal while it is still connecting.
     const timeout = new Promise<never>((_, reject) =>
@@ -86,11 +86,11 @@ export class HttpClient {
    * too.
    */
   prepare(): void {
-    (this.#dispatcher ??= this.#createDispatcher()).catch(() => undefined);
+    this.#getDispatcher().catch(() => undefined);
   }
 
   async close(): Promise<void> {
-    await (await this.#dispatcher)?.destroy();
+    await (await this.#dispatcher?.catch(() => null))?.destroy();
   }
 
   /** Follows redirects with the same method and body. */
@@ -124,6 +124,15 @@ export class HttpClient {
       isDiverted ||= status === 307;
     }
     throw new DeliveryError(`it redirects more than ${maxRedirects} times`, { isLasting: true });
+  }
+
+  /** A failure is not kept, because a passing lack of file descriptors would otherwise end all notifications. */
+  #getDispatcher(): Promise<Dispatcher> {
+    this.#dispatcher ??= this.#createDispatcher().catch((error: unknown) => {
+      this.#dispatcher = null;
+      throw error;
+    });
+    return this.#dispatcher;
   }
 
   async #createDispatcher(): Promise<Dispatcher> {

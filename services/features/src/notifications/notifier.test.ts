@@ -251,6 +251,21 @@ describe('Alertmanager', () => {
     expect([take(other), network.told.length]).toEqual([[], 3]);
   });
 
+  it('is no longer reported as failing after an outage in which the last reminder has expired', async () => {
+    const network = await SenderNetwork.start(1, 'alertmanager:http://chat');
+    const failureReason = () => network.senders.get('sender-0')?.statuses[0]?.failureReason;
+    network.findings = [disk('warning')];
+    await network.run(30);
+    network.findings = [];
+    await network.run(120);
+    network.receivers.chat.fail();
+    await network.run(900);
+    expect(failureReason()).toBe('down');
+    network.receivers.chat.recover();
+    await network.run(180);
+    expect(failureReason()).toBeNull();
+  });
+
   it('gets the labels of the last release while one of its senders is in the network', async () => {
     const network = await SenderNetwork.start(1, 'alertmanager:http://chat');
     const lastLabels = () =>
