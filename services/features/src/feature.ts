@@ -183,6 +183,8 @@ export interface StoredFile {
   read<T>(parse: (text: string) => T): Promise<T | null>;
   /** Replaces the file's content atomically. */
   write(text: string): Promise<void>;
+  /** True if the last completed `write` has failed, as on a full disk. The file then has its previous content. */
+  readonly hasWriteError?: boolean;
 }
 
 /** One measured value of one metric series of this machine. */

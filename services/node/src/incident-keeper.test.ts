@@ -16,7 +16,7 @@ async function startNode(files = new Map<string, string>(), afterSeconds = 0) {
   now.wallMs += afterSeconds * 1_000;
   const descriptor = { name: 'plover', version: '1', labels: {}, metrics: [], slowMetrics: [] };
   apply(core.merge({ origin: other, via: other, sequence: 1, descriptor }, now.monotonicMs));
-  const state = { drafts: [] as FindingDraft[], computations: 0, writes: [] as string[] };
+  const state = { drafts: [] as FindingDraft[], computations: 0, writes: [] as string[], isArchiveFailing: false };
   const findings = findingsOfView(view);
   findings.add({ findings: () => (state.computations++, state.drafts) });
   const keeper = new IncidentKeeper({
@@ -24,7 +24,14 @@ async function startNode(files = new Map<string, string>(), afterSeconds = 0) {
     view,
     storage: ({ name }) => ({
       read: async (parse) => (files.has(name) ? parse(files.get(name) ?? '') : null),
-      write: async (text) => void (files.set(name, text), state.writes.push(name)),
+      get hasWriteError() {
+        return state.isArchiveFailing && name === 'incidents.json';
+      },
+      async write(text) {
+        if (this.hasWriteError) return;
+        files.set(name, text);
+        state.writes.push(name);
+      },
     }),
   });
   await keeper.start();
@@ -86,6 +93,17 @@ it('closed incidents move to the archive, and the two files together lose nothin
   await pass(10);
   expect(state.writes.filter((name) => name === 'incidents.json')).toHaveLength(1);
   expect(files.get('incidents-recent.json')).not.toContain('reboot-required:0');
+  expect((await (await startNode(files, 800)).list()).incidents).toHaveLength(70);
+});
+
+it('closed incidents stay in the recent file while the archive cannot be written', async () => {
+  const { state, files, pass } = await startNode();
+  state.isArchiveFailing = true;
+  for (let i = 0; i < 70; i++) {
+    state.drafts = [{ ...reboot, id: `reboot-required:${i}` }];
+    await pass(10);
+  }
+  await pass(10);
   expect((await (await startNode(files, 800)).list()).incidents).toHaveLength(70);
 });
 

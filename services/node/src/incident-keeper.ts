@@ -102,7 +102,7 @@ export class IncidentKeeper {
       // The archive is written first, so that a crash between the two writes loses nothing.
       this.#maySaveAtMs = Number.POSITIVE_INFINITY;
       await this.#archiveFile.write(formatIncidents(closed));
-      this.#archived = new WeakSet(closed);
+      if (this.#archiveFile.hasWriteError !== true) this.#archived = new WeakSet(closed);
     }
     const text = formatIncidents(this.#findings.log.incidents.filter((incident) => !this.#archived.has(incident)));
     this.#maySaveAtMs = monotonicMs + text.length / writtenBytesPerMs;

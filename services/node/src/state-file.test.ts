@@ -59,9 +59,9 @@ it.runIf(process.getuid?.() === 0)('keeps the old content on a full disk, and re
     await file.write(JSON.stringify('old'));
     for (let i = 0; i < 3; i++) await file.write(JSON.stringify('x'.repeat(80_000)));
     expect(warnings).toEqual([expect.stringMatching(/^The history of this machine cannot be saved.*the disk is full/)]);
-    expect(await open().read(parse)).toBe('old');
+    expect([await open().read(parse), file.hasWriteError]).toEqual(['old', true]);
     await file.write(JSON.stringify('new'));
-    expect(await open().read(parse)).toBe('new');
+    expect([await open().read(parse), file.hasWriteError]).toEqual(['new', false]);
     expect(readdirSync(folder)).toEqual(['history']);
   } finally {
     spawnSync('umount', ['-l', folder]);

@@ -46,6 +46,10 @@ export class StateFile implements StoredFile {
     }
   }
 
+  get hasWriteError(): boolean {
+    return this.#hasWriteError;
+  }
+
   /** Replaces the content. An error is logged once until a write succeeds. Never rejects. */
   write(text: string): Promise<void> {
     // One at a time, since two writes would share the temporary file.
