@@ -45,7 +45,10 @@ export function useNodeDetail(nodeId: string): NodeDetails {
     const node = network.newest.value?.nodes.get(nodeId)?.node;
     return node && `${node.incarnation}:${node.sequence}:${node.state}`;
   };
-  // The connection status reports a gateway that does not answer.
-  watch([record, () => page.from], () => void refresh().catch(() => undefined), { immediate: true });
+  // The connection status reports a gateway that does not answer. A reconnection repeats the request, because a failed
+  // node publishes no further record.
+  watch([record, () => page.from, network.isConnected], () => void refresh().catch(() => undefined), {
+    immediate: true,
+  });
   return { newest, detail: computed(() => (page.pastMs === null ? newest.value : null)), refresh };
 }

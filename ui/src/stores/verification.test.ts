@@ -119,6 +119,14 @@ it('does not verify while disconnected, while the page is hidden, or for past re
   expect([requests(), verification.checked.value.verdict]).toEqual([0, 'verified']);
 });
 
+it('requests the details of a node again after a reconnection, although the node has no new record', async () => {
+  rig.socket().close();
+  await vi.advanceTimersByTimeAsync(0);
+  rig.asked.length = 0;
+  await receiveUpdates(1);
+  expect(rig.asked).toContain(`${paths.node(question.nodeId)}?deprecated=false`);
+});
+
 it('keeps a failed result until the user verifies again', async () => {
   rig.answers.set(paths.trust, { roots: [] });
   verification.checkAgain();
