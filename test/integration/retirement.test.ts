@@ -10,15 +10,16 @@ it('a retired node completes its farewell although the service manager stops it 
   const staying = await network.start('staying');
   const leaving = await network.start('leaving', [staying.address]);
   const id = await leaving.id();
-  await eventually('both are connected', async () => (await staying.node(id))?.state === 'alive', 60_000);
+  // The first exchange of records could fill the congestion window, which a stopped peer would never open for the farewell.
+  await eventually('both have the same view', async () => (await staying.self()).agreement.agreeing === 2, 60_000);
   // A peer that does not answer makes the stop last.
   staying.signal('SIGSTOP');
   const request = join(leaving.program.dataDir, 'retire');
   writeFileSync(request, '');
   await expect.poll(() => existsSync(request), { timeout: 60_000, interval: 2 }).toBe(false);
-  const { code } = await leaving.kill('SIGTERM');
+  leaving.signal('SIGTERM');
   staying.signal('SIGCONT');
-  expect(code).toBe(0);
+  expect((await leaving.ended).code).toBe(0);
   expect(readdirSync(leaving.program.dataDir).filter((name) => name.startsWith('claim'))).toEqual([]);
   await expect.poll(() => staying.node(id), { timeout: 60_000 }).toMatchObject({ stopReason: 'retired' });
 }, 180_000);
