@@ -88,7 +88,7 @@ async function expectLiveCluster(starling: string, env = environment): Promise<s
   const folder = emptyFolder();
   const [port = 0] = await freePorts(1);
   const url = `http://127.0.0.1:${port}`;
-  const cluster = start(folder, starling, ['cluster', '--nodes', '3', '--port', String(port)], env);
+  const cluster = start(folder, starling, ['cluster', '--demo', '--nodes', '3', '--port', String(port)], env);
   await eventually(cluster.output, () => cluster.output().includes(`Open ${url}`), startDeadlineMs);
 
   expect((await getJson<NodesResponse>(`${url}/v1/nodes`))?.counts.alive).toBe(3);
@@ -98,7 +98,7 @@ async function expectLiveCluster(starling: string, env = environment): Promise<s
   if (hasQuic) await eventually('a connection uses QUIC', usesQuic, startDeadlineMs);
   await expectPage(url);
   expect((await run(folder, starling, ['verify', 'node-2'], env)).stdout).toMatch(/^node-2 .*: verified\n/);
-  expect(cluster.output()).toContain('In a second terminal: starling kill');
+  expect(cluster.output()).toContain('To break the checked web service: starling kill shop');
   expect(cluster.output()).not.toMatch(/Warning|npx/);
   expect(await cluster.stop()).toBe(0);
   expect(readdirSync(folder)).toEqual(['.starling']);

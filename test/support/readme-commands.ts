@@ -94,5 +94,9 @@ export const commandsRunElsewhere: readonly {
     file: 'test/package/hosts.test.ts',
     lines: ["'starling invite web-1 --ssh root@web-1 --page'"],
   },
-  { command: 'starling cluster', file: 'test/package/install.test.ts', lines: ["starling, ['cluster', "] },
+  {
+    command: 'starling cluster --demo',
+    file: 'test/package/install.test.ts',
+    lines: ["starling, ['cluster', '--demo', "],
+  },
 ];
