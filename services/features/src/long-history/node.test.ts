@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import type { FeatureContext } from '../feature.js';
 import { MemoryFile } from '../history/history.fixture.js';
 import { longHistoryFeature } from './node.js';
 import { longKinds, type LongRecap, type LongSpan, longSpans } from './record.js';
@@ -14,8 +13,6 @@ it('a reinstalled node continues the month of its predecessor, even if its first
     let ownRecap: ((span: LongSpan) => LongRecap) | undefined;
     const network = {
       nodeCount: () => 2,
-      statuses: () => [],
-      bytesByKind: () => new Map(),
       predecessor: () => predecessor,
       record: (kind: unknown) => (kind === longKinds.month ? month : undefined),
       provideOwnLongHistory: (read: typeof ownRecap) => (ownRecap = read),
@@ -28,7 +25,7 @@ it('a reinstalled node continues the month of its predecessor, even if its first
       clock: { now: () => ({ monotonicMs: 0, wallMs }) },
       policy: () => null,
     };
-    const running = await longHistoryFeature.start?.(context as unknown as FeatureContext);
+    const running = await longHistoryFeature.start?.(context as never);
     running?.onReadings?.([], false);
     await running?.stop?.();
     return ownRecap?.('month').series.map(({ means }) => means);
