@@ -40,6 +40,10 @@ beforeEach(() => {
   changes = 0;
   isWatched = true;
   nodes = names.map((name) => new FakeTarget(name));
+  startFailover();
+});
+
+function startFailover(): void {
   const targets = { designated: nodes[0] as unknown as Target, all: nodes as unknown as Target[] };
   const log = { info: () => undefined, warn: () => undefined };
   const onChanged = () => {
@@ -48,7 +52,8 @@ beforeEach(() => {
   };
   failover = new Failover({ targets, random: () => 0.5, isWatched: () => isWatched, onChanged, log });
   void failover.check();
-});
+}
+
 afterEach(() => {
   failover.stop();
   vi.useRealTimers();
@@ -99,6 +104,22 @@ it('returns to the designated node only when that one has answered for long enou
   setStates('up');
   await pass((gatewayLimits.returnAfterMs + gatewayLimits.maxRetryMs) / 1_000 + 1);
   expect([failover.shown.name, failover.fallback]).toEqual(['node-1', null]);
+});
+
+it('shows a designated node that starts after the gateway at once, but only the first time', async () => {
+  failover.stop();
+  setStates('closed', 'closed');
+  startFailover();
+  await pass(1);
+  expect(failover.shown.name).toBe('node-3');
+  setStates('up');
+  await pass(3);
+  expect(failover.shown.name).toBe('node-1');
+  setStates('closed');
+  await pass(2);
+  setStates('up');
+  await pass(20);
+  expect(failover.fallback).toMatchObject({ shown: 'node-3', answersAgain: true });
 });
 
 it('fails over again long after the return of a designated node that answers later than the others', async () => {

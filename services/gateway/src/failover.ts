@@ -25,6 +25,11 @@ export class Failover {
   #awaySince = '';
   /** Since when it answers again while another one is shown, on the clock of `performance.now()`. */
   #backSinceMs: number | null = null;
+  /**
+   * False until the view of the designated node has been shown. A node that merely starts a moment after its gateway has
+   * not failed, so the gateway does not wait `returnAfterMs` for that node.
+   */
+  #wasDesignatedShown = false;
   #designatedDueMs = 0;
   #designatedFailures = 0;
   /** Searches in a row in which no target answered. */
@@ -106,7 +111,9 @@ export class Failover {
     const isUp = await shown.check();
     if (this.#isStopped || shown !== this.#shown) return;
     const backMs = performance.now() - (this.#backSinceMs ?? Number.POSITIVE_INFINITY);
-    if (backMs >= gatewayLimits.returnAfterMs) this.#show(designated);
+    const isReturnDue = backMs >= (this.#wasDesignatedShown ? gatewayLimits.returnAfterMs : 0);
+    this.#wasDesignatedShown ||= isReturnDue || (isUp && shown === designated);
+    if (isReturnDue) this.#show(designated);
     else if (!isUp) await this.#replace(shown);
     else if (shown.isCatchingUp) await this.#preferComplete(shown);
     else this.#failures = 0;
