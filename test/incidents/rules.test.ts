@@ -17,7 +17,9 @@ incident('a backup job that no longer runs is one message, also across a restart
 
   const counts = await fleet.starling('rules', 'host-2');
   expect(counts.output).toContain(`backup-old: age of ${metric} above 90000 (1 series)\n  warning   ${metric}: The`);
-  expect((await fleet.starling('rules')).output).toContain(`(no series)\n  doubtful  there is no metric ${metric}`);
+  expect((await fleet.starling('rules', 'host-1')).output).toContain(
+    `(no series)\n  doubtful  there is no metric ${metric}`,
+  );
 
   await host.stop();
   rmSync(file);

@@ -94,7 +94,7 @@ describe('Guarantee 4: Gossip', () => {
 
 describe('Guarantee 5: Eventual consistency, made visible', () => {
   it('shows the network as one node sees it, with ages, and catches up', async () => {
-    const socket = new WebSocket(`${nodes.cluster.url.replace('http', 'ws')}/v1/stream`);
+    const socket = new WebSocket(`${nodes.cluster.url.replace('http', 'ws')}/v1/stream?target=node-1`);
     const messages: StreamMessage[] = [];
     socket.on('message', (bytes: Buffer) => messages.push(JSON.parse(bytes.toString()) as StreamMessage));
     try {

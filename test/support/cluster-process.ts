@@ -90,7 +90,12 @@ export async function startCluster(options: {
       async () => {
         if (child.exitCode !== null) throw new Error(`The cluster ended: ${output}`);
         const seen = await cluster.nodes();
-        return seen !== null && seen.counts.alive === options.nodes && seen.agreement.agreeing === options.nodes;
+        // The gateway shows another node if node-1 starts last.
+        return (
+          seen?.asOf.name === 'node-1' &&
+          seen.counts.alive === options.nodes &&
+          seen.agreement.agreeing === options.nodes
+        );
       },
       startDeadlineMs,
     );

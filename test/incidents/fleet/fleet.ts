@@ -82,6 +82,8 @@ export class Fleet {
     for (let i = 0; i < options.hosts; i++) await fleet.add(2 * i < options.hosts ? 'zone-a' : 'zone-b');
     await fleet.#startGateway();
     await fleet.untilWell();
+    // The gateway shows another host if host-1 starts last.
+    await eventually('the gateway shows host-1', async () => (await fleet.view())?.asOf.name === 'host-1', deadlineMs);
     return fleet;
   }
 
