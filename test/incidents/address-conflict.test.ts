@@ -1,4 +1,5 @@
 import { expect, onTestFinished } from 'vitest';
+import { flappingLimits } from '../../services/features/src/membership/flapping.js';
 import { eventually } from '../support/eventually.js';
 import { Fleet, incident } from './fleet/fleet.js';
 import { Namespace } from './fleet/namespace.js';
@@ -21,27 +22,41 @@ incident(
       ip link set eth0 up
       ip link set eth0 address "$(ip -brief link show eth0 | awk '{ print $3 }')"`);
     const whileOwnedBy = (owner: Namespace, what: string, holds: () => Promise<boolean | undefined>) =>
-      eventually(what, () => announce(owner).then(holds), 60_000, 500);
-    const takeAddress = async (count: number) => {
-      // Host 3 stays without peers for longer than an ordinary reconnection takes.
-      await whileOwnedBy(intruder, `${host.name} has been missing for a while`, async () =>
-        (await fleet.view())?.nodes.some(
+      eventually(what, () => announce(owner).then(holds), 90_000, 500);
+    const countOutages = async () =>
+      (await fleet.get<{ value: { count: number } | null }>(`/v1/nodes/${host.name}/records/outages`))?.value?.count ??
+      0;
+    /** Returns for how long the host has had no peer, according to its own log. */
+    const withoutPeersMs = (): number => {
+      const changes = [...host.output.matchAll(/"time":"([^"]+)".*"msg":"Peer (dis)?connected"/g)];
+      const closedCount = changes.filter(([, , isClosed]) => isClosed !== undefined).length;
+      return 2 * closedCount < changes.length ? 0 : Date.now() - Date.parse(changes.at(-1)?.[1] ?? '');
+    };
+    const takeAddress = async () => {
+      const countBefore = await countOutages();
+      // The host may keep one connection for a while after host-1 misses it, so both views decide.
+      await whileOwnedBy(intruder, `${host.name} has been missing for a while`, async () => {
+        const { nodes = [] } = (await fleet.view()) ?? {};
+        const isMissing = nodes.some(
           ({ name, state, ageSeconds }) => name === host.name && state === 'failed' && ageSeconds > 15,
-        ),
-      );
-      await intruder.run('ip link set eth0 down');
-      await whileOwnedBy(host.namespace, `${host.name} has counted outage ${count}`, async () => {
-        const record = await fleet.get<{ value: { count: number } | null }>(`/v1/nodes/${host.name}/records/outages`);
-        return record?.value?.count === count;
+        );
+        return isMissing && withoutPeersMs() > 2 * flappingLimits.minOutageMs;
       });
+      await intruder.run('ip link set eth0 down');
+      // The host may win its address back for a moment, and then counts two outages.
+      await whileOwnedBy(
+        host.namespace,
+        `${host.name} has counted more than ${countBefore} outages`,
+        async () => (await countOutages()) > countBefore,
+      );
     };
     const flapping = /^host-3: its connection is flapping/;
 
-    await takeAddress(1);
-    await takeAddress(2);
+    await takeAddress();
+    await takeAddress();
     await fleet.untilMessage(flapping);
     const told = await fleet.finalTexts();
-    await takeAddress(3);
+    await takeAddress();
     await fleet.untilFindings([flapping]);
     expect(await fleet.finalTexts()).toEqual(told);
     expect(told.filter((text) => /flapping/.test(text))).toHaveLength(1);
