@@ -1,35 +1,47 @@
-import { expect, it } from 'vitest';
-import { MemoryFile } from '../history/history.fixture.js';
+import { expect, it, vi } from 'vitest';
+import { gaugeNamed } from '../history/history.fixture.js';
+import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
 import { longHistoryFeature } from './node.js';
 import { longKinds, type LongRecap, type LongSpan, longSpans } from './record.js';
 
-it('a reinstalled node continues the month of its predecessor, even if its first run has reached no peer', async () => {
-  const wallMs = Date.UTC(2026, 0, 1);
-  const series = [{ metric: 'system.cpu.utilization', means: [0.25], maxima: [0.5] }];
-  const month: LongRecap = { endMs: wallMs, stepMs: longSpans.month.stepMs, series };
-  const file = new MemoryFile();
-  /** Runs the node for one measurement, and returns its own month. */
-  const run = async (predecessor: { nodeId: string } | null) => {
-    let ownRecap: ((span: LongSpan) => LongRecap) | undefined;
-    const network = {
-      nodeCount: () => 2,
-      predecessor: () => predecessor,
-      record: (kind: unknown) => (kind === longKinds.month ? month : undefined),
-      provideOwnLongHistory: (read: typeof ownRecap) => (ownRecap = read),
-    };
-    const context = {
-      self: { id: 'cd'.repeat(32) },
-      network,
-      publish: () => undefined,
-      storage: () => file,
-      clock: { now: () => ({ monotonicMs: 0, wallMs }) },
-      policy: () => null,
-    };
-    const running = await longHistoryFeature.start?.(context as never);
-    running?.onReadings?.([], false);
-    await running?.stop?.();
-    return ownRecap?.('month').series.map(({ means }) => means);
+const metric = 'system.cpu.utilization';
+const startMs = Date.UTC(2026, 0, 1);
+const monthOfPredecessor: LongRecap = {
+  endMs: startMs,
+  stepMs: longSpans.month.stepMs,
+  series: [{ metric, means: [0.25], maxima: [0.5] }],
+};
+
+/** Runs a node without peers for `firstRunMs`, and then starts it again in a network that knows its predecessor. */
+async function startAgainAfter(firstRunMs: number) {
+  const machine = new VirtualMachine(startMs);
+  const firstRun = await machine.start();
+  machine.run(firstRunMs, hourMs, () => [{ metric: gaugeNamed(metric), value: 0.5 }]);
+  await firstRun.save();
+  let ownRecap: ((span: LongSpan) => LongRecap) | undefined;
+  const network = {
+    nodeCount: () => 2,
+    predecessor: vi.fn(() => ({ nodeId: 'ab'.repeat(32) })),
+    record: (kind: unknown) => (kind === longKinds.month ? monthOfPredecessor : undefined),
+    provideOwnLongHistory: (read: typeof ownRecap) => (ownRecap = read),
   };
-  expect(await run(null)).toEqual([]);
-  expect(await run({ nodeId: 'ab'.repeat(32) })).toEqual([[expect.closeTo(0.25, 2)]]);
+  const context = {
+    self: { id: 'cd'.repeat(32) },
+    network,
+    publish: () => undefined,
+    storage: () => machine.file,
+    clock: { now: () => ({ monotonicMs: 0, wallMs: machine.wallMs }) },
+    policy: () => null,
+  };
+  const running = await longHistoryFeature.start?.(context as never);
+  running?.onReadings?.([], false);
+  return { search: network.predecessor, oldestMean: ownRecap?.('month').series[0]?.means[0] };
+}
+
+it.each([0, dayMs])('a node continues the month of its predecessor after a first run of %i ms', async (firstRunMs) => {
+  expect((await startAgainAfter(firstRunMs)).oldestMean).toBeCloseTo(0.25, 2);
+});
+
+it('a node with three days of history does not search for a predecessor', async () => {
+  expect((await startAgainAfter(3 * dayMs)).search).not.toHaveBeenCalled();
 });

@@ -32,11 +32,12 @@ export const longHistoryFeature: Feature = {
     network.provideOwnLongHistory((span) => history.recap(span));
 
     // This node may be replacing an earlier node with the same name. In that case the earlier node's month-long and
-    // year-long history fill the gaps in this node's history. Every start searches for the earlier node, because the
-    // first run may have reached no peer. Wait for month and year separately, since gossip may deliver them at different
-    // times.
+    // year-long history fill the gaps in this node's history. The first run may have reached no peer, so each start
+    // searches for the earlier node until this node has two days of history. Wait for month and year separately, since
+    // gossip may deliver them at different times.
+    const isNew = history.recap('year').series.every(({ means }) => means.length < 2);
     const searchEndMs = clock.now().monotonicMs + limits.retentionMs;
-    const awaitedSpans = new Set<LongSpan>(['month', 'year']);
+    const awaitedSpans = new Set<LongSpan>(isNew ? ['month', 'year'] : []);
     let predecessor: NodeId | undefined;
     const continuePredecessor = (): void => {
       if (clock.now().monotonicMs > searchEndMs) return awaitedSpans.clear();
