@@ -45,10 +45,10 @@ export function useNodeDetail(nodeId: string): NodeDetails {
     const node = network.newest.value?.nodes.get(nodeId)?.node;
     return node && `${node.incarnation}:${node.sequence}:${node.state}`;
   };
-  // The connection status reports a gateway that does not answer. A reconnection repeats the request, because a failed
-  // node publishes no further record.
-  watch([record, () => page.from, network.isConnected], () => void refresh().catch(() => undefined), {
-    immediate: true,
-  });
+  // The connection status reports a gateway that does not answer.
+  const refreshIgnoringErrors = (): void => void refresh().catch(() => undefined);
+  watch([record, () => page.from], refreshIgnoringErrors, { immediate: true });
+  // A reconnection repeats the request, because a failed node publishes no further record.
+  watch(network.isConnected, (isBack) => isBack && refreshIgnoringErrors());
   return { newest, detail: computed(() => (page.pastMs === null ? newest.value : null)), refresh };
 }

@@ -120,11 +120,12 @@ it('does not verify while disconnected, while the page is hidden, or for past re
 });
 
 it('requests the details of a node again after a reconnection, although the node has no new record', async () => {
+  const address = `${paths.node(question.nodeId)}?deprecated=false`;
   rig.socket().close();
   await vi.advanceTimersByTimeAsync(0);
-  rig.asked.length = 0;
+  expect(rig.asked).not.toContain(address);
   await receiveUpdates(1);
-  expect(rig.asked).toContain(`${paths.node(question.nodeId)}?deprecated=false`);
+  expect(rig.asked).toContain(address);
 });
 
 it('keeps a failed result until the user verifies again', async () => {
