@@ -23,14 +23,22 @@ incident(
       ip link set eth0 address "$(ip -brief link show eth0 | awk '{ print $3 }')"`);
     const whileOwnedBy = (owner: Namespace, what: string, holds: () => Promise<boolean | undefined>) =>
       eventually(what, () => announce(owner).then(holds), 90_000, 500);
-    const countOutages = async () =>
-      (await fleet.get<{ value: { count: number } | null }>(`/v1/nodes/${host.name}/records/outages`))?.value?.count ??
-      0;
-    /** Returns for how long the host has had no peer, according to its own log. */
-    const withoutPeersMs = (): number => {
+    /** Returns the number of outages that the host has published. */
+    const countOutages = async () => {
+      const path = `/v1/nodes/${host.name}/records/outages`;
+      const readRecord = () => fleet.get<{ value: { count: number } | null }>(path);
+      return (await eventually('the gateway answers', readRecord, 60_000)).value?.count ?? 0;
+    };
+    /** Returns from the log of the host how often it has lost its last peer, and for how long it has had no peer. */
+    const readIsolation = () => {
       const changes = [...host.output.matchAll(/"time":"([^"]+)".*"msg":"Peer (dis)?connected"/g)];
-      const closedCount = changes.filter(([, , isClosed]) => isClosed !== undefined).length;
-      return 2 * closedCount < changes.length ? 0 : Date.now() - Date.parse(changes.at(-1)?.[1] ?? '');
+      let peers = 0;
+      let count = 0;
+      for (const [, , isClosed] of changes) {
+        peers += isClosed === undefined ? 1 : -1;
+        if (peers === 0) count += 1;
+      }
+      return { count, durationMs: peers > 0 ? 0 : Date.now() - Date.parse(changes.at(-1)?.[1] ?? '') };
     };
     const takeAddress = async () => {
       const countBefore = await countOutages();
@@ -40,7 +48,7 @@ incident(
         const isMissing = nodes.some(
           ({ name, state, ageSeconds }) => name === host.name && state === 'failed' && ageSeconds > 15,
         );
-        return isMissing && withoutPeersMs() > 2 * flappingLimits.minOutageMs;
+        return isMissing && readIsolation().durationMs > 2 * flappingLimits.minOutageMs;
       });
       await intruder.run('ip link set eth0 down');
       // The host may win its address back for a moment, and then counts two outages.
@@ -49,6 +57,7 @@ incident(
         `${host.name} has counted more than ${countBefore} outages`,
         async () => (await countOutages()) > countBefore,
       );
+      expect(await countOutages()).toBeLessThanOrEqual(readIsolation().count);
     };
     const flapping = /^host-3: its connection is flapping/;
 

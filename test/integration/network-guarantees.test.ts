@@ -102,9 +102,9 @@ describe('Guarantee 5: Eventual consistency, made visible', () => {
       expect(snapshot.asOf.name).toBe('node-1');
       const { records } = snapshot;
       const own = records.node.indexOf(snapshot.nodes.find(({ name }) => name === 'node-1')?.number ?? NaN);
-      expect(records.hops.every((hops, i) => (i === own ? hops === 0 : hops > 0))).toBe(true);
-      // The age of a record that has just arrived may be rounded to 0.
-      expect(records.ageMs.filter((ageMs, i) => i !== own && Number(ageMs) > 0).length).toBeGreaterThan(size / 2);
+      expect(records.hops.every((hops, i) => (i === own ? hops === 0 : hops > 0 && Number(records.ageMs[i]) > 0))).toBe(
+        true,
+      );
       const truth = new Map<string, number>();
       for (const name of nodes.names()) {
         const own = (await nodes.view(name))?.nodes.find((node) => node.name === name);
