@@ -10,7 +10,8 @@ it('a retired node completes its farewell although the service manager stops it 
   const staying = await network.start('staying');
   const leaving = await network.start('leaving', [staying.address]);
   const id = await leaving.id();
-  // The first exchange of records could fill the congestion window, which a stopped peer would never open for the farewell.
+  // Wait for the end of the first exchange of records. Unacknowledged records could fill the congestion window, and
+  // then block the farewell while the peer is stopped.
   await eventually('both have the same view', async () => (await staying.self()).agreement.agreeing === 2, 60_000);
   // A peer that does not answer makes the stop last.
   staying.signal('SIGSTOP');

@@ -40,7 +40,7 @@ export class FakeNode {
   padding = '';
   streamStatus = 101;
   /** Whether the node closes a connection instead of answering a second request on that connection. */
-  closesKeptConnections = false;
+  closesReusedConnections = false;
   readonly #usedConnections = new WeakSet<Socket>();
   readonly #connections = new Set<Socket>();
   #server: https.Server | null = null;
@@ -56,7 +56,7 @@ export class FakeNode {
       { ...leaf, ca, requestCert: true, rejectUnauthorized: true },
       (request, response) => {
         this.requestedPaths.push(request.url ?? '');
-        if (this.closesKeptConnections && this.#usedConnections.has(request.socket))
+        if (this.closesReusedConnections && this.#usedConnections.has(request.socket))
           return void request.socket.destroy();
         this.#usedConnections.add(request.socket);
         response

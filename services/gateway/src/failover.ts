@@ -125,8 +125,8 @@ export class Failover {
     const { targets, random, onChanged } = this.#options;
     if (this.#shown === targets.designated || performance.now() < this.#designatedDueMs) return;
     const isUp = await targets.designated.check();
-    // The shown target may have changed during the check. If the designated node is shown by now, the result is dropped,
-    // because `#backSinceMs` would take precedence over the next failure of that node.
+    // Drop the result if the gateway has returned to the designated node during the check. Otherwise `#backSinceMs`
+    // would stay set, and every later check would return to the designated node instead of failing over.
     if (this.#shown === targets.designated) return;
     const wasBack = this.#backSinceMs !== null;
     if (isUp) {

@@ -214,10 +214,10 @@ describe('requests', () => {
     }
   });
 
-  it('are sent again if the node has closed a kept connection, unless they are POST requests', async () => {
+  it('are sent again if the node has closed a keep-alive connection, unless they are POST requests', async () => {
     const url = `${paths.peers}?target=there`;
     await rig.request(url);
-    rig.other.closesKeptConnections = true;
+    rig.other.closesReusedConnections = true;
     expect((await rig.request(url)).status).toBe(200);
     expect((await rig.request(`${paths.forget(id)}?target=there`, { method: 'POST' })).status).toBe(502);
     expect(rig.other.requestedPaths).toEqual([paths.peers, paths.peers, paths.peers, paths.forget(id)]);

@@ -152,10 +152,10 @@ export class Target {
       });
       request.on('error', (error) => {
         clearTimeout(deadline);
-        // The end of a kept connection says nothing about the node, which may have closed the connection as idle or may
-        // have restarted. A GET request is therefore sent again. A POST request must not be sent twice.
-        const wasKeptConnectionClosed = request.reusedSocket && !hasResponse && isConnectionReset(error);
-        if (wasKeptConnectionClosed && method === 'GET' && !this.#isClosed)
+        // Send a GET request again if its keep-alive connection was reset, because the node may have closed the idle
+        // connection or may have restarted. A POST request must not be sent twice.
+        const wasStaleConnection = request.reusedSocket && !hasResponse && isConnectionReset(error);
+        if (wasStaleConnection && method === 'GET' && !this.#isClosed)
           return resolve(this.request(pathAndQuery, method, timeoutMs, isPlain, headers, signal));
         this.markUnreachable(connectionErrorReason(error));
         reject(error);

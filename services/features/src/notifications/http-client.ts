@@ -126,7 +126,7 @@ export class HttpClient {
     throw new DeliveryError(`it redirects more than ${maxRedirects} times`, { isLasting: true });
   }
 
-  /** A failure is not kept, because a passing lack of file descriptors would otherwise end all notifications. */
+  /** Does not cache a failure, so that a temporary shortage of file descriptors cannot end all notifications. */
   #getDispatcher(): Promise<Dispatcher> {
     this.#dispatcher ??= this.#createDispatcher().catch((error: unknown) => {
       this.#dispatcher = null;
