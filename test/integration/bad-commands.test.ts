@@ -95,6 +95,18 @@ describe('A command', () => {
     ]);
   });
 
+  it('to a tunnel that closes each connection at once is explained', async () => {
+    const server = createServer((socket) => socket.destroy());
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    onTestFinished(() => new Promise<void>((resolve) => server.close(() => resolve())));
+    const { port } = server.address() as { port: number };
+    // The command needs a new process, because only the first request of a process is at risk.
+    expect(await run([starling, 'status', '--url', `http://127.0.0.1:${port}`])).toEqual({
+      code: 1,
+      output: expect.stringMatching(/does not answer: .*(other side closed|ECONNRESET|EPIPE)/),
+    });
+  });
+
   it('that starts a cluster on a port in use names the port', async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));

@@ -1,12 +1,13 @@
 /** Requests to the HTTP API of a gateway, or to that of the node of this host. */
 import { isAbsolute } from 'node:path';
 import { type Problem, compileValidator, printable, problem, schemas } from '@starling/contract';
+import type { RequestInit } from 'undici';
 import { sendControlRequest } from './cluster/control.js';
 import { clusterPaths } from './cluster/cluster-paths.js';
 import { containerUrl, openHostFolder } from './hosts/container.js';
 import { HostFolder } from './hosts/host-folder.js';
 import { requestLocalNode } from './hosts/local-node.js';
-import { credentialHeaders, describeProxyAnswer, rememberLogin } from './proxy-login.js';
+import { credentialHeaders, describeProxyAnswer, type HttpAnswer, rememberLogin } from './proxy-login.js';
 import { CommandError, UsageError } from './usage.js';
 
 /** A POST request may wait for a receiver of notifications. */
@@ -97,13 +98,13 @@ export async function fetchFrom<T>(
   // A redirect would turn a POST into a GET that changes nothing, or carry the token to another server.
   const redirect = method === 'GET' && !hasLogin ? 'follow' : 'manual';
   const timeoutMs = timeoutsMs[method];
-  let response: Response;
+  let response: HttpAnswer;
   let text: string;
   try {
     const signal = AbortSignal.timeout(timeoutMs);
     response = await (isHostFolder(url)
       ? requestLocalNode(openHostFolder(url), path, { method, signal })
-      : fetch(`${url}${path}`, { method, headers, signal, redirect }));
+      : requestGateway(`${url}${path}`, { method, headers, signal, redirect }));
     text = await response.text();
   } catch (error) {
     if (error instanceof CommandError) throw error;
@@ -125,6 +126,15 @@ export async function fetchFrom<T>(
     (isHostFolder(url) ? null : describeProxyAnswer(url, response, hasLogin)) ??
       `${url}${path} is not the API of a Starling gateway (status ${response.status}). Check the address in --url.`,
   );
+}
+
+/**
+ * The built-in `fetch` of Node.js 20 misses the end of its first connection if the server closes that connection at once,
+ * as a tunnel without a gateway behind it does. The command would then exit without a message. Undici 7 reports the error.
+ */
+async function requestGateway(url: string, options: RequestInit): Promise<HttpAnswer> {
+  const { fetch } = await import('undici');
+  return fetch(url, options);
 }
 
 function errorOf({ type, detail }: Problem): CommandError {

@@ -41,8 +41,13 @@ function readSecret(variable: string, form: RegExp, content: string): string | n
   return secret;
 }
 
+/** The members of a response that the commands use. Both the built-in `Response` and that of undici have them. */
+export type HttpAnswer = Pick<Response, 'ok' | 'status' | 'redirected' | 'url' | 'text'> & {
+  readonly headers: Pick<Headers, 'get'>;
+};
+
 /** Explains an answer that did not come from a gateway, if a proxy is its likely sender. Returns null otherwise. */
-export function describeProxyAnswer(url: string, response: Response, hasSentLogin: boolean): string | null {
+export function describeProxyAnswer(url: string, response: HttpAnswer, hasSentLogin: boolean): string | null {
   const { status, headers } = response;
   const location = headers.get('location') ?? '';
   const bypass = 'or reach the gateway without the proxy, for example with "ssh -L"';
