@@ -74,7 +74,8 @@ export default defineConfig({
         sources: true,
         release: true,
       }),
-      project('incidents', ['test/incidents/**/*.test.ts'], { timeoutMs: 300_000, isolated: true, nodes: true }),
+      // Each step of an incident has its own deadline, whose error says more than this timeout does.
+      project('incidents', ['test/incidents/**/*.test.ts'], { timeoutMs: 600_000, isolated: true, nodes: true }),
       project('bench', ['test/bench/smoke.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('machine', ['test/machine/**/*.test.ts'], { timeoutMs: 60_000 }),
       project('chart', ['test/chart/**/*.test.ts'], { timeoutMs: 400_000 }),

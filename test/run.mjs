@@ -120,8 +120,10 @@ process.stdout.write(`${counts.passed} passed, ${counts.failed} failed, ${counts
 process.exit(counts.failed === 0 && (counts.passed > 0 || (values.only === 'incidents' && counts.skipped > 0)) ? 0 : 1);
 
 /** Returns the error of a test in one line, with the places in the test file, since CI may keep only the end of the output. */
-function describeFailure({ failureMessages = [] }) {
-  const text = stripVTControlCharacters(failureMessages.join('\n'));
+function describeFailure({ failureMessages = [], duration = 0 }) {
+  // In vitest's JSON report, a placeholder stands for the message of a timeout.
+  const timeout = `the test or one of its hooks timed out; it ran for ${Math.round(duration / 1_000)} s`;
+  const text = stripVTControlCharacters(failureMessages.join('\n')).replaceAll('STACK_TRACE_ERROR', timeout);
   const message = text.split(/^\s+at /m, 1)[0].replaceAll(/\s+/g, ' ');
   const places = text.match(/[\w-]+\.test\.ts:\d+/g) ?? [];
   return `${message.slice(0, 800).trim()} (${places.slice(0, 3).join(', ')})`;

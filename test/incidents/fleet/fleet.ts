@@ -1,9 +1,11 @@
 /** Test hosts on one bridge, with a gateway and a webhook. No packet leaves the namespaces of the fleet. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { get, type IncomingMessage } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Finding, type FindingsResponse, type NodesResponse, paths } from '@starling/contract';
 import { it, onTestFinished } from 'vitest';
@@ -13,7 +15,7 @@ import { createTestAuthority, type TestAuthority } from '../../support/authority
 import { noRules } from '../../support/cluster-process.js';
 import { eventually } from '../../support/eventually.js';
 import { Host } from './host.js';
-import { canMakeNamespaces, Namespace, nextEvent } from './namespace.js';
+import { canMakeNamespaces, hangMs, Namespace, nextEvent } from './namespace.js';
 import { expectInPast } from './past.js';
 
 export interface FleetOptions {
@@ -125,10 +127,16 @@ export class Fleet {
   async get<T>(path: string, from?: Host): Promise<T | null> {
     const url = new URL(path, this.url);
     if (from !== undefined) url.searchParams.set('target', from.name);
-    // A request whose connection is closed at once, as before the gateway listens, does not always end by itself.
-    return fetch(url, { signal: AbortSignal.timeout(requestMs) })
-      .then((answer) => (answer.ok ? (answer.json() as Promise<T>) : null))
-      .catch(() => null);
+    try {
+      // The outpost closes connections at once until the gateway listens, which the `fetch` of Node.js 20 can miss.
+      const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+        get(url, { agent: false, signal: AbortSignal.timeout(requestMs) }, resolve).on('error', reject);
+      });
+      const body = await json(answer);
+      return answer.statusCode === 200 ? (body as T) : null;
+    } catch {
+      return null;
+    }
   }
 
   view(from?: Host): Promise<NodesResponse | null> {
@@ -138,15 +146,17 @@ export class Fleet {
   /** Runs the command line against the gateway. */
   starling(...args: string[]): Promise<{ readonly code: number; readonly output: string }> {
     const command = [join(services, 'cli', 'bin', 'starling.mjs'), ...args, '--url', this.url];
-    return new Promise((resolve) => {
-      execFile(process.execPath, command, (error, stdout, stderr) =>
-        resolve({ code: Number(error?.code ?? 0), output: stdout + stderr }),
-      );
+    return new Promise((resolve, reject) => {
+      execFile(process.execPath, command, { timeout: hangMs, killSignal: 'SIGKILL' }, (error, stdout, stderr) => {
+        const output = stdout + stderr;
+        if (error?.signal) reject(new Error(`"starling ${args[0]}" hung or crashed (${error.signal}): ${output}`));
+        else resolve({ code: Number(error?.code ?? 0), output });
+      });
     });
   }
 
   /** Waits until there are exactly these findings, by their sentences in alphabetical order. So nobody else is blamed. */
-  async untilFindings(sentences: readonly (string | RegExp)[], from?: Host): Promise<Finding[]> {
+  async untilFindings(sentences: readonly (string | RegExp)[], from?: Host, waitMs?: number): Promise<Finding[]> {
     const { asOf, findings = [] } = await this.#untilView(
       `the findings are [${sentences.join('; ')}]`,
       from,
@@ -154,6 +164,7 @@ export class Fleet {
         const found = (view.findings ?? []).map(({ sentence }) => sentence).sort();
         return found.length === sentences.length && found.every((sentence, i) => matches(sentence, sentences[i]));
       },
+      waitMs,
     );
     await this.#expectPastOf(this.hosts.find(({ name }) => name === asOf.name));
     return findings;
@@ -203,7 +214,12 @@ export class Fleet {
     }
   }
 
-  #untilView(what: string, from: Host | undefined, isWanted: (view: NodesResponse) => boolean): Promise<NodesResponse> {
+  #untilView(
+    what: string,
+    from: Host | undefined,
+    isWanted: (view: NodesResponse) => boolean,
+    waitMs = deadlineMs,
+  ): Promise<NodesResponse> {
     let view: NodesResponse | null = null;
     const describe = (): string =>
       view === null
@@ -212,7 +228,7 @@ export class Fleet {
           `Findings: ${view.findings?.map(({ sentence }) => sentence).join('; ')}`;
     const probe = async (): Promise<NodesResponse | null> =>
       (view = await this.view(from)) && isWanted(view) ? view : null;
-    return eventually(() => `${what}. ${describe()}`, probe, deadlineMs, 250);
+    return eventually(() => `${what}. ${describe()}`, probe, waitMs, 250);
   }
 
   async #startOutpost(): Promise<void> {

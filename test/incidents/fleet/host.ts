@@ -148,6 +148,8 @@ export class Host {
     if (this.#process === null) return;
     const { wrapper, pid } = this.#process;
     process.kill(pid, signal);
-    await nextEvent(wrapper, 'exit');
+    await nextEvent(wrapper, 'exit').catch(() => {
+      throw new Error(`${this.name} has not exited after ${signal}. Its log ends with: ${this.output.slice(-500)}`);
+    });
   }
 }

@@ -10,6 +10,9 @@ const programs = ['ip', 'nft', 'unshare', 'nsenter', 'setpriv', 'mkfs.ext4'];
 const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const dieWithParent = ['--pdeathsig', 'KILL'];
 
+/** A command or an event that takes longer than this hangs. Its error then names the step, as a test's timeout cannot. */
+export const hangMs = 120_000;
+
 export const canMakeNamespaces =
   programs.every(isInstalled) && spawnSync('unshare', ['--net', '--mount', '--time', 'true']).status === 0;
 
@@ -40,7 +43,8 @@ export class Namespace {
   /** Runs a shell script, and returns its output. Rejects if one of its commands fails. */
   async run(script: string): Promise<string> {
     const args = [...this.#enter, 'sh', '-ec', script];
-    return (await promisify(execFile)('nsenter', args, { env: { PATH: path } })).stdout;
+    const options = { env: { PATH: path }, timeout: hangMs, killSignal: 'SIGKILL' } as const;
+    return (await promisify(execFile)('nsenter', args, options)).stdout;
   }
 
   /** Starts a process that ends with the namespace at the latest. */
@@ -67,9 +71,16 @@ export class Namespace {
   }
 }
 
+/** Resolves at the next event of this name. Rejects if none comes within `hangMs`. */
 export function nextEvent(
   source: { once(event: string, listener: () => void): unknown },
   event: string,
 ): Promise<void> {
-  return new Promise((resolve) => source.once(event, () => resolve()));
+  // An error that is created here has the caller in its stack.
+  const error = new Error(`No event "${event}" within ${hangMs} ms`);
+  let timer: NodeJS.Timeout;
+  return new Promise<void>((resolve, reject) => {
+    timer = setTimeout(reject, hangMs, error);
+    source.once(event, () => resolve());
+  }).finally(() => clearTimeout(timer));
 }
