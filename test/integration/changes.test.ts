@@ -93,5 +93,8 @@ it('messages name what changed before a fault, and the journal and the year outl
   const means = rows
     .filter((row) => row.includes('"system.memory.utilization"'))
     .map((row) => Number(row.split(',')[3]));
-  expect([means[10], means[300]]).toEqual([expect.closeTo(0.4, 2), expect.closeTo(0.8, 2)]);
+  // The rounding depends on the range of the series, which includes live values. docs/long-history.md states this limit.
+  const maxRelativeError = 0.022;
+  expect(Math.abs((means[10] ?? 0) / 0.4 - 1)).toBeLessThan(maxRelativeError);
+  expect(Math.abs((means[300] ?? 0) / 0.8 - 1)).toBeLessThan(maxRelativeError);
 });
