@@ -129,8 +129,9 @@ export async function fetchFrom<T>(
 }
 
 /**
- * The built-in `fetch` of Node.js 20 misses the end of its first connection if the server closes that connection at once,
- * as a tunnel without a gateway behind it does. The command would then exit without a message. Undici 7 reports the error.
+ * The built-in `fetch` of Node.js 20 hangs if a server closes its first connection at once, as a tunnel without a
+ * gateway does. The command would then exit without a message. Undici 7 reports the error, unless the built-in `fetch`
+ * was loaded earlier and has set the global dispatcher.
  */
 async function requestGateway(url: string, options: RequestInit): Promise<HttpAnswer> {
   const { fetch } = await import('undici');

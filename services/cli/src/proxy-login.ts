@@ -41,7 +41,7 @@ function readSecret(variable: string, form: RegExp, content: string): string | n
   return secret;
 }
 
-/** The members of a response that the commands use. Both the built-in `Response` and that of undici have them. */
+/** The response members that commands use, common to the built-in `Response` and undici's `Response`. */
 export type HttpAnswer = Pick<Response, 'ok' | 'status' | 'redirected' | 'url' | 'text'> & {
   readonly headers: Pick<Headers, 'get'>;
 };
