@@ -74,7 +74,7 @@ export default defineConfig({
         sources: true,
         release: true,
       }),
-      // Each step of an incident has its own deadline, whose error says more than this timeout does.
+      // The timeout is long so that the deadline of a step expires first, with an error that names the step.
       project('incidents', ['test/incidents/**/*.test.ts'], { timeoutMs: 600_000, isolated: true, nodes: true }),
       project('bench', ['test/bench/smoke.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('machine', ['test/machine/**/*.test.ts'], { timeoutMs: 60_000 }),

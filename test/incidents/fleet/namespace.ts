@@ -2,7 +2,14 @@
  * A network namespace with its own mounts. It has no name: it lasts as long as its processes, and the kernel kills those when
  * the test process ends. So fleets run side by side, and a killed test leaves nothing behind.
  */
-import { type ChildProcess, execFile, spawn, spawnSync, type StdioOptions } from 'node:child_process';
+import {
+  type ChildProcess,
+  execFile,
+  type ExecFileException,
+  spawn,
+  spawnSync,
+  type StdioOptions,
+} from 'node:child_process';
 import { promisify } from 'node:util';
 import { isInstalled } from '../../support/installed.mjs';
 
@@ -10,7 +17,7 @@ const programs = ['ip', 'nft', 'unshare', 'nsenter', 'setpriv', 'mkfs.ext4'];
 const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 const dieWithParent = ['--pdeathsig', 'KILL'];
 
-/** A command or an event that takes longer than this hangs. Its error then names the step, as a test's timeout cannot. */
+/** The deadline of one command or event, so that a hang fails with the name of its step. */
 export const hangMs = 120_000;
 
 export const canMakeNamespaces =
@@ -44,7 +51,10 @@ export class Namespace {
   async run(script: string): Promise<string> {
     const args = [...this.#enter, 'sh', '-ec', script];
     const options = { env: { PATH: path }, timeout: hangMs, killSignal: 'SIGKILL' } as const;
-    return (await promisify(execFile)('nsenter', args, options)).stdout;
+    const { stdout } = await promisify(execFile)('nsenter', args, options).catch((error: ExecFileException) => {
+      throw error.killed === true ? new Error(`This script did not end within ${hangMs} ms: ${script}`) : error;
+    });
+    return stdout;
   }
 
   /** Starts a process that ends with the namespace at the latest. */

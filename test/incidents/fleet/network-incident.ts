@@ -3,14 +3,13 @@ import { expect } from 'vitest';
 import { eventually } from '../../support/eventually.js';
 import type { Fleet } from './fleet.js';
 
-/**
- * A node looks for loss only after it has lost a few packets by chance, and the short window of these tests holds few
- * packets. So the time until the finding has a long tail.
- */
-const findingDeadlineMs = 240_000;
-
 /** Expects one finding and one message with this sentence, and after `repair` that all is well, one more message, and both events. */
-export async function expectIncident(fleet: Fleet, sentence: RegExp, repair: () => Promise<unknown>): Promise<void> {
+export async function expectIncident(
+  fleet: Fleet,
+  sentence: RegExp,
+  repair: () => Promise<unknown>,
+  findingDeadlineMs?: number,
+): Promise<void> {
   const before = fleet.messages.length;
   const texts = () => fleet.messages.slice(before).map(({ text }) => text);
   const untilMessages = (count: number) =>
