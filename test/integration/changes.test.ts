@@ -36,6 +36,8 @@ it('messages name what changed before a fault, and the journal and the year outl
   mkdirSync(textFiles);
   setQueue(0);
   boot('6.8.0-51', 86_400);
+  // The memory stays at 80 %, as in the stored year. A much lower value would make the rounding of the year coarser.
+  machine.tree.write('/proc/meminfo', 'MemTotal: 8000000 kB\nMemAvailable: 1600000 kB\n');
   machine.startUnit('nginx.service');
   machine.startPod('shop/web-7d9c8b6f5d-x2x7k');
 
@@ -93,8 +95,5 @@ it('messages name what changed before a fault, and the journal and the year outl
   const means = rows
     .filter((row) => row.includes('"system.memory.utilization"'))
     .map((row) => Number(row.split(',')[3]));
-  // The rounding depends on the range of the series, which includes live values. docs/long-history.md states this limit.
-  const maxRelativeError = 0.022;
-  expect(Math.abs((means[10] ?? 0) / 0.4 - 1)).toBeLessThan(maxRelativeError);
-  expect(Math.abs((means[300] ?? 0) / 0.8 - 1)).toBeLessThan(maxRelativeError);
+  expect([means[10], means[300]]).toEqual([expect.closeTo(0.4, 2), expect.closeTo(0.8, 2)]);
 });
