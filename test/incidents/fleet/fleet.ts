@@ -1,11 +1,10 @@
 /** Test hosts on one bridge, with a gateway and a webhook. No packet leaves the namespaces of the fleet. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { get, type IncomingMessage } from 'node:http';
+import { request } from 'node:http';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Finding, type FindingsResponse, type NodesResponse, paths } from '@starling/contract';
 import { it, onTestFinished } from 'vitest';
@@ -14,6 +13,7 @@ import type { ReceivedNotification } from '../../integration/notification-server
 import { createTestAuthority, type TestAuthority } from '../../support/authority.js';
 import { noRules } from '../../support/cluster-process.js';
 import { eventually } from '../../support/eventually.js';
+import { sendRequest } from '../../support/http-response.js';
 import { Host } from './host.js';
 import { canMakeNamespaces, hangMs, Namespace, nextEvent } from './namespace.js';
 import { expectInPast } from './past.js';
@@ -129,11 +129,10 @@ export class Fleet {
     if (from !== undefined) url.searchParams.set('target', from.name);
     try {
       // The outpost closes connections at once until the gateway listens, which the `fetch` of Node.js 20 can miss.
-      const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-        get(url, { agent: false, signal: AbortSignal.timeout(requestMs) }, resolve).on('error', reject);
-      });
-      const body = await json(answer);
-      return answer.statusCode === 200 ? (body as T) : null;
+      const { status, text } = await sendRequest(
+        request(url, { agent: false, signal: AbortSignal.timeout(requestMs) }),
+      );
+      return status === 200 ? (JSON.parse(text) as T) : null;
     } catch {
       return null;
     }
