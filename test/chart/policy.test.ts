@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { validPolicy } from '../../services/features/src/policy/policy.fixture.js';
+import { validPolicy } from '../../services/features/src/base/policy/policy.fixture.js';
 import { environmentOf, helmSkipReason, objects, podSpecs, valueAt } from './helm.js';
 
 const text = `# Ours.

@@ -22,12 +22,16 @@ import { parseStoredExpectations } from '../../services/features/src/expectation
 import type { StoredFile } from '../../services/features/src/feature.js';
 import { openHistory } from '../../services/features/src/history/history.js';
 import { type HistoryFiles, HistoryStore } from '../../services/features/src/history/history-store.js';
-import { formatIncidents, parseIncidents } from '../../services/features/src/incidents/stored-incidents.js';
+import { formatIncidents, parseIncidents } from '../../services/features/src/base/incidents/stored-incidents.js';
 import { LongHistory } from '../../services/features/src/long-history/long-history.js';
-import { packPolicy, unpackPolicy } from '../../services/features/src/policy/packing.js';
-import { policyEntryKey, policyKind } from '../../services/features/src/policy/record.js';
-import type { EntryDraft, ReplicatedEntry, ReplicatedKind } from '../../services/features/src/replicated/entries.js';
-import { type Replica, replicate } from '../../services/features/src/replicated/node.js';
+import { packPolicy, unpackPolicy } from '../../services/features/src/base/policy/packing.js';
+import { policyEntryKey, policyKind } from '../../services/features/src/base/policy/record.js';
+import type {
+  EntryDraft,
+  ReplicatedEntry,
+  ReplicatedKind,
+} from '../../services/features/src/shared/replicated/entries.js';
+import { type Replica, replicate } from '../../services/features/src/shared/replicated/node.js';
 import { parseStoredPeaks } from '../../services/features/src/resources/stored-peaks.js';
 import {
   decodeRevocations,

@@ -6,7 +6,7 @@
 import type { Finding } from '@starling/contract';
 import type { Invitation, NetworkSettings } from '../../services/cli/src/hosts/invitation.js';
 import type { IssuedInvitation } from '../../services/cli/src/hosts/operator-folder.js';
-import type { SavedConditions } from '../../services/features/src/conditions/condition-monitor.js';
+import type { SavedConditions } from '../../services/features/src/base/conditions/condition-monitor.js';
 import type { StoredState } from '../../services/features/src/notifications/stored-state.js';
 import type { RunLog } from '../../services/features/src/restarts/run-log.js';
 import type { Revocation } from '../../services/features/src/revocations/record.js';

@@ -1,8 +1,8 @@
 /** A rule whose metric nothing measures never reports anything, and nobody notices. */
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { certificateMetric } from '../../services/features/src/conditions/node.js';
-import { defaultRules, type Rules } from '../../services/features/src/conditions/rules.js';
+import { certificateMetric } from '../../services/features/src/base/conditions/node.js';
+import { defaultRules, type Rules } from '../../services/features/src/base/conditions/rules.js';
 import { FailedUnits } from '../../services/features/src/consumers/failed-units.js';
 import { KillLog } from '../../services/features/src/consumers/kill-log.js';
 import { expectationCauses } from '../../services/features/src/expectations/causes.js';

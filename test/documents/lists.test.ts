@@ -13,9 +13,9 @@ const contains = (file: string, pattern: RegExp) => existsSync(file) && pattern.
 
 /** The files of the features with this name that export something of this type. */
 const featureFiles = (name: string, exported: RegExp) =>
-  readdirSync(features)
-    .map((folder) => `${folder}/${name}`)
-    .filter((file) => contains(join(features, file), exported));
+  readdirSync(features, { recursive: true, encoding: 'utf8' }).filter(
+    (file) => file.endsWith(`/${name}`) && contains(join(features, file), exported),
+  );
 const receiverFiles = readdirSync(receiverFolder).filter((file) =>
   contains(join(receiverFolder, file), /export const \w+: Receiver\b/),
 );

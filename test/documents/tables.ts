@@ -10,7 +10,7 @@ import {
   createMetrics as createNodeMetrics,
   type MetricsSources as NodeSources,
 } from '../../services/node/src/metrics/metrics.js';
-import { defaultRules, type Rules } from '../../services/features/src/conditions/rules.js';
+import { defaultRules, type Rules } from '../../services/features/src/base/conditions/rules.js';
 import { deprecatedFamily } from '../../services/node/src/metrics/deprecated-exposition.js';
 import { networkExposition } from '../../services/node/src/metrics/network-exposition.js';
 import { settingDefinitions } from '../../services/node/src/settings.js';

@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { availableParallelism, tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
-import { ConditionMonitor } from '../../services/features/src/conditions/condition-monitor.js';
-import { defaultRules, type Rules } from '../../services/features/src/conditions/rules.js';
+import { ConditionMonitor } from '../../services/features/src/base/conditions/condition-monitor.js';
+import { defaultRules, type Rules } from '../../services/features/src/base/conditions/rules.js';
 import { ConsumerMonitor } from '../../services/features/src/consumers/monitor.js';
 import { openSystemFiles } from '../../services/features/src/consumers/system-files.js';
 import { Machine } from '../../services/node/src/telemetry/machine.fixture.js';

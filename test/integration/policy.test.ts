@@ -16,7 +16,7 @@ import { maxPackedPolicyBytes, packPolicy, policyEntryKey, policyKind } from '@s
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.js';
 import { main } from '../../services/cli/src/main.js';
-import { createSigner } from '../../services/features/src/replicated/replicated.fixture.js';
+import { createSigner } from '../../services/features/src/shared/replicated/replicated.fixture.js';
 import { cluster, type NodeProcess, ProcessNetwork } from './node-process.js';
 import { findingsOf, get, poll } from './notifying-hosts.js';
 

@@ -11,9 +11,9 @@ import type { CheckResult } from '../../services/features/src/checks/record.js';
 import { reportCheck } from '../../services/features/src/checks/report.js';
 import { parseSavedVotes } from '../../services/features/src/checks/saved-votes.js';
 import { type FinderView, finderViewOf, runFinders } from '../../services/features/src/finder.js';
-import { validPolicy } from '../../services/features/src/policy/policy.fixture.js';
-import { type PolicyInForce, ruleSetFor } from '../../services/features/src/policy/policy.js';
-import { policyStatusKind } from '../../services/features/src/policy/record.js';
+import { validPolicy } from '../../services/features/src/base/policy/policy.fixture.js';
+import { type PolicyInForce, ruleSetFor } from '../../services/features/src/base/policy/policy.js';
+import { policyStatusKind } from '../../services/features/src/base/policy/record.js';
 import type { RecordKind } from '../../services/features/src/record-kind.js';
 
 export interface SimulatedHost {

@@ -20,8 +20,8 @@ import { type Condition, encodeConditions, encodeRecap, recapSteps, type RecordK
 import { mainMetrics } from '@starling/contract';
 import type { TlsCertificates } from '@starling/runtime/certificates';
 import { clusterTagOf, makeCredential } from '../../services/node/src/certificates/credential.js';
-import { ConditionMonitor } from '../../services/features/src/conditions/condition-monitor.js';
-import { defaultRules } from '../../services/features/src/conditions/rules.js';
+import { ConditionMonitor } from '../../services/features/src/base/conditions/condition-monitor.js';
+import { defaultRules } from '../../services/features/src/base/conditions/rules.js';
 import { TimeLeft } from '../../services/features/src/resources/time-left.js';
 import type { NodeProof } from '../../services/node/src/network-reader.js';
 import type { Reading } from '../../services/node/src/telemetry/reading.js';

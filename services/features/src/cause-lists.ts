@@ -1,7 +1,7 @@
 /** Re-exports every feature's list of causes (the kinds of findings that the feature can report). */
 export { clusterHealthCauses } from './cluster-health/causes.js';
-export { conditionCauses } from './conditions/causes.js';
-export { machineRuleCauses } from './conditions/machine-rules.js';
+export { conditionCauses } from './base/conditions/causes.js';
+export { machineRuleCauses } from './base/conditions/machine-rules.js';
 export { consumerCauses } from './consumers/causes.js';
 export { containerCauses } from './containers/causes.js';
 export { expectationCauses } from './expectations/causes.js';
@@ -15,5 +15,5 @@ export { restartCauses } from './restarts/causes.js';
 export { revocationCauses } from './revocations/causes.js';
 export { checkCauses } from './checks/causes.js';
 export { jobCauses } from './jobs/causes.js';
-export { policyCauses } from './policy/causes.js';
+export { policyCauses } from './base/policy/causes.js';
 export { silenceCauses } from './silences/causes.js';

@@ -1,5 +1,5 @@
 /** What a feature declares about each kind of finding that it reports. docs/extending.md has an example. */
-import type { Rule } from './conditions/rules.js';
+import type { Rule } from './base/conditions/rules.js';
 
 /** The wording of a fault for one machine and for several: `['has a full disk', 'have full disks']`. */
 export type Phrases = readonly [one: string, several: string];

@@ -7,13 +7,13 @@ import type { EngineEvent, MetricDefinition, NodeId, Now, Random, RevokedIds } f
 import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runtime';
 import type { Registry } from '@starling/runtime/http';
 import type { ApiServerProbe } from './cluster-health/api-server.js';
-import type { Rule } from './conditions/rules.js';
+import type { Rule } from './base/conditions/rules.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from './history/record.js';
 import type { LongRecap, LongSpan } from './long-history/record.js';
 import type { Cluster } from './machines/cluster.js';
 import type { Links } from './mesh/links.js';
-import type { PolicyInForce } from './policy/policy.js';
+import type { PolicyInForce } from './base/policy/policy.js';
 import type { RecordKind } from './record-kind.js';
 
 export type SettingTable = Readonly<Record<string, SettingDefinition<unknown>>>;

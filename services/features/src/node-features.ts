@@ -1,6 +1,6 @@
 /** The list of the features that a node runs, one line each. No feature may depend on the order in which they start. */
 export { clusterHealthFeature } from './cluster-health/node.js';
-export { conditionsFeature } from './conditions/node.js';
+export { conditionsFeature } from './base/conditions/node.js';
 export { consumersFeature } from './consumers/node.js';
 export { containersFeature } from './containers/node.js';
 export { expectationsFeature } from './expectations/node.js';
@@ -16,4 +16,4 @@ export { revocationsFeature } from './revocations/node.js';
 export { changesFeature } from './changes/node.js';
 export { longHistoryFeature } from './long-history/node.js';
 export { checksFeature } from './checks/node.js';
-export { policyFeature } from './policy/node.js';
+export { policyFeature } from './base/policy/node.js';

@@ -2,7 +2,7 @@
 import { kinds, limits } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
 import { type Condition, conditionsKind, notificationsKind, recapKind, recordKinds } from './index.js';
-import { yieldingKinds } from './record-room.js';
+import { yieldingKinds } from './shared/record-room.js';
 
 describe.each(recordKinds.map((kind) => [kind.name, kind] as const))('the kind %s', (name, kind) => {
   it('has a name for a path, and a number that the engine publishes', () => {

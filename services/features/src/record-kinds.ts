@@ -1,8 +1,8 @@
 /** The list of all types of records that features publish, one line each. */
 export { clusterHealthKind } from './cluster-health/record.js';
-export { conditionsKind } from './conditions/record.js';
-export { rulesKind } from './conditions/rules-record.js';
-export { withdrawalsKind } from './conditions/withdrawals.js';
+export { conditionsKind } from './base/conditions/record.js';
+export { rulesKind } from './base/conditions/rules-record.js';
+export { withdrawalsKind } from './base/conditions/withdrawals.js';
 export { consumersKind } from './consumers/record.js';
 export { containersKind } from './containers/record.js';
 export { expectationsKind, retireRequestsKind } from './expectations/record.js';
@@ -16,7 +16,7 @@ export { silencesKind } from './silences/record.js';
 export { revocationsAppliedKind, revocationsKind } from './revocations/record.js';
 export { outagesKind } from './membership/flapping.js';
 export { hostedChecksKind, votesKind } from './checks/record.js';
-export { policyKind, policyStatusKind } from './policy/record.js';
+export { policyKind, policyStatusKind } from './base/policy/record.js';
 export { journalKind } from './changes/record.js';
 export { recapDetailKind } from './history/recap-detail.js';
 export { monthKind, yearKind } from './long-history/record.js';

@@ -4,7 +4,7 @@
  */
 import type { Finding } from '@starling/contract';
 import { causeOf } from './causes.js';
-import { conditionFindings } from './conditions/findings.js';
+import { conditionFindings } from './base/conditions/findings.js';
 import { type Finder, finderViewOf, type NetworkSnapshot, type Phrases, runFinders } from './finder.js';
 import { membershipFindings } from './membership/findings.js';
 

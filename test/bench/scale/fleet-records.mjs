@@ -8,8 +8,8 @@
 import { Assigner } from '../../../services/features/dist/checks/assignment.js';
 import { makeChange } from '../../../services/features/dist/changes/record.js';
 import { clusterParts } from '../../../services/features/dist/cluster-health/record.js';
-import { policyVersionOf } from '../../../services/features/dist/policy/packing.js';
-import { readPolicy } from '../../../services/features/dist/policy/policy.js';
+import { policyVersionOf } from '../../../services/features/dist/base/policy/packing.js';
+import { readPolicy } from '../../../services/features/dist/base/policy/policy.js';
 import * as kinds from '../../../services/features/dist/record-kinds.js';
 
 const hourMs = 3_600_000;

@@ -5,9 +5,9 @@
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
-import type { PolicyInForce } from '../policy/policy.js';
-import { policyStatusKind } from '../policy/record.js';
-import { isSelected } from '../policy/selector.js';
+import type { PolicyInForce } from '../base/policy/policy.js';
+import { policyStatusKind } from '../base/policy/record.js';
+import { isSelected } from '../base/policy/selector.js';
 import type { ServiceCheck } from './definition.js';
 
 const probersPerCheck = 3;

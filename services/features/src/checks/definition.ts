@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { isLoopbackName } from '@starling/contract';
 import { readDuration, suggestName } from '@starling/runtime';
-import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from '../policy/document.js';
-import { type NodeSelector, readSelector } from '../policy/selector.js';
+import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from '../base/policy/document.js';
+import { type NodeSelector, readSelector } from '../base/policy/selector.js';
 import { isAllowedAddress } from './address-guard.js';
 
 export const dnsTypes = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'SRV', 'TXT'] as const;

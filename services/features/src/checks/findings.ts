@@ -4,7 +4,7 @@
  */
 import { formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
-import { isSelected } from '../policy/selector.js';
+import { isSelected } from '../base/policy/selector.js';
 import type { ServiceCheck } from './definition.js';
 import { isUnreached, outcomes } from './outcomes.js';
 import { type CertificateDates, hostedChecksKind, type Vote } from './record.js';

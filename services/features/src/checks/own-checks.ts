@@ -7,7 +7,7 @@ import { type NodeStatus, zoneOf } from '@starling/contract';
 import { canonicalIp } from '@starling/runtime';
 import type { FeatureContext, StoredFile } from '../feature.js';
 import type { FinderView, FindingDraft } from '../finder.js';
-import type { PolicyInForce } from '../policy/policy.js';
+import type { PolicyInForce } from '../base/policy/policy.js';
 import { Assigner, type Assignment } from './assignment.js';
 import type { ServiceCheck } from './definition.js';
 import { checkFindings } from './findings.js';

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { createSecureContext } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createTestAuthority, type LeafOptions } from '../../../../test/support/authority.js';
-import { validPolicy } from '../policy/policy.fixture.js';
+import { validPolicy } from '../base/policy/policy.fixture.js';
 import { maxBodyBytes, probeCheck, type CheckProbeOptions } from './probe.js';
 import type { CheckResult } from './record.js';
 

@@ -2,7 +2,7 @@
 import { describeZone, formatTimestamp, listOf, zoneOf } from '@starling/contract';
 import { formatDuration } from '@starling/runtime';
 import type { FinderView } from '../finder.js';
-import { describeSelector } from '../policy/selector.js';
+import { describeSelector } from '../base/policy/selector.js';
 import type { ServiceCheck } from './definition.js';
 import { outcomes } from './outcomes.js';
 import type { Vote } from './record.js';

@@ -11,8 +11,8 @@
  */
 import { readDuration, readText, setting } from '@starling/runtime';
 import type { Feature } from '../feature.js';
-import { queryDns } from '../probes/dns.js';
-import { probeSettings } from '../probes/settings.js';
+import { queryDns } from '../shared/probes/dns.js';
+import { probeSettings } from '../shared/probes/settings.js';
 import { clusterHealthFindings, explainNotReady } from './findings.js';
 import { ClusterProber } from './prober.js';
 import { healthFile, nothingSaved, parseSavedHealth } from './saved-health.js';

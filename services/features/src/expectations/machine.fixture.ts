@@ -2,11 +2,11 @@
  * A fake machine with systemd for tests. The port and mount monitor runs on it with the default rules, in virtual time.
  */
 import { causeOf } from '../causes.js';
-import { ConditionMonitor } from '../conditions/condition-monitor.js';
-import { ruleOf } from '../conditions/overflow.js';
-import { defaultRules } from '../conditions/rules.js';
+import { ConditionMonitor } from '../base/conditions/condition-monitor.js';
+import { ruleOf } from '../base/conditions/overflow.js';
+import { defaultRules } from '../base/conditions/rules.js';
 import type { Reading } from '../feature.js';
-import type { DnsResult } from '../probes/dns.js';
+import type { DnsResult } from '../shared/probes/dns.js';
 import type { MachineAccess } from './machine-access.js';
 import { ExpectationMonitor } from './monitor.js';
 import { expectationKinds } from './record.js';

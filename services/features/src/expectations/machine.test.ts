@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { refusedReason } from '../probes/dns.js';
+import { refusedReason } from '../shared/probes/dns.js';
 import { choose } from './handlers.js';
 import { defaultRoute, MadeUpMachine } from './machine.fixture.js';
 import { type Expectation, expectationKinds, expectationsKind } from './record.js';

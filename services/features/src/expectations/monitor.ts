@@ -5,7 +5,7 @@
 import { listOf } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
-import type { DnsQuery, DnsResult } from '../probes/dns.js';
+import type { DnsQuery, DnsResult } from '../shared/probes/dns.js';
 import { ContainerLoops } from './container-loops.js';
 import type { MachineScan } from './latest-scan.js';
 import { type Entry, Ledger } from './ledger.js';

@@ -1,5 +1,5 @@
 /** Observes the default routes, the resolvers and the speeds of the network links. */
-import { type DnsQuery, type DnsResult, refusedReason } from '../probes/dns.js';
+import { type DnsQuery, type DnsResult, refusedReason } from '../shared/probes/dns.js';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { MachineAccess } from './machine-access.js';
 import type { Observer } from './observer.js';

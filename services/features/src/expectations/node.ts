@@ -13,9 +13,9 @@
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
 import { consumerSettings } from '../consumers/setting.js';
 import type { Feature, FeatureContext, RunningFeature, StoredFile } from '../feature.js';
-import { queryDns } from '../probes/dns.js';
-import { probeSettings } from '../probes/settings.js';
-import { roomForYieldingRecords } from '../record-room.js';
+import { queryDns } from '../shared/probes/dns.js';
+import { probeSettings } from '../shared/probes/settings.js';
+import { roomForYieldingRecords } from '../shared/record-room.js';
 import { expectationHandlers } from './handlers.js';
 import { noteMachineScan } from './latest-scan.js';
 import { earnMs, type Entry } from './ledger.js';

@@ -2,8 +2,8 @@
 import { mainMetrics } from '@starling/contract';
 import { limits, type NodeId, type Now } from '@starling/gossip';
 import { type Recap, type RecapSeries, recapSteps, type RecapValues } from './record.js';
-import { ClockSteps } from '../clock-steps.js';
-import type { Condition } from '../conditions/record.js';
+import { ClockSteps } from '../shared/clock-steps.js';
+import type { Condition } from '../base/conditions/record.js';
 import type { Reading } from '../feature.js';
 import { type HistoryFiles, HistoryStore } from './history-store.js';
 import { HistoryPublisher, type PublisherInput, type PublisherOptions } from './history-publisher.js';

@@ -1,5 +1,5 @@
 import { limits } from '@starling/gossip';
-import type { Condition } from '../conditions/record.js';
+import type { Condition } from '../base/conditions/record.js';
 import { expect, it } from 'vitest';
 import { IncidentLog } from './incident-log.js';
 

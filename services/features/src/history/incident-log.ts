@@ -1,7 +1,7 @@
 /** Records the last week of this machine's alerts, and of the periods in which its node did not run. */
 import { limits } from '@starling/gossip';
 import type { Incident } from './record.js';
-import type { Condition } from '../conditions/record.js';
+import type { Condition } from '../base/conditions/record.js';
 
 const maxAgeMs = 7 * 86_400_000;
 /** An alert that fires again within this time continues its previous incident. */

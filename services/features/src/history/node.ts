@@ -10,9 +10,9 @@
  *
  * For example, if db-1 dies at night, a node that joins in the morning can still draw db-1's last hours.
  */
-import { conditionsKind } from '../conditions/record.js';
+import { conditionsKind } from '../base/conditions/record.js';
 import type { Feature } from '../feature.js';
-import { roomForYieldingRecords } from '../record-room.js';
+import { roomForYieldingRecords } from '../shared/record-room.js';
 import { openHistory } from './history.js';
 import { incrementKind } from './increment.js';
 

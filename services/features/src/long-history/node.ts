@@ -12,7 +12,7 @@ import { limits, type NodeId } from '@starling/gossip';
 import { checkReadings } from '../checks/readings.js';
 import type { Feature } from '../feature.js';
 import { recapDetailKind } from '../history/recap-detail.js';
-import { roomForYieldingRecords } from '../record-room.js';
+import { roomForYieldingRecords } from '../shared/record-room.js';
 import { LongHistory, longHistoryFile } from './long-history.js';
 import { longKinds, type LongSpan } from './record.js';
 

@@ -4,9 +4,9 @@
  */
 import { expect, it } from 'vitest';
 import { withoutReplaced } from '../causes.js';
-import { ConditionMonitor } from '../conditions/condition-monitor.js';
-import { ruleOf } from '../conditions/overflow.js';
-import { defaultRules, type Rule } from '../conditions/rules.js';
+import { ConditionMonitor } from '../base/conditions/condition-monitor.js';
+import { ruleOf } from '../base/conditions/overflow.js';
+import { defaultRules, type Rule } from '../base/conditions/rules.js';
 import { completeFinding } from '../finder.js';
 import { quietImageCache } from './kubelet-disk.js';
 

@@ -5,7 +5,12 @@ import { readTextFile } from '@starling/runtime';
 import type { Dispatcher } from 'undici';
 import { DeliveryError } from './delivery-queue.js';
 import { excerptWithout } from './excerpt.js';
-import { addressTimeoutMs, type TrustOptions, trustedContext, untrustedAdvice } from './trusted-context.js';
+import {
+  addressTimeoutMs,
+  type TrustOptions,
+  trustedContext,
+  untrustedAdvice,
+} from '../shared/probes/trusted-context.js';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 type Headers = Readonly<Record<string, string>>;

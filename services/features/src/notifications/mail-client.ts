@@ -5,7 +5,12 @@ import { DeliveryError } from './delivery-queue.js';
 import { excerptWithout } from './excerpt.js';
 import type { MailAddress } from './mail-address.js';
 import type { ReceiverRequest } from './receiver.js';
-import { addressTimeoutMs, type TrustOptions, trustedContext, untrustedAdvice } from './trusted-context.js';
+import {
+  addressTimeoutMs,
+  type TrustOptions,
+  trustedContext,
+  untrustedAdvice,
+} from '../shared/probes/trusted-context.js';
 
 export interface MailClientOptions extends TrustOptions {
   readonly timeoutMs?: number;

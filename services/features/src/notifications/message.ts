@@ -1,6 +1,6 @@
 /** The content of a notification, and the wording that all notification services share. */
 import { describeGroup, type Finding, formatSpan, incidentIdOf, resolvedText, timeOf } from '@starling/contract';
-import { type WithdrawalReason, withdrawalTexts } from '../conditions/withdrawals.js';
+import { type WithdrawalReason, withdrawalTexts } from '../base/conditions/withdrawals.js';
 
 export interface MessageItem {
   readonly finding: Finding;

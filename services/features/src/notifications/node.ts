@@ -13,7 +13,7 @@
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
 import { type Feature, type FeatureContext, type Reading, type RunningFeature } from '../feature.js';
-import { probeSettings } from '../probes/settings.js';
+import { probeSettings } from '../shared/probes/settings.js';
 import { readHeartbeatAddress, readPageUrl, readSinks } from './addresses.js';
 import { Deliveries } from './deliveries.js';
 import { senderFindings } from './findings.js';

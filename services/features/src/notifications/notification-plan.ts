@@ -5,7 +5,7 @@
 import { type Finding, printable } from '@starling/contract';
 import type { MemberState, NodeId } from '@starling/gossip';
 import { causeOf, isAbsence } from '../causes.js';
-import { measuredValueOf, withWorstOf } from '../incidents/incident.js';
+import { measuredValueOf, withWorstOf } from '../base/incidents/incident.js';
 import type { MessageItem } from './message.js';
 import {
   type CountsByKey,

@@ -2,7 +2,7 @@
 import type { Finding } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
 import { isOfRemovedCheck } from '../checks/removed.js';
-import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';
+import { withdrawalOf, withdrawalsKind } from '../base/conditions/withdrawals.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../feature.js';
 import { completeFinding } from '../finder.js';
 import { withReasonOfReturn } from '../restarts/findings.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { ConditionMonitor } from '../conditions/condition-monitor.js';
-import { defaultRules } from '../conditions/rules.js';
+import { ConditionMonitor } from '../base/conditions/condition-monitor.js';
+import { defaultRules } from '../base/conditions/rules.js';
 import { MemoryGrowth } from '../consumers/growth.js';
 import type { Reading } from '../feature.js';
 import { InterfaceErrors } from './interface-errors.js';

@@ -14,9 +14,9 @@ import { isNodeId, type Result } from '@starling/gossip/format';
 import { readList, setting, type ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../feature.js';
 import type { FindingDraft } from '../finder.js';
-import type { ReplicatedEntry } from '../replicated/entries.js';
-import type { EntryRejection } from '../replicated/entry-set.js';
-import { replicate } from '../replicated/node.js';
+import type { ReplicatedEntry } from '../shared/replicated/entries.js';
+import type { EntryRejection } from '../shared/replicated/entry-set.js';
+import { replicate } from '../shared/replicated/node.js';
 import {
   type Revocation,
   revocationsAppliedKind,

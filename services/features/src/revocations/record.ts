@@ -4,7 +4,7 @@
  */
 import { fromHex, type NodeId, nodeIdBytes, Reader, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
-import { type ReplicatedEntry, replicatedKind } from '../replicated/entries.js';
+import { type ReplicatedEntry, replicatedKind } from '../shared/replicated/entries.js';
 
 /** A revocation names a node, a key, or both. */
 export interface Revocation {

@@ -1,7 +1,7 @@
 /** Decides which findings a silence mutes. A muted finding stays visible, but causes no notification. */
 import { type Finding, type NodeStatus, printable, type Silence } from '@starling/contract';
 import { isAbsence } from '../causes.js';
-import type { ReplicatedEntry } from '../replicated/entries.js';
+import type { ReplicatedEntry } from '../shared/replicated/entries.js';
 import { announcementCause } from './announcements.js';
 import { decodeSilence } from './record.js';
 

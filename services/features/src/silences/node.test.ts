@@ -4,8 +4,8 @@ import { findingOf } from '../../../../test/support/findings.js';
 import type { FeatureContext } from '../feature.js';
 import { finderViewOf } from '../finder.js';
 import { notificationsKind } from '../notifications/record.js';
-import type { ReplicatedEntry } from '../replicated/entries.js';
-import { createSigner, hourMs } from '../replicated/replicated.fixture.js';
+import type { ReplicatedEntry } from '../shared/replicated/entries.js';
+import { createSigner, hourMs } from '../shared/replicated/replicated.fixture.js';
 import { silencesFeature } from './node.js';
 
 type Query = Parameters<RouteHandlers['addSilence']>[0]['query'];

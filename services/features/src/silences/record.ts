@@ -1,7 +1,7 @@
 /** The wire format of silences, which mute the notifications about some findings for a time (PROTOCOL 4.15). */
 import type { ApiClient } from '@starling/contract';
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
-import { replicatedKind } from '../replicated/entries.js';
+import { replicatedKind } from '../shared/replicated/entries.js';
 
 export const maxSilenceMs = 7 * 86_400_000;
 /** Maximum size of each text in a silence, in bytes of UTF-8. */

@@ -1,7 +1,7 @@
 /** Made-up /proc and /sys trees, read by the real collectors and evaluated by the default rules in virtual time. */
 import { expect, it, onTestFinished } from 'vitest';
-import { ConditionMonitor } from '../../../../features/src/conditions/condition-monitor.js';
-import { defaultRules } from '../../../../features/src/conditions/rules.js';
+import { ConditionMonitor } from '../../../../features/src/base/conditions/condition-monitor.js';
+import { defaultRules } from '../../../../features/src/base/conditions/rules.js';
 import { Machine } from '../machine.fixture.js';
 import { openTelemetry } from '../telemetry.js';
 import { filesystem, hardware, kernelLimits, swap } from './index.js';

@@ -1,0 +1,177 @@
+/** The default rules about disks, memory, CPUs and hardware, each with its meaning and advice. */
+import type { Causes } from '../../cause.js';
+
+const minute = 60;
+const hour = 60 * minute;
+const mountpoint = '{system.filesystem.mountpoint}';
+
+export const machineRuleCauses: Causes = {
+  'filesystem-full': {
+    class: 'machine',
+    phrases: ['has a full disk', 'have full disks'],
+    meaning: 'A file system has little free space left. Writes fail when the file system is full.',
+    advice:
+      'Find large files with `du -xh --max-depth=2 <mount point> | sort -h`. Delete files, or enlarge the file system.',
+    rule: {
+      metric: 'system.filesystem.utilization',
+      above: 0.9,
+      critical: 0.97,
+      text: `${mountpoint} is {value} full`,
+    },
+  },
+  'filesystem-filling': {
+    class: 'machine',
+    phrases: ['will soon have a full disk', 'will soon have full disks'],
+    meaning: 'A file system has grown steadily for hours, and will be full within a day at that rate.',
+    advice: 'Find the files that grow, often logs or backups. Rotate those files, or enlarge the file system.',
+    rule: {
+      metric: 'system.filesystem.utilization',
+      measure: 'forecast',
+      above: 1,
+      overSeconds: 6 * hour,
+      text: `${mountpoint} will be full within a day at the rate of the last {over}`,
+    },
+  },
+  'inodes-used': {
+    class: 'machine',
+    phrases: ['is running out of inodes', 'are running out of inodes'],
+    meaning: 'A file system is running out of inodes. Without inodes no file can be created, even if space is free.',
+    advice: 'Find directories with many small files: `du -x --inodes <mount point> | sort -n | tail`.',
+    rule: {
+      metric: 'starling.filesystem.inode.utilization',
+      above: 0.9,
+      critical: 0.97,
+      text: `{value} of the inodes of ${mountpoint} are in use: it cannot hold many more files`,
+    },
+  },
+  'filesystem-read-only': {
+    class: 'machine',
+    phrases: ['has a read-only disk', 'have read-only disks'],
+    meaning: 'A file system that was writable is now read-only. The kernel does this after disk errors.',
+    advice:
+      'Look for I/O errors in `dmesg`. Check the disk and run `fsck` before you mount the file system for writing.',
+    rule: {
+      metric: 'starling.filesystem.read_only',
+      measure: 'increase',
+      above: 0,
+      critical: 0,
+      overSeconds: Number.POSITIVE_INFINITY,
+      text: `${mountpoint} has become read-only`,
+    },
+  },
+  'filesystem-errors': {
+    class: 'machine',
+    phrases: ['has file system errors', 'have file system errors'],
+    meaning: 'The kernel has recorded errors in a file system.',
+    advice: 'Check the disk with `smartctl -a`, make a backup, and then check the file system.',
+    rule: {
+      metric: 'starling.filesystem.errors',
+      above: 0,
+      text: 'The file system on {system.device} has recorded errors: {value}. Check the disk, then the file system',
+    },
+  },
+  'raid-degraded': {
+    class: 'machine',
+    phrases: ['has a failed disk', 'have failed disks'],
+    meaning: 'A software RAID array has lost a disk. Another failure may lose data.',
+    advice: 'Find the disk with `mdadm --detail <array>`, and replace the disk.',
+    rule: {
+      metric: 'starling.raid.degraded',
+      above: 0,
+      critical: 0,
+      text: 'RAID array {system.device} is degraded: a disk has failed or is missing',
+    },
+  },
+  'memory-used': {
+    class: 'machine',
+    phrases: ['is short of memory', 'are short of memory'],
+    meaning:
+      'Little memory is available, not counting caches that the kernel can free. The kernel may soon kill processes.',
+    advice:
+      'Find the largest processes with `ps aux --sort=-rss | head`. Restart the process that grows, or add memory.',
+    rule: {
+      metric: 'system.memory.utilization',
+      above: 0.95,
+      critical: 0.98,
+      overSeconds: minute,
+      text: '{value} of the memory is in use',
+    },
+  },
+  'memory-pressure': {
+    class: 'machine',
+    phrases: ['waits for memory', 'wait for memory'],
+    meaning: 'Processes stall while the kernel reclaims memory or swaps.',
+    advice: 'Stop or limit the largest consumer of memory, or add memory.',
+    rule: {
+      metric: 'starling.pressure.memory.some',
+      above: 0.2,
+      critical: 0.5,
+      overSeconds: 2 * minute,
+      text: 'Processes waited for memory {value} of the time in the last {over}',
+    },
+  },
+  'out-of-memory': {
+    class: 'machine',
+    phrases: ['ran out of memory', 'ran out of memory'],
+    meaning: 'The machine ran out of memory in the last hour, and the kernel killed processes.',
+    advice:
+      '`journalctl -k -g oom` names the killed processes. Check that they run again, and limit the largest consumer.',
+    rule: {
+      metric: 'starling.memory.machine_oom_kills',
+      measure: 'increase',
+      above: 0,
+      overSeconds: hour,
+      text: 'Processes killed because memory ran out in the last {over}: {value}',
+    },
+  },
+  'cpu-busy': {
+    class: 'machine',
+    phrases: ['has busy CPUs', 'have busy CPUs'],
+    meaning: 'All CPUs have been busy for minutes, so work waits.',
+    advice: 'Find the busiest process with `top`. If the load is intended, switch this rule off for the machine.',
+    rule: {
+      metric: 'system.cpu.utilization',
+      above: 0.95,
+      overSeconds: 10 * minute,
+      text: 'The CPUs were {value} busy in the last {over}',
+    },
+  },
+  'io-pressure': {
+    class: 'machine',
+    phrases: ['waits for its disks', 'wait for their disks'],
+    meaning: 'Processes spend much of their time waiting for I/O, while a disk is busy.',
+    advice: 'Find the busy disk with `iostat -x 1`, and the process with `iotop`. Look for disk errors in `dmesg`.',
+    rule: {
+      metric: 'starling.pressure.disk',
+      above: 0.6,
+      critical: 0.9,
+      overSeconds: 2 * minute,
+      text: 'Processes waited for disks {value} of the time in the last {over}',
+    },
+  },
+  'network-errors': {
+    class: 'machine',
+    phrases: ['has network errors', 'have network errors'],
+    meaning: 'A network interface of the machine counts damaged or failed packets.',
+    advice: 'Find the interface with `ip -s link`. Check its cable, its switch port and its duplex setting.',
+    rule: {
+      metric: 'system.network.errors',
+      above: 1,
+      overSeconds: 5 * minute,
+      text: 'Network errors ({network.io.direction}): {value}',
+    },
+  },
+  temperature: {
+    class: 'machine',
+    phrases: ['is too hot', 'are too hot'],
+    meaning: 'A hardware sensor reports a high temperature. The hardware may slow down or switch off.',
+    advice: 'Check the fans, the air flow and the temperature of the room.',
+    rule: {
+      metric: 'hw.temperature',
+      above: 90,
+      critical: 100,
+      overSeconds: minute,
+      text: 'The temperature of {hw.name} is {value}',
+    },
+  },
+};

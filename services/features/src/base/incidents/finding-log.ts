@@ -1,0 +1,295 @@
+/**
+ * The incident log, which opens an incident when a finding appears and closes the incident when the finding vanishes.
+ */
+import { type Finding, incidentIdOf } from '@starling/contract';
+import type { Now } from '@starling/gossip';
+import { causeOf, isAbsence } from '../../causes.js';
+import { ClockSteps } from '../../shared/clock-steps.js';
+import type { FinderView } from '../../finder.js';
+import { type IncidentStep, type LoggedIncident, withWorstOf } from './incident.js';
+import { outcomesIn } from './outcome.js';
+
+export const incidentLimits = {
+  /**
+   * Maximum number of closed incidents that the log keeps. Incidents of brief and harmless findings, such as a node
+   * that reports late, are dropped first. After that, the oldest incidents are dropped.
+   */
+  maxClosed: 2_000,
+  /**
+   * When the incident log is full, a node with more than this many closed incidents loses its old incidents first. One
+   * noisy node thus cannot push the incidents of other nodes out of the log.
+   */
+  closedSharePerNode: 200,
+  /**
+   * An incident stays open if it is unknown whether its alert still fires. Each node may have at most this many such
+   * incidents; the rest are closed with the outcome `unknown`.
+   */
+  maxHiddenPerNode: 100,
+  /** Maximum number of open incidents. Further findings get an incident only after other incidents have closed. */
+  maxOpen: 5_000,
+  maxSteps: 12,
+  /** While an incident's severity stays the same, a changed text is recorded at most this often. */
+  stepIntervalMs: 30_000,
+  /**
+   * Open incidents are saved at least this often. If this node crashes, its open incidents are assumed to have
+   * continued for up to this long after the last save.
+   */
+  saveIntervalMs: 10 * 60_000,
+} as const;
+
+/**
+ * Two start times of a finding count as equal if they differ by at most this much. Rounding and network delay cause
+ * such differences.
+ */
+const sameStartMs = 5_000;
+/**
+ * If a finding returns more than this long after it was last seen, it opens a new incident instead of continuing its
+ * previous incident.
+ */
+const newOccurrenceMs = 120_000;
+/**
+ * For this long after this node starts, it logs no incidents about other nodes being silent. Every node looks silent
+ * until this node has connected to the network.
+ */
+const startupMs = 30_000;
+
+/**
+ * Returns when an alert of the given node began, or undefined if that is unknown. The time is calculated from the age
+ * of the node's published record, so a wrong clock on that node has no effect.
+ */
+export type ConditionStart = (node: string, id: string) => number | undefined;
+
+export class FindingLog {
+  /** Called when an incident has opened or closed. */
+  onChange: (incident: LoggedIncident) => void = () => undefined;
+  /**
+   * Returns true if a finding has vanished only because its subject is no longer monitored, as with a removed check.
+   */
+  isWithdrawn: (vanished: Finding) => boolean = () => false;
+  readonly #conditionStartMs: ConditionStart;
+  readonly #clockSteps: ClockSteps;
+  /** Unix time at which this process started. */
+  #runStartMs: number;
+  readonly #byId = new Map<string, LoggedIncident>();
+  /** The id of the latest incident for each finding, by the finding's key. */
+  readonly #newestIds = new Map<string, string>();
+  readonly #openIds = new Set<string>();
+  /**
+   * The incidents with timestamps that were set since this process started, by id. These timestamps are corrected if
+   * the system clock jumps. The value says which timestamps are meant: start and end (`both`), or only the end
+   * (`last`).
+   */
+  readonly #datedHere = new Map<string, 'both' | 'last'>();
+
+  constructor(start: Now, conditionStartMs: ConditionStart) {
+    this.#runStartMs = start.wallMs;
+    this.#clockSteps = new ClockSteps(start);
+    this.#conditionStartMs = conditionStartMs;
+  }
+
+  /** All incidents. A changed incident is a new object, so callers can compare by identity. */
+  get incidents(): LoggedIncident[] {
+    return [...this.#byId.values()];
+  }
+
+  get openCount(): number {
+    return this.#openIds.size;
+  }
+
+  /**
+   * Restores the incidents that were saved before a restart. An incident that was still open is closed with the outcome
+   * `unknown`. It is reopened if its finding appears again.
+   */
+  restore(saved: readonly LoggedIncident[]): void {
+    for (const incident of [...saved].sort((a, b) => a.startMs - b.startMs)) {
+      const { outcome, lastMs } = incident;
+      const endMs = Math.max(lastMs, Math.min(this.#runStartMs, lastMs + incidentLimits.saveIntervalMs));
+      this.#put(outcome === 'open' ? { ...incident, outcome: 'unknown', lastMs: endMs } : incident);
+    }
+    this.#dropOldest();
+  }
+
+  /**
+   * Sets each finding's start time to the start of its incident, so that the time does not move when a clock is set.
+   */
+  withFixedStarts(findings: readonly Finding[], now: Now): readonly Finding[] {
+    this.#followClock(now);
+    return findings.map((finding) => {
+      if (finding.since === null) return finding;
+      const startMs = this.#startOf(finding, now.wallMs);
+      const since = new Date(this.#continued(finding, startMs)?.startMs ?? startMs).toISOString();
+      return since === finding.since ? finding : { ...finding, since };
+    });
+  }
+
+  /**
+   * Opens, updates and closes incidents. Call this method with each new list of findings, after `withFixedStarts` has
+   * run.
+   */
+  update(findings: readonly Finding[], view: Pick<FinderView, 'asOf' | 'nodes'>, { wallMs: nowMs }: Now): void {
+    const vanishedIds = new Set(this.#openIds);
+    const isStarting = nowMs - this.#runStartMs < startupMs;
+    for (const finding of findings) {
+      if (isStarting && finding.cause === 'silent') continue;
+      const startMs = finding.since === null ? Math.floor(nowMs / 1_000) * 1_000 : Date.parse(finding.since);
+      const known = this.#continued(finding, startMs);
+      if (known === undefined) this.#open(finding, startMs, nowMs);
+      else {
+        vanishedIds.delete(known.id);
+        this.#continue(known, finding, nowMs);
+      }
+    }
+    if (vanishedIds.size === 0) return;
+    const outcomeOf = outcomesIn(findings, view);
+    const hiddenByNode = new Map<string, number>();
+    for (const id of vanishedIds) {
+      const incident = this.#byId.get(id);
+      if (incident === undefined) continue;
+      // If a newer incident exists for the same finding, close this older incident. The problem must have ended and
+      // returned without this node seeing the end.
+      if (this.#newestIds.get(incident.finding.key) !== id) this.#change({ ...incident, outcome: 'unknown' });
+      else {
+        const outcome = this.isWithdrawn(incident.finding) ? 'withdrawn' : outcomeOf(incident.finding);
+        if (outcome !== 'open') this.#change({ ...incident, outcome, lastMs: Math.max(incident.startMs, nowMs) });
+        // A node publishes only some of its alerts if too many fire. An alert that vanishes from such a list may still
+        // be firing, so its incident stays open. Limit these incidents, so that one node cannot fill the log.
+        else if (incident.finding.isCondition) {
+          const hidden = countUp(hiddenByNode, incident.finding.node);
+          if (hidden > incidentLimits.maxHiddenPerNode) this.#change({ ...incident, outcome: 'unknown' });
+        }
+      }
+    }
+    this.#dropOldest();
+  }
+
+  /**
+   * Shifts the incident timestamps if the system clock has jumped. Timestamps from before this process started are left
+   * alone, because usually the clock was wrong only since the boot.
+   */
+  #followClock(now: Now): void {
+    const stepMs = this.#clockSteps.take(now);
+    if (stepMs === 0) return;
+    this.#runStartMs += stepMs;
+    for (const [id, dated] of this.#datedHere) {
+      const incident = this.#byId.get(id);
+      if (incident === undefined) continue;
+      const startMs = incident.startMs + (dated === 'both' ? stepMs : 0);
+      this.#byId.set(id, { ...incident, startMs, lastMs: Math.max(startMs, incident.lastMs + stepMs) });
+    }
+  }
+
+  /** Returns when a finding began, corrected for the clock of its node, and never in the future. */
+  #startOf({ since, isCondition, node, id }: Finding, nowMs: number): number {
+    const claimedMs = Date.parse(since ?? '');
+    const measuredMs = (isCondition ? this.#conditionStartMs(node, id) : undefined) ?? claimedMs;
+    const startMs = Math.abs(measuredMs - claimedMs) <= sameStartMs ? claimedMs : measuredMs;
+    return startMs >= 0 && startMs <= nowMs ? startMs : nowMs;
+  }
+
+  /**
+   * Returns the open or closed incident to which a finding belongs, or undefined if the finding needs a new incident.
+   */
+  #continued(finding: Finding, startMs: number): LoggedIncident | undefined {
+    const newest = this.#byId.get(this.#newestIds.get(finding.key) ?? '');
+    if (newest === undefined || startMs <= newest.startMs + sameStartMs) return newest;
+    if (newest.outcome === 'open' && finding.since === null) return newest;
+    // The finding began later than its last incident. That does not prove a new problem, because most findings get a
+    // new start time when this node restarts. Only rule alerts and missing nodes keep their start time across a
+    // restart, so they get a new incident.
+    const mayHaveLasted =
+      newest.outcome === 'open' || (newest.outcome === 'unknown' && !finding.isCondition && !isAbsence(finding));
+    return mayHaveLasted && startMs <= newest.lastMs + newOccurrenceMs ? newest : undefined;
+  }
+
+  #open(finding: Finding, startMs: number, nowMs: number): void {
+    if (this.#openIds.size >= incidentLimits.maxOpen) return;
+    let id = incidentIdOf(finding.key, startMs);
+    // An incident's id contains its start time in seconds, so the id may already exist if the clock was set back. In
+    // that case, add seconds until the id is unique.
+    for (let laterMs = 1_000; this.#byId.has(id); laterMs += 1_000) id = incidentIdOf(finding.key, startMs + laterMs);
+    this.#datedHere.set(id, 'both');
+    const steps = [stepOf(finding, 0)];
+    this.#change({ id, startMs, lastMs: nowMs, outcome: 'open', source: 'observed', finding, steps });
+  }
+
+  #continue(known: LoggedIncident, finding: Finding, nowMs: number): void {
+    // Carry over fields that only the incident's earlier finding has, such as the list of preceding changes. Do not
+    // carry over `silence` and `isQuiet`: only the current finding decides whether notifications are muted.
+    const { silence: _silence, isQuiet: _isQuiet, ...kept } = known.finding;
+    const incident: LoggedIncident = {
+      ...known,
+      outcome: 'open',
+      lastMs: Math.max(known.startMs, nowMs),
+      // Do not let a transient finding replace a lasting finding as the incident's description. For example, a service
+      // check may briefly have no result in the middle of an outage.
+      finding:
+        isTransient(finding) && !isTransient(known.finding)
+          ? known.finding
+          : withWorstOf(known.finding, { ...kept, ...finding }),
+      steps: withStep(known.steps, stepOf(finding, nowMs - known.startMs)),
+    };
+    if (!this.#datedHere.has(known.id)) this.#datedHere.set(known.id, 'last');
+    if (known.outcome === 'open') this.#byId.set(known.id, incident);
+    else this.#change(incident);
+  }
+
+  #change(incident: LoggedIncident): void {
+    this.#put(incident);
+    this.onChange(incident);
+  }
+
+  #put(incident: LoggedIncident): void {
+    const { id, finding, outcome } = incident;
+    if (!this.#byId.has(id)) this.#newestIds.set(finding.key, id);
+    this.#byId.set(id, incident);
+    if (outcome === 'open') this.#openIds.add(id);
+    else this.#openIds.delete(id);
+  }
+
+  #dropOldest(): void {
+    const excess = this.#byId.size - this.#openIds.size - incidentLimits.maxClosed;
+    if (excess <= 0) return;
+    const newestFirst = this.incidents.filter(({ outcome }) => outcome !== 'open').sort((a, b) => b.lastMs - a.lastMs);
+    const closedByNode = new Map<string, number>();
+    const rankOf = ({ finding }: LoggedIncident): number => {
+      if (isTransient(finding)) return 0;
+      return countUp(closedByNode, finding.node) > incidentLimits.closedSharePerNode ? 1 : 2;
+    };
+    const ranked = newestFirst.map((incident) => ({ incident, rank: rankOf(incident) }));
+    ranked.sort((a, b) => a.rank - b.rank || a.incident.lastMs - b.incident.lastMs);
+    for (const { incident } of ranked.slice(0, excess)) {
+      const { id, finding } = incident;
+      this.#byId.delete(id);
+      this.#datedHere.delete(id);
+      if (this.#newestIds.get(finding.key) === id) this.#newestIds.delete(finding.key);
+    }
+  }
+}
+
+function countUp(counts: Map<string, number>, node: string): number {
+  const count = (counts.get(node) ?? 0) + 1;
+  counts.set(node, count);
+  return count;
+}
+
+function isTransient({ cause }: Finding): boolean {
+  return causeOf(cause).isTransient === true;
+}
+
+function stepOf({ severity, text, evidence }: Finding, afterMs: number): IncidentStep {
+  return { afterMs, severity, text, evidence };
+}
+
+/**
+ * Adds an entry to an incident's timeline if the severity or the text has changed. If the timeline is full, one of the
+ * two entries that are closest in time is dropped.
+ */
+function withStep(steps: readonly IncidentStep[], step: IncidentStep): readonly IncidentStep[] {
+  const last = steps.at(-1) ?? step;
+  const isDue = step.text !== last.text && step.afterMs - last.afterMs >= incidentLimits.stepIntervalMs;
+  if (!isDue && step.severity === last.severity) return steps;
+  if (steps.length < incidentLimits.maxSteps) return [...steps, step];
+  const gapsMs = steps.map(({ afterMs }, i) => afterMs - (steps[i - 1]?.afterMs ?? Number.NEGATIVE_INFINITY));
+  const dropped = gapsMs.indexOf(Math.min(...gapsMs));
+  return [...steps.filter((_, i) => i !== dropped), step];
+}

@@ -1,0 +1,96 @@
+/**
+ * An incident is the record of one finding from its start to its end. Features only report what is wrong now. The node
+ * therefore compares each list of findings with the previous list: a new finding opens an incident, and a finding that
+ * has vanished closes its incident (finding-log.ts).
+ *
+ * For example, `host-2: /srv is 91 % full` appears at 14:20, rises to 98 %, and vanishes at 14:50. The log then has one
+ * incident from 14:20 to 14:50 with the worst value 0.98. `/v1/incidents`, `/v1/events` and `/v1/nodes?at=` all read
+ * the log. Incidents from a time when this node was not running are taken from the other nodes' histories
+ * (recorded.ts).
+ */
+import { type Finding, type IncidentInfo, parseIncidentId } from '@starling/contract';
+import { causeOf } from '../../causes.js';
+
+/** One entry in an incident's progression: the severity, text and values that its finding had from some moment on. */
+export interface IncidentStep extends Pick<Finding, 'severity' | 'text' | 'evidence'> {
+  /** Time since the start of the incident. */
+  readonly afterMs: number;
+}
+
+/** The stored form of an incident. All times are Unix times by the clock of this node. */
+export interface LoggedIncident extends Pick<IncidentInfo, 'id' | 'outcome' | 'source'> {
+  readonly startMs: number;
+  /** For an open incident, when its finding was last seen. For a closed incident, its end. */
+  readonly lastMs: number;
+  /**
+   * The finding behind the incident. Its severity, text and values come from the worst moment of the incident. Its
+   * other fields, such as a silence, are the most recent.
+   */
+  readonly finding: Finding;
+  /** How the finding's severity and text changed during the incident, oldest first. */
+  readonly steps: readonly IncidentStep[];
+}
+
+/** Different nodes may date the start of the same incident up to this far apart. */
+const idToleranceMs = 10 * 60_000;
+
+export function endOf({ outcome, lastMs }: LoggedIncident): number {
+  return outcome === 'open' ? Number.POSITIVE_INFINITY : lastMs;
+}
+
+/** Returns the measured value behind a finding, such as a disk's utilization, or null if there is none. */
+export function measuredValueOf({ cause, evidence }: Finding): number | null {
+  const value = evidence[causeOf(cause).valueName ?? 'value'];
+  return typeof value === 'number' ? value : null;
+}
+
+/**
+ * Merges two versions of a finding. The severity, text and values come from the worse version, and all other fields
+ * come from the newer version.
+ */
+export function withWorstOf(older: Finding, newer: Finding): Finding {
+  if (!isWorse(older, newer)) return newer;
+  const { severity, text, sentence, phrase, pluralPhrase, evidence } = older;
+  return { ...newer, severity, text, sentence, phrase, pluralPhrase, evidence };
+}
+
+function isWorse(finding: Finding, other: Finding): boolean {
+  if (finding.severity !== other.severity) return finding.severity === 'critical';
+  const value = measuredValueOf(finding);
+  const otherValue = measuredValueOf(other);
+  if (value === null || otherValue === null) return value !== null;
+  const { threshold } = finding.evidence;
+  const isLowBad = value < (typeof threshold === 'number' ? threshold : 0);
+  return isLowBad ? value < otherValue : value > otherValue;
+}
+
+/** Returns the incident as the API shows it. */
+export function describeIncident(incident: LoggedIncident, nowMs: number): IncidentInfo {
+  const { id, startMs, lastMs, outcome, source, finding } = incident;
+  const start = new Date(startMs).toISOString();
+  const isOpen = outcome === 'open';
+  return {
+    id,
+    start,
+    end: isOpen ? null : new Date(lastMs).toISOString(),
+    durationSeconds: Math.max(0, Math.round(((isOpen ? nowMs : lastMs) - startMs) / 1_000)),
+    outcome,
+    worstValue: measuredValueOf(finding),
+    source,
+    finding: { ...finding, since: start },
+  };
+}
+
+/**
+ * Finds an incident by id. An id contains the incident's start time, on which nodes may disagree slightly. So if no id
+ * matches exactly, the same finding's incident that is closest in time is returned.
+ */
+export function findIncident(incidents: readonly LoggedIncident[], id: string): LoggedIncident | undefined {
+  const wanted = parseIncidentId(id);
+  if (wanted === null) return undefined;
+  const distanceOf = (incident: LoggedIncident): number =>
+    incident.id === id ? -1 : Math.max(0, incident.startMs - wanted.startMs, wanted.startMs - endOf(incident));
+  return incidents
+    .filter((incident) => incident.id.startsWith(wanted.hash) && distanceOf(incident) <= idToleranceMs)
+    .sort((a, b) => distanceOf(a) - distanceOf(b))[0];
+}

@@ -1,0 +1,29 @@
+/** Reconstructs the findings of a past moment from the incident log. */
+import { type Finding, sortFindings } from '@starling/contract';
+import { finderViewOf, type NetworkSnapshot, withText } from '../../finder.js';
+import { mergeMissingZones } from '../../mesh/findings.js';
+import { findingsOf } from '../../status-findings.js';
+import { endOf, type LoggedIncident } from './incident.js';
+import { isSameProblem } from './recorded.js';
+
+/**
+ * Returns the findings that were active at a past moment: from this node's incident log, and from the other nodes'
+ * published histories for anything that this node did not see.
+ */
+export function pastFindings(past: NetworkSnapshot, incidents: readonly LoggedIncident[]): Finding[] {
+  const atMs = Date.parse(past.asOf.time);
+  const open = incidents.filter((incident) => incident.startMs <= atMs && atMs < endOf(incident));
+  const byKey = new Map(open.map((incident) => [incident.finding.key, findingAt(incident, atMs)]));
+  const byNode = new Map<string, Finding[]>();
+  for (const finding of byKey.values())
+    for (const node of finding.subject.nodes) byNode.set(node, [...(byNode.get(node) ?? []), finding]);
+  const isObserved = (finding: Finding): boolean =>
+    finding.subject.nodes.some((node) => byNode.get(node)?.some((observed) => isSameProblem(observed, finding)));
+  const recorded = mergeMissingZones(findingsOf(past), finderViewOf(past));
+  return sortFindings([...byKey.values(), ...recorded.filter((finding) => !isObserved(finding))]);
+}
+
+function findingAt({ finding, steps, startMs }: LoggedIncident, atMs: number): Finding {
+  const { severity, text, evidence } = steps.filter(({ afterMs }) => startMs + afterMs <= atMs).at(-1) ?? finding;
+  return { ...withText(finding, text), severity, evidence, since: new Date(startMs).toISOString() };
+}

@@ -1,0 +1,72 @@
+/** Derives incidents from another node's published history, to cover the time in which this node was not running. */
+import { type Finding, incidentIdOf, type NodeStatus, printable } from '@starling/contract';
+import { isAbsence } from '../../causes.js';
+import { ruleOf } from '../conditions/overflow.js';
+import { type PublishedWithdrawal, withdrawalOf } from '../conditions/withdrawals.js';
+import { completeFinding, type FindingDraft } from '../../finder.js';
+import type { Incident } from '../../history/record.js';
+import { defaultShutdownGraceMs, shutdownText } from '../../membership/findings.js';
+import { endOf, type LoggedIncident } from './incident.js';
+
+/**
+ * A downtime must be at least this long to count as an incident. A crash is dated by the node's last save, which may be
+ * a minute earlier, so even an instant restart can look like a short outage.
+ */
+const minOutageMs = 75_000;
+
+/**
+ * Converts the alerts and downtimes in a node's published history to incidents.
+ * @param records the entries of that history, with times converted to this node's clock
+ * @param observed the incidents that this node logged itself; they are more exact, so overlapping records are skipped
+ * @param withdrawals the other node's alerts that ended although their value did not recover
+ */
+export function recordedIncidents(
+  node: Pick<NodeStatus, 'id' | 'name'>,
+  records: readonly Incident[],
+  observed: readonly LoggedIncident[],
+  withdrawals?: readonly PublishedWithdrawal[],
+): LoggedIncident[] {
+  return records.flatMap((record): LoggedIncident | [] => {
+    const { sinceMs, untilMs } = record;
+    const draft = draftOf(node, record);
+    if (draft === null) return [];
+    const finding = completeFinding(draft, { nameOf: () => printable(node.name) });
+    const overlaps = (incident: LoggedIncident): boolean =>
+      incident.startMs <= (untilMs ?? Number.POSITIVE_INFINITY) && endOf(incident) >= sinceMs;
+    if (observed.some((incident) => isSameProblem(incident.finding, finding) && overlaps(incident))) return [];
+    const isLast = !records.some((other) => other.id === record.id && other.sinceMs > sinceMs);
+    const isWithdrawn = finding.isCondition && isLast && withdrawalOf(record.id, withdrawals) !== undefined;
+    return {
+      id: incidentIdOf(finding.key, sinceMs),
+      startMs: sinceMs,
+      lastMs: untilMs ?? sinceMs,
+      outcome: untilMs === null ? 'open' : isWithdrawn ? 'withdrawn' : 'resolved',
+      source: 'recorded',
+      finding,
+      steps: [],
+    };
+  });
+}
+
+/**
+ * Returns true if two findings about a node describe the same problem: they have the same key, or both say that it is
+ * down.
+ */
+export function isSameProblem(a: Finding, b: Finding): boolean {
+  return a.key === b.key || (isAbsence(a) && isAbsence(b) && a.cause !== 'silent');
+}
+
+/**
+ * Converts an alert or downtime from a node's history to a finding. Returns null for a short downtime. Also returns
+ * null for a downtime that has not ended, because a current finding already reports it.
+ */
+function draftOf({ id: subject }: Pick<NodeStatus, 'id'>, record: Incident): FindingDraft | null {
+  const { type, sinceMs, untilMs, id, text } = record;
+  if (type === 'warning' || type === 'critical')
+    return { subject, id, cause: ruleOf(record), severity: type, text, isCondition: true };
+  const durationMs = (untilMs ?? sinceMs) - sinceMs;
+  if (type === 'lost')
+    return durationMs < minOutageMs ? null : { subject, cause: 'missing', severity: 'critical', text: 'missing' };
+  if (durationMs < defaultShutdownGraceMs) return null;
+  return { subject, cause: 'shut-down', severity: 'critical', text: shutdownText };
+}
