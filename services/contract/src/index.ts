@@ -17,6 +17,6 @@ export * from './tcp-reasons.js';
 export * from './versions.js';
 export * from './zones.js';
 export { differenceTexts, disagreementText, fallbackText } from './viewpoints.js';
-export { compileValidator } from './schema-validator.js';
+export { compileValidator, type Schema } from './schema-validator.js';
 export type * from './types.js';
 export { selectMetrics } from './metric-selection.js';

@@ -9,6 +9,8 @@ export interface Schema {
   readonly enum?: readonly string[];
   readonly pattern?: string;
   readonly format?: 'date-time';
+  readonly minimum?: number;
+  readonly maximum?: number;
   readonly required?: readonly string[];
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly additionalProperties?: boolean | Schema;
@@ -46,6 +48,14 @@ const keywords: Readonly<Record<keyof Schema, (schema: Schema) => Validator>> = 
     return (value) => typeof value !== 'string' || expression.test(value);
   },
   format: () => (value) => typeof value !== 'string' || !Number.isNaN(Date.parse(value)),
+  minimum:
+    ({ minimum = 0 }) =>
+    (value) =>
+      typeof value !== 'number' || value >= minimum,
+  maximum:
+    ({ maximum = 0 }) =>
+    (value) =>
+      typeof value !== 'number' || value <= maximum,
   required:
     ({ required = [] }) =>
     (value) =>

@@ -15,6 +15,10 @@ import type { Cluster } from './machines/cluster.js';
 import type { Links } from './mesh/links.js';
 import type { PolicyInForce } from './base/policy/policy.js';
 import type { RecordKind } from './record-kind.js';
+import type { Scheduler } from './shared/scheduler.js';
+import type { State, StateDeclaration, StoredFile, StoredFileOptions } from './shared/state.js';
+
+export type { StoredFile, StoredFileOptions };
 
 export type SettingTable = Readonly<Record<string, SettingDefinition<unknown>>>;
 
@@ -92,10 +96,18 @@ export interface FeatureContext<Settings = unknown> {
   /** Measurements of the connections of this node, and probes of the paths to its peers. */
   readonly links: Links;
   /**
-   * Runs a callback from a timer, listener or promise. If the callback throws, the error becomes a finding instead of
+   * Runs a callback from a listener or promise. If the callback throws, the error becomes a finding instead of
    * crashing the node.
    */
   readonly guard: (work: () => unknown) => void;
+  /**
+   * Runs delayed and periodic work. An error in the work becomes a finding. The node cancels the feature's tasks before it
+   * calls `stop`.
+   */
+  readonly scheduler: Scheduler;
+  /** Loads state that survives a restart. The node saves the state after it has called `stop`. */
+  readonly state: <Value, Stored>(declaration: StateDeclaration<Value, Stored>) => Promise<State<Value>>;
+  /** Opens a file that is no single JSON value. Other files use `state`. */
   readonly storage: (file: StoredFileOptions) => StoredFile;
   /** The Prometheus metrics of this process. */
   readonly registry: Registry;
@@ -164,27 +176,6 @@ export interface KnownNetwork {
    * node's clock. Otherwise returns null.
    */
   predecessor(): { readonly nodeId: NodeId; readonly recap: Recap } | null;
-}
-
-export interface StoredFileOptions {
-  /** The file's name in the data directory. All later releases must be able to read the file's format. */
-  readonly name: string;
-  readonly maxBytes: number;
-  /** What the file contains, for log messages, such as `history of this machine`. */
-  readonly content: string;
-}
-
-/** A file in the node's data directory. Errors are logged, so the promises never reject. */
-export interface StoredFile {
-  /**
-   * Reads and parses the file; resolves to null if there is none. If `parse` throws, the file is renamed to preserve
-   * it.
-   */
-  read<T>(parse: (text: string) => T): Promise<T | null>;
-  /** Replaces the file's content atomically. */
-  write(text: string): Promise<void>;
-  /** True if the last completed `write` has failed, as on a full disk. The file then has its previous content. */
-  readonly hasWriteError?: boolean;
 }
 
 /** One measured value of one metric series of this machine. */
@@ -264,8 +255,7 @@ export interface RunningFeature {
    */
   readonly withSilences?: FeatureContext['withSilences'];
   /**
-   * Called for every event of the gossip engine, after the event was applied to this node's view of the network. The
-   * event `views-compared` occurs each time the node measures its machine, so a feature can use it as a periodic timer.
+   * Called for every event of the gossip engine, after the event was applied to this node's view of the network.
    */
   readonly onEvent?: (event: EngineEvent, now: Now) => void;
   /** Called at shutdown, after the node has left the network. */

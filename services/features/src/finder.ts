@@ -22,6 +22,13 @@ export interface NetworkSnapshot {
 export interface FinderView extends Required<NetworkSnapshot> {
   /** Returns a name for the node that is safe to show and unique in the network. */
   readonly nameOf: (node: NodeId) => string;
+  /**
+   * Returns how long ago something happened that a node has dated by its own clock. The result is negative for a time in
+   * the future, which only a dishonest node or an unnoticed clock step produces.
+   */
+  readonly ageMs: (node: NodeId, unixMs: number) => number;
+  /** Converts a Unix time from a node's clock to this node's clock. The result lies between 1970 and now. */
+  readonly localTime: (node: NodeId, unixMs: number) => number;
 }
 
 export type { Phrases };
@@ -53,7 +60,14 @@ export function finderViewOf({ asOf, nodes, record = (): undefined => undefined 
   let names: ReadonlyMap<NodeId, string> | undefined;
   const nameOf = (id: NodeId): string =>
     (names ??= namesOf(nodes)).get(id) ?? (id === asOf.node ? printable(asOf.name) : id.slice(0, 8));
-  return { asOf, nodes, record, nameOf };
+  const nowMs = Date.parse(asOf.time);
+  let clockOffsets: ReadonlyMap<NodeId, number> | undefined;
+  const ageMs = (id: NodeId, unixMs: number): number => {
+    clockOffsets ??= clockOffsetsOf(nodes);
+    return nowMs - unixMs + (clockOffsets.get(id) ?? 0) - (clockOffsets.get(asOf.node) ?? 0);
+  };
+  const localTime = (id: NodeId, unixMs: number): number => Math.max(0, nowMs - Math.max(0, ageMs(id, unixMs)));
+  return { asOf, nodes, record, nameOf, ageMs, localTime };
 }
 
 /** Collects the findings of the given features, and sorts them: critical first, then oldest first. */
@@ -119,4 +133,12 @@ function namesOf(nodes: readonly NodeStatus[]): ReadonlyMap<string, string> {
   const counts = new Map<string, number>();
   for (const { name } of nodes) counts.set(name, (counts.get(name) ?? 0) + 1);
   return new Map(nodes.map(({ id, name }) => [id, distinctName(name, id, counts.get(name) === 1)]));
+}
+
+/** Returns the milliseconds by which each wrong clock is ahead of the other clocks of the network. */
+function clockOffsetsOf(nodes: readonly NodeStatus[]): ReadonlyMap<NodeId, number> {
+  const offsets = new Map<NodeId, number>();
+  for (const { id, clockOffsetSeconds = 0 } of nodes)
+    if (clockOffsetSeconds !== 0) offsets.set(id, 1_000 * clockOffsetSeconds);
+  return offsets;
 }

@@ -13,6 +13,8 @@ export const nodeFeatures: ReadonlyMap<string, Feature> = new Map(
 );
 
 export * from './feature.js';
+export * from './shared/scheduler.js';
+export { openState, type State, type StateDeclaration, stored } from './shared/state.js';
 export type * from './cluster-health/api-server.js';
 export type * from './machines/cluster.js';
 export { readSinks, splitAddresses } from './notifications/addresses.js';

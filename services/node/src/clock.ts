@@ -1,6 +1,7 @@
 /** The clocks and the random numbers that the process injects into the engine. */
 import { randomFillSync } from 'node:crypto';
 import { uptime } from 'node:os';
+import type { StartTimer } from '@starling/features/node';
 import type { Now, Random } from '@starling/gossip';
 
 export interface Clock {
@@ -52,6 +53,15 @@ export const systemClock = createClock({
     }
   },
 });
+
+/** The longest delay of `setTimeout`. The scheduler starts another timer if no work is due at the expiry. */
+const maxTimerMs = 2 ** 31 - 1;
+
+/** Starts a timer that does not keep the process alive. */
+export const startSystemTimer: StartTimer = (delayMs, onExpiry) => {
+  const timer = setTimeout(onExpiry, Math.min(Math.ceil(delayMs), maxTimerMs)).unref();
+  return { cancel: () => clearTimeout(timer) };
+};
 
 const bytesPerNumber = 8;
 

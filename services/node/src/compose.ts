@@ -1,9 +1,9 @@
 /** The order in which the parts of a node start. They stop in the opposite order. `wiring/` connects each part. */
 import { readFileSync } from 'node:fs';
-import { nodeFeatures } from '@starling/features/node';
+import { nodeFeatures, TimerScheduler } from '@starling/features/node';
 import { formatHostPort, parseSeeds, type Seed } from '@starling/runtime';
 import { startApi } from './api/api.js';
-import { createRandom, systemClock as clock } from './clock.js';
+import { createRandom, startSystemTimer, systemClock as clock } from './clock.js';
 import { DeprecatedFields } from './api/deprecated-fields.js';
 import { StartError, withListenErrors } from './errors.js';
 import { Findings } from './findings.js';
@@ -47,7 +47,17 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
     );
     running.push(identity.release);
     const kubernetesApi = await openKubernetesApi(settings);
-    const base = { ...context, settings, version, identity, clock, random: createRandom(), kubernetesApi };
+    const base: NodeBase = {
+      ...context,
+      settings,
+      version,
+      identity,
+      clock,
+      scheduler: new TimerScheduler(clock, startSystemTimer),
+      random: createRandom(),
+      storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
+      kubernetesApi,
+    };
     await startParts(base, seeds.value, (stopOne) => running.push(stopOne));
     return { stop };
   } catch (error) {
@@ -88,8 +98,7 @@ async function startParts(base: NodeBase, seeds: readonly Seed[], onStop: (stop:
   onStop(() => kubernetes?.stop());
 
   const findings = new Findings(view);
-  const { dataDir } = settings;
-  const incidents = new IncidentKeeper({ findings, view, storage: (file) => new StateFile({ ...file, dataDir, log }) });
+  const incidents = new IncidentKeeper({ findings, view, storage: base.storage });
   await incidents.start();
   onStop(() => incidents.stop(clock.now()));
   onStop(() => features.stop());

@@ -1,19 +1,23 @@
-import type { FeatureContext, RunningFeature } from '@starling/features/node';
+import type { RunningFeature } from '@starling/features/node';
 import { expect, it, vi } from 'vitest';
 import { createView, findingsOfView, other, self } from '../../../test/support/network-view.js';
-import { featureFailureMs, startIsolated } from './isolated-feature.js';
+import { MemoryDirectory, VirtualTime } from '../../features/src/shared/virtual-time.fixture.js';
+import { featureFailureMs, type IsolatedParts, startIsolated } from './isolated-feature.js';
 
 async function run(feature: RunningFeature) {
   const { now, view, apply } = createView();
   const error = vi.fn();
-  let guard!: FeatureContext['guard'];
-  const options = { name: 'reboot', self, clock: { now: () => now }, log: { error } };
-  const isolated = await startIsolated((given) => ((guard = given), feature), options);
+  let parts!: IsolatedParts;
+  const time = new VirtualTime();
+  const { storage, texts } = new MemoryDirectory(time);
+  const { scheduler } = time;
+  const options = { name: 'reboot', self, clock: { now: () => now }, scheduler, storage, log: { error } };
+  const isolated = await startIsolated((given) => ((parts = given), feature), options);
   const findings = findingsOfView(view);
   findings.add(isolated);
   apply({ type: 'member-changed', origin: other, state: 'failed', previous: null, incarnation: 1 });
   const causes = () => (findings.invalidate(), findings.current().map(({ cause }) => cause));
-  return { now, error, isolated, guard, findings, causes };
+  return { now, error, isolated, ...parts, time, texts, findings, causes };
 }
 
 const fail = () => {
@@ -43,4 +47,22 @@ it.each([
   guard(work);
   await new Promise((resolve) => setImmediate(resolve));
   expect(causes()).toEqual(['missing', 'feature-failed']);
+});
+
+it('an error in scheduled work of a feature is a finding', async () => {
+  const { scheduler, time, causes } = await run({});
+  scheduler.after(1_000, fail);
+  await time.advance(1_000);
+  expect(causes()).toEqual(['missing', 'feature-failed']);
+});
+
+it('the stop of a feature cancels its tasks, and saves its state', async () => {
+  const { isolated, scheduler, state, time, texts } = await run({});
+  let runs = 0;
+  scheduler.every(1_000, () => (runs += 1));
+  (await state({ name: 'runs.json', maxBytes: 9, content: 'runs', schema: { type: 'integer' } })).track(() => runs);
+  await time.advance(2_000);
+  await isolated.stop?.();
+  await time.advance(2_000);
+  expect([runs, texts.get('runs.json')]).toEqual([2, '2\n']);
 });

@@ -1,10 +1,13 @@
 /** Keeps an error in one feature from ending the node or hiding the findings of the others. */
 import type { FindingDraft } from '@starling/features';
-import type { FeatureContext, RunningFeature } from '@starling/features/node';
+import { type FeatureContext, openState, type RunningFeature, type State, TaskGroup } from '@starling/features/node';
 import type { NodeId, Now } from '@starling/gossip';
 import type { Log } from '@starling/runtime';
 
-export interface IsolationOptions {
+/** The parts of the context of which each feature has its own instance. */
+export type IsolatedParts = Pick<FeatureContext, 'guard' | 'scheduler' | 'state'>;
+
+export interface IsolationOptions extends Pick<FeatureContext, 'scheduler' | 'storage'> {
   /** The name of the feature, for people. */
   readonly name: string;
   readonly self: NodeId;
@@ -17,8 +20,8 @@ export const featureFailureMs = 5 * 60_000;
 
 /** A call that throws has no result. The feature is called again next time, and its failure is a finding meanwhile. */
 export async function startIsolated(
-  start: (guard: FeatureContext['guard']) => RunningFeature | Promise<RunningFeature>,
-  { name, self, clock, log }: IsolationOptions,
+  start: (parts: IsolatedParts) => RunningFeature | Promise<RunningFeature>,
+  { name, self, clock, scheduler, storage, log }: IsolationOptions,
 ): Promise<RunningFeature> {
   /** `sinceMs` is Unix time, `lastMs` is on the monotonic clock. */
   let failure: { readonly message: string; readonly sinceMs: number; readonly lastMs: number } | null = null;
@@ -62,7 +65,17 @@ export async function startIsolated(
     ];
   };
 
-  const feature = await start((call) => void attempt(call));
+  const tasks = new TaskGroup(scheduler, onError);
+  const states: State<unknown>[] = [];
+  const feature = await start({
+    guard: (call) => void attempt(call),
+    scheduler: tasks,
+    state: async (declaration) => {
+      const state = await openState(declaration, storage(declaration), tasks);
+      states.push(state);
+      return state;
+    },
+  });
   return {
     ...feature,
     findings: (view) => [...(attempt(() => feature.findings?.(view)) ?? []), ...failureFindings()],
@@ -71,5 +84,10 @@ export async function startIsolated(
     explainCondition: (rule, metric) => attempt(() => feature.explainCondition?.(rule, metric)),
     onReadings: (readings, isComplete) => attempt(() => feature.onReadings?.(readings, isComplete)),
     onEvent: (event, now) => attempt(() => feature.onEvent?.(event, now)),
+    stop: async () => {
+      tasks.cancelAll();
+      await feature.stop?.();
+      await Promise.all(states.map((state) => state.save()));
+    },
   };
 }

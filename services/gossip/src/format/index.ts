@@ -47,5 +47,5 @@ export * from './spiffe-id.js';
 export * from './trust.js';
 export { encodeUtf8, truncateText } from './utf8.js';
 export * from './watched.js';
-export { Writer } from './writer.js';
+export { varintBytes, Writer } from './writer.js';
 export { limits } from '../limits.js';

@@ -1,4 +1,5 @@
 /** What exists before all other parts of a node. */
+import type { FeatureContext, Scheduler } from '@starling/features/node';
 import type { Log } from '@starling/runtime';
 import type { Random } from '@starling/gossip';
 import type { Clock } from '../clock.js';
@@ -26,7 +27,10 @@ export interface NodeBase extends ProcessContext {
   readonly version: string;
   readonly identity: Identity;
   readonly clock: Clock;
+  readonly scheduler: Scheduler;
   readonly random: Random;
+  /** Opens a file of the data directory. */
+  readonly storage: FeatureContext['storage'];
   /** Null if no setting needs it. */
   readonly kubernetesApi: KubernetesApi | null;
 }

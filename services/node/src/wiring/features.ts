@@ -12,8 +12,7 @@ import type { Registry } from '@starling/runtime/http';
 import { clusterTagOf } from '../certificates/certificates.js';
 import { StartError } from '../errors.js';
 import type { Findings } from '../findings.js';
-import { startIsolated } from '../isolated-feature.js';
-import { StateFile } from '../state-file.js';
+import { type IsolatedParts, startIsolated } from '../isolated-feature.js';
 import type { NodeBase } from './base.js';
 import type { OpenCertificates } from './certificates.js';
 import type { Gossip } from './gossip.js';
@@ -37,11 +36,11 @@ export class RunningFeatures {
     dependencies: FeatureDependencies,
   ): Promise<void> {
     const context = featureContext(base, dependencies, this.#running);
-    const { identity, clock, log } = base;
+    const { identity, clock, scheduler, storage, log } = base;
     for (const [name, feature] of features) {
       try {
-        const options = { name, self: identity.nodeId, clock, log };
-        const running = await startIsolated((guard) => feature.start({ ...context, guard }), options);
+        const options = { name, self: identity.nodeId, clock, scheduler, storage, log };
+        const running = await startIsolated((parts) => feature.start({ ...context, ...parts }), options);
         this.#running.push(running);
         dependencies.findings.add(running);
       } catch (error) {
@@ -75,9 +74,9 @@ function featureContext(
   base: NodeBase,
   { view, driver, engine, memory, revoked, certificates, findings, registry, labels }: FeatureDependencies,
   running: readonly RunningFeature[],
-): Omit<FeatureContext<Readonly<Record<string, unknown>>>, 'guard'> {
+): Omit<FeatureContext<Readonly<Record<string, unknown>>>, keyof IsolatedParts> {
   const { settings, identity, version, clock, random, log } = base;
-  const { name, cluster, dataDir } = settings;
+  const { name, cluster } = settings;
   return {
     settings: settings.features,
     self: {
@@ -116,7 +115,7 @@ function featureContext(
     isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
     setRevoked: (ids) => revoked.replace(ids),
     links: linksOf(base, { driver }, certificates),
-    storage: (file) => new StateFile({ ...file, dataDir, log }),
+    storage: base.storage,
     registry,
     clock,
     random,

@@ -13,7 +13,6 @@ import { EventLog, logKeyUse } from '../metrics/event-log.js';
 import { IsolationLog } from '../metrics/isolation-log.js';
 import { memoryFile, NetworkMemory } from '../network-memory.js';
 import type { Settings } from '../settings.js';
-import { StateFile } from '../state-file.js';
 import { openTransport } from '../transport/dual-transport.js';
 import { NetworkState } from '../view/network-state.js';
 import type { NodeBase } from './base.js';
@@ -64,7 +63,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
   });
   const kubernetes = startKubernetes(base, view);
   const memory = new NetworkMemory({
-    file: new StateFile({ ...memoryFile, dataDir: settings.dataDir, log }),
+    file: base.storage(memoryFile),
     nodes: () => view.remembered(random),
     replacedOrRemoved: () => view.replacedOrRemoved(),
     bundlesOf: (id) => engine.bundlesOf(id),
@@ -80,7 +79,7 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
   });
   const isolationLog = new IsolationLog(log, () => view.asOf().cutOffSince ?? null);
   const discovery = openDiscovery(options.seeds, {
-    memory: new AddressMemory({ file: new StateFile({ ...seedAddressesFile, dataDir: settings.dataDir, log }) }),
+    memory: new AddressMemory({ file: base.storage(seedAddressesFile) }),
     additionalAddresses: () => kubernetes?.addresses() ?? [],
     onErrorChanged: (seed, error) =>
       error === null

@@ -1,0 +1,65 @@
+import { expect, it } from 'vitest';
+import { TaskGroup, withDeadline } from './scheduler.js';
+import { VirtualTime } from './virtual-time.fixture.js';
+
+it('periodic tasks that begin at different times share their ticks', async () => {
+  const time = new VirtualTime();
+  const runs: string[] = [];
+  time.scheduler.every(15_000, () => runs.push(`short ${time.monotonicMs}`));
+  await time.advance(7_000);
+  time.scheduler.every(30_000, () => runs.push(`long ${time.monotonicMs}`));
+  await time.advance(25_000);
+  expect(runs.sort()).toEqual(['long 30000', 'short 15000', 'short 30000']);
+});
+
+it('delayed tasks run once, in the order of their times, unless they are cancelled', async () => {
+  const time = new VirtualTime();
+  const runs: number[] = [];
+  const tasks = [300, 100, 200].map((delayMs) => time.scheduler.after(delayMs, () => runs.push(time.monotonicMs)));
+  tasks[2]?.cancel();
+  await time.advance(10_000);
+  expect(runs).toEqual([100, 300]);
+});
+
+it('a periodic task is skipped while its previous run is pending', async () => {
+  const time = new VirtualTime();
+  const runs: number[] = [];
+  time.scheduler.every(1_000, () => {
+    runs.push(time.monotonicMs);
+    return new Promise<void>((resolve) => time.scheduler.after(2_500, resolve));
+  });
+  await time.advance(7_000);
+  expect(runs).toEqual([1_000, 4_000, 7_000]);
+});
+
+it('a periodic task can change its interval and cancel itself', async () => {
+  const time = new VirtualTime();
+  const runs: number[] = [];
+  const task = time.scheduler.every(
+    () => (runs.length < 2 ? 1_000 : 5_000),
+    () => runs.push(time.monotonicMs) === 4 && task.cancel(),
+  );
+  await time.advance(60_000);
+  expect(runs).toEqual([1_000, 2_000, 5_000, 10_000]);
+});
+
+it('a group reports the errors of its tasks, which keep running until the group is cancelled', async () => {
+  const time = new VirtualTime();
+  const errors: unknown[] = [];
+  const group = new TaskGroup(time.scheduler, (error) => errors.push((error as Error).message));
+  group.every(1_000, () => Promise.reject(new Error('rejected')));
+  group.after(1_500, () => {
+    throw new Error('thrown');
+  });
+  await time.advance(2_000);
+  group.cancelAll();
+  await time.advance(5_000);
+  expect(errors).toEqual(['rejected', 'thrown', 'rejected']);
+});
+
+it('a promise that misses its deadline gives undefined', async () => {
+  const time = new VirtualTime();
+  const results = [new Promise(() => {}), Promise.resolve(7)].map((work) => withDeadline(time.scheduler, 1_000, work));
+  await time.advance(1_000);
+  expect(await Promise.all(results)).toEqual([undefined, 7]);
+});
