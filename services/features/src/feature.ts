@@ -14,6 +14,7 @@ import type { LongRecap, LongSpan } from './long-history/record.js';
 import type { Cluster } from './machines/cluster.js';
 import type { Links } from './mesh/links.js';
 import type { PolicyInForce } from './base/policy/policy.js';
+import type { OpenReceiverTransport } from './notifications/receiver-client.js';
 import type { RecordKind } from './record-kind.js';
 import type { Scheduler } from './shared/scheduler.js';
 import type { State, StateDeclaration, StoredFile, StoredFileOptions } from './shared/state.js';
@@ -95,6 +96,8 @@ export interface FeatureContext<Settings = unknown> {
   readonly setRevoked: (revoked: RevokedIds) => void;
   /** Measurements of the connections of this node, and probes of the paths to its peers. */
   readonly links: Links;
+  /** Opens the HTTP and mail clients through which notifications leave this node. */
+  readonly openReceiverTransport: OpenReceiverTransport;
   /**
    * Runs a callback from a listener or promise. If the callback throws, the error becomes a finding instead of
    * crashing the node.

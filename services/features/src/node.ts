@@ -18,6 +18,8 @@ export { openState, type State, type StateDeclaration, stored } from './shared/s
 export type * from './cluster-health/api-server.js';
 export type * from './machines/cluster.js';
 export { readSinks, splitAddresses } from './notifications/addresses.js';
+export { DeliveryError } from './notifications/delivery-queue.js';
+export { openReceiverClient, type ReceiverTransport } from './notifications/receiver-client.js';
 export { probeSettings } from './shared/probes/settings.js';
 export { isEntrySignature } from './shared/replicated/node.js';
 export type * from './mesh/links.js';

@@ -1,6 +1,6 @@
 /** The order in which the parts of a node start. They stop in the opposite order. `wiring/` connects each part. */
 import { readFileSync } from 'node:fs';
-import { nodeFeatures, TimerScheduler } from '@starling/features/node';
+import { nodeFeatures, openReceiverClient, TimerScheduler } from '@starling/features/node';
 import { formatHostPort, parseSeeds, type Seed } from '@starling/runtime';
 import { startApi } from './api/api.js';
 import { createRandom, startSystemTimer, systemClock as clock } from './clock.js';
@@ -56,6 +56,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       scheduler: new TimerScheduler(clock, startSystemTimer),
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
+      openReceiverTransport: openReceiverClient,
       kubernetesApi,
     };
     await startParts(base, seeds.value, (stopOne) => running.push(stopOne));

@@ -19,9 +19,8 @@ import { Deliveries } from './deliveries.js';
 import { senderFindings } from './findings.js';
 import { Heartbeat } from './heartbeat.js';
 import { Notifier, type SinkStatus } from './notifier.js';
-import { ReceiverClient } from './receiver-client.js';
 import { notificationsKind } from './record.js';
-import { emptyState, parseState, stateFile } from './stored-state.js';
+import { emptyState, notificationState } from './stored-state.js';
 
 const path = readText(/^[^\0]+$/, 'a path');
 
@@ -87,23 +86,25 @@ function watchDeliveries({ network }: Context): Pick<RunningFeature, 'review' | 
 async function startSender(context: Context): Promise<RunningFeature> {
   const { self, clock, network, registry } = context;
   const { notify: sinks, notifyHeartbeat: heartbeatAddress, notifyPageUrl: pageUrl } = context.settings;
-  const client = new ReceiverClient(context);
+  const client = context.openReceiverTransport(context);
   const heartbeat =
     heartbeatAddress && new Heartbeat(self.id, () => client.call(heartbeatAddress), clock.now().monotonicMs);
-  const file = context.storage(stateFile);
-  let writing = Promise.resolve();
+  const state = await context.state(notificationState);
   const notifier = new Notifier({
     ...{ ...context, sinks, heartbeat, pageUrl },
     ruleWindowMs: (rule) => (context.rule(rule)?.overSeconds ?? 0) * 1_000,
     send: (sink, message, messageContext) =>
       client.send(sink, sink.receiver.request(message, messageContext, sink.url())),
-    stored: (await file.read(parseState)) ?? emptyState,
-    store: (state) => void (writing = file.write(`${JSON.stringify(state)}\n`)),
+    stored: state.loaded ?? emptyState,
+    store: (value) => {
+      state.track(() => value);
+      void state.save();
+    },
   });
   const statuses = (): SinkStatus[] => {
     const receivers = notifier.statuses.map((status) => ({
       ...status,
-      failureReason: status.failureReason ?? client.partialFailure(status.name),
+      failureReason: status.failureReason ?? client.partialFailure?.(status.name) ?? null,
     }));
     if (heartbeat === null || heartbeatAddress === null) return receivers;
     const { failures, failureReason } = heartbeat;
@@ -112,10 +113,10 @@ async function startSender(context: Context): Promise<RunningFeature> {
   addNotificationMetrics(registry, statuses);
   const tick = (): void => {
     notifier.onTick();
-    if (notifier.expectsMessage) client.prepare();
+    if (notifier.expectsMessage) client.prepare?.();
     if (notifier.isWaiting) notifier.update();
   };
-  const timer = setInterval(() => context.guard(tick), tickMs).unref();
+  context.scheduler.every(tickMs, tick);
   return {
     findings: senderFindings,
     readings: () => statuses().map(readingOfSink),
@@ -129,15 +130,11 @@ async function startSender(context: Context): Promise<RunningFeature> {
     handlers: {
       testNotifications: async () => {
         const results = await notifier.test();
-        const sinks = results.map(({ name, error }) => ({ name, error: error ?? client.partialFailure(name) }));
+        const sinks = results.map(({ name, error }) => ({ name, error: error ?? client.partialFailure?.(name) ?? null }));
         return { asOf: network.asOf(), sinks };
       },
     },
-    stop: async () => {
-      clearInterval(timer);
-      await client.close();
-      await writing;
-    },
+    stop: () => client.close?.(),
   };
 }
 

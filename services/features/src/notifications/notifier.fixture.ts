@@ -4,12 +4,13 @@
  */
 import type { Finding, NodeStatus } from '@starling/contract';
 import type { RecordKind } from '../record-kind.js';
+import { parseState } from '../shared/state.js';
 import { readSinks } from './addresses.js';
 import { DeliveryError } from './delivery-queue.js';
 import { Heartbeat } from './heartbeat.js';
 import type { Notification } from './message.js';
 import { Notifier } from './notifier.js';
-import { emptyState, parseState } from './stored-state.js';
+import { emptyState, notificationState } from './stored-state.js';
 
 const stepMs = 500;
 
@@ -104,7 +105,7 @@ export class SenderNetwork {
       pageUrl: null,
       ruleWindowMs: (rule) => (rule === 'cpu-busy' ? 600_000 : 0),
       send: (sink, message) => this.#request(id, this.receivers[sink.url().host as 'chat'], message),
-      stored: file === undefined ? emptyState : parseState(file),
+      stored: file === undefined ? emptyState : parseState(notificationState, file),
       store: (state) => void this.#files.set(id, JSON.stringify(state)),
     });
     this.senders.set(id, notifier);

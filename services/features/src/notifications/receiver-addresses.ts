@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import { AddressMemory, addressMemoryLimits, isUnknownHostError } from '@starling/runtime';
 import type { FeatureContext, StoredFileOptions } from '../feature.js';
+import type { Scheduler } from '../shared/scheduler.js';
 
 const addressesFile: StoredFileOptions = {
   name: 'receiver-addresses.json',
@@ -16,22 +17,13 @@ export function openReceiverAddresses({ storage }: Pick<FeatureContext, 'storage
   return new AddressMemory({ file: storage(addressesFile) });
 }
 
-/**
- * Resolves the notification services' host names periodically, so that their addresses are cached before DNS fails.
- * Returns a function that stops the lookups.
- */
-export function keepAddressesFresh(memory: AddressMemory, hosts: readonly string[]): () => void {
+/** Resolves the receivers' host names periodically, so that their addresses are cached before DNS fails. */
+export function keepAddressesFresh(memory: AddressMemory, hosts: readonly string[], scheduler: Scheduler): void {
   const names = [...new Set(hosts)].filter((host) => host !== '' && !host.startsWith('[') && isIP(host) === 0);
-  let timer: NodeJS.Timeout | undefined;
-  let isStopped = false;
   const refresh = async (): Promise<void> => {
     const results = await Promise.allSettled(names.map((name) => memory.resolve(name)));
     const isDnsDown = results.some((result) => result.status === 'rejected' && !isUnknownHostError(result.reason));
-    if (!isStopped) timer = setTimeout(() => void refresh(), isDnsDown ? retryMs : refreshMs).unref();
+    scheduler.after(isDnsDown ? retryMs : refreshMs, refresh);
   };
-  if (names.length > 0) void refresh();
-  return () => {
-    isStopped = true;
-    clearTimeout(timer);
-  };
+  if (names.length > 0) scheduler.after(0, refresh);
 }

@@ -18,18 +18,40 @@ interface ClientSettings {
   readonly probes: boolean;
 }
 
-type Context = Pick<FeatureContext<ClientSettings>, 'self' | 'log' | 'settings' | 'storage'>;
+type Context = Pick<FeatureContext<ClientSettings>, 'self' | 'log' | 'settings' | 'storage' | 'scheduler'>;
 
-export class ReceiverClient {
+/** Everything by which notifications leave the node. A test replaces the transport, and then no socket is opened. */
+export interface ReceiverTransport {
+  /**
+   * Sends a prepared notification to its receiver.
+   * @throws DeliveryError
+   */
+  send(sink: Sink, request: ReceiverRequest): Promise<void>;
+  /**
+   * Requests the heartbeat address with GET.
+   * @throws DeliveryError
+   */
+  call(address: NamedAddress): Promise<void>;
+  /** Returns the reason if the last mail to this receiver reached only some of its recipients, and otherwise null. */
+  partialFailure?(name: string): string | null;
+  /** Loads the HTTP and mail libraries in advance, as far as the configured addresses need them. */
+  prepare?(): void;
+  close?(): Promise<void>;
+}
+
+/** @throws FeatureStartError if the headers file, the CA file or a proxy variable is invalid */
+export type OpenReceiverTransport = (context: Context) => ReceiverTransport;
+
+export const openReceiverClient: OpenReceiverTransport = (context) => new ReceiverClient(context);
+
+class ReceiverClient implements ReceiverTransport {
   readonly #context: Context;
   readonly #addresses: readonly NamedAddress[];
   readonly #http: HttpClient;
   readonly #mail: MailClient;
   readonly #partialFailures = new Map<string, string | null>();
-  readonly #stopLookups: () => void;
   #headers: HeadersByName;
 
-  /** @throws FeatureStartError if the headers file, the CA file or a proxy variable is invalid */
   constructor(context: Context) {
     const { notify, notifyHeartbeat, notifyCaFile, notifyHeadersFile } = context.settings;
     this.#context = context;
@@ -45,13 +67,9 @@ export class ReceiverClient {
     this.#http = atStart('Notifications', () => new HttpClient(options));
     this.#mail = new MailClient(options);
     const hosts = [...this.#addresses.map(({ url }) => url().hostname), ...this.#http.proxyHosts];
-    this.#stopLookups = keepAddressesFresh(memory, context.settings.probes ? hosts : []);
+    if (context.settings.probes) keepAddressesFresh(memory, hosts, context.scheduler);
   }
 
-  /**
-   * Sends a prepared notification to its destination.
-   * @throws DeliveryError
-   */
   async send(sink: Sink, request: ReceiverRequest): Promise<void> {
     const url = sink.url();
     const secretHeaders = this.#headersOf(sink);
@@ -66,29 +84,19 @@ export class ReceiverClient {
     if (request.next !== undefined) await this.send(sink, request.next);
   }
 
-  /**
-   * Requests the heartbeat address with GET.
-   * @throws DeliveryError
-   */
   call(address: NamedAddress): Promise<void> {
     return this.#http.send({ url: address.url(), secretHeaders: this.#headersOf(address), mayAnswerWithPage: true });
   }
 
-  /**
-   * If the last mail to this destination reached only some of its recipients, returns the reason. Otherwise returns
-   * null.
-   */
   partialFailure(name: string): string | null {
     return this.#partialFailures.get(name) ?? null;
   }
 
-  /** Loads the HTTP and mail libraries in advance, as far as the configured addresses need them. */
   prepare(): void {
     for (const { url } of this.#addresses) (isMailUrl(url()) ? this.#mail : this.#http).prepare();
   }
 
   async close(): Promise<void> {
-    this.#stopLookups();
     this.#mail.close();
     await this.#http.close();
   }

@@ -31,6 +31,7 @@ export interface NodeBase extends ProcessContext {
   readonly random: Random;
   /** Opens a file of the data directory. */
   readonly storage: FeatureContext['storage'];
+  readonly openReceiverTransport: FeatureContext['openReceiverTransport'];
   /** Null if no setting needs it. */
   readonly kubernetesApi: KubernetesApi | null;
 }

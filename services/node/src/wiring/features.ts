@@ -115,6 +115,7 @@ function featureContext(
     isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
     setRevoked: (ids) => revoked.replace(ids),
     links: linksOf(base, { driver }, certificates),
+    openReceiverTransport: base.openReceiverTransport,
     storage: base.storage,
     registry,
     clock,
