@@ -7,7 +7,7 @@
  * networks therefore connect every node with every other node, and the difference is stated in bytes.
  */
 import { JournalPublisher } from '../../services/features/dist/changes/journal-publisher.js';
-import { LongHistory } from '../../services/features/dist/long-history/long-history.js';
+import { LongHistory } from '../../services/features/dist/history/long/long-history.js';
 import { canCountBytes, runContestant } from './idle.mjs';
 import { fullJournal, fullLongHistory, readingsAt } from './idle/full-past.mjs';
 

@@ -23,7 +23,7 @@ import type { StoredFile } from '../../services/features/src/feature.js';
 import { openHistory } from '../../services/features/src/history/history.js';
 import { type HistoryFiles, HistoryStore } from '../../services/features/src/history/history-store.js';
 import { formatIncidents, parseIncidents } from '../../services/features/src/base/incidents/stored-incidents.js';
-import { LongHistory } from '../../services/features/src/long-history/long-history.js';
+import { LongHistory } from '../../services/features/src/history/long/long-history.js';
 import { packPolicy, unpackPolicy } from '../../services/features/src/base/policy/packing.js';
 import { policyEntryKey, policyKind } from '../../services/features/src/base/policy/record.js';
 import type {

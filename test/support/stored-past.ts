@@ -3,8 +3,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gaugeNamed } from '../../services/features/src/history/history.fixture.js';
 import { serializeHistory } from '../../services/features/src/history/history-store.js';
-import { longHistoryFile } from '../../services/features/src/long-history/long-history.js';
-import { LongRecorder } from '../../services/features/src/long-history/long-recorder.js';
+import { longHistoryFile } from '../../services/features/src/history/long/long-history.js';
+import { LongRecorder } from '../../services/features/src/history/long/long-recorder.js';
 
 const stepMs = 2 * 3_600_000;
 const dayMs = 86_400_000;

@@ -11,7 +11,7 @@ import { type CheckTarget, parseTarget, type ServiceCheck } from '../../services
 import { stripSlots, type Vote, votesKind } from '../../services/features/src/checks/record.js';
 import { clusterHealthKind, clusterParts } from '../../services/features/src/cluster-health/record.js';
 import { expectationsKind } from '../../services/features/src/expectations/record.js';
-import { longSpans, monthKind } from '../../services/features/src/long-history/record.js';
+import { longSpans, monthKind } from '../../services/features/src/history/long/record.js';
 import type { MadeUpNode } from './made-up-node.js';
 
 export type ShopFault = 'web-server' | 'leak' | 'dns';

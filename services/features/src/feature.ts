@@ -10,7 +10,7 @@ import type { ApiServerProbe } from './cluster-health/api-server.js';
 import type { Rule } from './base/conditions/rules.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from './history/record.js';
-import type { LongRecap, LongSpan } from './long-history/record.js';
+import type { LongRecap, LongSpan } from './history/long/record.js';
 import type { Cluster } from './machines/cluster.js';
 import type { Links } from './mesh/links.js';
 import type { PolicyInForce } from './base/policy/policy.js';

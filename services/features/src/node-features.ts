@@ -14,6 +14,6 @@ export { restartsFeature } from './restarts/node.js';
 export { silencesFeature } from './silences/node.js';
 export { revocationsFeature } from './revocations/node.js';
 export { changesFeature } from './changes/node.js';
-export { longHistoryFeature } from './long-history/node.js';
+export { longHistoryFeature } from './history/long/node.js';
 export { checksFeature } from './checks/node.js';
 export { policyFeature } from './base/policy/node.js';

@@ -24,4 +24,4 @@ export { probeSettings } from './shared/probes/settings.js';
 export { isEntrySignature } from './shared/replicated/node.js';
 export type * from './mesh/links.js';
 export { recapDetailKind, withDetail } from './history/recap-detail.js';
-export { longKinds, type LongRecap, type LongSpan, longSpans } from './long-history/record.js';
+export { longKinds, type LongRecap, type LongSpan, longSpans } from './history/long/record.js';

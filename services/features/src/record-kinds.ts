@@ -19,4 +19,4 @@ export { hostedChecksKind, votesKind } from './checks/record.js';
 export { policyKind, policyStatusKind } from './base/policy/record.js';
 export { journalKind } from './changes/record.js';
 export { recapDetailKind } from './history/recap-detail.js';
-export { monthKind, yearKind } from './long-history/record.js';
+export { monthKind, yearKind } from './history/long/record.js';

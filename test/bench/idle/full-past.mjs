@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { makeChange, maxChanges } from '../../../services/features/dist/changes/record.js';
 import { journalFile, serializeState } from '../../../services/features/dist/changes/stored-journal.js';
 import { serializeHistory } from '../../../services/features/dist/history/history-store.js';
-import { longHistoryFile } from '../../../services/features/dist/long-history/long-history.js';
-import { LongRecorder } from '../../../services/features/dist/long-history/long-recorder.js';
+import { longHistoryFile } from '../../../services/features/dist/history/long/long-history.js';
+import { LongRecorder } from '../../../services/features/dist/history/long/long-recorder.js';
 
 const hourMs = 3_600_000;
 const gauge = (name, attributes = {}) => ({ name, attributes, unit: '1', type: 'gauge', exponent: -3 });

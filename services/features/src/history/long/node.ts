@@ -9,10 +9,10 @@
  *     starling history db-1 --since 1y --csv
  */
 import { limits, type NodeId } from '@starling/gossip';
-import { checkReadings } from '../checks/readings.js';
-import type { Feature } from '../feature.js';
-import { recapDetailKind } from '../history/recap-detail.js';
-import { roomForYieldingRecords } from '../shared/record-room.js';
+import { checkReadings } from '../../checks/readings.js';
+import type { Feature } from '../../feature.js';
+import { recapDetailKind } from '../recap-detail.js';
+import { roomForYieldingRecords } from '../../shared/record-room.js';
 import { LongHistory, longHistoryFile } from './long-history.js';
 import { longKinds, type LongSpan } from './record.js';
 

@@ -2,9 +2,9 @@
  * Month and year records (kinds 66 and 67): means and maxima of the last 30 and 366 days of a machine (PROTOCOL 4.20).
  */
 import { encodeUtf8, kinds, Reader, Writer } from '@starling/gossip/format';
-import { packedOverheadBytes, readValues, type PackedValues, writeValues } from '../history/packed-values.js';
-import { maxMetricBytes } from '../history/record.js';
-import type { RecordKind } from '../record-kind.js';
+import { packedOverheadBytes, readValues, type PackedValues, writeValues } from '../packed-values.js';
+import { maxMetricBytes } from '../record.js';
+import type { RecordKind } from '../../record-kind.js';
 
 /**
  * The length and number of the intervals in the month-long and the year-long history. Intervals start at multiples of

@@ -1,7 +1,7 @@
 /** Saves this machine's month and year of history, and decides when to publish them (PROTOCOL 4.20). */
 import type { Now } from '@starling/gossip';
-import type { FeatureContext, Reading, StoredFile } from '../feature.js';
-import { parseFile, serializeHistory } from '../history/history-store.js';
+import type { FeatureContext, Reading, StoredFile } from '../../feature.js';
+import { parseFile, serializeHistory } from '../history-store.js';
 import { LongRecorder } from './long-recorder.js';
 import { fitLongRecap, longKinds, type LongRecap, type LongSpan, longSpans, maxLongRecapBytes } from './record.js';
 

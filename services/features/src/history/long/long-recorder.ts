@@ -1,8 +1,8 @@
 /** Records a month and a year of history for selected metrics of this machine. */
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { encodeUtf8, Reader, Writer } from '@starling/gossip/format';
-import type { Reading } from '../feature.js';
-import { maxMetricBytes } from '../history/record.js';
+import type { Reading } from '../../feature.js';
+import { maxMetricBytes } from '../record.js';
 import { type LongRecap, type LongSpan, longSpans } from './record.js';
 import { Ring } from './ring.js';
 import { groupOf, groupQuotas, isWanted, recordedNames } from './series-groups.js';

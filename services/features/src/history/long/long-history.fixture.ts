@@ -1,7 +1,7 @@
 /** Runs a machine's month and year of history in virtual time, with its file in memory. */
 import type { MetricDefinition } from '@starling/gossip';
-import type { Reading } from '../feature.js';
-import { MemoryFile } from '../history/history.fixture.js';
+import type { Reading } from '../../feature.js';
+import { MemoryFile } from '../history.fixture.js';
 import { LongHistory } from './long-history.js';
 import { longKinds, type LongRecap, type LongSpan } from './record.js';
 

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { gaugeNamed } from '../history/history.fixture.js';
+import { gaugeNamed } from '../history.fixture.js';
 import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
 import { longHistoryFeature } from './node.js';
 import { longKinds, type LongRecap, type LongSpan, longSpans } from './record.js';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { Reading } from '../feature.js';
-import { gaugeNamed } from '../history/history.fixture.js';
+import type { Reading } from '../../feature.js';
+import { gaugeNamed } from '../history.fixture.js';
 import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
 import { type LongHistory, parseLongHistory } from './long-history.js';
 import { fitLongRecap, type LongRecap, monthKind } from './record.js';

@@ -3,7 +3,7 @@
  * holds. So if the clock is wrong for a while, only the slots written in that time are lost.
  */
 import type { Reader, Writer } from '@starling/gossip/format';
-import { readValues, type PackedValues, writeValues } from '../history/packed-values.js';
+import { readValues, type PackedValues, writeValues } from '../packed-values.js';
 import type { LongSeries } from './record.js';
 
 export class Ring {
