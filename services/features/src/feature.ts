@@ -16,6 +16,7 @@ import type { Links } from './mesh/links.js';
 import type { PolicyInForce } from './base/policy/policy.js';
 import type { OpenReceiverTransport } from './notifications/receiver-client.js';
 import type { RecordKind } from './record-kind.js';
+import type { Machine } from './shared/machine/machine.js';
 import type { Scheduler } from './shared/scheduler.js';
 import type { State, StateDeclaration, StoredFile, StoredFileOptions } from './shared/state.js';
 
@@ -145,9 +146,7 @@ export interface OwnNode {
   readonly renewalObstacle?: () => 'cert-manager' | 'the API server' | null;
 }
 
-export interface OwnMachine {
-  /** The path at which the host's file system is mounted in this container; empty outside of containers. */
-  readonly root: string;
+export interface OwnMachine extends Machine {
   /** Access to the Kubernetes API for the DaemonSet `namespace/name`. Null outside Kubernetes. */
   readonly cluster: (daemonSet: string) => Cluster | null;
   /** Probes the Kubernetes API server. Absent if this node does not use the Kubernetes API. */

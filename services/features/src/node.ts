@@ -13,6 +13,7 @@ export const nodeFeatures: ReadonlyMap<string, Feature> = new Map(
 );
 
 export * from './feature.js';
+export * from './shared/machine/index.js';
 export * from './shared/scheduler.js';
 export { openState, type State, type StateDeclaration, stored } from './shared/state.js';
 export type * from './cluster-health/api-server.js';

@@ -1,6 +1,6 @@
 /** The order in which the parts of a node start. They stop in the opposite order. `wiring/` connects each part. */
 import { readFileSync } from 'node:fs';
-import { nodeFeatures, openReceiverClient, TimerScheduler } from '@starling/features/node';
+import { nodeFeatures, openMachine, openReceiverClient, openSystemHost, TimerScheduler } from '@starling/features/node';
 import { formatHostPort, parseSeeds, type Seed } from '@starling/runtime';
 import { startApi } from './api/api.js';
 import { createRandom, startSystemTimer, systemClock as clock } from './clock.js';
@@ -47,13 +47,15 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
     );
     running.push(identity.release);
     const kubernetesApi = await openKubernetesApi(settings);
+    const scheduler = new TimerScheduler(clock, startSystemTimer);
     const base: NodeBase = {
       ...context,
       settings,
       version,
       identity,
       clock,
-      scheduler: new TimerScheduler(clock, startSystemTimer),
+      scheduler,
+      machine: openMachine({ host: openSystemHost(), root: settings.telemetry.hostRoot, clock, scheduler }),
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
       openReceiverTransport: openReceiverClient,

@@ -1,5 +1,5 @@
 /** What exists before all other parts of a node. */
-import type { FeatureContext, Scheduler } from '@starling/features/node';
+import type { FeatureContext, Machine, Scheduler } from '@starling/features/node';
 import type { Log } from '@starling/runtime';
 import type { Random } from '@starling/gossip';
 import type { Clock } from '../clock.js';
@@ -28,6 +28,7 @@ export interface NodeBase extends ProcessContext {
   readonly identity: Identity;
   readonly clock: Clock;
   readonly scheduler: Scheduler;
+  readonly machine: Machine;
   readonly random: Random;
   /** Opens a file of the data directory. */
   readonly storage: FeatureContext['storage'];

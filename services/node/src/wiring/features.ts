@@ -91,7 +91,7 @@ function featureContext(
       renewalObstacle: certificates.renewalObstacle,
     },
     machine: {
-      root: settings.telemetry.hostRoot,
+      ...base.machine,
       cluster: (daemonSet) => clusterOf(base, daemonSet),
       apiServer: base.kubernetesApi?.apiServerProbe(),
     },

@@ -1,0 +1,74 @@
+/**
+ * The calls of the operating system through which a node observes its machine. A test replaces them by a made-up machine.
+ * Collectors and features use `Machine` (machine.ts), which is built on these calls.
+ *
+ * Paths are absolute, as this process sees them. A call that fails throws or rejects as Node.js does, with a `code` such as
+ * `ENOENT`.
+ */
+import type { NetworkInterfaceInfo } from 'node:os';
+
+export interface Host {
+  readonly system: SystemInfo;
+  /** Blocks the node, so use it only for small local files and for files that the kernel answers from memory. */
+  read(path: string, options?: ReadOptions): string;
+  /** Reads a large file, or a file behind which a driver may wait for a lock or a device. */
+  readAsync(path: string): Promise<string>;
+  list(path: string): readonly string[];
+  listDirectories(path: string): readonly string[];
+  readLink(path: string): string;
+  /** Follows symbolic links. */
+  stat(path: string): FileStatus;
+  /** Use this for a path whose file system may hang. */
+  statAsync(path: string): Promise<FileStatus>;
+  readonly statfs: AskMounts;
+  /** Calls `onChange` with the name of each entry that appears in a directory or leaves the directory. */
+  watch(path: string, onChange: (name: string) => void): void;
+  /**
+   * Runs a program and resolves to its output. Rejects with the code `ENOENT` if the program is missing, and with the first
+   * line of its error output if it fails. Settles within 10 s.
+   */
+  run(program: string, args: readonly string[]): Promise<string>;
+  interfaces(): NodeJS.Dict<readonly NetworkInterfaceInfo[]>;
+  /** Returns the time since the boot, including the time in which the machine was suspended. */
+  uptimeMs(): number;
+  /** Returns the time since the boot without suspended time, which is the clock of systemd's timestamps. */
+  monotonicMs(): number;
+}
+
+export interface SystemInfo {
+  /** The kernel's name, such as `Linux` or `Darwin`. */
+  readonly type: string;
+  readonly release: string;
+  readonly architecture: string;
+  /** What this process runs in: a Kubernetes pod, another container, or neither. */
+  readonly container: 'pod' | 'container' | null;
+}
+
+export interface ReadOptions {
+  /** The offset of the first byte to read. */
+  readonly start?: number;
+  /** Called with each chunk of the file. The read ends early if this function returns true. */
+  readonly isEnough?: (chunk: string) => boolean;
+}
+
+export interface FileStatus {
+  readonly ino: number;
+  readonly size: number;
+  readonly mtimeMs: number;
+}
+
+export interface Space {
+  readonly blockBytes: number;
+  readonly blocks: number;
+  readonly free: number;
+  /** Free blocks that are not reserved for root. */
+  readonly available: number;
+  readonly inodes: number;
+  readonly freeInodes: number;
+}
+
+/** The space of a mount; null for a mount that is no directory. */
+export type SpaceAnswer = Space | null | Error;
+
+/** Returns one answer for each path. The promise stays pending while a file system hangs, even after the cancellation. */
+export type AskMounts = (paths: readonly string[], cancelled: AbortSignal) => Promise<readonly SpaceAnswer[]>;

@@ -1,0 +1,5 @@
+export * from './errors.js';
+export type * from './host.js';
+export * from './machine.js';
+export { parseStat } from './statfs.js';
+export { openSystemHost } from './system-host.js';

@@ -1,0 +1,72 @@
+/** The real operating system. This is the only place where collectors and features touch the machine. */
+import { execFile } from 'node:child_process';
+import * as fs from 'node:fs';
+import * as os from 'node:os';
+import { StringDecoder } from 'node:string_decoder';
+import type { Host, ReadOptions } from './host.js';
+import { askMounts, programEnvironment } from './statfs.js';
+
+const buffer = Buffer.allocUnsafe(65_536);
+const maxBytes = 4 * 1_024 * 1_024;
+const programTimeoutMs = 8_000;
+/** A process in uninterruptible sleep does not exit even when it is killed, so the wait has its own deadline. */
+const programDeadlineMs = 10_000;
+
+export function openSystemHost(): Host {
+  const isInContainer = fs.existsSync('/.dockerenv') || fs.existsSync('/run/.containerenv');
+  return {
+    system: {
+      type: os.type(),
+      release: os.release(),
+      architecture: os.machine(),
+      container: 'KUBERNETES_SERVICE_HOST' in process.env ? 'pod' : isInContainer ? 'container' : null,
+    },
+    read,
+    readAsync: (path) => fs.promises.readFile(path, 'utf8'),
+    list: (path) => fs.readdirSync(path),
+    listDirectories: (path) =>
+      fs.readdirSync(path, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? entry.name : [])),
+    readLink: (path) => fs.readlinkSync(path),
+    stat: (path) => fs.statSync(path),
+    statAsync: (path) => fs.promises.stat(path),
+    statfs: askMounts,
+    watch: (path, onChange) =>
+      void fs.watch(path, { persistent: false }, (_event, name) => onChange(name ?? '')).on('error', () => undefined),
+    run,
+    interfaces: os.networkInterfaces,
+    uptimeMs: () => 1_000 * os.uptime(),
+    monotonicMs: () => Number(process.hrtime.bigint() / 1_000_000n),
+  };
+}
+
+function read(path: string, { start, isEnough }: ReadOptions = {}): string {
+  const file = fs.openSync(path, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
+  try {
+    const decoder = new StringDecoder('utf8');
+    let text = '';
+    for (let total = 0; total <= maxBytes;) {
+      const count = fs.readSync(file, buffer, 0, buffer.length, start === undefined ? null : start + total);
+      const chunk = decoder.write(buffer.subarray(0, count));
+      text += chunk;
+      total += count;
+      if (count === 0 || isEnough?.(chunk) === true) return text;
+    }
+    throw new Error('it is larger than 4 MiB');
+  } finally {
+    fs.closeSync(file);
+  }
+}
+
+function run(program: string, args: readonly string[]): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const timeout = new Error(`${program} gave no answer within ${programTimeoutMs / 1_000} s`);
+    const deadline = setTimeout(() => reject(timeout), programDeadlineMs).unref();
+    const options = { env: programEnvironment(), timeout: programTimeoutMs, maxBuffer: maxBytes };
+    execFile(program, args, options, (error, output, errors) => {
+      clearTimeout(deadline);
+      if (error === null) resolve(output);
+      else if (error.killed === true) reject(timeout);
+      else reject(errors === '' ? error : new Error(errors.trim().split('\n')[0]));
+    });
+  });
+}
