@@ -9,7 +9,12 @@ export const currentVersion = (JSON.parse(readFileSync(join(root, 'package.json'
   .version;
 
 /** The commit of each release, newest first. docs/upgrade.md has the same table. */
-export const commits = { '0.1.0': '1a66a3bb', '0.1.0-beta': 'abbc974', '0.1.0-alpha': '4f608e4' } as const;
+export const commits = {
+  '0.2.0': '82d2dbe1',
+  '0.1.0': '1a66a3bb',
+  '0.1.0-beta': 'abbc974',
+  '0.1.0-alpha': '4f608e4',
+} as const;
 
 export type Release = keyof typeof commits;
 
