@@ -22,10 +22,16 @@ function continuation(code: number): number {
 
 /** Truncates to `maxBytes` in UTF-8, and replaces control characters with spaces. */
 export function truncateText(text: string, maxBytes: number): string {
-  let kept = text.replaceAll(/\p{Cc}/gu, ' ');
-  // One UTF-16 code unit takes at most three bytes.
-  if (3 * kept.length <= maxBytes) return kept;
-  while (encodeUtf8(kept).length > maxBytes) kept = [...kept].slice(0, -1).join('');
+  // One UTF-16 code unit takes at least one byte and at most three, so the work does not depend on the text's length.
+  const start = text.slice(0, maxBytes + 1).replaceAll(/\p{Cc}/gu, ' ');
+  if (3 * start.length <= maxBytes) return start;
+  let kept = '';
+  let bytes = 0;
+  for (const character of start) {
+    bytes += encodeUtf8(character).length;
+    if (bytes > maxBytes) break;
+    kept += character;
+  }
   return kept;
 }
 
