@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
 import { onTestFinished, vi } from 'vitest';
-import type { ServiceCheck } from '../../services/features/src/checks/definition.js';
+import type { ServiceCheck } from '../../services/features/src/base/policy/check-definition.js';
 import { OwnChecks } from '../../services/features/src/checks/own-checks.js';
 import type { CheckResult } from '../../services/features/src/checks/record.js';
 import { reportCheck } from '../../services/features/src/checks/report.js';

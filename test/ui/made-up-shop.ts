@@ -7,7 +7,11 @@ import { completeFinding, type LoggedIncident, notificationsKind } from '@starli
 import { toListedChange } from '../../services/features/src/changes/change-types.js';
 import { type JournalEntry, journalKind, makeChange } from '../../services/features/src/changes/record.js';
 import type { Assignment } from '../../services/features/src/checks/assignment.js';
-import { type CheckTarget, parseTarget, type ServiceCheck } from '../../services/features/src/checks/definition.js';
+import {
+  type CheckTarget,
+  parseTarget,
+  type ServiceCheck,
+} from '../../services/features/src/base/policy/check-definition.js';
 import { stripSlots, type Vote, votesKind } from '../../services/features/src/checks/record.js';
 import { clusterHealthKind, clusterParts } from '../../services/features/src/cluster-health/record.js';
 import { expectationsKind } from '../../services/features/src/expectations/record.js';

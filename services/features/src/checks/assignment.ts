@@ -8,7 +8,7 @@ import type { FinderView } from '../finder.js';
 import type { PolicyInForce } from '../base/policy/policy.js';
 import { policyStatusKind } from '../base/policy/record.js';
 import { isSelected } from '../base/policy/selector.js';
-import type { ServiceCheck } from './definition.js';
+import type { ServiceCheck } from '../base/policy/check-definition.js';
 
 const probersPerCheck = 3;
 const hashedIdDigits = 16;

@@ -20,13 +20,13 @@ import { type FinderView, finderViewOf } from '../finder.js';
 import { readAuthorities } from '../notifications/http-client.js';
 import { trustedContext } from '../shared/probes/trusted-context.js';
 import { policyStatusKind } from '../base/policy/record.js';
-import { isAllowedAddress } from './address-guard.js';
+import { isAllowedAddress } from '../shared/probes/address-guard.js';
 import { OwnChecks } from './own-checks.js';
 import { probeCheck, type CheckProbeOptions } from './probe.js';
 import { addCheckMetrics, type OwnVerdict, reportCheck } from './report.js';
 import { resolveHost } from './resolve-host.js';
 import { parseSavedVotes, votesFile } from './saved-votes.js';
-import { checkSettings } from './settings.js';
+import { checkSettings } from '../base/policy/check-settings.js';
 import { slotMs } from './strip.js';
 
 const settings = {

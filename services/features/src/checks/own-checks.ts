@@ -9,7 +9,7 @@ import type { FeatureContext, StoredFile } from '../feature.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { PolicyInForce } from '../base/policy/policy.js';
 import { Assigner, type Assignment } from './assignment.js';
-import type { ServiceCheck } from './definition.js';
+import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { checkFindings } from './findings.js';
 import { type EarlierVote, Prober, type CheckProberOptions } from './prober.js';
 import { hostedChecksKind, votesKind } from './record.js';

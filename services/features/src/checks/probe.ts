@@ -5,7 +5,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate, type SecureContext, type TLSSocket } from 'node:tls';
 import { formatHostPort } from '@starling/runtime';
-import { type ServiceCheck, parseTarget, type CheckTarget } from './definition.js';
+import { type ServiceCheck, parseTarget, type CheckTarget } from '../base/policy/check-definition.js';
 import type { ProbeOutcome } from './outcomes.js';
 import type { CertificateDates, CheckResult } from './record.js';
 import { createResolver } from './resolve-host.js';

@@ -1,6 +1,6 @@
 /** Runs the service checks that are assigned to this node, and keeps the latest result of each check. */
 import type { FeatureContext } from '../feature.js';
-import type { ServiceCheck } from './definition.js';
+import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { isFailure } from './outcomes.js';
 import type { CheckResult, Vote, Votes } from './record.js';
 import { emptyStrip, markStrip, shiftStrip } from './strip.js';

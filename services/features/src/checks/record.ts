@@ -4,9 +4,8 @@
  */
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
+import { maxChecks } from '../base/policy/check-definition.js';
 import { type ProbeOutcome, outcomeCodes } from './outcomes.js';
-
-export const maxChecks = 100;
 
 /** The validity period of a TLS certificate, as Unix times in milliseconds, rounded to whole seconds. */
 export interface CertificateDates {

@@ -6,7 +6,7 @@ import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import type { Assignment } from './assignment.js';
-import type { ServiceCheck } from './definition.js';
+import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { isFailure, isUnreached } from './outcomes.js';
 import { type CertificateDates, type Vote, type Votes, votesKind } from './record.js';
 

@@ -3,7 +3,7 @@ import { describeZone, formatTimestamp, listOf, zoneOf } from '@starling/contrac
 import { formatDuration } from '@starling/runtime';
 import type { FinderView } from '../finder.js';
 import { describeSelector } from '../base/policy/selector.js';
-import type { ServiceCheck } from './definition.js';
+import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { outcomes } from './outcomes.js';
 import type { Vote } from './record.js';
 import type { CheckPlace, CheckVerdict } from './verdicts.js';

@@ -10,13 +10,13 @@
  */
 import { createHash } from 'node:crypto';
 import { ProblemError, type RevocationsResponse } from '@starling/contract';
-import { isNodeId, type Result } from '@starling/gossip/format';
-import { readList, setting, type ValidSettingValues } from '@starling/runtime';
+import type { ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../feature.js';
 import type { FindingDraft } from '../finder.js';
 import type { ReplicatedEntry } from '../shared/replicated/entries.js';
 import type { EntryRejection } from '../shared/replicated/entry-set.js';
 import { replicate } from '../shared/replicated/node.js';
+import { operatorKeySettings } from '../shared/replicated/operator-keys.js';
 import {
   type Revocation,
   revocationsAppliedKind,
@@ -24,15 +24,6 @@ import {
   revocationsKind,
   subjectOfRevocation,
 } from './record.js';
-
-export const operatorKeySettings = {
-  operatorKeys: setting(
-    'OPERATOR_KEYS',
-    '',
-    readOperatorKeys,
-    'Public keys whose revocations and policy this node applies, separated by commas; `starling init` prints them. Without one, it applies none.',
-  ),
-} as const;
 
 const settings = operatorKeySettings;
 
@@ -83,13 +74,6 @@ export const revocationsFeature: Feature<typeof settings> = {
     };
   },
 };
-
-function readOperatorKeys(text: string): Result<readonly string[]> {
-  const list = readList(text.toLowerCase());
-  const invalid = list.ok ? list.value.findIndex((key) => !isNodeId(key)) : -1;
-  // Do not quote the invalid value in the error, since the user may have pasted the private key by mistake.
-  return invalid === -1 ? list : { ok: false, reason: `item ${invalid + 1} is not a key of 64 hexadecimal digits` };
-}
 
 function digestOf(revocations: readonly Revocation[]): string {
   const subjects = revocations.map(subjectOfRevocation).sort();

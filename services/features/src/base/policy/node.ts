@@ -13,12 +13,12 @@
 import { type PolicyResponse, ProblemError } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
-import { checkSettings } from '../../checks/settings.js';
+import { checkSettings } from './check-settings.js';
 import type { Feature, FeatureContext } from '../../feature.js';
 import type { ReplicatedEntry } from '../../shared/replicated/entries.js';
 import type { EntryRejection } from '../../shared/replicated/entry-set.js';
 import { type Replica, replicate } from '../../shared/replicated/node.js';
-import { operatorKeySettings } from '../../revocations/node.js';
+import { operatorKeySettings } from '../../shared/replicated/operator-keys.js';
 import { policyFindings } from './findings.js';
 import { OwnPolicy } from './own-policy.js';
 import { unpackPolicy } from './packing.js';

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Result } from '@starling/gossip/format';
 import type { FeatureContext } from '../../feature.js';
 import { policyVersionOf } from './packing.js';
-import { type Policy, type PolicyInForce, readPolicy, ruleSetFor } from './policy.js';
+import { hasContent, type Policy, type PolicyInForce, readPolicy, ruleSetFor } from './policy.js';
 import { type PolicyStatus, policyStatusKind } from './record.js';
 
 type Source = PolicyInForce['source'];
@@ -76,8 +76,7 @@ export class OwnPolicy {
    */
   get #source(): Source {
     const { policy } = this.#received.file;
-    const hasContent = policy !== null && policy.rules.length + policy.checks.length + policy.history.length > 0;
-    return hasContent ? 'file' : 'signed';
+    return policy !== null && hasContent(policy) ? 'file' : 'signed';
   }
 
   async #apply(source: Source, content: Result<string>): Promise<void> {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { maxChecks } from '../../checks/record.js';
+import { maxChecks } from './check-definition.js';
 import { readRules } from '../conditions/rules-file.js';
 import { defaultRules } from '../conditions/rules.js';
 import { maxPolicyBytes, packPolicy, unpackPolicy } from './packing.js';
@@ -72,7 +72,7 @@ describe('the forms of a file', () => {
 
   it('the example of the manual is valid, and raises no doubt', async () => {
     for (const page of ['policy', 'checks']) {
-      const manual = readFileSync(new URL(`../../../../docs/${page}.md`, import.meta.url), 'utf8');
+      const manual = readFileSync(new URL(`../../../../../docs/${page}.md`, import.meta.url), 'utf8');
       const examples = [...manual.matchAll(/```yaml\n((?:#.*\n)*(?:rules|checks):[^`]*)```/g)];
       expect(examples.length).toBeGreaterThan(0);
       for (const [, example = ''] of examples) expect((await validPolicy(example)).doubts).toEqual([]);

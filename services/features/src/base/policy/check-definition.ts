@@ -3,10 +3,11 @@ import { createHash } from 'node:crypto';
 import { isIP } from 'node:net';
 import { isLoopbackName } from '@starling/contract';
 import { readDuration, suggestName } from '@starling/runtime';
-import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from '../base/policy/document.js';
-import { type NodeSelector, readSelector } from '../base/policy/selector.js';
-import { isAllowedAddress } from './address-guard.js';
+import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from './document.js';
+import { type NodeSelector, readSelector } from './selector.js';
+import { isAllowedAddress } from '../../shared/probes/address-guard.js';
 
+export const maxChecks = 100;
 export const dnsTypes = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'SRV', 'TXT'] as const;
 
 export interface CheckTarget {

@@ -1,0 +1,49 @@
+/** The section `checks` of the policy. check-definition.ts parses one check. */
+import { type checkFields, doubtsAboutCheck, maxChecks, readCheck, type ServiceCheck } from '../check-definition.js';
+import { InvalidValue } from '../document.js';
+import { flag, on, oneOrList, scalar, text } from '../schema-parts.js';
+import type { PolicySection } from '../section.js';
+
+const url = {
+  type: 'string',
+  pattern: '^\\s*([Hh][Tt][Tt][Pp][Ss]?|[Tt][Cc][Pp]|[Tt][Ll][Ss]|[Dd][Nn][Ss]):',
+  description: 'What to probe: https://host/path, http://host/path, tcp://host:port, tls://host:port or dns:name.',
+};
+
+const checkProperties: Readonly<Record<(typeof checkFields)[number], object>> = {
+  url,
+  status: {
+    ...oneOrList({ type: ['integer', 'string'], minimum: 200, maximum: 599 }),
+    description: 'The HTTP statuses that pass. By default 200 to 299.',
+  },
+  contains: { ...scalar, description: 'Text that the HTTP body, or a DNS record, must contain.' },
+  redirects: flag('Follow up to five HTTP redirects. By default false.'),
+  timeout: text('The longest duration of a probe that passes, from 10ms to 30s. By default 5s.'),
+  every: text('Time between two probes from one place, from 1s to 1h. By default 60s.'),
+  on,
+  each: flag('Each selected node probes for itself, as for a service on localhost. By default three nodes decide.'),
+  machine: { ...scalar, description: 'Name of the node that runs the service, if the URL does not tell.' },
+};
+
+export const checksSection: PolicySection<readonly ServiceCheck[]> = {
+  empty: [],
+  schema: {
+    type: ['object', 'null'],
+    description: 'Services that the nodes probe, by name.',
+    maxProperties: maxChecks,
+    propertyNames: { pattern: '^[^\\s.:/_-][^\\s:/]{0,62}$' },
+    additionalProperties: {
+      anyOf: [url, { type: 'object', required: ['url'], additionalProperties: false, properties: checkProperties }],
+    },
+  },
+  read(section, report) {
+    const checks: ServiceCheck[] = [];
+    report.forEachItem('check', section, (name, node) => {
+      if (checks.length === maxChecks) throw new InvalidValue(`a policy has at most ${maxChecks} checks`, node);
+      const check = readCheck(name, node);
+      checks.push(check);
+      report.doubts.push(...doubtsAboutCheck(check).map((doubt) => `check ${name}: ${doubt}`));
+    });
+    return checks;
+  },
+};
