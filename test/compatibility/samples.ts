@@ -31,7 +31,9 @@ import type {
   ReplicatedEntry,
   ReplicatedKind,
 } from '../../services/features/src/shared/replicated/entries.js';
-import { type Replica, replicate } from '../../services/features/src/shared/replicated/node.js';
+import { openState } from '../../services/features/src/shared/state.js';
+import { VirtualTime } from '../../services/features/src/shared/virtual-time.fixture.js';
+import { type Replica, type ReplicaContext, replicate } from '../../services/features/src/shared/replicated/node.js';
 import { parseStoredPeaks } from '../../services/features/src/resources/stored-peaks.js';
 import {
   decodeRevocations,
@@ -189,19 +191,18 @@ function replicaSample(
   const key = createPrivateKey({ format: 'jwk', key: jwk });
   const signer = { id: operatorIdOf(key), sign: (message: Uint8Array) => sign(null, message, key) };
   const withReplica = async (file: StoredFile, use: (replica: Replica) => unknown): Promise<unknown> => {
-    const context = {
+    const { scheduler } = new VirtualTime();
+    const context: ReplicaContext = {
       self: { id: nodeId, cluster: 'starling' },
       network: { statuses: () => [], record: () => undefined, onRecord: () => undefined },
       publish: () => undefined,
-      storage: () => file,
+      state: (declaration) => openState(declaration, file, scheduler),
+      scheduler,
       guard: (work: () => unknown) => void work(),
       clock: { now: () => ({ wallMs: timeMs }) },
       log: console,
     };
-    const replica = await replicate(context, { kind, maySign: () => true });
-    const result = await use(replica);
-    await replica.stop();
-    return result;
+    return use(await replicate(context, { kind, maySign: () => true }));
   };
   return {
     write: (file) => withReplica(file, (replica) => replica.put(draft, signer)),

@@ -152,6 +152,7 @@ export class LinkSimulation {
         this.#probes.push({ atMs: this.#nowMs + (result === 'passed' ? 0 : 3_600), finish: () => onResult(result) });
       },
       isDiscovered: () => false,
+      busyMs: () => 0,
     };
   }
 

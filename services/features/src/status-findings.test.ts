@@ -60,14 +60,14 @@ it.each([
   );
 });
 
-it('corrects the start of a condition for the clock offset of its node, unless the result is no date', () => {
+it('corrects the start of a condition for the clock offset of its node, and never dates it in the future', () => {
   const last = '+275760-09-13T00:00:00.000Z';
   const sinceOf = (clockOffsetSeconds: number, since: string) =>
     findingsOf(view([{}, { clockOffsetSeconds, conditions: [{ ...condition('cpu-busy', 'busy'), since }] }])).find(
       ({ isCondition }) => isCondition,
     )?.since;
   expect(sinceOf(3_600, '2026-12-18T14:20:00Z')).toBe('2026-12-18T13:20:00.000Z');
-  expect(sinceOf(-10, last)).toBe(last);
+  expect(sinceOf(-10, last)).toBe('2026-12-18T15:00:00.000Z');
 });
 
 it('tells nodes of one name apart', () => {

@@ -4,10 +4,10 @@
  * about the flapping replaces the repeated "missing" findings.
  */
 import { type Finding, listOf, type NodeStatus } from '@starling/contract';
-import { Reader, Writer } from '@starling/gossip/format';
 import { causeOf } from '../causes.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { RecordKind } from '../record-kind.js';
+import { codecOf, field } from '../shared/fields.js';
 
 /** A series of outages, in which a node lost all its peers again and again within minutes. */
 export interface Outages {
@@ -28,21 +28,12 @@ export const flappingLimits = {
   minOutages: 2,
 } as const;
 
-/** The latest timestamp that a JavaScript `Date` can represent, less a safety margin. */
-const maxTimeMs = 8e15;
-
 export const outagesKind: RecordKind<Outages> = {
   name: 'outages',
   number: 84,
   summary: 'How often the node has lost all its peers in the last minutes, and since when.',
-  maxBytes: 16,
   examples: [noOutages, { count: 3, sinceMs: 1_800_000_000_000 }],
-  encode: ({ count, sinceMs }) => new Writer().varint(count).varint(sinceMs).finish(),
-  decode: (payload) => {
-    const reader = new Reader(payload);
-    const outages = { count: reader.varint(), sinceMs: reader.varintUpTo(maxTimeMs) };
-    return reader.failed ? null : outages;
-  },
+  ...codecOf(field.object<Outages>({ count: field.integer(), sinceMs: field.time })),
 };
 
 /**
@@ -70,7 +61,7 @@ export function flappingFindings(view: FinderView): FindingDraft[] {
   ];
 }
 
-function findingsOfNodes({ asOf, nodes, record }: FinderView): FindingDraft[] {
+function findingsOfNodes({ asOf, nodes, record, localTime }: FinderView): FindingDraft[] {
   return nodes.flatMap((node) => {
     const { count: ended, sinceMs } = record(outagesKind, node.id) ?? noOutages;
     if (ended === 0 || node.state === 'left' || node.stopReason === 'certificate-expired') return [];
@@ -78,13 +69,12 @@ function findingsOfNodes({ asOf, nodes, record }: FinderView): FindingDraft[] {
     const awayMs = isSelf ? cutOffForMs(asOf) : missingForMs(node);
     const count = ended + Number(awayMs !== null);
     if (count < flappingLimits.minOutages || (awayMs ?? 0) >= flappingLimits.maxOutageMs) return [];
-    const startMs = sinceMs - (isSelf ? 0 : 1_000 * (node.clockOffsetSeconds ?? 0));
     return {
       subject: node.id,
       cause: 'connection-flapping',
       severity: 'critical',
       text: `its connection is flapping: it was lost ${count} times${awayMs === null ? '' : ' and is down now'}`,
-      since: new Date(Math.min(Math.max(0, startMs), maxTimeMs)).toISOString(),
+      since: new Date(localTime(node.id, sinceMs)).toISOString(),
       evidence: { outages: count },
       // Do not notify while this node has no peers: it cannot learn whether another node has already sent the
       // notification.

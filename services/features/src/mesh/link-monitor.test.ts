@@ -22,6 +22,7 @@ function setUp(given: Partial<Thresholds> = {}) {
         onResult(path.results[type] ?? 'passed');
       },
       isDiscovered: () => path.isDiscovered,
+      busyMs: () => 0,
     },
     30_000,
   );

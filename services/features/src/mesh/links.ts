@@ -43,4 +43,6 @@ export interface Links {
   probe(address: Address, type: ProbeType, onResult: (result: ProbeResult) => void): void;
   /** Returns true if the latest result of peer discovery contains this address. */
   isDiscovered(address: Address): boolean;
+  /** Returns the total time for which the event loop has been busy. A busy process delays the packets that it measures. */
+  busyMs(): number;
 }

@@ -9,7 +9,6 @@
  *
  *     host-4: loses about 10 % of its packets, as 4 peers see it
  */
-import { performance } from 'node:perf_hooks';
 import {
   type Address,
   type ConnectionId,
@@ -21,6 +20,7 @@ import {
 } from '@starling/gossip';
 import { readDuration, setting } from '@starling/runtime';
 import type { Feature, FeatureContext, Reading } from '../feature.js';
+import type { Task } from '../shared/scheduler.js';
 import { blame, type Reporter } from './blame.js';
 import { isNetworkFinding, meshFindings, mergeMissingZones } from './findings.js';
 import { LagWindow } from './lag-window.js';
@@ -69,7 +69,6 @@ export const meshFeature: Feature<typeof settings> = {
           findings: findings().filter(isNetworkFinding),
         }),
       },
-      stop: () => mesh.stop(),
     };
   },
 };
@@ -93,8 +92,7 @@ class Mesh {
   /** The bad links and changed peer addresses in this node's last published report, for detecting a change. */
   #faults = '';
   #blameAtMs = Number.NEGATIVE_INFINITY;
-  #tickTimer: NodeJS.Timeout | undefined;
-  #burstTimer: NodeJS.Timeout | undefined;
+  #burstTask: Task | undefined;
 
   constructor(context: Context) {
     this.#context = context;
@@ -109,11 +107,6 @@ class Mesh {
       for (const peer of report.moved ?? []) this.#monitor.onMoved(peer);
     });
     this.#scheduleTick();
-  }
-
-  stop(): void {
-    clearTimeout(this.#tickTimer);
-    clearInterval(this.#burstTimer);
   }
 
   report(): LinkReport {
@@ -148,16 +141,16 @@ class Mesh {
   }
 
   #scheduleTick(): void {
-    const { clock, isQuiet, guard } = this.#context;
+    const { clock, scheduler, links, isQuiet, guard } = this.#context;
     const isSlow = isQuiet() && this.#monitor.isCalm && this.#windowMs >= minQuietTicks * limits.quietCheckMs;
     const tickMs = isSlow ? untilTickMs(clock.now().wallMs, limits.quietCheckMs) : this.#windowMs / ticksPerWindow;
     const dueMs = clock.now().monotonicMs + tickMs;
-    this.#tickTimer = setTimeout(() => {
+    scheduler.after(tickMs, () => {
       const nowMs = clock.now().monotonicMs;
-      this.#lag.add(nowMs - dueMs, performance.eventLoopUtilization().active, nowMs);
+      this.#lag.add(nowMs - dueMs, links.busyMs(), nowMs);
       guard(() => this.#tick());
       this.#scheduleTick();
-    }, tickMs);
+    });
   }
 
   #tick(): void {
@@ -173,9 +166,9 @@ class Mesh {
       isMtuReported: (peer: NodeId) => isSuspect(this.#context.self.id, peer),
     };
     monitor.tick(thresholdsOf(this.#context), surroundings, now.monotonicMs);
-    const burst = (): void => this.#context.guard(() => monitor.burst());
-    if (monitor.isBursting) this.#burstTimer ??= setInterval(burst, this.#windowMs / burstsPerWindow);
-    else this.#burstTimer = void clearInterval(this.#burstTimer);
+    if (monitor.isBursting)
+      this.#burstTask ??= this.#context.scheduler.every(this.#windowMs / burstsPerWindow, () => monitor.burst());
+    else this.#burstTask = void this.#burstTask?.cancel();
     this.#publishIfDue(now.monotonicMs);
     // Locating faults is expensive, because it reads the link report of every node. So run it at most ten times in each
     // evaluation window. In a large network, run it even less often, since the reports also arrive less often.

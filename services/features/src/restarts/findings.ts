@@ -2,6 +2,7 @@
 import { type Finding, formatSpan, type NodeStatus } from '@starling/contract';
 import { isAbsence } from '../causes.js';
 import { type FinderView, type FindingDraft, withText } from '../finder.js';
+import { findRestartLoop } from '../shared/restart-loop.js';
 import { type Restart, restartsKind } from './record.js';
 
 const minuteMs = 60_000;
@@ -21,13 +22,15 @@ export function describeRestart({ isAfterCrash, isAfterBoot }: Restart): string 
   return `only the node restarted${isAfterCrash ? ', after a crash' : ''}`;
 }
 
-export function crashLoopFindings({ asOf, nodes, record }: FinderView): FindingDraft[] {
+export function crashLoopFindings({ asOf, nodes, record, ageMs }: FinderView): FindingDraft[] {
   const nowMs = Date.parse(asOf.time);
   return nodes.flatMap((node) => {
     if (node.stopReason === 'retired') return [];
-    const offsetMs = node.id === asOf.node ? 0 : (node.clockOffsetSeconds ?? 0) * 1_000;
-    const crashes = findLoop(record(restartsKind, node.id) ?? [], nowMs + offsetMs);
-    return crashes === null ? [] : loopFinding(node, crashes, offsetMs);
+    const crashes = (record(restartsKind, node.id) ?? [])
+      .filter(({ isAfterCrash }) => isAfterCrash)
+      .map((crash) => ({ ...crash, atMs: nowMs - ageMs(node.id, crash.atMs) }));
+    const loop = findLoop(crashes, nowMs);
+    return loop === null ? [] : loopFinding(node, loop);
   });
 }
 
@@ -48,22 +51,20 @@ export function withReasonOfReturn(
   return withText(finding, `${finding.text} (${reason})`);
 }
 
-/** Returns the crashes of a crash loop that is still going on, or null. `nowMs` is by the crashing node's clock. */
-function findLoop(restarts: readonly Restart[], nowMs: number): readonly Restart[] | null {
-  if (restarts.length < 2) return null;
-  const all = restarts.filter(({ isAfterCrash }) => isAfterCrash);
-  const [previous, last] = [all.at(-2), all.at(-1)];
+/** Returns the crashes of a crash loop that is still going on, or null. */
+function findLoop(crashes: readonly Restart[], nowMs: number): readonly Restart[] | null {
+  const [previous, last] = [crashes.at(-2), crashes.at(-1)];
   if (previous === undefined || last === undefined) return null;
   const periodMs = last.atMs - previous.atMs;
-  const crashes = all.filter(({ atMs }) => atMs >= last.atMs - loopWindowMs && atMs <= last.atMs);
   const isQuick = periodMs <= quickLoopMs && !previous.isAfterBoot && !last.isAfterBoot;
-  const isLoop = crashes.length >= (isQuick ? 2 : 3);
   const holdMs = Math.min(Math.max(minHoldMs, holdPeriods * periodMs), loopWindowMs);
-  return isLoop && Math.abs(nowMs - last.atMs) < holdMs ? crashes : null;
+  const timesMs = crashes.map(({ atMs }) => atMs);
+  const loop = findRestartLoop(timesMs, nowMs, { count: isQuick ? 2 : 3, windowMs: loopWindowMs, holdMs });
+  return loop && crashes.filter(({ atMs }) => loop.includes(atMs));
 }
 
-function loopFinding({ id, state }: NodeStatus, crashes: readonly Restart[], offsetMs: number): FindingDraft {
-  const times = crashes.map(({ atMs }) => atMs - offsetMs);
+function loopFinding({ id, state }: NodeStatus, crashes: readonly Restart[]): FindingDraft {
+  const times = crashes.map(({ atMs }) => atMs);
   const [firstMs, lastMs] = [Math.min(...times), Math.max(...times)];
   const subject = crashes.every(({ isAfterBoot }) => isAfterBoot) ? 'the machine' : 'its node';
   const count = `${crashes.length} restarts in ${formatSpan((lastMs - firstMs) / 1_000)}`;

@@ -13,19 +13,16 @@ import { uptime } from 'node:os';
 import type { Feature } from '../feature.js';
 import { crashLoopFindings } from './findings.js';
 import { restartsKind } from './record.js';
-import { beginRun, type Boot, bootToleranceMs, parseRunLog, type RunLog } from './run-log.js';
+import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';
 
 export const restartsFeature: Feature = {
-  start: async ({ storage, publish, clock }) => {
-    const file = storage({ name: 'restarts.json', maxBytes: 16_384, content: 'restarts of this node' });
+  start: async ({ state, publish, clock }) => {
+    const saved = await state(runLogFile);
     const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8').catch(() => '')).trim();
     const readBoot = (): Boot => ({ id: bootId, atMs: Math.round(clock.now().wallMs - uptime() * 1_000) });
-    let run = beginRun(await file.read(parseRunLog), readBoot(), clock.now().wallMs);
-    const save = (changes: Partial<RunLog> = {}): Promise<void> => {
-      run = { ...run, ...changes };
-      return file.write(`${JSON.stringify(run)}\n`);
-    };
-    await save();
+    let run = beginRun(saved.loaded, readBoot(), clock.now().wallMs);
+    saved.track(() => run);
+    await saved.save();
     publish(restartsKind, run.restarts);
     return {
       findings: crashLoopFindings,
@@ -34,11 +31,15 @@ export const restartsFeature: Feature = {
         // Save the boot time again if the system clock has jumped. Otherwise the next start would mistake the shift for
         // a reboot.
         const boot = readBoot();
-        if (Math.abs(boot.atMs - run.boot.atMs) > bootToleranceMs / 2) void save({ boot });
+        if (Math.abs(boot.atMs - run.boot.atMs) <= bootToleranceMs / 2) return;
+        run = { ...run, boot };
+        void saved.save();
       },
       // Record a clean stop only if the exit code is zero. This hook also runs after a fatal error, which must count as
       // a crash.
-      stop: () => save({ hasStopped: !process.exitCode }),
+      stop: () => {
+        run = { ...run, hasStopped: !process.exitCode };
+      },
     };
   },
 };

@@ -4,9 +4,10 @@ import { findingOf } from '../../../../test/support/findings.js';
 import { withoutReplaced } from '../causes.js';
 import { finderViewOf, runFinders } from '../finder.js';
 import { membershipFindings } from '../membership/findings.js';
+import { parseState } from '../shared/state.js';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';
 import { maxRestarts, type Restart } from './record.js';
-import { beginRun, parseRunLog } from './run-log.js';
+import { beginRun, runLogFile } from './run-log.js';
 
 const startMs = Date.UTC(2026, 0, 1, 12);
 const crashes = (seconds: number[], fields: Partial<Restart> = {}) =>
@@ -70,7 +71,7 @@ describe('the log of runs', () => {
     ['another boot id', first, { ...boot, id: 'two' }, true, true],
     ['a later boot with the same id', { ...first, hasStopped: true }, { ...boot, atMs: 50_000 }, false, true],
   ])('tells %s', (_name, previous, now, isAfterCrash, isAfterBoot) => {
-    expect(beginRun(parseRunLog(JSON.stringify(previous)), now, 60_000).restarts).toEqual([
+    expect(beginRun(parseState(runLogFile, JSON.stringify(previous)), now, 60_000).restarts).toEqual([
       { atMs: 60_000, isAfterCrash, isAfterBoot },
     ]);
   });
@@ -82,7 +83,7 @@ describe('the log of runs', () => {
   });
 
   it.each(['{}', JSON.stringify({ ...first, restarts: [{ atMs: -1 }] })])('rejects %s', (text) => {
-    expect(() => parseRunLog(text)).toThrow('damaged');
+    expect(() => parseState(runLogFile, text)).toThrow('unknown format');
   });
 });
 

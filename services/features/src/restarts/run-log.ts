@@ -1,4 +1,5 @@
 /** What a node keeps on disk to tell at its next start how this run ended. */
+import { type StateDeclaration, stored } from '../shared/state.js';
 import { maxRestarts, type Restart } from './record.js';
 
 export interface Boot {
@@ -15,6 +16,17 @@ export interface RunLog {
   readonly restarts: readonly Restart[];
 }
 
+export const runLogFile: StateDeclaration<RunLog> = {
+  name: 'restarts.json',
+  maxBytes: 16_384,
+  content: 'restarts of this node',
+  schema: stored.object({
+    boot: stored.object({ id: stored.text, atMs: stored.number }),
+    hasStopped: stored.boolean,
+    restarts: stored.list(stored.object({ atMs: stored.time })),
+  }),
+};
+
 /** Tolerance for comparing boot times, which are inexact because they are computed from the clock and the uptime. */
 export const bootToleranceMs = 5_000;
 
@@ -28,17 +40,4 @@ export function beginRun(previous: RunLog | null, boot: Boot, nowMs: number): Ru
   const isAfterBoot = boot.id !== previous.boot.id || boot.atMs > previous.boot.atMs + bootToleranceMs;
   const restart = { atMs: Math.max(0, Math.round(nowMs)), isAfterCrash: !previous.hasStopped, isAfterBoot };
   return { boot, hasStopped: false, restarts: [...previous.restarts, restart].slice(-maxRestarts) };
-}
-
-/** @throws Error if the file is damaged */
-export function parseRunLog(text: string): RunLog {
-  const { boot, hasStopped, restarts } = JSON.parse(text) as Partial<RunLog>;
-  const isValid =
-    typeof boot?.id === 'string' &&
-    Number.isFinite(boot.atMs) &&
-    typeof hasStopped === 'boolean' &&
-    Array.isArray(restarts) &&
-    restarts.every(({ atMs }: Restart) => Number.isSafeInteger(atMs) && atMs >= 0);
-  if (!isValid) throw new Error('The file is damaged');
-  return { boot, hasStopped, restarts };
 }

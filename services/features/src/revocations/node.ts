@@ -70,7 +70,6 @@ export const revocationsFeature: Feature<typeof settings> = {
           throw new ProblemError('revocation-rejected', `${self.name} rejects the list: ${reason}.`);
         },
       },
-      stop: () => replica.stop(),
     };
   },
 };

@@ -41,12 +41,12 @@ function text(maxBytes: number): Field<string> {
   };
 }
 
-/** One of the given values, written as its index. A later release may append values. */
-function oneOf<Value>(values: readonly Value[]): Field<Value> {
+/** One of the given values, written as its index. A later release may append values, which are read as `fallback`. */
+function oneOf<Value>(values: readonly Value[], fallback?: Value): Field<Value> {
   return {
     maxBytes: 1,
     write: (writer, value) => void writer.u8(values.indexOf(value)),
-    read: (reader) => values[reader.u8()],
+    read: (reader) => values[reader.u8()] ?? fallback,
   };
 }
 

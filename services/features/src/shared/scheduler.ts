@@ -2,7 +2,7 @@
  * Runs all delayed and periodic work of a node from one timer, on the injected clock. A test replaces the timer and the
  * clock, and so runs the same work in virtual time.
  */
-import type { Now } from '@starling/gossip';
+import { type Now, untilTickMs } from '@starling/gossip';
 
 export interface Task {
   /** Prevents further runs. A run that has already begun continues. */
@@ -13,9 +13,10 @@ export interface Scheduler {
   /** Runs the work once, after the delay. */
   after(delayMs: number, work: () => unknown): Task;
   /**
-   * Runs the work repeatedly. Runs fall on multiples of the interval, so that all periodic work shares few wake-ups, and
-   * the first run therefore comes after at most one interval. A run is skipped while the promise of the previous run is
-   * pending. If the interval is a function, the scheduler calls it after each run.
+   * Runs the work repeatedly. Runs fall on the wall clock's multiples of the interval, like the keep-alives of the gossip
+   * core, so that all periodic work shares few wake-ups. The first run therefore comes after 0.1 to 1.1 intervals. A run is
+   * skipped while the promise of the previous run is pending. If the interval is a function, the scheduler calls the
+   * function after each run.
    */
   every(intervalMs: number | (() => number), work: () => unknown): Task;
 }
@@ -34,18 +35,19 @@ const timerToleranceMs = 1;
 export class TimerScheduler implements Scheduler {
   readonly #clock: { now(): Now };
   readonly #startTimer: StartTimer;
-  readonly #startedAtMs: number;
   readonly #entries = new Set<Entry>();
   #timer: (Task & { readonly dueAtMs: number }) | null = null;
 
   constructor(clock: { now(): Now }, startTimer: StartTimer) {
     this.#clock = clock;
     this.#startTimer = startTimer;
-    this.#startedAtMs = clock.now().monotonicMs;
   }
 
   after(delayMs: number, work: () => unknown): Task {
-    return this.#runAt(this.#clock.now().monotonicMs + delayMs, work);
+    const entry = { dueAtMs: this.#clock.now().monotonicMs + delayMs, work };
+    this.#entries.add(entry);
+    if (this.#timer === null || entry.dueAtMs < this.#timer.dueAtMs) this.#setTimer(entry.dueAtMs);
+    return { cancel: () => void this.#entries.delete(entry) };
   }
 
   every(intervalMs: number | (() => number), work: () => unknown): Task {
@@ -54,8 +56,7 @@ export class TimerScheduler implements Scheduler {
     let isCancelled = false;
     const scheduleNext = (): void => {
       const periodMs = typeof intervalMs === 'number' ? intervalMs : intervalMs();
-      const elapsedMs = this.#clock.now().monotonicMs - this.#startedAtMs + timerToleranceMs;
-      next = this.#runAt(this.#startedAtMs + (Math.floor(elapsedMs / periodMs) + 1) * periodMs, run);
+      next = this.after(untilTickMs(this.#clock.now().wallMs, periodMs), run);
     };
     const run = (): void => {
       try {
@@ -74,13 +75,6 @@ export class TimerScheduler implements Scheduler {
         next.cancel();
       },
     };
-  }
-
-  #runAt(dueAtMs: number, work: () => unknown): Task {
-    const entry = { dueAtMs, work };
-    this.#entries.add(entry);
-    if (this.#timer === null || dueAtMs < this.#timer.dueAtMs) this.#setTimer(dueAtMs);
-    return { cancel: () => void this.#entries.delete(entry) };
   }
 
   #setTimer(dueAtMs: number): void {

@@ -3,6 +3,8 @@
  * state, and saves the state when it has changed and when the node stops.
  */
 import { compileValidator, type Schema } from '@starling/contract';
+import { fromHex } from '@starling/gossip/format';
+import type { RecordKind } from '../record-kind.js';
 import type { Scheduler } from './scheduler.js';
 
 export interface StoredFileOptions {
@@ -65,6 +67,12 @@ export const stored = {
     properties: { ...required, ...optional },
   }),
 } as const;
+
+/** Decodes a record that a file stores as the hexadecimal digits of its wire format. Returns null for invalid digits. */
+export function decodeStored<Value>(kind: Pick<RecordKind<Value>, 'decode'>, hex: string): Value | null {
+  const payload = fromHex(hex);
+  return payload && kind.decode(payload);
+}
 
 /** @throws Error if the file is damaged */
 export function parseState<Value, Stored>(declaration: StateDeclaration<Value, Stored>, text: string): Value {

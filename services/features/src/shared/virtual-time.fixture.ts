@@ -71,6 +71,11 @@ export class MemoryDirectory {
     return state;
   };
 
+  /** The parts of a feature's context that concern time and stored files. */
+  get context(): Pick<FeatureContext, 'clock' | 'scheduler' | 'state' | 'storage'> {
+    return { clock: this.time, scheduler: this.time.scheduler, state: this.state, storage: this.storage };
+  }
+
   /** Saves all states, as the node does when it stops. */
   async saveAll(): Promise<void> {
     await Promise.all(this.#states.map((state) => state.save()));

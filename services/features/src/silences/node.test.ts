@@ -6,6 +6,7 @@ import { finderViewOf } from '../finder.js';
 import { notificationsKind } from '../notifications/record.js';
 import type { ReplicatedEntry } from '../shared/replicated/entries.js';
 import { createSigner, hourMs } from '../shared/replicated/replicated.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../shared/virtual-time.fixture.js';
 import { silencesFeature } from './node.js';
 
 type Query = Parameters<RouteHandlers['addSilence']>[0]['query'];
@@ -26,7 +27,7 @@ const findings = [
  * Starts the silences feature of one node. `members` are the other nodes that it knows, with the silences that they
  * publish.
  */
-async function start(file = { text: '' }) {
+async function start(files = new Map<string, string>()) {
   const self = { ...createSigner(), name: 'self', cluster: 'starling' };
   const now = { monotonicMs: 0, wallMs: Date.UTC(2026, 11, 23) };
   const members = new Map<string, readonly ReplicatedEntry[]>();
@@ -39,6 +40,7 @@ async function start(file = { text: '' }) {
   let onRecord = (_node: string, _entries: readonly ReplicatedEntry[]) => {};
   let published: readonly ReplicatedEntry[] = [];
   const feature = await silencesFeature.start({
+    ...new MemoryDirectory(new VirtualTime(), files).context,
     self,
     settings: { announcesSilences: true },
     clock: { now: () => now },
@@ -48,10 +50,6 @@ async function start(file = { text: '' }) {
     nodesWithout: () => ['web', 'db'],
     isRevoked: (id: string) => revoked.has(id),
     publish: (_: unknown, entries: readonly ReplicatedEntry[]) => (published = entries),
-    storage: () => ({
-      read: async (parse: (text: string) => unknown) => (file.text === '' ? null : parse(file.text)),
-      write: async (text: string) => void (file.text = text),
-    }),
     network: {
       ...{ asOf: () => asOf, statuses },
       record: (kind: unknown, id: string) =>
@@ -182,12 +180,12 @@ describe('another node', () => {
   });
 
   it('keeps a silence across its restart, when nobody knows the author', async () => {
-    const file = { text: '' };
-    const [author, node] = [await start(), await start(file)];
+    const files = new Map<string, string>();
+    const [author, node] = [await start(), await start(files)];
     await author.add({ node: 'web-1', rule: 'missing' });
     node.receive(author.id, author.published());
-    await expect.poll(() => file.text).not.toBe('');
-    expect((await start(file)).muted()).toEqual(['web/missing']);
+    await expect.poll(() => files.has('silences.json')).toBe(true);
+    expect((await start(files)).muted()).toEqual(['web/missing']);
   });
 
   it('accepts the silence of an unknown author only from two members', async () => {

@@ -47,7 +47,6 @@ export const silencesFeature: Feature<typeof settings> = {
       reviewStage: 'silence',
       withSilences: (findings) => attachSilences(findings, current(), context.network.statuses()),
       handlers: silenceHandlers(context, replica),
-      stop: () => replica.stop(),
     };
   },
 };

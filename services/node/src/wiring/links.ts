@@ -16,5 +16,6 @@ export function linksOf(
     requestEcho: (connection) => driver.transport?.requestEcho(connection),
     probe: (address, type, onResult) => void probe(address, type, options).then(onResult),
     isDiscovered: (address) => driver.discovered.has(address),
+    busyMs: () => performance.eventLoopUtilization().active,
   };
 }

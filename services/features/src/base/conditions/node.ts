@@ -12,14 +12,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { findNodes, formatTimestamp, type NodeStatus, ProblemError, type RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
-import type { Feature, FeatureContext, Reading, RunningFeature, StoredFile } from '../../feature.js';
+import type { Feature, FeatureContext, Reading, RunningFeature } from '../../feature.js';
+import type { State } from '../../shared/state.js';
 import { type ConditionChanges, ConditionMonitor, type SavedConditions } from './condition-monitor.js';
 import { conditionFindings } from './findings.js';
 import { conditionsKind } from './record.js';
 import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.js';
 import { type RuleSummaries, rulesKind } from './rules-record.js';
 import { RulesSource } from './rules-source.js';
-import { conditionsFile, parseSavedConditions } from './saved-conditions.js';
+import { conditionsFile } from './saved-conditions.js';
 import { unmatchedRuleFindings } from './unmatched-rules.js';
 import { RecentWithdrawals, withdrawalsKind, withdrawalTexts } from './withdrawals.js';
 
@@ -57,9 +58,7 @@ export const conditionsFeature: Feature<typeof settings> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
     const source = new RulesSource(context.settings.rules, context.log, context.policy()?.ruleSet);
-    const file = context.storage(conditionsFile);
-    const saved = await file.read(parseSavedConditions);
-    const conditions = new OwnConditions(context, source, file, saved);
+    const conditions = new OwnConditions(context, source, await context.state(conditionsFile));
     return {
       findings: (view) => [...conditionFindings(view), ...unmatchedRuleFindings(view)],
       rule: (name) => source.ruleSet.rules[name],
@@ -67,7 +66,6 @@ export const conditionsFeature: Feature<typeof settings> = {
       explainCondition: (_rule, { name }) =>
         name === certificateMetric.name ? explainExpiry(context.self) : undefined,
       handlers: { listRules: ({ query }) => conditions.report(query.node) },
-      stop: () => conditions.saving,
     };
   },
 };
@@ -75,7 +73,7 @@ export const conditionsFeature: Feature<typeof settings> = {
 class OwnConditions {
   readonly #context: Context;
   readonly #source: RulesSource;
-  readonly #file: StoredFile;
+  readonly #state: State<SavedConditions>;
   readonly #monitor: ConditionMonitor;
   readonly #withdrawals = new RecentWithdrawals();
   /** The metrics that the last full measurement of this machine contained. */
@@ -87,12 +85,12 @@ class OwnConditions {
    * string changes.
    */
   #savedKey: string;
-  saving: Promise<void> = Promise.resolve();
 
-  constructor(context: Context, source: RulesSource, file: StoredFile, saved: SavedConditions | null) {
+  constructor(context: Context, source: RulesSource, state: State<SavedConditions>) {
+    const saved = state.loaded;
     this.#context = context;
     this.#source = source;
-    this.#file = file;
+    this.#state = state;
     this.#monitor = new ConditionMonitor(source.ruleSet.rules, { saved, explain: context.explanations });
     // Restore the saved warnings about likely mistakes in rules. Some of these mistakes can be detected again only
     // after all metrics have been measured once.
@@ -174,8 +172,10 @@ class OwnConditions {
   #save(): void {
     const saved = this.#monitor.save();
     const key = keyOf(saved);
-    if (key !== this.#savedKey) this.saving = this.#file.write(JSON.stringify(saved));
+    if (key === this.#savedKey) return;
     this.#savedKey = key;
+    this.#state.track(() => saved);
+    void this.#state.save();
   }
 
   #summarize({ monotonicMs }: Now): void {

@@ -9,7 +9,8 @@ import { type Condition, decodeConditions, encodeConditions } from './record.js'
 import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.js';
 import { readRules } from './rules-file.js';
 import { rulesKind } from './rules-record.js';
-import { parseSavedConditions } from './saved-conditions.js';
+import { parseState } from '../../shared/state.js';
+import { conditionsFile } from './saved-conditions.js';
 import { unmatchedRuleFindings } from './unmatched-rules.js';
 
 const startMs = Date.parse('2026-12-22T12:00:00Z');
@@ -68,7 +69,7 @@ class Machine {
   }
 
   restart(file = this.file): this {
-    const saved = parseSavedConditions(JSON.stringify(this.monitor.save()));
+    const saved = parseState(conditionsFile, JSON.stringify(this.monitor.save()));
     this.monitor = new ConditionMonitor(rulesOf(file), { saved });
     this.current = [];
     return this;
@@ -256,7 +257,7 @@ describe('a restart', () => {
   });
 
   it('rejects a file with other content', () => {
-    expect(() => parseSavedConditions('{"rules":[{}],"current":[]}')).toThrow('not a list of conditions');
+    expect(() => parseState(conditionsFile, '{"rules":[{}],"current":[]}')).toThrow('unknown format');
   });
 });
 
@@ -360,7 +361,8 @@ describe('a rule that matches nothing', () => {
   };
   const textsOf = (...summaries: unknown[]) => {
     const nodes = summaries.map((_, i) => ({ id: String(i), state: 'alive' }));
-    const snapshot = { nodes, record: (_: unknown, id: string) => summaries[Number(id)] } as unknown as NetworkSnapshot;
+    const record = (_: unknown, id: string) => summaries[Number(id)];
+    const snapshot = { asOf: {}, nodes, record } as unknown as NetworkSnapshot;
     return unmatchedRuleFindings(finderViewOf(snapshot)).map(({ text }) => text);
   };
 

@@ -2,8 +2,9 @@
  * An alert is "withdrawn" if it ended although its value never recovered, for example because its rule was edited. No
  * message may call such an alert resolved (PROTOCOL 4.8).
  */
-import { encodeUtf8, Reader, Writer } from '@starling/gossip/format';
+import { encodeUtf8 } from '@starling/gossip/format';
 import type { RecordKind } from '../../record-kind.js';
+import { codecOf, field } from '../../shared/fields.js';
 import { publishedId } from './record.js';
 
 const reasons = ['rule-changed', 'unmeasured', 'check-removed'] as const;
@@ -35,11 +36,15 @@ export function hashOfId(id: string): number {
   return encodeUtf8(publishedId(id)).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193) >>> 0, 0x811c9dc5);
 }
 
+const withdrawalField = field.object<PublishedWithdrawal>({
+  idHash: field.integer(0xffffffff),
+  reason: field.oneOf(reasons, 'unmeasured'),
+});
+
 export const withdrawalsKind: RecordKind<readonly PublishedWithdrawal[]> = {
   name: 'withdrawals',
   number: 85,
   summary: 'The conditions that have recently ended without a good value: their rule changed, or their series is gone.',
-  maxBytes: 1 + maxWithdrawals * 6,
   examples: [
     [],
     [
@@ -47,20 +52,7 @@ export const withdrawalsKind: RecordKind<readonly PublishedWithdrawal[]> = {
       { idHash: 0xffffffff, reason: 'unmeasured' },
     ],
   ],
-  encode: (withdrawals) => {
-    const kept = withdrawals.slice(0, maxWithdrawals);
-    const writer = new Writer().u8(kept.length);
-    for (const { idHash, reason } of kept) writer.varint(idHash).u8(reasons.indexOf(reason));
-    return writer.finish();
-  },
-  decode: (payload) => {
-    const reader = new Reader(payload);
-    const withdrawals = Array.from({ length: reader.varintUpTo(maxWithdrawals) }, () => ({
-      idHash: reader.varintUpTo(0xffffffff),
-      reason: reasons[reader.u8()] ?? 'unmeasured',
-    }));
-    return reader.failed ? null : withdrawals;
-  },
+  ...codecOf(field.list(withdrawalField, maxWithdrawals)),
 };
 
 /**

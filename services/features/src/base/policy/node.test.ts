@@ -8,6 +8,7 @@ import type { FeatureContext } from '../../feature.js';
 import { finderViewOf } from '../../finder.js';
 import { type EntrySigner, type ReplicatedEntry, signEntry } from '../../shared/replicated/entries.js';
 import { createSigner } from '../../shared/replicated/replicated.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../../shared/virtual-time.fixture.js';
 import { policyFeature } from './node.js';
 import { packPolicy, policyVersionOf } from './packing.js';
 import { validPolicy } from './policy.fixture.js';
@@ -45,6 +46,7 @@ async function start(path: string | null = null) {
   };
   let onRecord = (_node: string, _entries: readonly ReplicatedEntry[]) => {};
   const feature = await policyFeature.start({
+    ...new MemoryDirectory(new VirtualTime()).context,
     settings: { policy: path, operatorKeys: [operator.id], checks: true },
     self: { id: 'self', name: 'self', cluster: 'starling', labels: () => labels.current },
     clock: { now: () => now },
@@ -52,7 +54,6 @@ async function start(path: string | null = null) {
     guard: (call: () => unknown) => work.push(call()),
     nodesWithout: () => ['old'],
     publish: (kind: unknown, value: PolicyStatus) => kind === policyStatusKind && statuses.set('self', value),
-    storage: () => ({ read: async () => null, write: async () => {} }),
     network: { ...network, onRecord: (_: unknown, listener: typeof onRecord) => (onRecord = listener) },
   } as unknown as FeatureContext<never>);
   onTestFinished(() => feature.stop?.());

@@ -89,7 +89,6 @@ export const policyFeature: Feature<typeof settings> = {
           return describePolicy(context, own, replica);
         },
       },
-      stop: () => replica?.stop(),
     };
   },
 };

@@ -1,38 +1,51 @@
 /** These tests replicate entries between nodes on a fake network without delay, in virtual time. */
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
+import { TaskGroup } from '../scheduler.js';
+import { MemoryDirectory, VirtualTime } from '../virtual-time.fixture.js';
 import type { ReplicatedEntry } from './entries.js';
 import { type Replica, type ReplicaContext, replicate } from './node.js';
 import { repeatRoundMs } from './repeaters.js';
 import { createSigner, hourMs, notesKind as kind } from './replicated.fixture.js';
 
-beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
+let time: VirtualTime;
+beforeEach(() => void (time = new VirtualTime()));
 
 type Entries = readonly ReplicatedEntry[];
 interface TestNode {
   id: string;
   changes: number;
   replica: Replica;
+  tasks: TaskGroup;
   record?: Entries;
   listener?: (id: string, entries: Entries) => void;
 }
 
 const signer = createSigner();
-const note = (key: string) => ({ key, expiresAtMs: Date.now() + hourMs, value: Uint8Array.of(1) });
-const rounds = (count: number) => vi.advanceTimersByTimeAsync(count * repeatRoundMs);
+const note = (key: string) => ({ key, expiresAtMs: time.now().wallMs + hourMs, value: Uint8Array.of(1) });
+const rounds = (count: number) => time.advance(count * repeatRoundMs);
 
 async function createNetwork(size: number, maySign = () => true) {
-  const [running, disks, everPublished] = [new Map<string, TestNode>(), new Map<number, string>(), new Set<number>()];
+  const [running, disks, everPublished] = [
+    new Map<string, TestNode>(),
+    new Map<number, MemoryDirectory>(),
+    new Set<number>(),
+  ];
   const idOf = (index: number) => String(index).padStart(3, '0');
   async function start(index: number, isOld = false) {
-    const node = { id: idOf(index), changes: 0 } as TestNode;
+    const node = {
+      id: idOf(index),
+      changes: 0,
+      tasks: new TaskGroup(time.scheduler, (error) => expect.unreachable(String(error))),
+    } as TestNode;
+    const disk = disks.get(index) ?? new MemoryDirectory(time);
+    disks.set(index, disk);
     running.set(node.id, node);
     if (isOld) return;
     const context: ReplicaContext = {
       guard: (work) => void work(),
       log: { warn: vi.fn() },
       self: { id: node.id, cluster: 'c' },
-      clock: { now: () => ({ wallMs: Date.now() }) },
+      clock: time,
       network: {
         statuses: () => [...running.keys()].map((id) => ({ id, state: 'alive' })),
         record: (_, id) => running.get(id)?.record,
@@ -43,16 +56,15 @@ async function createNetwork(size: number, maySign = () => true) {
         node.record = kind.decode(kind.encode(entries)) ?? [];
         for (const other of running.values()) other.listener?.(node.id, node.record);
       },
-      storage: () => ({
-        read: async (parse) => (disks.has(index) ? parse(disks.get(index) ?? '') : null),
-        write: async (text) => void disks.set(index, text),
-      }),
+      state: disk.state,
+      scheduler: node.tasks,
     };
     node.replica = await replicate(context, { kind, maySign, onChange: () => (node.changes += 1) });
   }
   async function stop(...indexes: number[]) {
     for (const index of indexes) {
-      await at(index).replica.stop();
+      at(index).tasks.cancelAll();
+      await disks.get(index)?.saveAll();
       running.delete(idOf(index));
     }
   }
@@ -121,7 +133,7 @@ it('nodes step in for missing repeaters in rounds that double in size', async ()
 
 it('an expired entry is reported as a change, and nobody publishes it', async () => {
   const network = await createNetwork(4);
-  await network.at(3).replica.put({ ...note('a'), expiresAtMs: Date.now() + 3 * repeatRoundMs }, signer);
+  await network.at(3).replica.put({ ...note('a'), expiresAtMs: time.now().wallMs + 3 * repeatRoundMs }, signer);
   await rounds(4);
   expect([network.keysAt(0), network.publishers(), network.at(0).changes]).toEqual([[], [], 2]);
 });

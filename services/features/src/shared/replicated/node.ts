@@ -10,6 +10,9 @@
  */
 import { createPublicKey, verify } from 'node:crypto';
 import { fromHex, isSignatureWellFormed, type NodeId, toHex } from '@starling/gossip/format';
+import type { FeatureContext } from '../../feature.js';
+import type { Scheduler } from '../scheduler.js';
+import { decodeStored, type State, type StateDeclaration, stored } from '../state.js';
 import { type EntryDraft, type EntrySigner, type ReplicatedEntry, type ReplicatedKind, signEntry } from './entries.js';
 import { type EntryRejection, type EntryRules, EntrySet } from './entry-set.js';
 import { repeatRoundMs, roundsBeforeRepeating } from './repeaters.js';
@@ -31,59 +34,54 @@ export interface ReplicaContext {
     onRecord(kind: ReplicatedKind, listener: (node: NodeId, entries: readonly ReplicatedEntry[]) => void): void;
   };
   readonly publish: (kind: ReplicatedKind, entries: readonly ReplicatedEntry[], options: { isUrgent: boolean }) => void;
-  readonly storage: (file: { name: string; maxBytes: number; content: string }) => {
-    read<T>(parse: (text: string) => T): Promise<T | null>;
-    write(text: string): Promise<void>;
-  };
+  readonly state: FeatureContext['state'];
+  readonly scheduler: Scheduler;
   readonly guard: (work: () => unknown) => void;
   readonly clock: { now(): { readonly wallMs: number } };
   readonly log: { warn(fields: object, message: string): void };
 }
 
-/**
- * Starts replicating one type of entries, and resolves once the saved entries are loaded. Call `stop` on the result at
- * shutdown.
- */
+type Entries = readonly ReplicatedEntry[];
+
+/** Declares the file of one type of entries, which are stored in their wire format. */
+export function entriesFileOf(kind: ReplicatedKind): StateDeclaration<Entries, { readonly entries: string }> {
+  return {
+    name: `${kind.name}.json`,
+    maxBytes: 65_536,
+    content: kind.name,
+    schema: stored.object({ entries: stored.text }),
+    fromStored: ({ entries }) => decodeStored(kind, entries),
+    toStored: (entries) => ({ entries: toHex(kind.encode(entries)) }),
+  };
+}
+
+/** Starts replicating one type of entries, and resolves once the saved entries are loaded. */
 export async function replicate(context: ReplicaContext, options: ReplicaOptions): Promise<Replica> {
-  const replica = new Replica(context, options);
-  await replica.start();
-  return replica;
+  return new Replica(context, options, await context.state(entriesFileOf(options.kind)));
 }
 
 export class Replica {
   readonly #context: ReplicaContext;
   readonly #options: ReplicaOptions;
   readonly #set: EntrySet;
-  readonly #file: ReturnType<ReplicaContext['storage']>;
-  #saved: readonly ReplicatedEntry[] = [];
+  readonly #state: State<Entries>;
+  #saved: readonly ReplicatedEntry[];
   #published: readonly ReplicatedEntry[] = [];
   #writing: Promise<void> = Promise.resolve();
   #roundsWaited = 0;
   #wasFull = false;
   #hasReceivedEntries = false;
-  #timer: NodeJS.Timeout | undefined;
 
-  constructor(context: ReplicaContext, options: ReplicaOptions) {
+  constructor(context: ReplicaContext, options: ReplicaOptions, state: State<Entries>) {
     const { kind, maySign } = options;
     this.#context = context;
     this.#options = options;
     this.#set = new EntrySet({ cluster: context.self.cluster, kind, maySign, verify: isEntrySignature });
-    this.#file = context.storage({ name: `${kind.name}.json`, maxBytes: 65_536, content: kind.name });
-  }
-
-  async start(): Promise<void> {
-    const { kind } = this.#options;
-    const stored = await this.#file.read((text) => parseFile(kind, text));
-    this.#set.merge(stored ?? [], this.#nowMs);
+    this.#state = state;
+    this.#set.merge(state.loaded ?? [], this.#nowMs);
     this.#saved = this.entries();
-    const { network, guard } = this.#context;
-    network.onRecord(kind, (_, entries) => guard(() => this.#merge(entries)));
-    this.#timer = setInterval(() => guard(() => this.#round()), repeatRoundMs).unref();
-  }
-
-  async stop(): Promise<void> {
-    clearInterval(this.#timer);
-    await this.#writing;
+    context.network.onRecord(kind, (_, entries) => context.guard(() => this.#merge(entries)));
+    context.scheduler.every(repeatRoundMs, () => this.#round());
   }
 
   /** Returns the valid, unexpired entries, sorted by key. */
@@ -153,23 +151,11 @@ export class Replica {
     const entries = this.entries();
     if (entries === this.#saved) return;
     this.#saved = entries;
-    const text = `${JSON.stringify({ entries: toHex(this.#options.kind.encode(entries)) })}\n`;
-    // Skip a queued write if newer entries are already waiting to be written.
-    this.#writing = this.#writing.then(() => (this.#saved === entries ? this.#file.write(text) : undefined));
+    // The state is tracked only from the first change on, so that a network without entries has no file.
+    this.#state.track(() => this.#saved);
+    this.#writing = this.#writing.then(() => this.#state.save());
     this.#options.onChange?.(entries);
   }
-}
-
-/**
- * Parses the saved entries, which are stored in their wire format.
- * @throws Error if the file is damaged
- */
-function parseFile(kind: ReplicatedKind, text: string): readonly ReplicatedEntry[] {
-  const { entries } = JSON.parse(text) as { readonly entries?: unknown };
-  const payload = typeof entries === 'string' ? fromHex(entries) : null;
-  const decoded = payload && kind.decode(payload);
-  if (decoded === null) throw new Error('The file has no readable entries.');
-  return decoded;
 }
 
 /** Verifies an entry's Ed25519 signature, with the same strict rules as for gossip messages (PROTOCOL 4.4). */
