@@ -27,10 +27,7 @@ export interface FinderView extends Required<NetworkSnapshot> {
    * the future, which only a dishonest node or an unnoticed clock step produces.
    */
   readonly ageMs: (node: NodeId, unixMs: number) => number;
-  /**
-   * Converts a Unix time from a node's clock to this node's clock. The result lies between 1970 and now, and an invalid
-   * time gives now.
-   */
+  /** Converts a Unix time from a node's clock to this node's clock. The result lies between 1970 and now. */
   readonly localTime: (node: NodeId, unixMs: number) => number;
 }
 
@@ -69,7 +66,7 @@ export function finderViewOf({ asOf, nodes, record = (): undefined => undefined 
     clockOffsets ??= clockOffsetsOf(nodes);
     return nowMs - unixMs + (clockOffsets.get(id) ?? 0) - (clockOffsets.get(asOf.node) ?? 0);
   };
-  const localTime = (id: NodeId, unixMs: number): number => Math.max(0, nowMs - Math.max(0, ageMs(id, unixMs) || 0));
+  const localTime = (id: NodeId, unixMs: number): number => Math.max(0, nowMs - Math.max(0, ageMs(id, unixMs)));
   return { asOf, nodes, record, nameOf, ageMs, localTime };
 }
 

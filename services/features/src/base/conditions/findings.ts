@@ -9,13 +9,14 @@ export function conditionFindings({ nodes, localTime }: FinderView): FindingDraf
   return alive.flatMap((node) =>
     (node.conditions ?? []).map(({ id, severity, text, since, ...evidence }) => {
       const cause = ruleOf({ id });
+      const sinceMs = localTime(node.id, Date.parse(since));
       return {
         subject: node.id,
         id,
         cause,
         severity,
         text,
-        since: new Date(localTime(node.id, Date.parse(since))).toISOString(),
+        since: Number.isNaN(sinceMs) ? null : new Date(sinceMs).toISOString(),
         evidence,
         isCondition: true,
         isQuiet: causeOf(cause).isQuiet === true,
