@@ -15,8 +15,9 @@ import { operatorIdOf } from '../../services/cli/src/hosts/keys.js';
 import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.js';
 import { savedReceivers, saveReceivers } from '../../services/cli/src/hosts/receivers.js';
 import * as journal from '../../services/features/src/changes/stored-journal.js';
-import { stripSlots } from '../../services/features/src/checks/record.js';
-import { formatSavedVotes, parseSavedVotes } from '../../services/features/src/checks/saved-votes.js';
+import { stripSlots } from '../../services/features/src/shared/probes/strip.js';
+import { formatState, parseState } from '../../services/features/src/shared/state.js';
+import { votesFile } from '../../services/features/src/checks/saved-votes.js';
 import { parseSavedHealth } from '../../services/features/src/cluster-health/saved-health.js';
 import { parseStoredExpectations } from '../../services/features/src/expectations/stored.js';
 import type { StoredFile } from '../../services/features/src/feature.js';
@@ -274,21 +275,25 @@ export const samples: Readonly<Record<string, Sample>> = {
     facts: { bootId: 'a boot id', kernel: '6.8.0-52-generic', name: 'web-1', version: '0.2.0', policy: '0123abcd' },
     packages: { path: '/var/log/dpkg.log', inode: 7, size: 4_096, modifiedMs: timeMs },
   }),
-  'checks.json': textSample(formatSavedVotes, parseSavedVotes, {
-    names: ['shop'],
-    atMs: timeMs,
-    votes: [
-      {
-        check: 0xfedcba98,
-        outcome: 'wrong-status',
-        status: 502,
-        durationMs: 12,
-        sinceMs: timeMs - 60_000,
-        certificate: { notBeforeMs: timeMs - 86_400_000, notAfterMs: timeMs + 86_400_000 },
-        strip: '111132'.padStart(stripSlots, '0'),
-      },
-    ],
-  }),
+  'checks.json': textSample(
+    (votes) => formatState(votesFile, votes),
+    (text) => parseState(votesFile, text),
+    {
+      names: ['shop'],
+      atMs: timeMs,
+      votes: [
+        {
+          check: 0xfedcba98,
+          outcome: 'wrong-status',
+          status: 502,
+          durationMs: 12,
+          sinceMs: timeMs - 60_000,
+          certificate: { notBeforeMs: timeMs - 86_400_000, notAfterMs: timeMs + 86_400_000 },
+          strip: '111132'.padStart(stripSlots, '0'),
+        },
+      ],
+    },
+  ),
   'cluster-health.json': textSample(JSON.stringify, parseSavedHealth, {
     endpoints: [{ host: '192.0.2.1', port: 6_443 }],
     hasNameResolved: true,

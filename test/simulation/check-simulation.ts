@@ -4,12 +4,14 @@
  */
 import { createHash } from 'node:crypto';
 import type { AsOf, Finding, NodeStatus } from '@starling/contract';
-import { onTestFinished, vi } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import type { ServiceCheck } from '../../services/features/src/base/policy/check-definition.js';
 import { OwnChecks } from '../../services/features/src/checks/own-checks.js';
-import type { CheckResult } from '../../services/features/src/checks/record.js';
+import type { ProbeResult } from '../../services/features/src/shared/probes/probes.js';
+import { TaskGroup, TimerScheduler } from '../../services/features/src/shared/scheduler.js';
+import { formatState, parseState } from '../../services/features/src/shared/state.js';
 import { reportCheck } from '../../services/features/src/checks/report.js';
-import { parseSavedVotes } from '../../services/features/src/checks/saved-votes.js';
+import { type SavedVotes, votesFile } from '../../services/features/src/checks/saved-votes.js';
 import { type FinderView, finderViewOf, runFinders } from '../../services/features/src/finder.js';
 import { validPolicy } from '../../services/features/src/base/policy/policy.fixture.js';
 import { type PolicyInForce, ruleSetFor } from '../../services/features/src/base/policy/policy.js';
@@ -23,6 +25,7 @@ export interface SimulatedHost {
   state: NodeStatus['state'];
   stateSinceMs: number;
   checks: OwnChecks | null;
+  stop?: () => Promise<void>;
   /** The content of its file of votes. */
   saved: string | null;
   clockOffsetSeconds: number;
@@ -40,7 +43,7 @@ export class CheckSimulation {
   urgentRecords = 0;
   /** The newest sentence of each finding that would have caused a notification, by the key of the finding. */
   readonly alerts = new Map<string, string>();
-  answer: (host: SimulatedHost, check: ServiceCheck) => Partial<CheckResult> = () => ({});
+  answer: (host: SimulatedHost, check: ServiceCheck) => Partial<ProbeResult> = () => ({});
   #policy: PolicyInForce | null = null;
   #statuses: NodeStatus[] | null = null;
 
@@ -78,6 +81,19 @@ export class CheckSimulation {
     host.records.clear();
     this.setRecord(host, policyStatusKind, { ...policyStatusKind.examples[0]!, runsChecks });
     const now = () => ({ wallMs: Date.now() + 1_000 * host.clockOffsetSeconds, monotonicMs: Date.now() });
+    const timers = new TimerScheduler({ now }, (delayMs, onExpiry) => {
+      const timer = setTimeout(onExpiry, delayMs);
+      return { cancel: () => clearTimeout(timer) };
+    });
+    const scheduler = new TaskGroup(timers, (error) => expect.unreachable(String(error)));
+    let currentVotes: (() => SavedVotes) | undefined;
+    const save = async () => void (host.saved = currentVotes ? formatState(votesFile, currentVotes()) : host.saved);
+    let isStopped = false;
+    host.stop = () => {
+      isStopped = true;
+      scheduler.cancelAll();
+      return save();
+    };
     host.checks = new OwnChecks({
       self: host,
       network: { asOf: () => this.#asOf(host), statuses: () => this.#currentStatuses(), record: this.#record },
@@ -87,24 +103,27 @@ export class CheckSimulation {
         this.setRecord(host, kind, value);
       },
       clock: { now },
-      guard: (work) => void work(),
+      scheduler,
       probe: async (check) => {
         this.probes.push({ host, check: check.name });
         const result = { outcome: 'passed', status: 0, durationMs: 10, certificate: null } as const;
         const answer = { ...result, ...this.answer(host, check) };
         await new Promise((resolve) => setTimeout(resolve, answer.outcome.endsWith('timeout') ? check.timeoutMs : 10));
-        return answer;
+        return isStopped ? new Promise(() => undefined) : answer;
       },
       ownAddresses: () => [host.name.replace('host-', '10.0.0.')],
-      file: { write: async (text) => void (host.saved = text) },
-      saved: host.saved === null ? null : parseSavedVotes(host.saved),
+      saved: {
+        loaded: host.saved === null ? null : parseState(votesFile, host.saved),
+        track: (current) => (currentVotes = current),
+        save,
+      },
     });
     this.#setState(host, 'alive');
   }
 
   /** Ends the process. Its last records stay in the views of the other nodes. */
   async kill(host: SimulatedHost, state: NodeStatus['state'] = 'failed'): Promise<void> {
-    await host.checks?.stop();
+    await host.stop?.();
     host.checks = null;
     this.#setState(host, state);
   }

@@ -7,12 +7,10 @@ import { completeFinding, type LoggedIncident, notificationsKind } from '@starli
 import { toListedChange } from '../../services/features/src/changes/change-types.js';
 import { type JournalEntry, journalKind, makeChange } from '../../services/features/src/changes/record.js';
 import type { Assignment } from '../../services/features/src/checks/assignment.js';
-import {
-  type CheckTarget,
-  parseTarget,
-  type ServiceCheck,
-} from '../../services/features/src/base/policy/check-definition.js';
-import { stripSlots, type Vote, votesKind } from '../../services/features/src/checks/record.js';
+import { stripSlots } from '../../services/features/src/shared/probes/strip.js';
+import { type CheckTarget, parseTarget } from '../../services/features/src/shared/probes/target.js';
+import type { ServiceCheck } from '../../services/features/src/base/policy/check-definition.js';
+import { type Vote, votesKind } from '../../services/features/src/checks/record.js';
 import { clusterHealthKind, clusterParts } from '../../services/features/src/cluster-health/record.js';
 import { expectationsKind } from '../../services/features/src/expectations/record.js';
 import { longSpans, monthKind } from '../../services/features/src/history/long/record.js';

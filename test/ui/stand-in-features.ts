@@ -6,7 +6,7 @@ import { changeHandlers } from '../../services/features/src/changes/handlers.js'
 import { withPrecedingChanges } from '../../services/features/src/changes/preceding.js';
 import { checkFindings } from '../../services/features/src/checks/findings.js';
 import { reportCheck } from '../../services/features/src/checks/report.js';
-import { slotMs } from '../../services/features/src/checks/strip.js';
+import { slotMs } from '../../services/features/src/shared/probes/strip.js';
 import { type CheckVerdict, verdictsOf } from '../../services/features/src/checks/verdicts.js';
 import { clusterHealthFindings } from '../../services/features/src/cluster-health/findings.js';
 import { clusterCheckRows } from '../../services/features/src/cluster-health/rows.js';

@@ -2,7 +2,7 @@
  * The plug-in interface: what the node offers to a feature, and the hooks that a feature returns. See
  * docs/extending.md.
  */
-import type { AsOf, Finding, MetricInfo, NodeStatus, RouteHandlers } from '@starling/contract';
+import type { AsOf, CheckInfo, Finding, MetricInfo, NodeStatus, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, MetricDefinition, NodeId, Now, Random, RevokedIds } from '@starling/gossip';
 import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runtime';
 import type { Registry } from '@starling/runtime/http';
@@ -17,6 +17,7 @@ import type { PolicyInForce } from './base/policy/policy.js';
 import type { OpenReceiverTransport } from './notifications/receiver-client.js';
 import type { RecordKind } from './record-kind.js';
 import type { Machine } from './shared/machine/machine.js';
+import type { Probes } from './shared/probes/probes.js';
 import type { Scheduler } from './shared/scheduler.js';
 import type { State, StateDeclaration, StoredFile, StoredFileOptions } from './shared/state.js';
 
@@ -95,6 +96,12 @@ export interface FeatureContext<Settings = unknown> {
   readonly isRevoked: (nodeOrKeyId: string) => boolean;
   /** Sets the list of revoked nodes and keys, whose records, connections and API requests are then rejected. */
   readonly setRevoked: (revoked: RevokedIds) => void;
+  /** Probes services and name servers. */
+  readonly probes: Probes;
+  /** Returns the results of the `builtInChecks` hooks of all features. */
+  readonly builtInChecks: (view: FinderView) => readonly CheckInfo[];
+  /** Returns the results of the `historyReadings` hooks of all features. */
+  readonly historyReadings: () => readonly Reading[];
   /** Measurements of the connections of this node, and probes of the paths to its peers. */
   readonly links: Links;
   /** Opens the HTTP and mail clients through which notifications leave this node. */
@@ -237,6 +244,10 @@ export interface RunningFeature {
    * published.
    */
   readonly readings?: () => readonly Reading[];
+  /** Returns metrics for the month and the year of this machine only. They are neither published nor checked by rules. */
+  readonly historyReadings?: FeatureContext['historyReadings'];
+  /** Returns the state of the feature's own probes, which `/v1/checks` lists beside the checks of the policy. */
+  readonly builtInChecks?: FeatureContext['builtInChecks'];
   /**
    * Returns an explanation to append to the text of one of this machine's alerts, such as the process that caused it.
    */

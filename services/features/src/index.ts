@@ -33,4 +33,4 @@ export * from './restarts/record.js';
 export * from './status-findings.js';
 export * from './revocations/record.js';
 export { type EntrySigner, type ReplicatedEntry, signEntry, signingInputOfEntry } from './shared/replicated/entries.js';
-export { isOfRemovedCheck } from './checks/removed.js';
+export { isOfRemovedCheck } from './base/policy/removed-check.js';

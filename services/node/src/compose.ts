@@ -1,6 +1,13 @@
 /** The order in which the parts of a node start. They stop in the opposite order. `wiring/` connects each part. */
 import { readFileSync } from 'node:fs';
-import { nodeFeatures, openMachine, openReceiverClient, openSystemHost, TimerScheduler } from '@starling/features/node';
+import {
+  nodeFeatures,
+  openMachine,
+  openReceiverClient,
+  openSystemHost,
+  openSystemProbes,
+  TimerScheduler,
+} from '@starling/features/node';
 import { formatHostPort, parseSeeds, type Seed } from '@starling/runtime';
 import { startApi } from './api/api.js';
 import { createRandom, startSystemTimer, systemClock as clock } from './clock.js';
@@ -56,6 +63,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       clock,
       scheduler,
       machine: openMachine({ host: openSystemHost(), root: settings.telemetry.hostRoot, clock, scheduler }),
+      probes: openSystemProbes(version),
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
       openReceiverTransport: openReceiverClient,

@@ -81,6 +81,7 @@ export async function startIsolated(
     findings: (view) => [...(attempt(() => feature.findings?.(view)) ?? []), ...failureFindings()],
     review: (findings, view) => attempt(() => feature.review?.(findings, view)) ?? findings,
     readings: () => attempt(() => feature.readings?.()) ?? [],
+    historyReadings: () => attempt(() => feature.historyReadings?.()) ?? [],
     explainCondition: (rule, metric) => attempt(() => feature.explainCondition?.(rule, metric)),
     onReadings: (readings, isComplete) => attempt(() => feature.onReadings?.(readings, isComplete)),
     onEvent: (event, now) => attempt(() => feature.onEvent?.(event, now)),

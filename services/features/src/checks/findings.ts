@@ -6,8 +6,9 @@ import { formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { isSelected } from '../base/policy/selector.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
-import { isUnreached, outcomes } from './outcomes.js';
-import { type CertificateDates, hostedChecksKind, type Vote } from './record.js';
+import { isUnreached, outcomes } from '../shared/probes/outcomes.js';
+import type { CertificateDates } from '../shared/probes/probes.js';
+import { hostedChecksKind, type Vote } from './record.js';
 import type { CheckPlace, CheckVerdict } from './verdicts.js';
 import { describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 

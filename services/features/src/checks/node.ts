@@ -3,7 +3,7 @@
  * cannot tell "the site is down" from "I cannot reach the site", so several nodes probe each service.
  *
  * Users define the checks in the policy file. A hash assigns each check to three nodes in different zones
- * (assignment.ts). These nodes probe the service (probe.ts) and publish their results. Every node then counts the
+ * (assignment.ts). These nodes probe the service (shared/probes) and publish their results. Every node then counts the
  * results (verdicts.ts):
  *
  *     shop: down from 3 of 3 places: connection refused     a majority fails, so a notification is sent
@@ -11,23 +11,17 @@
  *
  * Unchanged results are sent along with the node's regular measurements, so passing checks cause no extra messages.
  */
-import { networkInterfaces } from 'node:os';
-import type { SecureContext } from 'node:tls';
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
-import { clusterCheckRows } from '../cluster-health/rows.js';
+import { policyStatusKind } from '../base/policy/record.js';
 import { type Feature, type FeatureContext, FeatureStartError } from '../feature.js';
 import { type FinderView, finderViewOf } from '../finder.js';
-import { readAuthorities } from '../notifications/http-client.js';
-import { trustedContext } from '../shared/probes/trusted-context.js';
-import { policyStatusKind } from '../base/policy/record.js';
-import { isAllowedAddress } from '../shared/probes/address-guard.js';
-import { OwnChecks } from './own-checks.js';
-import { probeCheck, type CheckProbeOptions } from './probe.js';
-import { addCheckMetrics, type OwnVerdict, reportCheck } from './report.js';
-import { resolveHost } from './resolve-host.js';
-import { parseSavedVotes, votesFile } from './saved-votes.js';
 import { checkSettings } from '../base/policy/check-settings.js';
-import { slotMs } from './strip.js';
+import { slotMs } from '../shared/probes/strip.js';
+import { readAuthorities } from '../shared/probes/trusted-context.js';
+import { OwnChecks } from './own-checks.js';
+import { checkReadings } from './readings.js';
+import { addCheckMetrics, type OwnVerdict, reportCheck } from './report.js';
+import { votesFile } from './saved-votes.js';
 
 const settings = {
   ...checkSettings,
@@ -45,14 +39,12 @@ export const checksFeature: Feature<typeof settings> = {
   settings,
   async start(context) {
     const { self, network } = context;
-    const probeOptions = probeOptionsOf(context);
-    const file = context.storage(votesFile);
+    const authorities = authoritiesOf(context);
     const checks = new OwnChecks({
       ...context,
-      probe: (check) => probeCheck(check, probeOptions),
-      ownAddresses,
-      file,
-      saved: await file.read(parseSavedVotes),
+      probe: (check) => context.probes.probe({ ...check, authorities }),
+      ownAddresses: () => ownAddresses(context),
+      saved: await context.state(votesFile),
     });
     const currentView = (): FinderView =>
       finderViewOf({
@@ -69,44 +61,29 @@ export const checksFeature: Feature<typeof settings> = {
     return {
       findings: (view) => checks.findings(view),
       onReadings: (_readings, isComplete) => checks.update(isComplete),
+      historyReadings: () => checkReadings(context),
       onEvent: (event) => (event.type === 'member-changed' ? checks.onMembersChanged() : undefined),
       handlers: {
         listChecks: () => {
           const view = currentView();
           const reports = checks.verdicts(view).map((verdict) => reportCheck(verdict, view));
-          return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: [...reports, ...clusterCheckRows(view)] };
+          return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: [...reports, ...context.builtInChecks(view)] };
         },
       },
-      stop: () => checks.stop(),
     };
   },
 };
 
 /** @throws FeatureStartError */
-function probeOptionsOf({ self, settings: { checksCaFile } }: Context): CheckProbeOptions {
-  let authorities: string | undefined;
+function authoritiesOf({ settings: { checksCaFile } }: Context): string | undefined {
   try {
-    authorities = checksCaFile === null ? undefined : readAuthorities(checksCaFile);
+    return checksCaFile === null ? undefined : readAuthorities(checksCaFile);
   } catch (error) {
     throw new FeatureStartError(`STARLING_CHECKS_CA_FILE, ${checksCaFile}: ${(error as Error).message}`);
   }
-  // The trusted CA certificates take memory, so they are loaded only when the first probe needs TLS.
-  let secureContext: SecureContext | undefined;
-  return {
-    userAgent: `Starling/${self.version} (check)`,
-    secureContext: () => (secureContext ??= trustedContext({ environment: process.env, authorities })),
-    resolveHost,
-    isAllowedAddress,
-  };
 }
 
-function ownAddresses(): string[] {
-  try {
-    const addresses = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
-    return addresses.filter(({ internal }) => !internal).map(({ address }) => address);
-  } catch {
-    // A sandbox may forbid listing the network interfaces. Ignore the error: the addresses only serve to guess which
-    // machine runs a checked service.
-    return [];
-  }
+function ownAddresses({ machine }: Context): string[] {
+  const addresses = Object.values(machine.interfaces() ?? {}).flatMap((list) => list ?? []);
+  return addresses.filter(({ internal }) => !internal).map(({ address }) => address);
 }

@@ -5,7 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import { canonicalIp } from '@starling/runtime';
-import type { FeatureContext, StoredFile } from '../feature.js';
+import type { FeatureContext } from '../feature.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { PolicyInForce } from '../base/policy/policy.js';
 import { Assigner, type Assignment } from './assignment.js';
@@ -13,18 +13,19 @@ import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { checkFindings } from './findings.js';
 import { type EarlierVote, Prober, type CheckProberOptions } from './prober.js';
 import { hostedChecksKind, votesKind } from './record.js';
-import { formatSavedVotes, type SavedVotes } from './saved-votes.js';
-import { slotMs } from './strip.js';
+import type { Task } from '../shared/scheduler.js';
+import type { State } from '../shared/state.js';
+import type { SavedVotes } from './saved-votes.js';
+import { slotMs } from '../shared/probes/strip.js';
 import { findVote, type CheckVerdict, verdictsOf } from './verdicts.js';
 
-export interface OwnChecksOptions extends Pick<FeatureContext, 'policy' | 'publish' | 'clock' | 'guard'> {
+export interface OwnChecksOptions extends Pick<FeatureContext, 'policy' | 'publish' | 'clock' | 'scheduler'> {
   readonly self: Pick<FeatureContext['self'], 'id'>;
   readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'record'>;
   readonly probe: CheckProberOptions['probe'];
   /** Returns the IP addresses of this machine, without the loopback addresses. */
   readonly ownAddresses: () => readonly string[];
-  readonly file: Pick<StoredFile, 'write'>;
-  readonly saved: SavedVotes | null;
+  readonly saved: State<SavedVotes>;
 }
 
 /**
@@ -48,19 +49,18 @@ export class OwnChecks {
   #unknownSinceMs: ReadonlyMap<string, number> = new Map();
   #settledAtMs = 0;
   #isAssignmentStale = false;
+  #isTracked = false;
   #hostedChecks: readonly number[] = [];
   #publishedAtMs = Number.NEGATIVE_INFINITY;
-  #savedAtMs: number;
-  #urgentTimer: NodeJS.Timeout | undefined;
-  #saving: Promise<void> = Promise.resolve();
+  #urgentPublication: Task | undefined;
 
   constructor(options: OwnChecksOptions) {
-    const { clock, guard, probe, saved, publish, policy } = options;
+    const { clock, scheduler, probe, publish, policy } = options;
+    const saved = options.saved.loaded;
     this.#options = options;
-    this.#savedAtMs = clock.now().monotonicMs;
     this.#prober = new Prober({
       clock,
-      guard,
+      scheduler,
       probe,
       earlierVoteOf: (check) => this.#earlierVoteOf(check),
       onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
@@ -113,14 +113,6 @@ export class OwnChecks {
     if ((this.#isAssignmentStale || isThorough) && monotonicMs >= this.#settledAtMs) this.#assign();
     if (this.names.length === 0) return;
     if (monotonicMs - this.#publishedAtMs >= refreshMs) this.#publish(false);
-    if (monotonicMs - this.#savedAtMs >= slotMs) this.#save();
-  }
-
-  async stop(): Promise<void> {
-    clearTimeout(this.#urgentTimer);
-    if (this.names.length > 0) this.#save();
-    this.#prober.setChecks([]);
-    await this.#saving;
   }
 
   #assign(): void {
@@ -142,6 +134,7 @@ export class OwnChecks {
       ...verdicts.flatMap(({ check, places }) => (places.some(({ node }) => node.id === self.id) ? check : [])),
     ];
     if (this.#prober.setChecks(own)) this.#publish(false);
+    if (own.length > 0) this.#trackVotes();
     this.#publishHostedChecks();
   }
 
@@ -159,7 +152,8 @@ export class OwnChecks {
    * The result was either saved before a restart, or published by the node that ran the check before.
    */
   #earlierVoteOf(check: ServiceCheck): EarlierVote | undefined {
-    const { saved, network, self } = this.#options;
+    const { network, self } = this.#options;
+    const saved = this.#options.saved.loaded;
     const savedVote = saved?.votes[saved.names.indexOf(check.name)];
     const earlier = saved && savedVote ? [{ vote: savedVote, atMs: saved.atMs }] : [];
     const probers = this.#assignment.get(check)?.regular ?? [];
@@ -173,13 +167,11 @@ export class OwnChecks {
   }
 
   #publishSoon(): void {
-    this.#urgentTimer ??= setTimeout(() => {
-      this.#urgentTimer = undefined;
-      this.#options.guard(() => {
-        this.#publish(true);
-        this.#save();
-      });
-    }, batchMs).unref();
+    this.#urgentPublication ??= this.#options.scheduler.after(batchMs, () => {
+      this.#urgentPublication = undefined;
+      this.#publish(true);
+      return this.#options.saved.save();
+    });
   }
 
   #publish(isUrgent: boolean): void {
@@ -187,9 +179,9 @@ export class OwnChecks {
     this.#options.publish(votesKind, this.#prober.votes(), { isUrgent });
   }
 
-  #save(): void {
-    this.#savedAtMs = this.#options.clock.now().monotonicMs;
-    const text = formatSavedVotes({ ...this.#prober.votes(), names: this.names });
-    this.#saving = this.#saving.then(() => this.#options.file.write(text));
+  /** Saves the results regularly from the first check on. A node that never probes writes no file. */
+  #trackVotes(): void {
+    if (!this.#isTracked) this.#options.saved.track(() => ({ ...this.#prober.votes(), names: this.names }), slotMs);
+    this.#isTracked = true;
   }
 }

@@ -1,9 +1,11 @@
 /** Runs the service checks that are assigned to this node, and keeps the latest result of each check. */
 import type { FeatureContext } from '../feature.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
-import { isFailure } from './outcomes.js';
-import type { CheckResult, Vote, Votes } from './record.js';
-import { emptyStrip, markStrip, shiftStrip } from './strip.js';
+import { isFailure } from '../shared/probes/outcomes.js';
+import type { ProbeResult } from '../shared/probes/probes.js';
+import type { Task as ScheduledTask } from '../shared/scheduler.js';
+import type { Vote, Votes } from './record.js';
+import { emptyStrip, markStrip, shiftStrip } from '../shared/probes/strip.js';
 
 /** A check result from the time before this node began to run the check. `atMs` is when the result was published. */
 export interface EarlierVote {
@@ -11,8 +13,8 @@ export interface EarlierVote {
   readonly atMs: number;
 }
 
-export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'guard'> {
-  readonly probe: (check: ServiceCheck) => Promise<CheckResult>;
+export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'scheduler'> {
+  readonly probe: (check: ServiceCheck) => Promise<ProbeResult>;
   readonly earlierVoteOf: (check: ServiceCheck) => EarlierVote | undefined;
   /** Called when a check's result changes. `isNews` is true if the check has begun or stopped failing. */
   readonly onOutcome: (isNews: boolean) => void;
@@ -33,7 +35,7 @@ interface Task {
    * the first probe; otherwise it is null.
    */
   unconfirmedSinceMs: number | null;
-  timer: NodeJS.Timeout | undefined;
+  timer: ScheduledTask | undefined;
 }
 
 /** A failed probe is repeated after this time. The failure counts only if the repetition fails too. */
@@ -89,12 +91,12 @@ export class Prober {
       this.#tasks.set(check.name, task);
       this.#schedule(task, staggerMs * started++);
     }
-    for (const { timer } of previous.values()) clearTimeout(timer);
+    for (const { timer } of previous.values()) timer?.cancel();
     return started + previous.size > 0;
   }
 
   #schedule(task: Task, delayMs: number): void {
-    task.timer = setTimeout(() => this.#options.guard(() => this.#run(task)), delayMs).unref();
+    task.timer = this.#options.scheduler.after(delayMs, () => this.#run(task));
   }
 
   async #run(task: Task): Promise<void> {
@@ -102,7 +104,7 @@ export class Prober {
     const { intervalMs, name } = task.check;
     const start = clock.now();
     // If the probe throws, the result becomes `pending` (unknown), so that an old passing result does not remain.
-    let result: CheckResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
+    let result: ProbeResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
     try {
       result = await probe(task.check);
     } finally {
@@ -119,7 +121,7 @@ export class Prober {
     }
   }
 
-  #record(task: Task, result: CheckResult, startedAtMs: number): void {
+  #record(task: Task, result: ProbeResult, startedAtMs: number): void {
     const { wallMs } = this.#options.clock.now();
     const before = task.vote;
     const isFailing = result.outcome === 'pending' ? null : isFailure(result.outcome);

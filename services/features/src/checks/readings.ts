@@ -14,8 +14,9 @@ export function checkReadings({
   network,
   self,
 }: Pick<FeatureContext, 'policy' | 'network' | 'self'>): Reading[] {
-  const record = network.record(votesKind, self.id);
-  return (policy()?.checks ?? []).flatMap((check): Reading[] => {
+  const checks = policy()?.checks ?? [];
+  const record = checks.length === 0 ? undefined : network.record(votesKind, self.id);
+  return checks.flatMap((check): Reading[] => {
     const vote = record && findVote(record, check);
     if (vote === undefined) return [];
     const gauge = { attributes: { check: check.name }, type: 'gauge' } as const;

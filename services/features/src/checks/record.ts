@@ -4,24 +4,12 @@
  */
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
-import { maxChecks } from '../base/policy/check-definition.js';
-import { type ProbeOutcome, outcomeCodes } from './outcomes.js';
+import { maxChecks } from '../base/policy/limits.js';
+import { outcomeCodes } from '../shared/probes/outcomes.js';
+import type { ProbeResult } from '../shared/probes/probes.js';
+import { stripSlots } from '../shared/probes/strip.js';
 
-/** The validity period of a TLS certificate, as Unix times in milliseconds, rounded to whole seconds. */
-export interface CertificateDates {
-  readonly notBeforeMs: number;
-  readonly notAfterMs: number;
-}
-
-export interface CheckResult {
-  readonly outcome: ProbeOutcome;
-  /** The HTTP status, or 0 if there was none. */
-  readonly status: number;
-  readonly durationMs: number;
-  readonly certificate: CertificateDates | null;
-}
-
-export interface Vote extends CheckResult {
+export interface Vote extends ProbeResult {
   /** Identifies the service check to which this result belongs. */
   readonly check: number;
   /** When the check began to pass or to fail, by the probing node's clock and rounded to whole seconds. */
@@ -36,7 +24,6 @@ export interface Votes {
   readonly votes: readonly Vote[];
 }
 
-export const stripSlots = 48;
 const slotsPerByte = 4;
 const maxSeconds = 2 ** 35 - 1;
 const maxCheckId = 2 ** 32 - 1;

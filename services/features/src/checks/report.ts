@@ -3,8 +3,8 @@ import { type CheckInfo, printable, zoneOf } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
 import type { FinderView } from '../finder.js';
 import { isExpiring } from './findings.js';
-import { outcomes } from './outcomes.js';
-import { emptyStrip, shiftStrip } from './strip.js';
+import { outcomes } from '../shared/probes/outcomes.js';
+import { emptyStrip, shiftStrip } from '../shared/probes/strip.js';
 import type { CheckPlace, CheckVerdict } from './verdicts.js';
 import { describePlace, describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 

@@ -3,7 +3,7 @@
  * dates.
  */
 import { fromHex, toHex } from '@starling/gossip/format';
-import type { StoredFileOptions } from '../feature.js';
+import { type StateDeclaration, stored } from '../shared/state.js';
 import { type Votes, votesKind } from './record.js';
 
 export interface SavedVotes extends Votes {
@@ -14,20 +14,16 @@ export interface SavedVotes extends Votes {
   readonly names: readonly string[];
 }
 
-export const votesFile: StoredFileOptions = { name: 'checks.json', maxBytes: 65_536, content: 'results of checks' };
-
-/**
- * Encodes the saved check results. They are stored in their wire format, so the file stays compatible across releases.
- */
-export function formatSavedVotes({ names, ...votes }: SavedVotes): string {
-  return `${JSON.stringify({ names, votes: toHex(votesKind.encode(votes)) })}\n`;
-}
-
-/** @throws Error if the file is damaged */
-export function parseSavedVotes(text: string): SavedVotes {
-  const { names, votes } = JSON.parse(text) as { readonly names?: unknown; readonly votes?: unknown };
-  const payload = typeof votes === 'string' ? fromHex(votes) : null;
-  const decoded = payload && votesKind.decode(payload);
-  if (decoded === null || !Array.isArray(names)) throw new Error('The file has no readable votes.');
-  return { ...decoded, names: names.map(String) };
-}
+/** The results are stored in their wire format, so the file stays compatible across releases. */
+export const votesFile: StateDeclaration<SavedVotes, { readonly names: readonly string[]; readonly votes: string }> = {
+  name: 'checks.json',
+  maxBytes: 65_536,
+  content: 'results of checks',
+  schema: stored.object({ names: stored.list(stored.text), votes: stored.text }),
+  toStored: ({ names, ...votes }) => ({ names, votes: toHex(votesKind.encode(votes)) }),
+  fromStored: ({ names, votes }) => {
+    const payload = fromHex(votes);
+    const decoded = payload && votesKind.decode(payload);
+    return decoded && { ...decoded, names };
+  },
+};

@@ -7,8 +7,9 @@ import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import type { Assignment } from './assignment.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
-import { isFailure, isUnreached } from './outcomes.js';
-import { type CertificateDates, type Vote, type Votes, votesKind } from './record.js';
+import { isFailure, isUnreached } from '../shared/probes/outcomes.js';
+import type { CertificateDates } from '../shared/probes/probes.js';
+import { type Vote, type Votes, votesKind } from './record.js';
 
 /**
  * The overall state of a check. `partial` means that some probing nodes fail, but not enough to call the service down.

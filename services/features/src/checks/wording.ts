@@ -4,7 +4,7 @@ import { formatDuration } from '@starling/runtime';
 import type { FinderView } from '../finder.js';
 import { describeSelector } from '../base/policy/selector.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
-import { outcomes } from './outcomes.js';
+import { outcomes } from '../shared/probes/outcomes.js';
 import type { Vote } from './record.js';
 import type { CheckPlace, CheckVerdict } from './verdicts.js';
 

@@ -25,6 +25,4 @@ export interface ApiServerProbe {
    * rules.
    */
   request(): Promise<ApiServerAnswer>;
-  /** Returns true if a TCP connection to the endpoint opens. */
-  connectsTo(endpoint: HostPort): Promise<boolean>;
 }

@@ -56,7 +56,8 @@ function startProber(name: string, file?: string): ClusterProber {
         has('dns', 'kube-proxy', 'cut-off', 'wrong-domain')
           ? { ok: false, isAnswered: has('wrong-domain'), reason: 'no address' }
           : { ok: true },
-      apiServer: { usesServiceAddress: true, request, connectsTo: async () => !has('api-server', 'cut-off') },
+      connectsTo: async () => !has('api-server', 'cut-off'),
+      apiServer: { usesServiceAddress: true, request },
     },
     network: { nodeCount: () => nodeCount, asOf: () => (has('cut-off') ? { cutOffSince: 'now' } : {}) },
     publish: (_kind, value, options) => {

@@ -2,8 +2,7 @@
  * Maintains the 24-hour pass/fail history of cluster DNS, Services or the API server. A node publishes only when a
  * state changes, so readers extend the history up to the present.
  */
-import { stripSlots } from '../checks/record.js';
-import { markStrip, shiftStrip, slotMs } from '../checks/strip.js';
+import { markStrip, shiftStrip, slotMs, stripSlots } from '../shared/probes/strip.js';
 import type { PartHealth } from './record.js';
 
 /** Extends a 24-hour pass/fail history from `fromMs` to `toMs`, assuming that the state has not changed in between. */

@@ -11,10 +11,10 @@
  */
 import { readDuration, readText, setting } from '@starling/runtime';
 import type { Feature } from '../feature.js';
-import { queryDns } from '../shared/probes/dns.js';
 import { probeSettings } from '../shared/probes/settings.js';
 import { clusterHealthFindings, explainNotReady } from './findings.js';
 import { ClusterProber } from './prober.js';
+import { clusterCheckRows } from './rows.js';
 import { healthFile, nothingSaved, parseSavedHealth } from './saved-health.js';
 
 const settings = {
@@ -37,13 +37,17 @@ export const clusterHealthFeature: Feature<typeof settings> = {
   settings,
   start: async (context) => {
     const { probes, kubernetesDomain, kubernetesProbeWindow: windowMs } = context.settings;
-    const presenting = { findings: clusterHealthFindings, review: explainNotReady };
+    const presenting = { findings: clusterHealthFindings, review: explainNotReady, builtInChecks: clusterCheckRows };
     if (!probes || kubernetesDomain === null) return presenting;
     const file = context.storage(healthFile);
     const prober = new ClusterProber({
       ...context,
       probes: {
-        queryDns: () => queryDns({ name: `kubernetes.default.svc.${kubernetesDomain}` }),
+        queryDns: () => context.probes.queryDns({ name: `kubernetes.default.svc.${kubernetesDomain}` }),
+        connectsTo: async ({ host, port }) => {
+          const target = { protocol: 'tcp', host, port, path: '' } as const;
+          return (await context.probes.probe({ target, timeoutMs: 2_500 })).outcome === 'passed';
+        },
         apiServer: context.machine.apiServer ?? null,
       },
       windowMs,

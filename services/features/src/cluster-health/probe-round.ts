@@ -19,6 +19,8 @@ export interface ProbeKnowledge {
 
 export interface Probes {
   readonly queryDns: () => Promise<DnsResult>;
+  /** Returns true if a TCP connection to the endpoint opens. */
+  readonly connectsTo: (endpoint: HostPort) => Promise<boolean>;
   /** Probes the Kubernetes API server. Null if the pod has no service account token. */
   readonly apiServer: ApiServerProbe | null;
 }
@@ -26,7 +28,7 @@ export interface Probes {
 export const maxEndpoints = 3;
 
 export async function runProbeRound(
-  { queryDns, apiServer }: Probes,
+  { queryDns, connectsTo, apiServer }: Probes,
   known: ProbeKnowledge,
 ): Promise<{ readonly result: RoundResult; readonly known: ProbeKnowledge }> {
   const [dnsAnswer, apiAnswer] = await Promise.all([queryDns(), apiServer?.request()]);
@@ -42,7 +44,7 @@ export async function runProbeRound(
   const result: RoundResult = { dns, 'api-server': apiAnswer.ok ? null : apiAnswer.reason };
   if (!apiServer.usesServiceAddress) return { result, known: learned };
   if (apiAnswer.ok || apiAnswer.stage === 'answer') return { result: { ...result, services: null }, known: learned };
-  const connections = await Promise.all(known.endpoints.map((endpoint) => apiServer.connectsTo(endpoint)));
+  const connections = await Promise.all(known.endpoints.map((endpoint) => connectsTo(endpoint)));
   // The Kubernetes API server answers at its direct address but not at its Service address, so Service routing is
   // broken. Cluster DNS is reached through a Service too, so do not report its failure as a second fault.
   if (connections.includes(true)) return { result: { services: apiAnswer.reason }, known: learned };

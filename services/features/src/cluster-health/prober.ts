@@ -2,7 +2,7 @@
  * Probes cluster DNS, Services and the API server from this pod, and publishes and saves their states when they change.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { emptyStrip } from '../checks/strip.js';
+import { emptyStrip } from '../shared/probes/strip.js';
 import type { FeatureContext, Reading, StoredFile } from '../feature.js';
 import { extendStrip } from './day-strip.js';
 import { PartTracker } from './part-tracker.js';

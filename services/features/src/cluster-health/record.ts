@@ -2,7 +2,7 @@
  * Cluster health records (kind 32): whether the pod of a node can use DNS, Services and the API server (PROTOCOL 4.17).
  */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
-import { stripSlots } from '../checks/record.js';
+import { stripSlots } from '../shared/probes/strip.js';
 import type { RecordKind } from '../record-kind.js';
 
 export const clusterParts = ['dns', 'services', 'api-server'] as const;
@@ -28,7 +28,7 @@ export interface PartHealth {
 }
 
 export interface PublishedPart extends PartHealth {
-  /** The pass/fail history, with one digit for each half hour of the day before publication (see checks/strip.ts). */
+  /** The pass/fail history, with one digit for each half hour of the day before publication (see shared/probes/strip.ts). */
   readonly strip: string;
 }
 

@@ -13,7 +13,6 @@
 import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
 import { consumerSettings } from '../consumers/setting.js';
 import type { Feature, FeatureContext, RunningFeature, StoredFile } from '../feature.js';
-import { queryDns } from '../shared/probes/dns.js';
 import { probeSettings } from '../shared/probes/settings.js';
 import { roomForYieldingRecords } from '../shared/record-room.js';
 import { expectationHandlers } from './handlers.js';
@@ -113,7 +112,7 @@ class OwnExpectations {
         saved,
         showsOwners: context.settings.consumers !== 'false',
         isRuleOn: (name) => context.rule(name) !== undefined,
-        queryDns,
+        queryDns: (query) => context.probes.queryDns(query),
         systemMonotonicMs: () => Number(process.hrtime.bigint() / 1_000_000n),
       },
       context.clock.now().monotonicMs,

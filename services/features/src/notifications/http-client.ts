@@ -1,7 +1,6 @@
 /** The HTTP client for notifications. It obeys the proxy variables, and trusts the system's certificate authorities. */
 import type { LookupFunction } from 'node:net';
 import { unescape } from 'node:querystring';
-import { readTextFile } from '@starling/runtime';
 import type { Dispatcher } from 'undici';
 import { DeliveryError } from './delivery-queue.js';
 import { excerptWithout } from './excerpt.js';
@@ -157,16 +156,6 @@ export class HttpClient {
       proxyTunnel: false,
     });
   }
-}
-
-/**
- * Reads a file of CA certificates in PEM format.
- * @throws Error if the file is unreadable or has no certificate
- */
-export function readAuthorities(path: string): string {
-  const text = readTextFile(path);
-  if (!text.includes('-----BEGIN CERTIFICATE-----')) throw new Error('it holds no certificate in the PEM format');
-  return text;
 }
 
 /** Reads a proxy variable as curl does: the lower-case name takes precedence, and the scheme is optional. */

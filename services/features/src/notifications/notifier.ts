@@ -1,7 +1,7 @@
 /** Delivers due notifications through one queue for each destination, and tells the other nodes what was delivered. */
 import type { Finding } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
-import { isOfRemovedCheck } from '../checks/removed.js';
+import { isOfRemovedCheck } from '../base/policy/removed-check.js';
 import { withdrawalOf, withdrawalsKind } from '../base/conditions/withdrawals.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../feature.js';
 import { completeFinding } from '../finder.js';

@@ -40,8 +40,6 @@ it('the probe tells a server that hangs from an address at which nothing listens
   );
   const hanging = apiServerProbe(config, 1_500);
   expect(await hanging.request()).toEqual({ ok: false, stage: 'answer', reason: 'no answer' });
-  expect(await probe().connectsTo(endpoint)).toBe(true);
   server.close();
   expect(await hanging.request()).toEqual({ ok: false, stage: 'connect', reason: 'connection refused' });
-  expect(await probe().connectsTo(endpoint)).toBe(false);
 });

@@ -1,7 +1,7 @@
 /** Probes the API server as a workload would: over a new connection, at the address that Kubernetes gives to pods. */
 import http from 'node:http';
 import https from 'node:https';
-import { connect, isIP } from 'node:net';
+import { isIP } from 'node:net';
 import { json } from 'node:stream/consumers';
 import type { KubeConfig, V1EndpointSlice } from '@kubernetes/client-node';
 import type { ApiServerAnswer, ApiServerProbe } from '@starling/features/node';
@@ -43,16 +43,6 @@ export function apiServerProbe(config: KubeConfig, timeoutMs: number = defaultTi
         return { ok: false, stage, reason: reasons[code] ?? code };
       }
     },
-    connectsTo: ({ host, port }) =>
-      new Promise((resolve) => {
-        const socket = connect({ host, port, timeout: timeoutMs / 2 });
-        const finish = (isConnected: boolean): void => {
-          socket.destroy();
-          resolve(isConnected);
-        };
-        socket.on('connect', () => finish(true));
-        socket.on('error', () => finish(false)).on('timeout', () => finish(false));
-      }),
   };
 }
 

@@ -29,6 +29,7 @@ export interface NodeBase extends ProcessContext {
   readonly clock: Clock;
   readonly scheduler: Scheduler;
   readonly machine: Machine;
+  readonly probes: FeatureContext['probes'];
   readonly random: Random;
   /** Opens a file of the data directory. */
   readonly storage: FeatureContext['storage'];

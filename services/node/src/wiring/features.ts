@@ -114,6 +114,9 @@ function featureContext(
     // The engine knows the keys of nodes, but never counts this node as revoked.
     isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
     setRevoked: (ids) => revoked.replace(ids),
+    probes: base.probes,
+    builtInChecks: (given) => running.flatMap((feature) => feature.builtInChecks?.(given) ?? []),
+    historyReadings: () => running.flatMap((feature) => feature.historyReadings?.() ?? []),
     links: linksOf(base, { driver }, certificates),
     openReceiverTransport: base.openReceiverTransport,
     storage: base.storage,

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { maxChecks } from './check-definition.js';
+import { maxChecks } from './limits.js';
 import { readRules } from '../conditions/rules-file.js';
 import { defaultRules } from '../conditions/rules.js';
 import { maxPolicyBytes, packPolicy, unpackPolicy } from './packing.js';

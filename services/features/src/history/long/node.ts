@@ -9,7 +9,6 @@
  *     starling history db-1 --since 1y --csv
  */
 import { limits, type NodeId } from '@starling/gossip';
-import { checkReadings } from '../../checks/readings.js';
 import type { Feature } from '../../feature.js';
 import { recapDetailKind } from '../recap-detail.js';
 import { roomForYieldingRecords } from '../../shared/record-room.js';
@@ -53,11 +52,8 @@ export const longHistoryFeature: Feature = {
       onReadings: (readings, isComplete) => {
         if (awaitedSpans.size > 0) continuePredecessor();
         const policy = context.policy();
-        const hasChecks = isComplete && policy !== null && policy.checks.length > 0;
-        history.record(
-          hasChecks ? [...readings, ...checkReadings(context)] : readings,
-          policy?.history ?? noCustomMetrics,
-        );
+        const further = isComplete ? context.historyReadings() : [];
+        history.record(further.length > 0 ? [...readings, ...further] : readings, policy?.history ?? noCustomMetrics);
       },
       stop: () => history.save(),
     };

@@ -1,7 +1,7 @@
 /** These tests only call a pure function. Nothing is sent to the listed addresses. */
 import { expect, it } from 'vitest';
 import { isAllowedAddress } from './address-guard.js';
-import { addressesInHostsFile } from '../../checks/resolve-host.js';
+import { addressesInHostsFile } from './resolve-host.js';
 
 it.each([
   '169.254.0.0',

@@ -39,3 +39,13 @@ function firstReadable(paths: readonly (string | undefined)[]): string[] {
   }
   return [];
 }
+
+/**
+ * Reads a file of CA certificates in PEM format.
+ * @throws Error if the file is unreadable or has no certificate
+ */
+export function readAuthorities(path: string): string {
+  const text = readTextFile(path);
+  if (!text.includes('-----BEGIN CERTIFICATE-----')) throw new Error('it holds no certificate in the PEM format');
+  return text;
+}

@@ -1,6 +1,7 @@
 /** The section `checks` of the policy. check-definition.ts parses one check. */
-import { type checkFields, doubtsAboutCheck, maxChecks, readCheck, type ServiceCheck } from '../check-definition.js';
+import { type checkFields, doubtsAboutCheck, readCheck, type ServiceCheck } from '../check-definition.js';
 import { InvalidValue } from '../document.js';
+import { maxChecks } from '../limits.js';
 import { flag, on, oneOrList, scalar, text } from '../schema-parts.js';
 import type { PolicySection } from '../section.js';
 

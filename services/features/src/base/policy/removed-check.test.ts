@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { type FindingDraft, completeFinding } from '../finder.js';
-import { FindingLog } from '../base/incidents/finding-log.js';
-import { sentenceOf } from '../notifications/message.js';
-import { SenderNetwork } from '../notifications/notifier.fixture.js';
-import { isOfRemovedCheck } from './removed.js';
+import { type FindingDraft, completeFinding } from '../../finder.js';
+import { FindingLog } from '../incidents/finding-log.js';
+import { sentenceOf } from '../../notifications/message.js';
+import { SenderNetwork } from '../../notifications/notifier.fixture.js';
+import { isOfRemovedCheck } from './removed-check.js';
 
 const findingOf = (changes: Partial<FindingDraft> = {}) =>
   completeFinding(

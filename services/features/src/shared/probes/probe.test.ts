@@ -5,18 +5,18 @@ import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createTestAuthority, type LeafOptions } from '../../../../test/support/authority.js';
-import { validPolicy } from '../base/policy/policy.fixture.js';
-import { maxBodyBytes, probeCheck, type CheckProbeOptions } from './probe.js';
-import type { CheckResult } from './record.js';
+import { createTestAuthority, type LeafOptions } from '../../../../../test/support/authority.js';
+import { validPolicy } from '../../base/policy/policy.fixture.js';
+import { maxBodyBytes, runProbe, type ProbeTools } from './probe.js';
+import type { ProbeResult } from './probes.js';
 
 const authority = await createTestAuthority();
 const trusted = createSecureContext({ ca: authority.root });
 const dayMs = 86_400_000;
 
-async function run(definition: object, changes: Partial<CheckProbeOptions> = {}): Promise<CheckResult> {
+async function run(definition: object, changes: Partial<ProbeTools> = {}): Promise<ProbeResult> {
   const [check] = (await validPolicy({ checks: { test: { timeout: '30s', ...definition } } })).checks;
-  return probeCheck(check!, {
+  return runProbe(check!, {
     userAgent: 'Starling/test',
     secureContext: () => trusted,
     resolveHost: async () => ['127.0.0.1'],

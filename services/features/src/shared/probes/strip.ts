@@ -2,8 +2,8 @@
  * A "strip" is the 24-hour history of one check as seen from one node, with one digit for each half hour: 0 without a
  * probe, 1 if all probes passed, 2 if all probes failed, and 3 if some passed and some failed.
  */
-import { stripSlots } from './record.js';
 
+export const stripSlots = 48;
 export const slotMs = 1_800_000;
 export const emptyStrip = '0'.repeat(stripSlots);
 

@@ -5,15 +5,15 @@ import { type IncomingMessage, request } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate, type SecureContext, type TLSSocket } from 'node:tls';
 import { formatHostPort } from '@starling/runtime';
-import { type ServiceCheck, parseTarget, type CheckTarget } from '../base/policy/check-definition.js';
+import { parseTarget, type CheckTarget } from './target.js';
 import type { ProbeOutcome } from './outcomes.js';
-import type { CertificateDates, CheckResult } from './record.js';
+import type { CertificateDates, ProbeRequest, ProbeResult } from './probes.js';
 import { createResolver } from './resolve-host.js';
 
-export interface CheckProbeOptions {
+export interface ProbeTools {
   readonly userAgent: string;
   /** Returns the trusted CAs. Only probes with TLS call this function. */
-  readonly secureContext: () => SecureContext;
+  readonly secureContext: (authorities: string | undefined) => SecureContext;
   readonly resolveHost: (host: string, signal: AbortSignal) => Promise<readonly string[]>;
   readonly isAllowedAddress: (address: string) => boolean;
 }
@@ -63,15 +63,15 @@ class ProbeFailure extends Error {
 }
 
 /** Probes a service once. The promise resolves within the check's timeout, and never rejects. */
-export function probeCheck(check: ServiceCheck, options: CheckProbeOptions): Promise<CheckResult> {
+export function runProbe(check: ProbeRequest, options: ProbeTools): Promise<ProbeResult> {
   // Load the CA certificates before starting the stopwatch, so that the loading time is not counted as response time.
-  if (check.target.protocol === 'https' || check.target.protocol === 'tls') options.secureContext();
+  if (check.target.protocol === 'https' || check.target.protocol === 'tls') options.secureContext(check.authorities);
   return new Probe(check, options).run();
 }
 
 class Probe {
-  readonly #check: ServiceCheck;
-  readonly #options: CheckProbeOptions;
+  readonly #check: ProbeRequest;
+  readonly #options: ProbeTools;
   /** This controller is aborted when the probe ends, which cancels its pending DNS queries. */
   readonly #end = new AbortController();
   /**
@@ -83,12 +83,12 @@ class Probe {
   #status = 0;
   #certificate: CertificateDates | null = null;
 
-  constructor(check: ServiceCheck, options: CheckProbeOptions) {
+  constructor(check: ProbeRequest, options: ProbeTools) {
     this.#check = check;
     this.#options = options;
   }
 
-  async run(): Promise<CheckResult> {
+  async run(): Promise<ProbeResult> {
     const startedAtMs = performance.now();
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise<ProbeOutcome>((resolve) => {
@@ -161,7 +161,7 @@ class Probe {
       socket: plain,
       host,
       ...(isIP(host) === 0 && { servername: host.replace(/\.$/, '') }),
-      secureContext: this.#options.secureContext(),
+      secureContext: this.#options.secureContext(this.#check.authorities),
       rejectUnauthorized: false,
     });
     await this.#whenReady(socket, 'secureConnect');
@@ -182,7 +182,7 @@ class Probe {
   }
 
   async #get(firstTarget: CheckTarget): Promise<ProbeOutcome> {
-    const { statuses, followsRedirects, contains } = this.#check;
+    const { statuses, followsRedirects = false, contains = null } = this.#check;
     let target = firstTarget;
     for (let redirects = 0; ; redirects++) {
       const response = await this.#request(target);
@@ -229,7 +229,7 @@ class Probe {
     if (servers.length > 0) resolver.setServers(servers.map((server) => formatHostPort({ host: server, port })));
     const records = (await resolver.resolve(name, dnsType)) as readonly (string | object)[];
     if (records.length === 0) return 'name-unknown';
-    const { contains } = this.#check;
+    const { contains = null } = this.#check;
     return contains === null || records.some((record) => recordContains(record, contains))
       ? 'passed'
       : 'content-missing';

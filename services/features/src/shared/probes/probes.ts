@@ -1,0 +1,40 @@
+/**
+ * The one interface through which features probe other machines (`context.probes`). system-probes.ts implements the
+ * interface with sockets, and a test replaces it by made-up services.
+ */
+import type { DnsQuery, DnsResult } from './dns.js';
+import type { ProbeOutcome } from './outcomes.js';
+import type { CheckTarget } from './target.js';
+
+export interface Probes {
+  /** Probes a service once, over a new connection. The promise resolves within `timeoutMs`, and never rejects. */
+  probe(request: ProbeRequest): Promise<ProbeResult>;
+  /** Tests name servers with one query. The promise never rejects. */
+  queryDns(query: DnsQuery): Promise<DnsResult>;
+}
+
+export interface ProbeRequest {
+  readonly target: CheckTarget;
+  readonly timeoutMs: number;
+  /** The HTTP statuses that pass. The default is 200 to 299. */
+  readonly statuses?: readonly number[] | null;
+  /** Text that the body or a DNS record must contain. */
+  readonly contains?: string | null;
+  readonly followsRedirects?: boolean;
+  /** Certificate authorities (PEM) to trust besides those of the system. */
+  readonly authorities?: string | undefined;
+}
+
+/** The validity period of a TLS certificate, as Unix times in milliseconds, rounded to whole seconds. */
+export interface CertificateDates {
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
+export interface ProbeResult {
+  readonly outcome: ProbeOutcome;
+  /** The HTTP status, or 0 if there was none. */
+  readonly status: number;
+  readonly durationMs: number;
+  readonly certificate: CertificateDates | null;
+}
