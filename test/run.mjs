@@ -114,10 +114,25 @@ for (const { title, code, report } of reports) {
     counts.failed += 1;
   }
 }
+printDurations(reports);
 for (const [reason, count] of skipCounts) process.stdout.write(`skipped: ${count} (${reason})\n`);
 for (const name of missingTools(chosen)) process.stdout.write(`${describeMissingTool(name)}\n`);
 process.stdout.write(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`);
 process.exit(counts.failed === 0 && (counts.passed > 0 || (values.only === 'incidents' && counts.skipped > 0)) ? 0 : 1);
+
+/** Prints the duration of each group that ran, and of the ten slowest files. */
+function printDurations(groupReports) {
+  const line = (durationMs, name) => `${String(Math.round(durationMs / 1_000)).padStart(5)} s  ${name}\n`;
+  const ran = groupReports.filter(({ durationMs }) => durationMs !== undefined);
+  if (ran.length === 0) return;
+  const slowest = ran
+    .flatMap(({ report }) => report.testResults)
+    .map(({ name, startTime, endTime }) => ({ name: relative(root, name), durationMs: endTime - startTime }))
+    .sort((a, b) => b.durationMs - a.durationMs)
+    .slice(0, 10);
+  process.stdout.write(`Groups:\n${ran.map(({ durationMs, title }) => line(durationMs, title)).join('')}`);
+  process.stdout.write(`Slowest files:\n${slowest.map(({ durationMs, name }) => line(durationMs, name)).join('')}`);
+}
 
 /** Returns the error of a test in one line, with the places in the test file, since CI may keep only the end of the output. */
 function describeFailure({ failureMessages = [], duration = 0 }) {
@@ -140,7 +155,7 @@ function networkNamespace() {
   return spawnSync(command[0], [...command.slice(1), 'true']).status === 0 ? command : [];
 }
 
-/** Runs the chosen projects of a group. Returns the exit code and vitest's JSON report. */
+/** Runs the chosen projects of a group. Returns the exit code, the duration and vitest's JSON report. */
 async function runGroup(group, { projects: all, workers, priority, hasOwnNetwork }) {
   const projects = all.filter((project) => chosen.includes(project));
   const title = projects.join(', ');
@@ -158,12 +173,14 @@ async function runGroup(group, { projects: all, workers, priority, hasOwnNetwork
     `--outputFile.json=${file}`,
   ];
   const [command, ...words] = [...(hasOwnNetwork ? networkNamespace() : []), process.execPath, ...args];
+  const startedAtMs = performance.now();
   const child = spawn(command, words, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
   if (priority !== undefined) setPriority(child.pid, priority);
   child.stdout.pipe(process.stdout, { end: false });
   child.stderr.pipe(process.stderr, { end: false });
   const [code] = await once(child, 'close');
-  return { title, code, report: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : empty };
+  const report = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : empty;
+  return { title, code, durationMs: performance.now() - startedAtMs, report };
 }
 
 /**
