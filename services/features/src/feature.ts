@@ -6,12 +6,12 @@ import type { AsOf, CheckInfo, Finding, MetricInfo, NodeStatus, RouteHandlers } 
 import type { EngineEvent, MetricDefinition, NodeId, Now, Random, RevokedIds } from '@starling/gossip';
 import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runtime';
 import type { Registry } from '@starling/runtime/http';
-import type { ApiServerProbe } from './cluster-health/api-server.js';
+import type { ApiServerProbe } from './shared/kubernetes/api-server.js';
 import type { Rule } from './base/conditions/rules.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from './history/record.js';
 import type { LongRecap, LongSpan } from './history/long/record.js';
-import type { Cluster } from './machines/cluster.js';
+import type { Cluster } from './shared/kubernetes/cluster.js';
 import type { Links } from './mesh/links.js';
 import type { PolicyInForce } from './base/policy/policy.js';
 import type { OpenReceiverTransport } from './notifications/receiver-client.js';

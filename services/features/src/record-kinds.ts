@@ -8,7 +8,7 @@ export { containersKind } from './containers/record.js';
 export { expectationsKind, retireRequestsKind } from './expectations/record.js';
 export { incrementKind } from './history/increment.js';
 export { recapKind } from './history/record.js';
-export { machinesKind } from './machines/record.js';
+export { machinesKind } from './shared/kubernetes/machines-record.js';
 export { linksKind } from './mesh/record.js';
 export { notificationsKind, senderKind } from './notifications/record.js';
 export { restartsKind } from './restarts/record.js';

@@ -4,7 +4,7 @@
 import type { Finding, NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
 import { completeFinding, type FinderView, finderViewOf, runFinders } from '../finder.js';
-import type { ApiServerAnswer } from './api-server.js';
+import type { ApiServerAnswer } from '../shared/kubernetes/api-server.js';
 import { clusterHealthFindings, explainNotReady } from './findings.js';
 import { ClusterProber, maxRoundsPerSecond } from './prober.js';
 import { type ClusterHealth, clusterHealthKind } from './record.js';

@@ -1,7 +1,7 @@
 /** Collects what the live nodes have published about cluster DNS, Service addresses and the Kubernetes API server. */
 import type { NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder.js';
-import { machinesKind } from '../machines/record.js';
+import { machinesKind } from '../shared/kubernetes/machines-record.js';
 import { type ClusterHealth, clusterHealthKind, type PublishedPart } from './record.js';
 
 export interface Observation extends PublishedPart, Pick<ClusterHealth, 'windowMs' | 'atMs'> {

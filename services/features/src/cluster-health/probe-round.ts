@@ -1,7 +1,7 @@
 /** Probes cluster DNS and the Kubernetes API server once, and works out from the answers which component is broken. */
 import type { HostPort } from '@starling/runtime';
 import type { DnsResult } from '../shared/probes/dns.js';
-import type { ApiServerProbe } from './api-server.js';
+import type { ApiServerProbe } from '../shared/kubernetes/api-server.js';
 import type { ClusterPart } from './record.js';
 
 /**

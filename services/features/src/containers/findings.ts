@@ -1,7 +1,7 @@
 /** Reports crashing, throttled and evicted containers, with one finding for each machine and kind of problem. */
 import { listOf } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
-import { reportedMachines } from '../machines/reported-machines.js';
+import { reportedMachines } from '../shared/kubernetes/reported-machines.js';
 import { containerFaults, containersKind } from './record.js';
 
 const texts = {

@@ -16,7 +16,7 @@ import type { Feature } from '../feature.js';
 import { containerFindings } from './findings.js';
 import { type ContainerProblem, containersKind, maxContainerProblems } from './record.js';
 import { RestartTracker } from './restarts.js';
-import { containerSettings } from './settings.js';
+import { containerSettings } from '../shared/kubernetes/settings.js';
 import { ThrottlingTracker } from './throttling.js';
 
 const scanIntervalMs = 30_000;

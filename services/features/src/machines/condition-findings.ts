@@ -1,7 +1,8 @@
 /** Findings about machines that run, but that Kubernetes reports as NotReady or with another bad condition. */
 import type { FindingDraft } from '../finder.js';
 import { conditionEffects, isCertainFault } from './node-conditions.js';
-import { append, type ReportedMachine } from './reported-machines.js';
+import { append } from '../shared/kubernetes/agreement.js';
+import type { ReportedMachine } from '../shared/kubernetes/reported-machines.js';
 
 /**
  * A fault counts as cluster-wide if it affects most Kubernetes machines, or at least this many. The fixed number is

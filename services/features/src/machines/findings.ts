@@ -6,13 +6,18 @@ import { isAbsence } from '../causes.js';
 import { type FinderView, type FindingDraft, withText } from '../finder.js';
 import { nodeConditionFindings } from './condition-findings.js';
 import { unreachablePods } from './report.js';
-import { reportedMachines } from './reported-machines.js';
+import { type ReportedMachine, reportedMachines } from '../shared/kubernetes/reported-machines.js';
 
 /**
  * When Kubernetes removes a machine on purpose, findings about the machine are suppressed for this long. The time
  * counts from the announcement of the removal, or from the machine's last report once it has gone silent.
  */
 const maxRemovalSeconds = 1_800;
+/**
+ * The notification about a missing machine waits this long after the watchers have noticed the silence. A kubelet
+ * renews its lease within this time, which tells a broken pod network from a loss of power.
+ */
+const diagnosisMs = 15_000;
 
 export function machineFindings(view: FinderView): FindingDraft[] {
   const machines = reportedMachines(view);
@@ -36,20 +41,24 @@ export function machineFindings(view: FinderView): FindingDraft[] {
 }
 
 /**
- * Drops the findings caused by the planned removal of a machine. For other missing nodes, adds the reason that
- * Kubernetes gives.
+ * Drops the findings caused by the planned removal of a machine, and gives a cordoned machine the grace time to return.
+ * For other missing nodes, adds the reason that Kubernetes gives.
  */
-export function reviewAbsences(findings: readonly Finding[], view: FinderView): readonly Finding[] {
-  const machines = reportedMachines(view).filter(({ state }) => state === 'removed' || state === 'no-node');
+export function reviewAbsences(findings: readonly Finding[], view: FinderView, graceMs: number): readonly Finding[] {
+  const machines = reportedMachines(view);
   if (machines.length === 0) return findings;
-  const reports = new Map(machines.flatMap((machine) => machine.nodes.map(({ id }) => [id, machine] as const)));
   const nowMs = Date.parse(view.asOf.time);
-  const isRemoved = ({ id, state, ageSeconds }: NodeStatus): boolean => {
-    const report = reports.get(id);
-    if (report?.state !== 'removed') return false;
-    return (state === 'alive' ? (nowMs - report.sinceMs) / 1_000 : ageSeconds) < maxRemovalSeconds;
+  const isExcused = ({ state, sinceMs }: ReportedMachine, node: NodeStatus): boolean => {
+    if (state === 'cordoned') return node.state !== 'alive' && node.ageSeconds * 1_000 < graceMs;
+    return (
+      state === 'removed' && (node.state === 'alive' ? (nowMs - sinceMs) / 1_000 : node.ageSeconds) < maxRemovalSeconds
+    );
   };
-  const removed = new Set(view.nodes.flatMap((node) => (isRemoved(node) ? node.id : [])));
+  const removed = new Set(
+    machines.flatMap((machine) => machine.nodes.flatMap((node) => (isExcused(machine, node) ? node.id : []))),
+  );
+  const silent = machines.filter(({ state }) => state === 'no-node');
+  const reports = new Map(silent.flatMap((machine) => machine.nodes.map(({ id }) => [id, machine] as const)));
   const isLast = view.nodes.every(({ id, state }) => id === view.asOf.node || state === 'left' || removed.has(id));
   return findings.flatMap((finding) => {
     const { id, subject, node } = finding;
@@ -62,9 +71,11 @@ export function reviewAbsences(findings: readonly Finding[], view: FinderView): 
     const isOfRemoved = subject.nodes.length > 0 && subject.nodes.every((one) => removed.has(one));
     const isOfLink = subject.type === 'pair' && subject.nodes.some((one) => removed.has(one));
     if (isOfLink || (isOfRemoved && !finding.isCondition)) return [];
-    const report = reports.get(node);
-    const reason = report?.state === 'no-node' && isAbsence(finding) ? report.reason : '';
-    return reason === '' ? finding : withReason(finding, reason);
+    const report = isAbsence(finding) ? reports.get(node) : undefined;
+    if (report === undefined) return finding;
+    if (report.reason !== '') return withReason(finding, report.reason);
+    const isBeingDiagnosed = finding.cause === 'missing' && Math.abs(nowMs - report.sinceMs) < diagnosisMs;
+    return isBeingDiagnosed ? { ...finding, isQuiet: true } : finding;
   });
 }
 

@@ -1,5 +1,5 @@
 /** Asks the Kubernetes API why no Starling node reports from a machine that is Ready and has a running Starling pod. */
-import type { Cluster, ClusterPod } from './cluster.js';
+import type { Cluster, ClusterPod } from '../shared/kubernetes/cluster.js';
 
 /**
  * Why a running Starling pod does not report. `unreachable`: the pod is ready, but the network does not reach it.
@@ -19,7 +19,8 @@ interface Inquiry {
   diagnosis: Diagnosis | null;
 }
 
-const intervalMs = 5_000;
+/** The message about a missing machine waits for the answer about its lease, so leases are read more often. */
+const intervalsMs = { firstLeases: 1_500, other: 5_000 } as const;
 const maxPerRound = 16;
 /** A kubelet counts as dead if its lease is not renewed for this long. Kubelets renew their lease every 10 s. */
 const leaseMs = 30_000;
@@ -49,6 +50,8 @@ export class Inquiries {
           ? known
           : { pod: key, askedAtMs: Number.NEGATIVE_INFINITY, isPending: false, lease: null, diagnosis: null };
       this.#byMachine.set(pod.machine, inquiry);
+      const intervalMs =
+        pod.problem === null && inquiry.diagnosis === null ? intervalsMs.firstLeases : intervalsMs.other;
       if (!inquiry.isPending && nowMs - inquiry.askedAtMs >= intervalMs) due.push({ pod, inquiry });
     }
     due.sort((a, b) => a.inquiry.askedAtMs - b.inquiry.askedAtMs);

@@ -3,14 +3,16 @@ import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
 import { completeFinding, finderViewOf, runFinders } from '../finder.js';
 import { containerFindings } from '../containers/findings.js';
-import type { ClusterEviction, ClusterMachine, ClusterPod } from './cluster.js';
+import type { ClusterEviction, ClusterMachine, ClusterPod } from '../shared/kubernetes/cluster.js';
 import { machineFindings, reviewAbsences } from './findings.js';
 import { kubeletDiskReadings } from './kubelet-disk.js';
-import { type MachineReport, type MachinesRecord, machinesKind } from './record.js';
-import { MachineWatcher } from './watcher.js';
+import { type MachineReport, type MachinesRecord, machinesKind } from '../shared/kubernetes/machines-record.js';
+import { VirtualTime } from '../shared/virtual-time.fixture.js';
+import { watchMachines } from './watcher.js';
 
 const graceSeconds = 300;
-let [nowMs, watches, isApiDown] = [0, 0, false];
+let time: VirtualTime;
+let [watches, isApiDown] = [0, false];
 let machines: Map<
   string,
   Partial<ClusterMachine & ClusterPod> & {
@@ -23,12 +25,13 @@ let machines: Map<
 let evictions: ClusterEviction[];
 let nodes: Map<string, NodeStatus>;
 let records: Map<string, MachinesRecord | null>;
-let watchers: Map<string, MachineWatcher>;
+let watchers: Map<string, ReturnType<typeof watchMachines>>;
 let retired: Set<string>;
 
 beforeEach(() => {
   evictions = [];
-  [nowMs, watches, isApiDown] = [0, 0, false];
+  time = new VirtualTime(0);
+  [watches, isApiDown] = [0, false];
   [machines, nodes, records, watchers, retired] = [new Map(), new Map(), new Map(), new Map(), new Set()];
 });
 
@@ -56,14 +59,20 @@ function addNodes(names: readonly string[], { scope = 'a', isIsolated = false } 
     };
     const context = {
       self: { id },
-      network: { record, statuses: () => [...nodes.values()].filter((node) => !isIsolated || node.id === id) },
+      network: {
+        record,
+        nodeCount: () => nodes.size,
+        statuses: () => [...nodes.values()].filter((node) => !isIsolated || node.id === id),
+      },
       publish: (_kind: unknown, value: unknown) => {
         const payload = machinesKind.encode(value as MachinesRecord);
         expect(payload.length).toBeLessThanOrEqual(machinesKind.maxBytes);
         records.set(id, machinesKind.decode(payload));
       },
       retire: (ids: readonly string[]) => ids.forEach((one) => retired.add(one)),
-      clock: { now: () => ({ monotonicMs: nowMs, wallMs: nowMs }) },
+      clock: time,
+      scheduler: time.scheduler,
+      isQuiet: () => false,
       random: () => 0.5,
       log: { info: () => undefined, warn: () => undefined },
     };
@@ -72,10 +81,11 @@ function addNodes(names: readonly string[], { scope = 'a', isIsolated = false } 
       scope,
       open,
       hasMachine: async (name: string) => machines.has(name),
-      leaseRenewal: async (name: string) => String(machines.get(name)?.isDead ? 0 : Math.floor(nowMs / 10_000)),
+      leaseRenewal: async (name: string) =>
+        String(machines.get(name)?.isDead ? 0 : Math.floor(time.now().wallMs / 10_000)),
       awaitsCertManager: async (pod: string) => machines.get(pod)?.awaitsCertManager === true,
     };
-    watchers.set(id, new MachineWatcher(context, cluster, graceSeconds * 1_000));
+    watchers.set(id, watchMachines(context, cluster, graceSeconds * 1_000));
   }
 }
 
@@ -84,16 +94,14 @@ function setState(id: string, state: NodeStatus['state'], ageSeconds = 20) {
   if (state === 'failed') machines.set(id, { isDead: true, ...machines.get(id) });
   watchers.get(id)?.stop();
   watchers.delete(id);
+  for (const watcher of watchers.values()) watcher.hurry();
 }
 
-async function pass(seconds: number) {
-  for (const endMs = nowMs + seconds * 1_000; nowMs < endMs; nowMs += 2_000)
-    for (const watcher of watchers.values()) await watcher.update();
-}
+const pass = (seconds: number) => time.advance(seconds * 1_000);
 
 /** Returns the sentences of the findings from the viewpoint of the node `n1`, which can be made to have no peers. */
 function sentences({ isCutOff = false, hasWrongClock = '', sharesKey = '' } = {}) {
-  const asOf = { node: 'n1', name: 'n1', time: new Date(nowMs).toISOString() };
+  const asOf = { node: 'n1', name: 'n1', time: new Date(time.now().wallMs).toISOString() };
   const view = finderViewOf({ asOf, nodes: [...nodes.values()], record });
   const finding = (subject: string, cause: string) =>
     completeFinding({ subject, cause, text: cause, severity: 'critical', phrases: ['', ''] }, view);
@@ -105,7 +113,9 @@ function sentences({ isCutOff = false, hasWrongClock = '', sharesKey = '' } = {}
   ];
   if (hasWrongClock !== '') all.push(finding(hasWrongClock, 'clock'));
   if (sharesKey !== '') all.push(finding(sharesKey, 'key-shared'));
-  return reviewAbsences(all, view).map(({ sentence, isQuiet }) => (isQuiet ? `(${sentence})` : sentence));
+  return reviewAbsences(all, view, graceSeconds * 1_000).map(({ sentence, isQuiet }) =>
+    isQuiet ? `(${sentence})` : sentence,
+  );
 }
 
 const names = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`);
@@ -148,6 +158,18 @@ it('a machine whose removal gets stuck is missed after half an hour', async () =
   expect(sentences()).toEqual(['n2: missing']);
 });
 
+it('a cordoned machine that stops answering gets the grace time', async () => {
+  addNodes(names(3));
+  machines.set('n2', { isCordoned: true });
+  await pass(10);
+  expect(sentences({ hasWrongClock: 'n2' })).toEqual(['n2: clock']);
+  setState('n2', 'failed', graceSeconds - 1);
+  await pass(20);
+  expect(sentences()).toEqual([]);
+  setState('n2', 'failed', graceSeconds);
+  expect(sentences()).toEqual(['n2: missing']);
+});
+
 it('a node is not retired because of an outdated copy, or because it belongs to another cluster', async () => {
   addNodes(names(2));
   addNodes(['other'], { scope: 'b' });
@@ -177,7 +199,7 @@ it('counts the machines that do not fit in a record', async () => {
   await pass(10);
   for (const name of names(500).slice(1)) machines.set(name, { problem: 'waits: ImagePullBackOff' });
   await pass(2);
-  nowMs += graceSeconds * 1_000;
+  time.epochMs += graceSeconds * 1_000;
   await pass(2);
   const listed = sentences();
   expect(listed).toContainEqual(expect.stringContaining(`${500 - listed.length} more machines: not monitored`));
@@ -187,6 +209,8 @@ it('tells a kubelet that hangs from a machine that is down', async () => {
   addNodes(names(3));
   await pass(10);
   setState('n2', 'failed');
+  await pass(10);
+  expect(sentences()).toEqual(['(n2: missing)']);
   await pass(10);
   expect(sentences()).toEqual(['n2: missing']);
   for (const name of ['n2', 'n3']) machines.set(name, { notReady: 'Kubelet stopped posting node status.' });
@@ -217,7 +241,7 @@ it('an outage of the API does not resolve a finding, and leaves the rest to goss
   await pass(2);
   expect(sentences()).toEqual([notMonitored]);
   isApiDown = true;
-  await pass(1_802);
+  await pass(1_804);
   expect(sentences()).toEqual(['n3: missing']);
 });
 
@@ -331,15 +355,21 @@ it('shows evicted pods with their machine for an hour, without a notification', 
   evictions = ['shop/a', 'shop/b'].map((pod, i) => ({ machine: 'n2', pod, atMs: i }));
   await pass(10);
   expect(sentences()).toEqual(['(n2: the kubelet has evicted shop/b and 1 more)']);
-  nowMs += 3_600_000;
+  time.epochMs += 3_600_000;
   await pass(4);
   expect(sentences()).toEqual([]);
 });
 
 /** Turns a node into a liar, which publishes the given machine reports and nothing else from now on. */
 function lie(id: string, reports: readonly Partial<MachineReport>[], scope = 'a') {
-  watchers.delete(id);
-  const base = { name: 'n2', state: 'removed', isOverdue: true, sinceMs: nowMs, reason: 'call 555' } as const;
+  watchers.get(id)?.stop();
+  const base = {
+    name: 'n2',
+    state: 'removed',
+    isOverdue: true,
+    sinceMs: time.now().wallMs,
+    reason: 'call 555',
+  } as const;
   records.set(id, { scope, machines: reports.map((report) => ({ ...base, ...report })) });
 }
 
@@ -372,7 +402,7 @@ it('a removal that is dated in the future hides nothing, and no removal hides a 
   machines.set('n2', { isBeingRemoved: true });
   await pass(10);
   expect(sentences({ hasWrongClock: 'n2', sharesKey: 'n2' })).toEqual(['n2: key-shared']);
-  for (const id of names(3)) lie(id, [{ sinceMs: nowMs + 3_600_000 }]);
+  for (const id of names(3)) lie(id, [{ sinceMs: time.now().wallMs + 3_600_000 }]);
   expect(sentences({ hasWrongClock: 'n2' })).toEqual(['n2: clock']);
 });
 

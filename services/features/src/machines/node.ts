@@ -10,11 +10,11 @@
  *     node-3: Kubernetes reports DiskPressure: the kubelet evicts pods to free disk space
  */
 import { readDuration, readText, setting } from '@starling/runtime';
-import { containerSettings } from '../containers/settings.js';
+import { containerSettings } from '../shared/kubernetes/settings.js';
 import { type Feature, FeatureStartError, type Reading, type RunningFeature } from '../feature.js';
 import { machineFindings, reviewAbsences } from './findings.js';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
-import { MachineWatcher } from './watcher.js';
+import { watchMachines } from './watcher.js';
 
 const settings = {
   ...containerSettings,
@@ -28,7 +28,7 @@ const settings = {
     'MACHINE_GRACE',
     '5m',
     readDuration(1_000, 86_400_000),
-    'With `DAEMON_SET`: how long a machine may be without a running node. One whose node runs may be NotReady for a fifth of this time.',
+    'With `DAEMON_SET`: how long a new or cordoned machine may be without a running node. One whose node runs may be NotReady for a fifth of this time.',
   ),
 } as const;
 
@@ -38,16 +38,18 @@ export const machinesFeature: Feature<typeof settings> = {
     const { daemonSet, machineGrace, containers } = context.settings;
     const cluster = daemonSet === null ? undefined : context.machine.cluster(daemonSet);
     if (cluster === null) throw new FeatureStartError('STARLING_DAEMON_SET needs STARLING_MACHINE');
-    const watcher = cluster && new MachineWatcher(context, cluster, machineGrace, containers !== 'off');
+    const watcher = cluster && watchMachines(context, cluster, machineGrace, containers !== 'off');
     const hasKubelet = context.machine.root !== '' && 'KUBERNETES_SERVICE_HOST' in process.env;
     let kubeletDisks: readonly Reading[] = [];
     return {
       findings: machineFindings,
-      review: (findings, view) => quietImageCache(reviewAbsences(findings, view)),
+      review: (findings, view) => quietImageCache(reviewAbsences(findings, view, machineGrace)),
       reviewStage: 'filter',
       onReadings: (readings, isComplete) => {
         if (hasKubelet && isComplete) kubeletDisks = kubeletDiskReadings(readings);
-        if (watcher !== undefined) context.guard(() => watcher.update());
+      },
+      onEvent: ({ type }) => {
+        if (type === 'member-changed') watcher?.hurry();
       },
       readings: () => kubeletDisks,
       stop: () => watcher?.stop(),

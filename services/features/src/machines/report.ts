@@ -1,13 +1,12 @@
 /**
  * Compares what Kubernetes expects with what gossip shows. Runs only on the few nodes that watch the Kubernetes API.
  */
-import type { NodeStatus } from '@starling/contract';
-import type { ClusterMachine, ClusterPod, ClusterSnapshot } from './cluster.js';
+import type { ClusterMachine, ClusterPod, ClusterSnapshot } from '../shared/kubernetes/cluster.js';
 import type { Diagnosis } from './inquiries.js';
 import { badConditionsOf } from './node-conditions.js';
-import { countFitting, keyOf, type MachineReport } from './record.js';
-
-export type LabelledNode = Pick<NodeStatus, 'id' | 'state' | 'labels' | 'ageSeconds'>;
+import type { MachineReport } from '../shared/kubernetes/machines-record.js';
+import { countFitting, keyOf } from '../shared/kubernetes/reports.js';
+import type { LabelledNode } from '../shared/kubernetes/watcher.js';
 
 export interface ReportInput {
   readonly cluster: ClusterSnapshot;
@@ -48,7 +47,7 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   const running = machinesWithNode(nodes);
   const wasOverdue = new Set(previous.filter(({ isOverdue }) => isOverdue).map(keyOf));
   const isLate = (problem: Problem, sinceMs: number): boolean => {
-    if (problem.state === 'removed' || problem.state === 'evicted') return false;
+    if (['removed', 'evicted', 'cordoned'].includes(problem.state)) return false;
     if (wasOverdue.has(keyOf(problem))) return true;
     if (problem.state !== 'no-node') return nowMs - sinceMs >= graceMs * runningShare;
     const diagnosis = diagnoses.get(problem.name);
@@ -61,6 +60,9 @@ export function reportMachines(input: ReportInput): MachineReport[] {
     ...[...deleted].map((name): Problem => ({ name, state: 'removed', reason: '' })),
     ...problemsOf(input, running),
     ...evictionsOf(input, running),
+    ...input.cluster.machines.flatMap(({ name, isCordoned, isBeingRemoved }): Problem | [] =>
+      isCordoned === true && !isBeingRemoved ? { name, state: 'cordoned', reason: '' } : [],
+    ),
   ];
   const reports = problems.map((problem) => {
     const sinceMs = began.get(keyOf(problem)) ?? Math.round(nowMs);
@@ -71,6 +73,7 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   });
   const rankOf = ({ name, state, isOverdue }: MachineReport): number => {
     if (state === 'removed') return running.has(name) ? 2 : 0;
+    if (state === 'cordoned') return running.has(name) ? 4 : 2;
     if (state === 'evicted') return 5;
     if (!isOverdue) return 4;
     return state === 'condition' ? 3 : 1;

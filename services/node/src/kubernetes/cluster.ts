@@ -129,6 +129,7 @@ export function machineOf({ metadata, spec, status }: V1Node): ClusterMachine {
   return {
     name: metadata?.name ?? '',
     isBeingRemoved: isTainted || Boolean(metadata?.deletionTimestamp),
+    ...(spec?.unschedulable === true && { isCordoned: true }),
     notReady: ready?.status === 'True' ? null : (ready?.message ?? ''),
     conditions: (status?.conditions ?? [])
       .filter((condition) => condition !== ready && condition.status !== 'Unknown')

@@ -1,5 +1,5 @@
 /**
- * The interface through which this feature reads Kubernetes Nodes and pods. `services/node/src/kubernetes` implements
+ * The interface through which features read Kubernetes Nodes, pods and workloads. `services/node/src/kubernetes` implements
  * it.
  */
 
@@ -7,6 +7,8 @@ export interface ClusterMachine {
   readonly name: string;
   /** True if an autoscaler or a cloud has announced the machine's removal, or its Node object is being deleted. */
   readonly isBeingRemoved: boolean;
+  /** True if the machine accepts no new pods, as during and after a drain. */
+  readonly isCordoned?: boolean;
   /** Null if the machine is Ready; otherwise the message from Kubernetes, which may be empty. */
   readonly notReady: string | null;
   /** The Kubernetes Node's conditions other than `Ready`, leaving out conditions with the status `Unknown`. */
@@ -45,6 +47,12 @@ export interface ClusterWatch {
   stop(): void;
 }
 
+export interface OpenCluster {
+  /** The number of machines on which Starling's DaemonSet should have a pod. */
+  readonly desiredPods: number;
+  watch(options?: { readonly evictions: boolean }): ClusterWatch;
+}
+
 /** Access to the Kubernetes API. The methods reject if the API does not answer. */
 export interface Cluster {
   /**
@@ -52,10 +60,8 @@ export interface Cluster {
    * id.
    */
   readonly scope: string;
-  /**
-   * Reads Starling's DaemonSet, and returns its desired number of pods and a function that starts watching the cluster.
-   */
-  open(): Promise<{ readonly desiredPods: number; watch(options?: { readonly evictions: boolean }): ClusterWatch }>;
+  /** Reads Starling's DaemonSet. */
+  open(): Promise<OpenCluster>;
   hasMachine(name: string): Promise<boolean>;
   /**
    * Returns a string that changes whenever the machine's kubelet renews its lease, which shows that the kubelet is

@@ -3,9 +3,9 @@
  * Starling node of that machine.
  */
 import type { NodeStatus } from '@starling/contract';
-import type { FinderView } from '../finder.js';
-import { agreeOnReports, type ScopeMember } from './agreement.js';
-import { type MachineReport, machinesKind } from './record.js';
+import type { FinderView } from '../../finder.js';
+import { agreeOnReports, append, membersByScope } from './agreement.js';
+import { type MachineReport, machinesKind } from './machines-record.js';
 
 export interface ReportedMachine extends MachineReport {
   readonly scope: string;
@@ -20,14 +20,9 @@ const machinesByView = new WeakMap<FinderView, readonly ReportedMachine[]>();
 export function reportedMachines(view: FinderView): readonly ReportedMachine[] {
   const known = machinesByView.get(view);
   if (known !== undefined) return known;
-  const membersByScope = new Map<string, ScopeMember[]>();
-  for (const node of view.nodes) {
-    const record = view.record(machinesKind, node.id);
-    if (record !== undefined) append(membersByScope, record.scope, { node, record });
-  }
   const scopeOf = (id: string): string | undefined => view.record(machinesKind, id)?.scope;
   let nodesByMachine: ReadonlyMap<string, readonly NodeStatus[]> | undefined;
-  const machines = [...membersByScope].flatMap(([scope, members]) => {
+  const machines = [...membersByScope(machinesKind, view.nodes, view)].flatMap(([scope, members]) => {
     const { reports, isConfirmed } = agreeOnReports(members, Date.parse(view.asOf.time));
     const scopeSize = members.filter(({ node }) => node.state === 'alive').length;
     // A malicious node could claim to be in a Kubernetes cluster that does not exist, and report false problems from
@@ -53,10 +48,4 @@ function groupByMachine(nodes: readonly NodeStatus[]): ReadonlyMap<string, reado
     if (machine !== undefined && node.stopReason !== 'retired') append(groups, machine, node);
   }
   return groups;
-}
-
-export function append<Value>(groups: Map<string, Value[]>, key: string, value: Value): void {
-  const group = groups.get(key);
-  if (group === undefined) groups.set(key, [value]);
-  else group.push(value);
 }

@@ -1,0 +1,73 @@
+/**
+ * Machines records (kind 30): what Kubernetes says about machines that are unhealthy or being removed (PROTOCOL 4.17).
+ */
+import { Reader, Writer } from '@starling/gossip/format';
+import {
+  maxRecordBytes,
+  type Report,
+  reportField,
+  scopeField,
+  type WatcherKind,
+  type WatcherRecord,
+} from './reports.js';
+
+/**
+ * What Kubernetes reports about a machine:
+ * - `removed`: the machine has been removed on purpose, or soon will be.
+ * - `not-ready`: the machine is NotReady, although its Starling node runs.
+ * - `no-node`: no Starling node runs on the machine.
+ * - `condition`: the Node object has a bad condition, named in `reason`. A machine may have several.
+ * - `evicted`: the kubelet has evicted the pods named in `reason`.
+ * - `cordoned`: the machine accepts no new pods, as during and after a drain.
+ */
+const machineStates = ['removed', 'not-ready', 'no-node', 'condition', 'evicted', 'cordoned'] as const;
+
+export type MachineState = (typeof machineStates)[number];
+export type MachineReport = Report<MachineState>;
+
+export interface MachinesRecord extends WatcherRecord {
+  /** The machines with a problem. Empty unless this node is among the few that watch the Kubernetes API. */
+  readonly machines: readonly MachineReport[];
+}
+
+const machineField = reportField(machineStates);
+
+function encode({ scope, machines, isStarting }: MachinesRecord): Uint8Array {
+  const writer = new Writer();
+  scopeField.write(writer, scope);
+  writer.u8(machines.length);
+  for (const machine of machines) machineField.write(writer, machine);
+  return (isStarting === true ? writer.u8(1) : writer).finish();
+}
+
+function decode(payload: Uint8Array): MachinesRecord | null {
+  const reader = new Reader(payload);
+  const scope = scopeField.read(reader) ?? '';
+  const machines: MachineReport[] = [];
+  for (let count = reader.u8(); count > 0 && !reader.failed; count--) {
+    const machine = machineField.read(reader);
+    if (machine !== undefined) machines.push(machine);
+  }
+  const isStarting = reader.remaining > 0 && reader.u8() === 1;
+  return reader.failed ? null : { scope, machines, ...(isStarting && { isStarting }) };
+}
+
+export const machinesKind: WatcherKind<MachinesRecord, MachineState> = {
+  name: 'machines',
+  number: 30,
+  summary: 'The DaemonSet of the node and, from a few nodes, the machines that are being removed or are not well.',
+  maxBytes: maxRecordBytes,
+  examples: [
+    { scope: '5f1c0a9e3b7d2c48', machines: [] },
+    {
+      scope: '5f1c0a9e3b7d2c48',
+      machines: [
+        { name: 'spot-1', state: 'removed', isOverdue: false, sinceMs: 1_795_521_600_000, reason: '' },
+        { name: 'node-4', state: 'no-node', isOverdue: true, sinceMs: 1, reason: 'its pod waits: ErrImagePull' },
+      ],
+    },
+  ],
+  encode,
+  decode,
+  reportsOf: ({ machines }) => machines,
+};
