@@ -8,6 +8,7 @@ export { describeChangesBefore } from './change-text.js';
 export * from './headers.js';
 export { mainMetrics } from './main-metrics.js';
 export { headlineOf, isExpected, startOf, titleOf, traitsOf } from './headline.js';
+export * from './incident-groups.js';
 export * from './incident-id.js';
 export * from './names.js';
 export * from './printable.js';

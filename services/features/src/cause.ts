@@ -1,5 +1,6 @@
 /** What a feature declares about each kind of finding that it reports. docs/extending.md has an example. */
 import type { Rule } from './base/conditions/rules.js';
+import type { SubjectType } from './base/graph/subject.js';
 
 /** The wording of a fault for one machine and for several: `['has a full disk', 'have full disks']`. */
 export type Phrases = readonly [one: string, several: string];
@@ -22,6 +23,22 @@ export interface Cause {
   readonly meaning: string;
   /** What the operator should do about this kind of finding, in one or two full sentences. Backticks mark code. */
   readonly advice: string;
+  /**
+   * The subject in the graph of a finding about one node: its type, and the attribute of the rule's metric that holds its
+   * name. Other findings set `about` themselves. A finding without a subject is neither a cause nor a victim.
+   */
+  readonly about?: readonly [type: SubjectType, attribute?: string];
+  /**
+   * What the fault does to whatever needs its subject. `stops` makes the finding a cause, and `impairs` makes it a possible
+   * cause. A finding without an effect, such as a forecast, is never the cause of another subject's fault.
+   */
+  readonly effect?: 'stops' | 'impairs' | 'impairs-if-critical';
+  /** True if the fault usually has a deeper cause, as a failed check has. Its first message waits briefly for evidence. */
+  readonly isSymptom?: true;
+  /** True if the finding says all about its subject, so that it inhibits the other findings about that subject. */
+  readonly isDiagnosis?: true;
+  /** True if the rule's metric exists only during a fault. A rule about such a metric does not report missing data. */
+  readonly isFaultMetric?: true;
   /** Inhibition: a finding of this kind hides findings of the listed kinds on the same nodes. */
   readonly replaces?: readonly string[];
   /**

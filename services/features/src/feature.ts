@@ -8,6 +8,7 @@ import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runti
 import type { Registry } from '@starling/runtime/http';
 import type { ApiServerProbe } from './shared/kubernetes/api-server.js';
 import type { Rule } from './base/conditions/rules.js';
+import type { GraphSource, Subject } from './base/graph/subject.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from './history/record.js';
 import type { LongRecap, LongSpan } from './history/long/record.js';
@@ -227,6 +228,13 @@ export type ReviewStage = (typeof reviewStages)[number];
  */
 export interface RunningFeature {
   readonly findings?: Finder;
+  /** Contributes edges to the graph of what needs what, by which findings are grouped under their cause. */
+  readonly graph?: GraphSource;
+  /**
+   * Called when a new finding awaits its cause, with the subjects that the finding needs on this machine or on all
+   * machines. The feature should look at its subjects now, and publish what it suspects as an urgent record.
+   */
+  readonly lookForCause?: (subjects: readonly Subject[]) => void;
   /**
    * Post-processes the findings of all features, for example to replace several by their common cause. Must be pure.
    */

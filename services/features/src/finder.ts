@@ -4,6 +4,7 @@
  */
 import { type AsOf, distinctName, type Finding, type NodeStatus, printable, sortFindings } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import { type SubjectId, subjectId } from './base/graph/subject.js';
 import type { Phrases } from './cause.js';
 import { causeOf } from './causes.js';
 import type { RecordKind } from './record-kind.js';
@@ -48,6 +49,13 @@ export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text
   readonly evidence?: Finding['evidence'];
   readonly isCondition?: boolean;
   readonly isQuiet?: boolean;
+  /** The finding's subject in the graph of what needs what. The default follows from `about` of the finding's cause. */
+  readonly about?: SubjectId | undefined;
+  /**
+   * Marks evidence that becomes a finding only while it explains an alerting finding. Give it the id of the finding that
+   * would follow after the usual delay. A `planned` suspicion, such as a reboot, also mutes the services of its machine.
+   */
+  readonly suspicion?: Finding['suspicion'];
 }
 
 /**
@@ -90,6 +98,7 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
   const { name, subject } = subjectOf(draft, nameOf);
   const node = typeof draft.subject === 'string' ? draft.subject : '';
   const text = printable(draft.text);
+  const about = draft.about ?? declaredSubjectOf(cause, node, evidence);
   return {
     key: `${node || subject.type}/${id}`,
     cause,
@@ -106,7 +115,18 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
     evidence,
     isCondition,
     ...(isQuiet && { isQuiet }),
+    ...(about !== undefined && { about: printable(about) }),
+    ...(draft.suspicion !== undefined && { suspicion: draft.suspicion }),
   };
+}
+
+/** Returns the subject that the table of causes declares. It is always on the finding's own node, whatever a node claims. */
+function declaredSubjectOf(cause: string, node: NodeId, { metric = '' }: Finding['evidence']): SubjectId | undefined {
+  const [type, attribute] = causeOf(cause).about ?? [];
+  if (type === undefined || node === '') return undefined;
+  const attributes = attribute === undefined ? [] : [...String(metric).matchAll(/[{,]([^{,=]+)="((?:[^"\\]|\\.)*)"/g)];
+  const name = attributes.find(([, key]) => key === attribute)?.[2] ?? '';
+  return subjectId(type, node, name.replace(/\\(.)/g, '$1'));
 }
 
 /**

@@ -80,6 +80,16 @@ export async function startIsolated(
     ...feature,
     findings: (view) => [...(attempt(() => feature.findings?.(view)) ?? []), ...failureFindings()],
     review: (findings, view) => attempt(() => feature.review?.(findings, view)) ?? findings,
+    graph: (view) => {
+      const part = attempt(() => feature.graph?.(view));
+      if (part === undefined) return {};
+      return {
+        needsOf: (subject) => attempt(() => part.needsOf?.(subject)) ?? [],
+        isWorking: (subject) => attempt(() => part.isWorking?.(subject)) ?? false,
+        subjects: () => attempt(() => part.subjects?.()) ?? [],
+      };
+    },
+    lookForCause: (subjects) => attempt(() => feature.lookForCause?.(subjects)),
     readings: () => attempt(() => feature.readings?.()) ?? [],
     historyReadings: () => attempt(() => feature.historyReadings?.()) ?? [],
     explainCondition: (rule, metric) => attempt(() => feature.explainCondition?.(rule, metric)),

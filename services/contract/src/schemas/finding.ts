@@ -41,6 +41,29 @@ export const finding = object(
       type: 'boolean',
       description: 'True if it is shown, but causes no notification and no alert; otherwise absent',
     },
+    about: {
+      type: 'string',
+      description: 'The subject in the graph of what needs what, as `TYPE/NODE/NAME`; absent if the finding has none',
+    },
+    role: {
+      type: 'string',
+      enum: ['cause', 'affected'],
+      description: 'The role in an incident with several findings; absent if the finding stands alone',
+    },
+    causeKey: { type: 'string', description: 'The `key` of the cause of an affected finding' },
+    certainty: {
+      type: 'string',
+      enum: ['certain', 'probable', 'possible'],
+      description:
+        'How sure the cause of an affected finding is: `probable` behind a learned edge, `possible` on weak evidence',
+    },
+    awaitsCause: { type: 'boolean', description: 'True if evidence of a deeper cause may still come; otherwise absent' },
+    suspicion: {
+      type: 'string',
+      enum: ['early', 'planned'],
+      description:
+        'Present if the finding is listed only because it has victims: its usual delay has not passed, or it is a planned stop',
+    },
     changes: {
       type: 'array',
       items: change,
@@ -72,7 +95,7 @@ export const finding = object(
       description: 'The silence that mutes the notifications about it; absent if there is none',
     },
   },
-  ['isQuiet', 'changes', 'shared', 'notified', 'silence'],
+  ['isQuiet', 'about', 'role', 'causeKey', 'certainty', 'awaitsCause', 'suspicion', 'changes', 'shared', 'notified', 'silence'],
 );
 
 export const findingList = {

@@ -1,0 +1,77 @@
+/** Reads the roles of findings, so that the terminal, the web UI and messages show an incident once. */
+import { compareNames } from './finding-text.js';
+import { formatCount } from './quantities.js';
+import type { Finding } from './types.js';
+
+/** One incident. A finding that neither has a cause nor is a cause forms an incident without affected findings. */
+export interface FindingGroup {
+  readonly cause: Finding;
+  readonly affected: readonly Finding[];
+  /** The worst severity among the alerting findings, or among all findings if none is alerting. */
+  readonly severity: Finding['severity'];
+  /** True if no finding of the incident is alerting. */
+  readonly isQuiet: boolean;
+}
+
+const maxAffectedNames = 8;
+
+/**
+ * Returns the incidents of sorted findings: alerting incidents first, then critical incidents, then those with victims.
+ * A victim whose cause is not among the findings stands alone.
+ */
+export function groupByIncident(findings: readonly Finding[]): FindingGroup[] {
+  const victimsOf = new Map<string | undefined, Finding[]>();
+  for (const { key, causeKey } of findings) if (causeKey === undefined) victimsOf.set(key, []);
+  const causes = findings.filter((finding) => victimsOf.get(finding.causeKey)?.push(finding) === undefined);
+  const groups = causes.map((cause): FindingGroup => {
+    const affected = victimsOf.get(cause.key) ?? [];
+    const alerting = [cause, ...affected].filter(({ isQuiet }) => isQuiet !== true);
+    const isCritical = (alerting.length > 0 ? alerting : [cause]).some(({ severity }) => severity === 'critical');
+    return { cause, affected, severity: isCritical ? 'critical' : 'warning', isQuiet: alerting.length === 0 };
+  });
+  const rankOf = ({ isQuiet, severity, affected }: FindingGroup): number =>
+    4 * Number(isQuiet) + 2 * Number(severity === 'warning') + Number(affected.length === 0);
+  return groups.sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+/** Returns a line such as `Affected: checkout, shop, app on 2 machines, the job orders`, or '' without victims. */
+export function describeAffected(affected: readonly Finding[]): string {
+  if (affected.length === 0) return '';
+  const machinesByLabel = new Map<string, Set<string>>();
+  for (const finding of [...affected].sort((a, b) => Number(a.node !== '') - Number(b.node !== '') || compareNames(a, b))) {
+    const label = labelOf(finding);
+    const machines = machinesByLabel.get(label) ?? new Set();
+    machinesByLabel.set(label, finding.node === '' || label === finding.name ? machines : machines.add(finding.name));
+  }
+  const names = [...machinesByLabel].map(([label, machines]) => {
+    if (machines.size === 0) return label;
+    return `${label} on ${machines.size === 1 ? [...machines].join('') : `${formatCount(machines.size)} machines`}`;
+  });
+  const more = names.length > maxAffectedNames ? ` and ${formatCount(names.length - maxAffectedNames)} more` : '';
+  const isProbable = affected.every(({ certainty = 'certain' }) => certainty !== 'certain');
+  return `${isProbable ? 'Probably affected' : 'Affected'}: ${names.slice(0, maxAffectedNames).join(', ')}${more}`;
+}
+
+function labelOf({ about = '', node, name }: Finding): string {
+  if (node === '') return name;
+  const [type = '', , ...rest] = about.split('/');
+  return describeSubject(type, rest.join('/')) || name;
+}
+
+/** Returns the words for a subject of the graph without its machine, such as `port 443`. A machine itself yields ''. */
+export function describeSubject(type: string, name: string): string {
+  const words: Readonly<Record<string, string>> = {
+    machine: '',
+    cpu: 'the CPUs',
+    memory: 'the memory',
+    disk: name || 'the disks',
+    route: 'the default route',
+    port: `port ${name}`,
+    resolver: 'DNS',
+    job: `the job ${name}`,
+    cluster: `cluster ${name}`,
+    endpoint: `the outside port ${name}`,
+    path: 'connections',
+  };
+  return words[type] ?? name;
+}

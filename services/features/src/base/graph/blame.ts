@@ -1,0 +1,221 @@
+/**
+ * Finds the cause of each finding in the graph.
+ *
+ * Every fault spreads upwards, to the subjects that need the faulty subject. Each finding then picks one of the faults
+ * that have reached its subject and that began at about the same time. Because a victim picks only one cause, two
+ * unrelated faults stay apart even if they have a victim in common. A subject holds a bounded number of faults, so the
+ * cost is linear in the number of edges, and a cycle cannot keep a fault spreading.
+ */
+import type { Finding } from '@starling/contract';
+import { causeOf } from '../../causes.js';
+import type { Graph } from './graph.js';
+import { type Need, parseSubject, type SubjectId, subjectId } from './subject.js';
+
+export const blameLimits = {
+  /** A cause may begin this long before its victim. An older fault has done no harm so far, and so is a coincidence. */
+  leadMs: 15 * 60_000,
+  /** A cause may be dated this long after its victim, because rules average over minutes. */
+  lagMs: 3 * 60_000,
+  faultsPerSubject: 8,
+} as const;
+
+/** How sure a link between a victim and its cause is, from most to least. */
+export const certainties = ['certain', 'probable', 'possible'] as const;
+
+export interface Blame {
+  readonly cause: Finding;
+  /** An index into `certainties`: the weakest edge or evidence between the victim and the cause. */
+  readonly doubt: number;
+  /** True if a learned or declared edge lies between the victim and the cause, which are then separate services. */
+  readonly isRemote: boolean;
+}
+
+/** A fault on its way upwards. `isHearsay` marks a failed probe at its target, where it explains no other probe. */
+interface Fault extends Blame {
+  readonly isHearsay?: boolean;
+}
+
+interface Pool {
+  readonly members: Set<SubjectId>;
+  readonly failing: Set<SubjectId>;
+  /** The faults of members that wait until all members fail. */
+  readonly waiting: Fault[];
+}
+
+interface Dependent {
+  readonly subject: SubjectId;
+  readonly need: Need;
+  readonly pool: Pool | undefined;
+}
+
+/** Returns the deepest cause of each finding that has a cause. The result does not depend on the order of `findings`. */
+export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, Blame> {
+  const placed = findings.filter(({ about }) => about !== undefined).sort(compareLeads);
+  if (placed.length < 2) return new Map();
+  const faultsAt = spreadFaults(placed, graph);
+  const order = new Map(placed.map((finding, i) => [finding, i]));
+  const leads = new Map<SubjectId | undefined, Finding>();
+  const candidates = new Map<Finding, Fault[]>();
+  for (const finding of placed) {
+    const lead = leads.get(finding.about) ?? finding;
+    leads.set(finding.about, lead);
+    const below = (faultsAt.get(finding.about ?? '') ?? []).filter(
+      ({ cause, isHearsay }) => cause.about !== finding.about && isHearsay !== true,
+    );
+    const beside = lead === finding ? [] : [{ cause: lead, doubt: 0, isRemote: false }];
+    candidates.set(
+      finding,
+      [...beside, ...below].filter(({ cause }) => beganTogether(cause, finding)),
+    );
+  }
+  const isExplained = ({ cause }: Fault): number => Number(candidates.get(cause)?.length !== 0);
+  const isWeak = ({ doubt }: Fault): number => Number(certainties[doubt] === 'possible');
+  const parents = new Map<Finding, Blame>();
+  for (const [finding, faults] of candidates) {
+    const [best] = [...faults].sort(
+      (a, b) =>
+        isWeak(a) - isWeak(b) ||
+        isExplained(a) - isExplained(b) ||
+        a.doubt - b.doubt ||
+        (order.get(a.cause) ?? 0) - (order.get(b.cause) ?? 0),
+    );
+    if (best !== undefined) parents.set(finding, best);
+  }
+  return rootsOf(placed, parents, order);
+}
+
+/** Returns the doubt with which a finding explains the findings above it, or null if the finding is never a cause. */
+function doubtOf({ cause, severity }: Finding): number | null {
+  const { effect } = causeOf(cause);
+  if (effect === undefined || (effect === 'impairs-if-critical' && severity !== 'critical')) return null;
+  return effect === 'stops' ? 0 : certainties.indexOf('possible');
+}
+
+/** Orders findings by how well they lead an incident: the strongest evidence first, and then the oldest. */
+function compareLeads(a: Finding, b: Finding): number {
+  const rankOf = (finding: Finding): number =>
+    8 * (doubtOf(finding) ?? certainties.length) +
+    4 * Number(causeOf(finding.cause).isSymptom === true) +
+    2 * Number(finding.isQuiet === true) +
+    Number(finding.severity === 'warning');
+  return rankOf(a) - rankOf(b) || compareTexts(a.since ?? '~', b.since ?? '~') || compareTexts(a.key, b.key);
+}
+
+function compareTexts(a: string, b: string): number {
+  return Number(a > b) - Number(a < b);
+}
+
+/** A finding without a start, such as a node that is late at this moment, fits any time. */
+function beganTogether(cause: Finding, victim: Finding): boolean {
+  if (cause.since === null || victim.since === null) return true;
+  const leadMs = Date.parse(victim.since) - Date.parse(cause.since);
+  return leadMs <= blameLimits.leadMs && -leadMs <= blameLimits.lagMs;
+}
+
+/** Returns the faults that reach each subject. If there are too many, the newest faults are kept. */
+function spreadFaults(findings: readonly Finding[], graph: Graph): Map<SubjectId, Fault[]> {
+  const dependents = dependentsOf(findings, graph);
+  const faultsAt = new Map<SubjectId, Fault[]>();
+  const newestFirst = [...findings].sort((a, b) => compareTexts(b.since ?? '~', a.since ?? '~'));
+  for (const cause of newestFirst) {
+    const doubt = doubtOf(cause);
+    if (doubt === null) continue;
+    const queue = originsOf({ cause, doubt, isRemote: false }, graph);
+    for (const [subject, fault] of queue) {
+      if (!addFault(faultsAt, subject, fault) || (subject !== cause.about && graph.isWorking(subject))) continue;
+      for (const { subject: dependent, need, pool } of dependents.get(subject) ?? []) {
+        if (fault.isHearsay === true && need.isTarget === true) continue;
+        const passed = passOver(need, fault);
+        for (const released of pool === undefined ? [passed] : release(pool, subject, passed))
+          queue.push([dependent, released]);
+      }
+    }
+  }
+  return faultsAt;
+}
+
+/** Returns the subjects at which a fault starts to spread. */
+function originsOf(fault: Fault, graph: Graph): [SubjectId, Fault][] {
+  const { id, type, node, name } = parseSubject(fault.cause.about ?? '');
+  const origins: [SubjectId, Fault][] = [[id, fault]];
+  // Nobody knows which disks a service uses, so a fault of any disk is a possible cause for all services of its machine.
+  if ((type === 'disk' || type === 'mount') && name !== '')
+    origins.push([subjectId('disk', node), { ...fault, doubt: certainties.indexOf('possible'), isHearsay: true }]);
+  for (const need of graph.needsOf(id))
+    if (need.isTarget === true) origins.push([need.subject, { ...fault, isHearsay: true }]);
+  return origins;
+}
+
+/** Returns false if the subject has no room for the fault, or already has the fault with no more doubt. */
+function addFault(faultsAt: Map<SubjectId, Fault[]>, subject: SubjectId, fault: Fault): boolean {
+  const faults = faultsAt.get(subject) ?? [];
+  faultsAt.set(subject, faults);
+  const known = faults.findIndex(({ cause }) => cause === fault.cause);
+  const isFull = faults.length >= blameLimits.faultsPerSubject && fault.cause.about !== subject;
+  if (known < 0 ? isFull : (faults[known]?.doubt ?? 0) <= fault.doubt) return false;
+  faults[known < 0 ? faults.length : known] = fault;
+  return true;
+}
+
+function passOver({ origin = 'built-in', isClaimed }: Need, { cause, doubt, isRemote }: Fault): Fault {
+  const certainty = isClaimed === true ? 'possible' : origin === 'learned' ? 'probable' : 'certain';
+  return { cause, doubt: Math.max(doubt, certainties.indexOf(certainty)), isRemote: isRemote || origin !== 'built-in' };
+}
+
+/** Holds back the faults of replicas, and returns them once every replica of the pool has a fault. */
+function release(pool: Pool, member: SubjectId, fault: Fault): Fault[] {
+  pool.failing.add(member);
+  pool.waiting.push(fault);
+  return pool.failing.size < pool.members.size ? [] : pool.waiting.splice(0);
+}
+
+/** Reverses the edges of the part of the graph that the findings need. */
+function dependentsOf(findings: readonly Finding[], graph: Graph): Map<SubjectId, Dependent[]> {
+  const dependents = new Map<SubjectId, Dependent[]>();
+  for (const subject of graph.reachableFrom(findings.flatMap(({ about }) => about ?? []))) {
+    const pools = new Map<string, Pool>();
+    for (const need of graph.needsOf(subject)) {
+      let pool: Pool | undefined;
+      if (need.pool !== undefined) {
+        pool = pools.get(need.pool) ?? { members: new Set(), failing: new Set(), waiting: [] };
+        pools.set(need.pool, pool);
+        pool.members.add(need.subject);
+      }
+      const list = dependents.get(need.subject) ?? [];
+      dependents.set(need.subject, list);
+      list.push({ subject, need, pool });
+    }
+  }
+  return dependents;
+}
+
+/** Follows each finding's chain of causes to its end. In a cycle, the finding that comes first in `order` is the cause. */
+function rootsOf(
+  findings: readonly Finding[],
+  parents: Map<Finding, Blame>,
+  order: ReadonlyMap<Finding, number>,
+): Map<Finding, Blame> {
+  const visited = new Set<Finding>();
+  for (const start of findings) {
+    const chain: Finding[] = [];
+    let next: Finding | undefined = start;
+    for (; next !== undefined && !visited.has(next); next = parents.get(next)?.cause) {
+      visited.add(next);
+      chain.push(next);
+    }
+    const cycle = next !== undefined && chain.includes(next) ? chain.slice(chain.indexOf(next)) : [];
+    const [first] = cycle.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0));
+    if (first !== undefined) parents.delete(first);
+  }
+  const roots = new Map<Finding, Blame>();
+  for (const start of findings) {
+    const chain: [Finding, Blame][] = [];
+    for (let next = start, parent; !roots.has(next) && (parent = parents.get(next)); next = parent.cause)
+      chain.push([next, parent]);
+    for (const [finding, parent] of chain.reverse()) {
+      const { cause, doubt, isRemote } = roots.get(parent.cause) ?? parent;
+      roots.set(finding, { cause, doubt: Math.max(doubt, parent.doubt), isRemote: isRemote || parent.isRemote });
+    }
+  }
+  return roots;
+}

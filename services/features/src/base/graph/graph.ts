@@ -1,0 +1,72 @@
+/** Joins the parts of the graph that the features contribute. Edges are computed on demand, and only once. */
+import { type NodeStatus, zoneOf } from '@starling/contract';
+import type { FinderView } from '../../finder.js';
+import { type GraphPart, type Need, parseSubject, type Subject, type SubjectId, subjectId } from './subject.js';
+
+export class Graph {
+  readonly #parts: readonly GraphPart[];
+  readonly #needs = new Map<SubjectId, readonly Need[]>();
+
+  constructor(view: Pick<FinderView, 'nodes'>, parts: readonly GraphPart[]) {
+    this.#parts = [machinePart(view), ...parts];
+  }
+
+  needsOf(id: SubjectId): readonly Need[] {
+    let needs = this.#needs.get(id);
+    if (needs === undefined) {
+      const subject = parseSubject(id);
+      needs = this.#parts.flatMap((part) => part.needsOf?.(subject) ?? []).filter((need) => need.subject !== id);
+      this.#needs.set(id, needs);
+    }
+    return needs;
+  }
+
+  isWorking(id: SubjectId): boolean {
+    const subject = parseSubject(id);
+    return this.#parts.some((part) => part.isWorking?.(subject) === true);
+  }
+
+  /** Returns the subjects at which a listing of the whole graph starts. */
+  subjects(): SubjectId[] {
+    return this.#parts.flatMap((part) => part.subjects?.() ?? []);
+  }
+
+  /** Returns the given subjects and all that they need, nearest first. The search ends after `limit` subjects. */
+  reachableFrom(starts: Iterable<SubjectId>, limit = Number.POSITIVE_INFINITY): Set<SubjectId> {
+    const reached = new Set(starts);
+    // A Set's iterator also visits the entries that are added during the iteration.
+    for (const id of reached)
+      for (const { subject } of this.needsOf(id)) {
+        if (reached.size >= limit) return reached;
+        reached.add(subject);
+      }
+    return reached;
+  }
+}
+
+/** The edges that hold on every machine. */
+function machinePart({ nodes }: Pick<FinderView, 'nodes'>): GraphPart {
+  let nodesById: ReadonlyMap<string, NodeStatus> | undefined;
+  const neededBy = ({ type, node }: Subject): SubjectId[] => {
+    if (node === '') return [];
+    const machine = subjectId('machine', node);
+    switch (type) {
+      case 'machine': {
+        nodesById ??= new Map(nodes.map((status) => [status.id, status]));
+        const zone = zoneOf(nodesById.get(node)?.labels ?? {});
+        return zone === null ? [] : [subjectId('zone', '', zone)];
+      }
+      case 'resolver':
+        return [machine, subjectId('resolver'), subjectId('route', node)];
+      case 'endpoint':
+        return [machine, subjectId('route', node)];
+      case 'unit':
+      case 'port':
+      case 'job':
+        return [machine, subjectId('disk', node), subjectId('memory', node), subjectId('cpu', node)];
+      default:
+        return [machine];
+    }
+  };
+  return { needsOf: (subject) => neededBy(subject).map((id) => ({ subject: id })) };
+}

@@ -1,0 +1,92 @@
+/** The subjects of the graph of what needs what, and the edges that features contribute (docs/extending.md). */
+import type { NodeId } from '@starling/gossip/format';
+import type { FinderView } from '../../finder.js';
+
+export const subjectTypes = [
+  'zone',
+  'machine',
+  'cpu',
+  'memory',
+  'disk',
+  'mount',
+  'route',
+  'unit',
+  'port',
+  'resolver',
+  'job',
+  'check',
+  'workload',
+  'cluster',
+  'endpoint',
+  'path',
+] as const;
+
+export type SubjectType = (typeof subjectTypes)[number];
+
+/** A subject's id, `TYPE/NODE/NAME`. `subjectId` builds it. */
+export type SubjectId = string;
+
+export interface Subject {
+  readonly id: SubjectId;
+  readonly type: SubjectType;
+  /** The node whose machine has the subject. Empty for a subject of the whole network, such as a zone. */
+  readonly node: NodeId;
+  /** Such as `6379` or `redis.service`. Empty if the machine has only one subject of this type, such as its memory. */
+  readonly name: string;
+}
+
+/**
+ * Returns the id of a subject. The conventions for `node` and `name` are:
+ *
+ *     machine, cpu, memory, route, resolver   (node)                 `resolver` without a node is the DNS of all machines
+ *     disk, mount                             (node, '/data')        `disk` without a name is any disk of the machine
+ *     unit, port, job                         (node, 'redis.service'), (node, '6379'), (node, 'backup')
+ *     zone                                    ('', 'zone-b')
+ *     check                                   ('', 'shop'), or (node, 'app') for a check that each node runs
+ *     workload                                ('', 'namespace/name')
+ *     cluster                                 ('', 'dns') for all machines, or (node, 'dns') as one machine sees that part
+ *     endpoint                                (client node, '5432'), a server that is no member
+ *     path                                    (node, any name), from that machine to something else
+ */
+export function subjectId(type: SubjectType, node: NodeId = '', name = ''): SubjectId {
+  return `${type}/${node}/${name}`;
+}
+
+export function parseSubject(id: SubjectId): Subject {
+  const typeEnd = id.indexOf('/');
+  const nodeEnd = id.indexOf('/', typeEnd + 1);
+  const type = id.slice(0, typeEnd) as SubjectType;
+  return { id, type, node: id.slice(typeEnd + 1, nodeEnd), name: id.slice(nodeEnd + 1) };
+}
+
+/** An edge of the graph: something without which a subject does not work. */
+export interface Need {
+  readonly subject: SubjectId;
+  /** The default is `built-in`. A cause behind a learned edge is called probable. */
+  readonly origin?: 'built-in' | 'learned' | 'declared';
+  /** Needs of one subject with the same pool are replicas. They explain a fault only if all of them fail. */
+  readonly pool?: string;
+  /**
+   * True if only the needed machine vouches for the edge. That machine may lie, so a victim behind the edge is always
+   * announced.
+   */
+  readonly isClaimed?: boolean;
+  /** True if the needing subject probes the needed subject, so that a failed probe is evidence about the target too. */
+  readonly isTarget?: boolean;
+}
+
+/** What one feature knows about the graph at one moment. */
+export interface GraphPart {
+  /**
+   * Returns what a subject needs. The function is called once for each subject that can be reached from a finding, so
+   * it must not scan the network on each call. Every subject on a machine already needs that machine.
+   */
+  readonly needsOf?: (subject: Subject) => readonly Need[];
+  /** Returns true if the subject is proven to work, as by a passing check. Faults below it then explain nothing above. */
+  readonly isWorking?: (subject: Subject) => boolean;
+  /** Returns the subjects at which a listing of the whole graph starts. Only the API calls this function. */
+  readonly subjects?: () => readonly SubjectId[];
+}
+
+/** A pure function of published data, so that every node gets the same graph. It must build its indexes lazily. */
+export type GraphSource = (view: FinderView) => GraphPart;
