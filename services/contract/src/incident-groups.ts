@@ -38,7 +38,9 @@ export function groupByIncident(findings: readonly Finding[]): FindingGroup[] {
 export function describeAffected(affected: readonly Finding[]): string {
   if (affected.length === 0) return '';
   const machinesByLabel = new Map<string, Set<string>>();
-  for (const finding of [...affected].sort((a, b) => Number(a.node !== '') - Number(b.node !== '') || compareNames(a, b))) {
+  for (const finding of [...affected].sort(
+    (a, b) => Number(a.node !== '') - Number(b.node !== '') || compareNames(a, b),
+  )) {
     const label = labelOf(finding);
     const machines = machinesByLabel.get(label) ?? new Set();
     machinesByLabel.set(label, finding.node === '' || label === finding.name ? machines : machines.add(finding.name));

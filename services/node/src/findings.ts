@@ -7,6 +7,8 @@ import {
   conditionFindings,
   FindingLog,
   finderViewOf,
+  Graph,
+  groupFindings,
   isOfRemovedCheck,
   type LoggedIncident,
   runFinders,
@@ -16,7 +18,7 @@ import { reviewStages, type RunningFeature } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from './network-reader.js';
 
-type FindingSource = Pick<RunningFeature, 'findings' | 'review' | 'reviewStage' | 'policy'>;
+type FindingSource = Pick<RunningFeature, 'findings' | 'graph' | 'review' | 'reviewStage' | 'policy'>;
 
 type FindingsView = Pick<NetworkReader, 'asOf' | 'statuses' | 'record' | 'subscribe'> & {
   now(): Now;
@@ -105,11 +107,16 @@ export class Findings implements FindingsReader {
       this.#features.flatMap((feature) => feature.findings ?? []),
       view,
     );
+    const graph = new Graph(
+      view,
+      this.#features.flatMap((feature) => feature.graph?.(view) ?? []),
+    );
     let findings: readonly Finding[] = found;
     for (const stage of reviewStages) {
       for (const { review, reviewStage = 'merge' } of this.#features)
         if (reviewStage === stage) findings = review?.(findings, view) ?? findings;
-      if (stage === 'merge') findings = this.log.withFixedStarts(withoutReplaced(findings), now);
+      if (stage === 'merge')
+        findings = groupFindings(this.log.withFixedStarts(withoutReplaced(findings), now), graph).findings;
     }
     this.log.update(findings, view, now);
     return sortFindings(findings);

@@ -57,7 +57,10 @@ export const finding = object(
       description:
         'How sure the cause of an affected finding is: `probable` behind a learned edge, `possible` on weak evidence',
     },
-    awaitsCause: { type: 'boolean', description: 'True if evidence of a deeper cause may still come; otherwise absent' },
+    awaitsCause: {
+      type: 'boolean',
+      description: 'True if evidence of a deeper cause may still come; otherwise absent',
+    },
     suspicion: {
       type: 'string',
       enum: ['early', 'planned'],
@@ -95,7 +98,19 @@ export const finding = object(
       description: 'The silence that mutes the notifications about it; absent if there is none',
     },
   },
-  ['isQuiet', 'about', 'role', 'causeKey', 'certainty', 'awaitsCause', 'suspicion', 'changes', 'shared', 'notified', 'silence'],
+  [
+    'isQuiet',
+    'about',
+    'role',
+    'causeKey',
+    'certainty',
+    'awaitsCause',
+    'suspicion',
+    'changes',
+    'shared',
+    'notified',
+    'silence',
+  ],
 );
 
 export const findingList = {

@@ -3,6 +3,8 @@ import type { Causes } from '../cause.js';
 export const checkCauses: Causes = {
   'check-down': {
     class: 'service',
+    effect: 'stops',
+    isSymptom: true,
     phrases: ['is down', 'are down'],
     meaning:
       'A check of the policy fails from a majority of its probers, or on a node that probes its own service. Each prober has failed twice in a row.',

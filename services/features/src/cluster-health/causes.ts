@@ -6,6 +6,7 @@ import type { Causes } from '../cause.js';
 export const clusterHealthCauses: Causes = {
   'cluster-dns': {
     class: 'service',
+    effect: 'stops',
     phrases: ['cannot resolve names', 'cannot resolve names'],
     meaning: 'Pods have had no answer from the DNS of the Kubernetes cluster for a minute, on one machine or on most.',
     advice:
@@ -13,6 +14,7 @@ export const clusterHealthCauses: Causes = {
   },
   'cluster-services': {
     class: 'service',
+    effect: 'stops',
     phrases: ['cannot use Service addresses', 'cannot use Service addresses'],
     meaning:
       'Pods reach the API server at its own address, but not at the address of its Service. Other Services, such as DNS, usually fail too.',
@@ -20,6 +22,7 @@ export const clusterHealthCauses: Causes = {
   },
   'cluster-api-server': {
     class: 'service',
+    effect: 'stops',
     phrases: ['cannot reach the API server', 'cannot reach the API server'],
     meaning: 'Pods have had no answer, or only errors, from the Kubernetes API server for a minute.',
     advice:

@@ -4,6 +4,9 @@ import type { Causes } from '../cause.js';
 export const consumerCauses: Causes = {
   'memory-limit': {
     class: 'machine',
+    about: ['unit', 'consumer'],
+    effect: 'impairs',
+    isFaultMetric: true,
     phrases: ['runs a workload that exceeds its memory limit', 'run workloads that exceed their memory limits'],
     meaning: 'The kernel killed processes of a container or service that reached its own memory limit.',
     advice: 'Raise the memory limit of the workload, or find out why the workload grows.',
@@ -15,6 +18,9 @@ export const consumerCauses: Causes = {
   },
   'unit-failed': {
     class: 'machine',
+    about: ['unit', 'unit'],
+    effect: 'stops',
+    isFaultMetric: true,
     phrases: ['has a failed systemd unit', 'have failed systemd units'],
     meaning: 'A systemd unit has failed.',
     advice:

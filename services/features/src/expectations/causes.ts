@@ -7,6 +7,9 @@ import type { Causes } from '../cause.js';
 export const expectationCauses: Causes = {
   'port-closed': {
     class: 'service',
+    about: ['port', 'port'],
+    effect: 'stops',
+    isFaultMetric: true,
     phrases: ['has a service that stopped listening', 'have services that stopped listening'],
     meaning:
       'A port that used to listen has been closed for 90 s, and systemd does not say that somebody stopped its unit.',
@@ -15,6 +18,9 @@ export const expectationCauses: Causes = {
   },
   'port-gone': {
     class: 'service',
+    about: ['port', 'port'],
+    effect: 'stops',
+    isFaultMetric: true,
     phrases: ['has a port that may be closed on purpose', 'have ports that may be closed on purpose'],
     meaning: 'A port of a container or of a login session has closed. The node cannot tell a stop from a crash.',
     advice: 'Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.',
@@ -23,6 +29,9 @@ export const expectationCauses: Causes = {
   },
   'port-stalled': {
     class: 'service',
+    about: ['port', 'port'],
+    effect: 'stops',
+    isFaultMetric: true,
     phrases: ['has a service that accepts no connections', 'have services that accept no connections'],
     meaning: 'A port listens, but connections have been waiting in its accept queue for a minute.',
     advice: 'Check whether the service is frozen, overloaded or out of file descriptors. `ss -ltnp` shows the queue.',
@@ -30,6 +39,9 @@ export const expectationCauses: Causes = {
   },
   'unit-restarting': {
     class: 'service',
+    about: ['unit', 'unit'],
+    effect: 'stops',
+    isFaultMetric: true,
     phrases: ['has a systemd unit in a restart loop', 'have systemd units in restart loops'],
     meaning: 'A service keeps ending, and systemd keeps restarting the service without ever calling it failed.',
     advice: 'Read `journalctl -u <unit>` to find out why the service ends.',
@@ -37,6 +49,8 @@ export const expectationCauses: Causes = {
   },
   'unit-cycling': {
     class: 'service',
+    about: ['unit', 'unit'],
+    isFaultMetric: true,
     phrases: ['has a systemd unit that restarts often', 'have systemd units that restart often'],
     meaning: 'A service is restarted again and again. The node has seen no failure, so the restarts may be by design.',
     advice: 'Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.',
@@ -45,6 +59,9 @@ export const expectationCauses: Causes = {
   },
   'mount-missing': {
     class: 'machine',
+    about: ['mount', 'mountpoint'],
+    effect: 'stops',
+    isFaultMetric: true,
     phrases: ['has lost a mount', 'have lost mounts'],
     meaning:
       'A file system that used to be mounted is not mounted, so programs write to the disk below its mount point.',
@@ -53,6 +70,8 @@ export const expectationCauses: Causes = {
   },
   'mount-gone': {
     class: 'machine',
+    about: ['mount', 'mountpoint'],
+    isFaultMetric: true,
     phrases: ['has an unmounted ZFS dataset', 'have unmounted ZFS datasets'],
     meaning: 'A ZFS dataset was unmounted while the machine ran, as happens with `zfs destroy` and `zpool export`.',
     advice: 'Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.',
@@ -61,6 +80,9 @@ export const expectationCauses: Causes = {
   },
   'mount-failing': {
     class: 'machine',
+    about: ['disk', 'mountpoint'],
+    effect: 'stops',
+    isFaultMetric: true,
     phrases: ['has a broken file system', 'have broken file systems'],
     meaning: 'A mounted file system answers with errors, as XFS does after it has shut down.',
     advice: 'Read `dmesg`, and check the disk. Then unmount the file system, repair it and mount it again.',
@@ -68,6 +90,9 @@ export const expectationCauses: Causes = {
   },
   'route-missing': {
     class: 'machine',
+    about: ['route'],
+    effect: 'stops',
+    isFaultMetric: true,
     phrases: ['has lost its default route', 'have lost their default routes'],
     meaning: 'The machine used to have a default route, and has had none for a minute.',
     advice:
@@ -76,6 +101,9 @@ export const expectationCauses: Causes = {
   },
   'dns-failing': {
     class: 'service',
+    about: ['resolver'],
+    effect: 'stops',
+    isFaultMetric: true,
     phrases: ['cannot resolve names', 'cannot resolve names'],
     meaning: 'The name servers in /etc/resolv.conf used to answer, and none of them has answered for a minute.',
     advice: 'Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.',
@@ -83,6 +111,7 @@ export const expectationCauses: Causes = {
   },
   'link-slowed': {
     class: 'machine',
+    isFaultMetric: true,
     phrases: ['has a network link that became slower', 'have network links that became slower'],
     meaning: 'A network interface has negotiated a lower speed than it had before.',
     advice: 'Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.',

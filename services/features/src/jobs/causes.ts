@@ -7,6 +7,9 @@ import type { Causes } from '../cause.js';
 export const jobCauses: Causes = {
   'job-failed': {
     class: 'service',
+    about: ['job', 'job_name'],
+    effect: 'stops',
+    isSymptom: true,
     phrases: ['has a failed job', 'have failed jobs'],
     meaning: 'The last run of a command under `starling job` ended with an exit code other than 0.',
     advice: 'Read the output of the job, and run the job again. `starling job <name> --retire` removes a job for good.',
@@ -19,6 +22,9 @@ export const jobCauses: Causes = {
   },
   'job-overdue': {
     class: 'service',
+    about: ['job', 'job_name'],
+    effect: 'stops',
+    isSymptom: true,
     phrases: ['has an overdue job', 'have overdue jobs'],
     meaning: 'A command under `starling job` has not finished within `--every` plus its grace time.',
     advice:

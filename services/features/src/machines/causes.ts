@@ -23,6 +23,7 @@ export const kubernetesMachineCauses: Causes = {
   },
   'kubelet-disk': {
     class: 'machine',
+    about: ['cluster', 'system.filesystem.mountpoint'],
     phrases: ['is near the disk limit of its kubelet', 'are near the disk limits of their kubelets'],
     meaning:
       'A file system that holds pods or images is nearly 85 % full. By default, the kubelet then deletes unused images, and evicts pods if that is not enough. With the default threshold, no notification is sent.',
@@ -35,6 +36,8 @@ export const kubernetesMachineCauses: Causes = {
   },
   'kubelet-disk-full': {
     class: 'machine',
+    about: ['cluster', 'system.filesystem.mountpoint'],
+    isDiagnosis: true,
     phrases: ['is close to evicting pods', 'are close to evicting pods'],
     meaning:
       'A file system that holds pods or images stays above 87 %, although the kubelet deletes unused images from 85 % on.',

@@ -6,6 +6,8 @@ import type { Causes } from '../cause.js';
 export const membershipCauses: Causes = {
   missing: {
     class: 'absence',
+    about: ['machine'],
+    effect: 'stops',
     phrases: ['is missing', 'are missing'],
     meaning:
       'A node stopped reporting without a clean shutdown. The node or its machine is down, or has lost its network.',
@@ -14,18 +16,23 @@ export const membershipCauses: Causes = {
   },
   'shut-down': {
     class: 'absence',
+    about: ['machine'],
+    effect: 'stops',
     phrases: ['has shut down', 'have shut down'],
     meaning: 'A node was stopped cleanly, and has stayed away for longer than `STARLING_SHUTDOWN_GRACE`.',
     advice: 'Start the machine or its node. If the machine is gone for good, run `starling forget <node>`.',
   },
   'certificate-expired': {
     class: 'absence',
+    about: ['machine'],
     phrases: ['has an expired certificate', 'have expired certificates'],
     meaning: 'The certificate of a node has expired, so the other nodes reject its records.',
     advice: 'Give the node a new certificate, and find out why the renewal failed.',
   },
   silent: {
     class: 'absence',
+    about: ['machine'],
+    effect: 'stops',
     phrases: ['is silent', 'are silent'],
     meaning: 'The records of a node are late. This finding sends no notification.',
     advice: 'Wait a few seconds: the node either returns or is reported as missing.',
@@ -33,6 +40,8 @@ export const membershipCauses: Causes = {
   },
   'cut-off': {
     class: 'network',
+    about: ['machine'],
+    effect: 'stops',
     phrases: ['is cut off', 'are cut off'],
     meaning:
       'A node has no connection to any other node. Either the node has lost its network, or all other nodes are down.',
@@ -40,6 +49,9 @@ export const membershipCauses: Causes = {
   },
   'connection-flapping': {
     class: 'network',
+    about: ['machine'],
+    effect: 'stops',
+    isDiagnosis: true,
     phrases: ['has a flapping connection', 'have flapping connections'],
     meaning:
       'A node that keeps running has lost all its peers at least twice within minutes. The finding resolves after five minutes without an outage.',
@@ -49,6 +61,7 @@ export const membershipCauses: Causes = {
   },
   'name-shared': {
     class: 'monitoring',
+    isFaultMetric: true,
     phrases: ['shares its name with another machine', 'share a name with other machines'],
     meaning: 'Several nodes that run have the same name, so messages, silences and commands cannot tell them apart.',
     advice: 'Give each machine its own host name, or set `STARLING_NAME`.',

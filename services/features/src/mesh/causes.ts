@@ -7,6 +7,7 @@ import type { Causes } from '../cause.js';
 export const meshCauses: Causes = {
   'network-loss': {
     class: 'network',
+    about: ['path'],
     phrases: ['loses packets', 'lose packets'],
     meaning: 'Packets get lost on the links of a node, between two nodes, or between zones.',
     advice:
@@ -16,6 +17,7 @@ export const meshCauses: Causes = {
   },
   'network-delay': {
     class: 'network',
+    about: ['path'],
     phrases: ['has a long round trip', 'have long round trips'],
     meaning: 'The round trip on some links has risen well above its usual value.',
     advice: 'Look for a saturated line or a changed route, for example with `mtr`.',
@@ -24,6 +26,7 @@ export const meshCauses: Causes = {
   },
   'network-cut': {
     class: 'network',
+    about: ['path'],
     phrases: ['cannot reach some others', 'cannot reach some others'],
     meaning: 'Some nodes cannot reach each other, although they are up and other nodes reach them.',
     advice: 'Check firewalls and routes between the nodes, in both directions.',
@@ -31,6 +34,7 @@ export const meshCauses: Causes = {
   },
   'network-mtu': {
     class: 'network',
+    about: ['path'],
     phrases: ['loses large packets (MTU)', 'lose large packets (MTU)'],
     meaning: 'Small packets arrive on a path, but large packets vanish. Connections open and then hang.',
     advice: 'Compare the MTU of the interfaces and tunnels on the path, and check that ICMP is not blocked.',
@@ -38,6 +42,8 @@ export const meshCauses: Causes = {
   },
   'zone-unreachable': {
     class: 'absence',
+    effect: 'stops',
+    isDiagnosis: true,
     phrases: ['is cut off or down', 'are cut off or down'],
     meaning: 'No node of a zone reports. The zone is down, or cut off from the answering node.',
     advice: 'Check the power and the uplink of the zone.',

@@ -6,6 +6,7 @@ const minute = 60;
 export const resourceCauses: Causes = {
   'running-out': {
     class: 'machine',
+    isFaultMetric: true,
     phrases: ['will soon run out of a resource', 'will soon run out of a resource'],
     meaning: 'The use of memory, a disk or a limit has grown steadily, and will reach 100 % soon at that rate.',
     advice: 'Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.',
@@ -28,6 +29,7 @@ export const resourceCauses: Causes = {
   },
   'process-limit': {
     class: 'machine',
+    isFaultMetric: true,
     phrases: ['runs a process that is at its limit', 'run processes that are at their limits'],
     meaning: 'A process has nearly as many open files, or a service has nearly as many tasks, as its own limit allows.',
     advice: 'Look for a leak, or raise `LimitNOFILE` or `TasksMax` of the service.',
@@ -40,6 +42,7 @@ export const resourceCauses: Causes = {
   },
   'swap-full': {
     class: 'machine',
+    about: ['memory'],
     phrases: ['is running out of swap', 'are running out of swap'],
     meaning: 'The swap space is nearly full while less than a tenth of the memory is available.',
     advice: 'Find the process that uses most memory, or add memory or swap space.',
@@ -52,6 +55,8 @@ export const resourceCauses: Causes = {
   },
   'swap-thrashing': {
     class: 'machine',
+    about: ['memory'],
+    effect: 'impairs',
     phrases: ['is thrashing', 'are thrashing'],
     meaning:
       'The kernel keeps swapping pages both in and out. Kernels with pressure figures report `memory-pressure` instead.',
@@ -65,6 +70,9 @@ export const resourceCauses: Causes = {
   },
   'cpu-steal': {
     class: 'machine',
+    about: ['cpu'],
+    effect: 'impairs',
+    isDiagnosis: true,
     phrases: ['gets too little CPU time from its hypervisor', 'get too little CPU time from their hypervisors'],
     meaning: 'The virtual machine was ready to run, but its hypervisor gave the CPUs to other machines.',
     advice:
@@ -80,6 +88,7 @@ export const resourceCauses: Causes = {
   },
   'cpu-throttled': {
     class: 'machine',
+    about: ['cpu'],
     phrases: ['is throttled by its hypervisor', 'are throttled by their hypervisors'],
     meaning: 'The hypervisor withholds a part of the CPU time, which is normal for a busy burstable instance.',
     advice: 'If services are slow, check the CPU credits of the instance or the load of the physical host.',
@@ -117,6 +126,8 @@ export const resourceCauses: Causes = {
   },
   'zfs-pool-full': {
     class: 'machine',
+    about: ['disk', 'pool'],
+    effect: 'impairs-if-critical',
     phrases: ['has a full ZFS pool', 'have full ZFS pools'],
     meaning: 'The datasets of a ZFS pool together leave little free space.',
     advice: 'Run `zfs list -o space`. Delete data or snapshots, or add disks to the pool.',

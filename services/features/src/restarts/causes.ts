@@ -4,6 +4,9 @@ import type { Causes } from '../cause.js';
 export const restartCauses: Causes = {
   'crash-loop': {
     class: 'absence',
+    about: ['machine'],
+    effect: 'impairs',
+    isDiagnosis: true,
     phrases: ['keeps crashing', 'keep crashing'],
     meaning: 'The Starling process or its machine has crashed several times within minutes.',
     advice:

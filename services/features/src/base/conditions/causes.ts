@@ -7,6 +7,7 @@ import type { Causes } from '../../cause.js';
 export const conditionCauses: Causes = {
   'source-failed': {
     class: 'monitoring',
+    isFaultMetric: true,
     phrases: ['cannot read a source of metrics', 'cannot read a source of metrics'],
     meaning: 'A node cannot read a source of metrics, so the rules about those metrics see nothing.',
     advice: 'The finding names the source and the reason. Repair the source, or remove it from the settings.',

@@ -8,6 +8,8 @@ const mountpoint = '{system.filesystem.mountpoint}';
 export const machineRuleCauses: Causes = {
   'filesystem-full': {
     class: 'machine',
+    about: ['disk', 'system.filesystem.mountpoint'],
+    effect: 'impairs-if-critical',
     phrases: ['has a full disk', 'have full disks'],
     meaning: 'A file system has little free space left. Writes fail when the file system is full.',
     advice:
@@ -21,6 +23,7 @@ export const machineRuleCauses: Causes = {
   },
   'filesystem-filling': {
     class: 'machine',
+    about: ['disk', 'system.filesystem.mountpoint'],
     phrases: ['will soon have a full disk', 'will soon have full disks'],
     meaning: 'A file system has grown steadily for hours, and will be full within a day at that rate.',
     advice: 'Find the files that grow, often logs or backups. Rotate those files, or enlarge the file system.',
@@ -34,6 +37,8 @@ export const machineRuleCauses: Causes = {
   },
   'inodes-used': {
     class: 'machine',
+    about: ['disk', 'system.filesystem.mountpoint'],
+    effect: 'impairs-if-critical',
     phrases: ['is running out of inodes', 'are running out of inodes'],
     meaning: 'A file system is running out of inodes. Without inodes no file can be created, even if space is free.',
     advice: 'Find directories with many small files: `du -x --inodes <mount point> | sort -n | tail`.',
@@ -46,6 +51,8 @@ export const machineRuleCauses: Causes = {
   },
   'filesystem-read-only': {
     class: 'machine',
+    about: ['disk', 'system.filesystem.mountpoint'],
+    effect: 'stops',
     phrases: ['has a read-only disk', 'have read-only disks'],
     meaning: 'A file system that was writable is now read-only. The kernel does this after disk errors.',
     advice:
@@ -84,6 +91,8 @@ export const machineRuleCauses: Causes = {
   },
   'memory-used': {
     class: 'machine',
+    about: ['memory'],
+    effect: 'impairs-if-critical',
     phrases: ['is short of memory', 'are short of memory'],
     meaning:
       'Little memory is available, not counting caches that the kernel can free. The kernel may soon kill processes.',
@@ -99,6 +108,8 @@ export const machineRuleCauses: Causes = {
   },
   'memory-pressure': {
     class: 'machine',
+    about: ['memory'],
+    effect: 'impairs',
     phrases: ['waits for memory', 'wait for memory'],
     meaning: 'Processes stall while the kernel reclaims memory or swaps.',
     advice: 'Stop or limit the largest consumer of memory, or add memory.',
@@ -112,6 +123,8 @@ export const machineRuleCauses: Causes = {
   },
   'out-of-memory': {
     class: 'machine',
+    about: ['memory'],
+    effect: 'impairs',
     phrases: ['ran out of memory', 'ran out of memory'],
     meaning: 'The machine ran out of memory in the last hour, and the kernel killed processes.',
     advice:
@@ -126,6 +139,7 @@ export const machineRuleCauses: Causes = {
   },
   'cpu-busy': {
     class: 'machine',
+    about: ['cpu'],
     phrases: ['has busy CPUs', 'have busy CPUs'],
     meaning: 'All CPUs have been busy for minutes, so work waits.',
     advice: 'Find the busiest process with `top`. If the load is intended, switch this rule off for the machine.',
@@ -138,6 +152,8 @@ export const machineRuleCauses: Causes = {
   },
   'io-pressure': {
     class: 'machine',
+    about: ['disk'],
+    effect: 'impairs-if-critical',
     phrases: ['waits for its disks', 'wait for their disks'],
     meaning: 'Processes spend much of their time waiting for I/O, while a disk is busy.',
     advice: 'Find the busy disk with `iostat -x 1`, and the process with `iotop`. Look for disk errors in `dmesg`.',

@@ -65,25 +65,10 @@ export type Rules = Readonly<Record<string, Rule>>;
 
 /** Metrics that exist only during a fault. A rule about such a metric does not report missing data. */
 export const faultMetrics: ReadonlySet<string> = new Set([
-  'starling.systemd.unit_failed',
-  'starling.memory.limit_kills',
-  'starling.name.shared',
-  'starling.source.failed',
+  ...[...causes.values()].flatMap(({ rule, isFaultMetric }) => (isFaultMetric && rule?.metric) ?? []),
+  // No default rule evaluates these two metrics.
   'starling.source.unmeasured',
   'starling.series.omitted',
-  'starling.port.closed',
-  'starling.port.stalled',
-  'starling.port.gone',
-  'starling.mount.missing',
-  'starling.mount.gone',
-  'starling.mount.failing',
-  'starling.route.missing',
-  'starling.dns.failing',
-  'starling.interface.slowed',
-  'starling.systemd.unit_restarting',
-  'starling.systemd.unit_cycling',
-  'starling.process.limit.utilization',
-  'starling.time_left',
 ]);
 
 /**

@@ -73,6 +73,8 @@ export interface Need {
   readonly isClaimed?: boolean;
   /** True if the needing subject probes the needed subject, so that a failed probe is evidence about the target too. */
   readonly isTarget?: boolean;
+  /** The observed state of the edge, which the API shows. The default follows from the findings about the needed subject. */
+  readonly state?: 'working' | 'idle' | 'failing';
 }
 
 /** What one feature knows about the graph at one moment. */
