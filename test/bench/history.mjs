@@ -17,6 +17,7 @@ import { mainMetrics } from '../../services/contract/dist/index.js';
 import { IncidentLog } from '../../services/features/dist/history/incident-log.js';
 import { Recorder } from '../../services/features/dist/history/recorder.js';
 import { openTelemetry } from '../../services/node/dist/telemetry/telemetry.js';
+import { openOwnMachine } from './own-machine.mjs';
 import { NetworkState } from '../../services/node/dist/view/network-state.js';
 import { historyCycle, recordAt } from './scale/history-cycle.mjs';
 
@@ -27,7 +28,7 @@ const nodes = 100;
 const daySeconds = 86_400;
 
 export async function measure({ quick }) {
-  const telemetry = openTelemetry();
+  const telemetry = openTelemetry(openOwnMachine());
   const readings = [telemetry.read(), telemetry.read()].at(-1);
   const slow = await telemetry.readSlow();
   telemetry.close();

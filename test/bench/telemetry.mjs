@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { openTelemetry } from '../../services/node/dist/telemetry/telemetry.js';
+import { openOwnMachine } from './own-machine.mjs';
 import { readExporter } from '../../services/node/dist/telemetry/user-sources.js';
 
 const intervalMs = 1_000;
@@ -10,7 +11,7 @@ const slowInterval = 10;
 
 export async function measure({ quick }) {
   const samples = quick ? 2 : 30;
-  const telemetry = openTelemetry();
+  const telemetry = openTelemetry(openOwnMachine());
   let microseconds = 0;
   let series = 0;
   for (let i = 0; i < samples; i++) {

@@ -6,8 +6,7 @@ import { parse } from 'yaml';
 import { linkReadings } from '../../services/features/src/mesh/node.js';
 import { linksKind } from '../../services/features/src/mesh/record.js';
 import { familyName } from '../../services/node/src/metrics/prometheus-names.js';
-import { Machine } from '../../services/node/src/telemetry/machine.fixture.js';
-import { openTelemetry } from '../../services/node/src/telemetry/telemetry.js';
+import { Machine, telemetryAt } from '../../services/node/src/telemetry/machine.fixture.js';
 import { metricNames, programMetrics } from '../documents/tables.js';
 import { chart, everyApi, root, run, template, helmSkipReason } from './helm.js';
 
@@ -19,7 +18,7 @@ function machineMetrics(): string[] {
   try {
     for (const resource of ['cpu', 'memory', 'io'])
       machine.write(`proc/pressure/${resource}`, 'some avg10=0.00 avg60=0.00 avg300=0.00 total=1\n');
-    return openTelemetry(machine.root)
+    return telemetryAt(machine.root)
       .read()
       .map(({ metric }) => familyName(metric));
   } finally {

@@ -12,8 +12,7 @@ import { sharedNameReadings } from '../../services/features/src/membership/share
 import { thresholdsOf } from '../../services/features/src/mesh/node.js';
 import { readingOfSink } from '../../services/features/src/notifications/node.js';
 import { resourceCauses } from '../../services/features/src/resources/causes.js';
-import { Machine } from '../../services/node/src/telemetry/machine.fixture.js';
-import { openTelemetry } from '../../services/node/src/telemetry/telemetry.js';
+import { Machine, telemetryAt } from '../../services/node/src/telemetry/machine.fixture.js';
 
 const rules = Object.entries(defaultRules as Rules);
 const linkRules = rules.filter(([, { metric }]) => metric.startsWith('starling.link.'));
@@ -42,7 +41,7 @@ beforeAll(async () => {
   machine.addInterface('eth0', 'pci0');
   machine.writeInterfaces({ eth0: 1 });
   const reports = [{ kind: 'file', name: 'backup.prom', state: 'failed', reason: 'line 1' }] as const;
-  const telemetry = openTelemetry(machine.root, async () => ({ measurements: [], reports }));
+  const telemetry = telemetryAt(machine.root, { readUserMetrics: async () => ({ measurements: [], reports }) });
   machine.write('proc/stat', 'cpu  200 0 0 200 0 0 0 0 0 0\n');
   // A source counts as failed after several readings.
   for (let i = 0; i < 3; i++) measured.push(...telemetry.read(), ...(await telemetry.readSlow()));

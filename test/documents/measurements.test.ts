@@ -1,10 +1,10 @@
 /** The generator of docs/reference/machine-metrics.md finds every metric, and has a meaning for it. */
 import { expect, it } from 'vitest';
-import { openTelemetry } from '../../services/node/src/telemetry/telemetry.js';
+import { telemetryAt } from '../../services/node/src/telemetry/machine.fixture.js';
 import { machineMetricNames, meanings } from './machine-metrics.js';
 
 it('the reference lists every metric of this machine', async () => {
-  const telemetry = openTelemetry();
+  const telemetry = telemetryAt();
   const names = [...telemetry.read(), ...(await telemetry.readSlow())].map(({ metric }) => metric.name);
   expect(machineMetricNames()).toEqual(expect.arrayContaining(names));
 });

@@ -8,8 +8,7 @@ import { ConditionMonitor } from '../../services/features/src/base/conditions/co
 import { defaultRules, type Rules } from '../../services/features/src/base/conditions/rules.js';
 import { ConsumerMonitor } from '../../services/features/src/consumers/monitor.js';
 import { openSystemFiles } from '../../services/features/src/consumers/system-files.js';
-import { Machine } from '../../services/node/src/telemetry/machine.fixture.js';
-import { openTelemetry } from '../../services/node/src/telemetry/telemetry.js';
+import { Machine, telemetryAt } from '../../services/node/src/telemetry/machine.fixture.js';
 import { eventually } from '../support/eventually.js';
 
 const rules: Rules = Object.fromEntries(
@@ -81,7 +80,7 @@ function limitMemory(): string | null {
 
 /** Judges a machine ten times a second, until a condition matches, or none does. */
 function watch(root?: string) {
-  const telemetry = openTelemetry(root);
+  const telemetry = telemetryAt(root);
   cleanUps.push(() => telemetry.close());
   const monitor = new ConditionMonitor(rules);
   const consumers = new ConsumerMonitor(openSystemFiles(root ?? ''), true);

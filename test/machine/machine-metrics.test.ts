@@ -3,8 +3,8 @@ import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { metricId } from '@starling/gossip';
 import { expect, it } from 'vitest';
+import { telemetryAt } from '../../services/node/src/telemetry/machine.fixture.js';
 import type { Reading } from '../../services/node/src/telemetry/reading.js';
-import { openTelemetry } from '../../services/node/src/telemetry/telemetry.js';
 import { eventually } from '../support/eventually.js';
 import { isInstalled } from '../support/installed.mjs';
 
@@ -182,16 +182,16 @@ function residentBytesOfLoad(): number {
 }
 
 it.skipIf(skipReason !== '')(`each metric agrees with the tools of a busy machine${skipReason}`, async () => {
-  const telemetry = openTelemetry();
+  const telemetry = telemetryAt();
   const first = await compare(telemetry);
-  const cpu = openTelemetry();
+  const cpu = telemetryAt();
   const [busy, idle] = [cpuSeconds(0, 1, 2, 5, 6, 7), cpuSeconds(3, 4)];
   const args = ['--cpu', '1', '--vm', '1', '--vm-bytes', '256M', '--vm-keep', '--hdd', '1', '--hdd-bytes', '32M'];
   const load = spawn('stress-ng', [...args, '--timeout', '5', '--temp-path', '/tmp'], { stdio: 'ignore' });
   const ended = new Promise((resolve) => load.once('exit', resolve));
   await eventually('the load takes memory', () => residentBytesOfLoad() > 200e6);
   const rounds: Comparison[] = [];
-  for (let round = 0; round < 5; round++) rounds.push(...(await compare(openTelemetry())));
+  for (let round = 0; round < 5; round++) rounds.push(...(await compare(telemetryAt())));
   const outliers = rounds.filter(
     ({ value, before, after, allowed }) => !isBetween(value, [before, after], 0.02, allowed),
   );

@@ -1,6 +1,7 @@
 import { type Input, limits } from '@starling/gossip';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Sampler } from './sampler.js';
+import { readerAt } from './telemetry/machine.fixture.js';
 import { droppedUserSeries } from './telemetry/user-metrics.js';
 import type { RankedReading as Reading } from './telemetry/reading.js';
 
@@ -18,6 +19,7 @@ class Rig {
   readonly sampler = new Sampler({
     intervalMs: 1_000,
     nowMs: () => Date.now(),
+    scheduler: readerAt().scheduler,
     read: () => this.fast,
     readSlow: async () => this.slow,
     judge: (readings) => (this.judged = readings),
@@ -79,6 +81,7 @@ it.each([
     const sampler = new Sampler({
       intervalMs,
       nowMs: () => Date.now(),
+      scheduler: readerAt().scheduler,
       read: () => [],
       readSlow: () => [],
       judge: (_, isComplete) => void (isComplete && judgedAtMs.push(Date.now())),

@@ -3,6 +3,7 @@
  * To publish a new metric, see telemetry/collector.ts.
  */
 import { isDeepStrictEqual } from 'node:util';
+import type { Scheduler, Task } from '@starling/features/node';
 import { type Descriptor, type Input, type MetricDefinition, metricId } from '@starling/gossip';
 import type { RankedReading as Reading } from './telemetry/reading.js';
 import { selectSeries } from './telemetry/selection.js';
@@ -20,6 +21,7 @@ export interface SamplerOptions {
   readonly intervalMs: number;
   /** A monotonic clock. */
   readonly nowMs: () => number;
+  readonly scheduler: Scheduler;
   /** The own name, version and labels. */
   readonly identity: Pick<Descriptor, 'name' | 'version' | 'labels'>;
   /** Called when other metrics than before cannot be published, with their ids and reasons. */
@@ -46,7 +48,7 @@ export class Sampler {
   #isSlowReadingRequested = false;
   #isReadingSlow = false;
   #slowReadAtMs = Number.NEGATIVE_INFINITY;
-  #slowReadingTimer: NodeJS.Timeout | undefined;
+  #plannedSlowReading: Task | undefined;
   #omitted: Readonly<Record<string, string>> = {};
 
   constructor(options: SamplerOptions) {
@@ -65,7 +67,7 @@ export class Sampler {
 
   /** Resolves when the next sample can contain the slow metrics. */
   async readSlow(): Promise<void> {
-    clearTimeout(this.#slowReadingTimer);
+    this.#plannedSlowReading?.cancel();
     if (this.#isReadingSlow) return;
     this.#intervalsSinceSlowReading = 0;
     this.#isSlowReadingRequested = false;
@@ -93,22 +95,19 @@ export class Sampler {
 
   /** Stops the planned reading. */
   close(): void {
-    clearTimeout(this.#slowReadingTimer);
+    this.#plannedSlowReading?.cancel();
   }
 
   #planSlowReading(nextInMs: number): void {
     // The next sample may be a tenth early.
     const intervals = Math.max(1, Math.floor((nextInMs / this.#options.intervalMs) * 1.2));
     this.#intervalsSinceSlowReading += intervals;
-    clearTimeout(this.#slowReadingTimer);
+    this.#plannedSlowReading?.cancel();
     const interval = this.#isSlowReadingRequested ? minSlowReadingInterval : slowReadingInterval;
     if (this.#intervalsSinceSlowReading < interval) return;
+    const delayMs = Math.max(0, nextInMs - slowReadingLeadMs);
     if (intervals === 1) void this.readSlow();
-    else
-      this.#slowReadingTimer = setTimeout(
-        () => void this.readSlow(),
-        Math.max(0, nextInMs - slowReadingLeadMs),
-      ).unref();
+    else this.#plannedSlowReading = this.#options.scheduler.after(delayMs, () => this.readSlow());
   }
 
   #sampleAll(fast: readonly Reading[], given: readonly Reading[]): Input[] {

@@ -1,10 +1,10 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { Unmeasurable } from '@starling/features/node';
 import type { Collected, Collector } from './collector.js';
-import { Machine, publishedOf, valuesOf } from './machine.fixture.js';
+import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from './machine.fixture.js';
 import { gauge } from './reading.js';
-import { Unmeasurable } from './source.js';
 import { collectors, openTelemetry, readCollectorNames, type Telemetry, type TelemetryOptions } from './telemetry.js';
 
 let machine: Machine;
@@ -17,7 +17,7 @@ afterEach(() => {
 const one = (name: string): Collected => [{ metric: gauge(name, '1', 0), value: 1 }];
 const collector = (name: string, speed: Collector['speed'], collect: () => unknown = () => one(name)) =>
   ({ name, description: '', speed, open: () => collect }) as Collector;
-const open = (options: TelemetryOptions) => openTelemetry(machine.root, undefined, machine.root, options);
+const open = (options: TelemetryOptions) => telemetryAt(machine.root, options);
 const failed = (name: string) => `starling.source.failed{kind="collector",source="${name}"}`;
 const readAll = async (telemetry: Telemetry) => [...telemetry.read(), ...(await telemetry.readSlow())];
 
@@ -98,10 +98,10 @@ it('a collector that answers late has its values in the next reading', async () 
 it('a fast collector that blocks three times in a row is paused', async () => {
   let nowMs = 0;
   const block = vi.fn(() => ((nowMs += 600), one('a')));
-  const telemetry = open({
-    collectors: [collector('a', 'fast', block), collector('b', 'fast')],
-    monotonicMs: () => nowMs,
-  });
+  const telemetry = openTelemetry(
+    { ...readerAt(machine.root), clock: { now: () => ({ monotonicMs: nowMs, wallMs: nowMs }) } },
+    { collectors: [collector('a', 'fast', block), collector('b', 'fast')] },
+  );
   for (let i = 0; i < 20; i++) telemetry.read();
   expect(valuesOf(await readAll(telemetry))).toMatchObject({ a: undefined, b: 1 });
   expect(block).toHaveBeenCalledTimes(3);

@@ -12,7 +12,8 @@
  *
  * It may throw: `Unmeasurable` lists it as not measured, and any other error is a condition.
  */
-import type { MachineFiles } from './machine-files.js';
+import type { AskMounts, Machine } from '@starling/features/node';
+import type { CgroupUsage } from './cgroup.js';
 import type { Measurement } from './reading.js';
 import { sourceId } from './source-states.js';
 import { type Outcome, outcomeOfError, Poller, type SourceReport, type TimeLimits } from './source.js';
@@ -20,9 +21,26 @@ import { type Outcome, outcomeOfError, Poller, type SourceReport, type TimeLimit
 /** One measurement for each metric that this machine has, and a report for each part that can fail alone, such as a mount. */
 export type Collected = readonly (Measurement | SourceReport)[];
 
+export interface MeasuredMachine extends Machine {
+  /** The files of this process, which the files of a host do not show. */
+  readonly ownProcess: Machine;
+  /** Reads the control group of this process. */
+  readonly readCgroup: () => CgroupUsage;
+  readonly mounts?: MountAccess | undefined;
+}
+
+export interface MountAccess {
+  /** Mount points of remote file systems whose space is measured as if they were local. */
+  readonly measuredRemotes?: readonly string[];
+  /** By default this process asks. */
+  readonly ask?: AskMounts | undefined;
+  /** The claim of a PersistentVolume; undefined until it is known. */
+  readonly claimOf?: ((volume: string) => string | undefined) | undefined;
+}
+
 export type Collector = { readonly name: string; readonly description: string } & (
-  | { readonly speed: 'fast'; open(files: MachineFiles, closing: AbortSignal): () => Collected }
-  | { readonly speed: 'slow'; open(files: MachineFiles, closing: AbortSignal): () => Collected | Promise<Collected> }
+  | { readonly speed: 'fast'; open(files: MeasuredMachine, closing: AbortSignal): () => Collected }
+  | { readonly speed: 'slow'; open(files: MeasuredMachine, closing: AbortSignal): () => Collected | Promise<Collected> }
 );
 
 export const collectorLimits: TimeLimits = { waitMs: 2_500, deadlineMs: 10_000 };
@@ -43,12 +61,12 @@ export class CollectorRunner {
   #overruns = 0;
   #pausedReadings = 0;
 
-  constructor(collector: Collector, files: MachineFiles, closing: AbortSignal, limits: TimeLimits) {
+  constructor(collector: Collector, files: MeasuredMachine, closing: AbortSignal, limits: TimeLimits) {
     this.collector = collector;
     this.#open = () => collector.open(files, closing);
     this.#closing = closing;
     this.#sources = [sourceId({ kind: 'collector', name: collector.name })];
-    this.#poller = new Poller(async () => requireValue(await this.#run()), limits);
+    this.#poller = new Poller(async () => requireValue(await this.#run()), limits, files);
   }
 
   /** Runs a fast collector. */

@@ -1,8 +1,8 @@
 /** Adds up the counters of all disks, or of all network interfaces. */
 import type { MetricDefinition } from '@starling/gossip';
+import { Unmeasurable } from '@starling/features/node';
 import { DeviceTotal, type sum } from './counters.js';
 import type { Measurement } from './reading.js';
-import { Unmeasurable } from './source.js';
 
 interface DeviceSource<Counts> {
   readonly read: () => ReadonlyMap<string, Counts>;

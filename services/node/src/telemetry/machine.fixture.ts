@@ -2,9 +2,35 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import {
+  type Host,
+  type Machine as Reader,
+  openMachine,
+  openSystemHost,
+  TimerScheduler,
+} from '@starling/features/node';
 import { metricId } from '@starling/gossip';
+import { startSystemTimer } from '../clock.js';
 import type { RankedReading, Reading } from './reading.js';
 import { selectSeries } from './selection.js';
+import { openTelemetry, type Telemetry, type TelemetryOptions } from './telemetry.js';
+
+/**
+ * Reads the real files below `root`, in real or mocked time. The control group of this process is read below `ownRoot`.
+ */
+export function readerAt(root = '', ownRoot = root): Reader {
+  const clock = { now: () => ({ monotonicMs: performance.now(), wallMs: Date.now() }) };
+  const system = openSystemHost();
+  const host: Host = {
+    ...system,
+    read: (path, options) => system.read(/^\/(?:proc|sys)\//.test(path) ? ownRoot + path : path, options),
+  };
+  return openMachine({ host, root, clock, scheduler: new TimerScheduler(clock, startSystemTimer) });
+}
+
+export function telemetryAt(root = '', options: TelemetryOptions = {}): Telemetry {
+  return openTelemetry(readerAt(root), options);
+}
 
 export class Machine {
   readonly root = mkdtempSync(join(tmpdir(), 'starling-machine-'));

@@ -4,8 +4,7 @@
  */
 import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { type AskMounts, parseStat } from './mount-prober.js';
-import { reasonOf } from './source.js';
+import { type AskMounts, parseStat, reasonOf } from '@starling/features/node';
 
 export function askMountHelper(socketPath: string): AskMounts {
   return async (paths, cancelled) => {

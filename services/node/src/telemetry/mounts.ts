@@ -1,5 +1,6 @@
 /** Which mounts of a machine hold data, and which of them belong to one file system. */
-import { type Mount, parseMounts, parseTypesWithoutDevice, type ReadText } from './proc.js';
+import { type Mount, parseMounts } from '@starling/features/node';
+import { parseTypesWithoutDevice, type ReadText } from './proc.js';
 
 export interface FileSystem {
   /** `remote`: its space belongs to a server, or to the disks below a FUSE program. */
@@ -29,7 +30,12 @@ const kindsInOrder = ['local', 'memory', 'remote'] as const;
 export function findFileSystems(read: ReadText): readonly FileSystem[] {
   const mounts = parseMounts(read('/proc/self/mountinfo'));
   if (mounts.length === 0)
-    return [{ kind: 'local', mounts: [{ device: '', mountpoint: '/', type: '', source: '', isReadOnly: undefined }] }];
+    return [
+      {
+        kind: 'local',
+        mounts: [{ device: '', root: '/', mountpoint: '/', type: '', source: '', options: '', isReadOnly: undefined }],
+      },
+    ];
   const withoutDevice = parseTypesWithoutDevice(read('/proc/filesystems'));
   const byDevice = new Map<string, FileSystem>();
   // A later mount hides an earlier one at the same place.

@@ -154,38 +154,6 @@ export function parseInterfaces(text: string): ReadonlyMap<string, NetworkCounts
   return interfaces;
 }
 
-export interface Mount {
-  /** `major:minor` of the file system. */
-  readonly device: string;
-  readonly mountpoint: string;
-  /** With a subtype after a dot, as in `fuse.sshfs`. */
-  readonly type: string;
-  /** Such as `/dev/sda1` or `server:/export`. */
-  readonly source: string;
-  /** Undefined where the machine does not say. */
-  readonly isReadOnly: boolean | undefined;
-}
-
-/** Of /proc/self/mountinfo, in the order in which they were mounted. */
-export function parseMounts(text: string): readonly Mount[] {
-  return text.split('\n').flatMap((line) => {
-    const [mount = '', fileSystem] = line.split(' - ');
-    const [, , device, , mountpoint] = mount.split(' ');
-    const [type, source = '', superOptions = ''] = fileSystem?.split(' ') ?? [];
-    if (device === undefined || mountpoint === undefined || type === undefined) return [];
-    // Use the superblock options, not the mount options: systemd and containers mount writable file systems
-    // read-only for a service.
-    // Since Linux 6.15, ext4 has options of its own for a file system that an error made read-only.
-    const isReadOnly = /(?:^|,)(?:ro|emergency_ro|shutdown)(?:,|$)/.test(superOptions);
-    return [{ device, mountpoint: unescapeOctal(mountpoint), type, source, isReadOnly }];
-  });
-}
-
-/** The kernel writes white space and backslashes as octal numbers. */
-function unescapeOctal(text: string): string {
-  return text.replace(/\\([0-7]{3})/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 8)));
-}
-
 /** Of /proc/filesystems: types without a block device, such as nfs, tmpfs and overlay. */
 export function parseTypesWithoutDevice(text: string): ReadonlySet<string> {
   return new Set([...text.matchAll(/^nodev\t(\S+)$/gm)].map(([, type = '']) => type));

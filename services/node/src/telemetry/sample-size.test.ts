@@ -9,9 +9,8 @@ import {
   toMultiple,
 } from '@starling/gossip';
 import { expect, it, onTestFinished } from 'vitest';
-import { Machine, publishedOf } from './machine.fixture.js';
+import { Machine, publishedOf, telemetryAt } from './machine.fixture.js';
 import type { Reading } from './reading.js';
-import { openTelemetry } from './telemetry.js';
 
 /** A machine with one disk and one network card that has been busy for a year. */
 function createBusyMachine(): Machine {
@@ -47,7 +46,7 @@ function createBusyMachine(): Machine {
 it('ten samples of a machine take less than 3,000 signed bytes', async () => {
   const machine = createBusyMachine();
   onTestFinished(() => machine.remove());
-  const telemetry = openTelemetry(machine.root);
+  const telemetry = telemetryAt(machine.root);
   const [fast, slow] = [telemetry.read(), publishedOf(await telemetry.readSlow())];
   expect(fast.length + slow.length).toBeGreaterThan(45);
   expect(fast.length + slow.length).toBeLessThanOrEqual(60);

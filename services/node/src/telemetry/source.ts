@@ -1,5 +1,5 @@
 /** A source is whatever yields values and can fail by itself: a collector, a mount, a sensor, a text file, an exporter. */
-import { getSystemErrorMap } from 'node:util';
+import { type Machine, reasonOf, Unmeasurable, withDeadline } from '@starling/features/node';
 
 export type SourceKind = 'collector' | 'mount' | 'sensor' | 'directory' | 'file' | 'exporter' | 'selection';
 
@@ -16,9 +16,6 @@ export interface SourceReport {
   readonly modifiedAtMs?: number | undefined;
 }
 
-/** Thrown for what this machine does not have or does not allow. The message is the reason. */
-export class Unmeasurable extends Error {}
-
 export type Outcome<T> =
   | { readonly state: 'ok'; readonly value: T; readonly reason?: undefined; readonly durationMs: number }
   | (Pick<SourceReport, 'reason' | 'durationMs'> & {
@@ -30,13 +27,7 @@ export function outcomeOfError(error: unknown, durationMs: number): Outcome<neve
   return { state: error instanceof Unmeasurable ? 'unmeasured' : 'failed', reason: reasonOf(error), durationMs };
 }
 
-/** The innermost cause. An error of the system is given in words, without the path or address that the source's name has. */
-export function reasonOf(error: unknown): string {
-  if (error instanceof AggregateError) return reasonOf(error.errors[0]);
-  if (!(error instanceof Error)) return String(error);
-  if (error.cause instanceof Error) return reasonOf(error.cause);
-  return getSystemErrorMap().get((error as NodeJS.ErrnoException).errno ?? 0)?.[1] ?? error.message;
-}
+export type Timing = Pick<Machine, 'clock' | 'scheduler'>;
 
 export interface TimeLimits {
   /** A reading waits so long for a source, and then continues with the source's previous outcome. */
@@ -49,10 +40,12 @@ export interface TimeLimits {
 export class Poller<T> {
   readonly #read: (cancelled: AbortSignal) => Promise<T>;
   readonly #limits: TimeLimits;
+  readonly #timing: Timing;
   #outcome: Outcome<T> = { state: 'pending' };
   #isRunning = false;
 
-  constructor(read: (cancelled: AbortSignal) => Promise<T>, limits: TimeLimits) {
+  constructor(read: (cancelled: AbortSignal) => Promise<T>, limits: TimeLimits, timing: Timing) {
+    this.#timing = timing;
     this.#read = read;
     this.#limits = limits;
   }
@@ -67,34 +60,32 @@ export class Poller<T> {
     const { waitMs } = this.#limits;
     const wasSlow = (this.#outcome.durationMs ?? 0) > waitMs;
     const attempt = this.#attempt(closing);
-    if (wasSlow) return this.#outcome;
-    let timer: NodeJS.Timeout | undefined;
-    await Promise.race([attempt, new Promise((resolve) => (timer = setTimeout(resolve, waitMs)))]);
-    clearTimeout(timer);
+    if (!wasSlow) await withDeadline(this.#timing.scheduler, waitMs, attempt);
     return this.#outcome;
   }
 
   async #attempt(closing: AbortSignal): Promise<void> {
     const { deadlineMs } = this.#limits;
-    const startMs = performance.now();
+    const { clock, scheduler } = this.#timing;
+    const startMs = clock.now().monotonicMs;
     const attempt = new AbortController();
-    const deadline = setTimeout(() => {
+    const deadline = scheduler.after(deadlineMs, () => {
       const reason = `no answer within ${deadlineMs / 1_000} s`;
-      this.#outcome = { state: 'failed', reason, durationMs: performance.now() - startMs };
+      this.#outcome = { state: 'failed', reason, durationMs: clock.now().monotonicMs - startMs };
       attempt.abort();
-    }, deadlineMs).unref();
+    });
     const running = runningUntil(closing).add(attempt);
     this.#isRunning = true;
     let outcome: Outcome<T>;
     try {
       const value = await this.#read(attempt.signal);
-      outcome = { state: 'ok', value, durationMs: performance.now() - startMs };
+      outcome = { state: 'ok', value, durationMs: clock.now().monotonicMs - startMs };
     } catch (error) {
-      outcome = outcomeOfError(error, performance.now() - startMs);
+      outcome = outcomeOfError(error, clock.now().monotonicMs - startMs);
     }
     if (!attempt.signal.aborted) this.#outcome = outcome;
     this.#isRunning = false;
-    clearTimeout(deadline);
+    deadline.cancel();
     running.delete(attempt);
   }
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { limits, metricError } from '@starling/gossip';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Machine, publishedOf, valuesOf } from './machine.fixture.js';
+import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from './machine.fixture.js';
 import { openTelemetry } from './telemetry.js';
 
 let machine: Machine;
@@ -14,7 +14,7 @@ const diskRead = 'system.disk.io{disk.io.direction="read"}';
 describe('CPU metrics', () => {
   it('count neither idle time nor waiting for disks as utilization', () => {
     machine.write('proc/stat', 'cpu  100 0 0 100 0 0 0 0 0 0\n');
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     machine.write('proc/stat', 'cpu  120 10 10 150 10 0 0 0 0 0\n');
     expect(valuesOf(telemetry.read())).toMatchObject({
       'system.cpu.utilization': 0.4,
@@ -25,7 +25,7 @@ describe('CPU metrics', () => {
 
   it('stay correct when one of the counters decreases', () => {
     machine.write('proc/stat', 'cpu  100 0 100 900 50 0 0 0 0 0\n');
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     machine.write('proc/stat', 'cpu  110 0 110 980 48 0 0 0 0 0\n');
     const values = valuesOf(telemetry.read());
     expect(values['system.cpu.utilization']).toBeCloseTo(0.2);
@@ -34,7 +34,7 @@ describe('CPU metrics', () => {
 
   it('omit only the mode that cannot be read', () => {
     machine.write('proc/stat', 'cpu  100 0 100 900 ? 0 0 7 0 0\n');
-    const values = valuesOf(openTelemetry(machine.root).read());
+    const values = valuesOf(telemetryAt(machine.root).read());
     expect(values['system.cpu.time{cpu.mode="steal"}']).toBe(0.07);
     expect(values).not.toHaveProperty('system.cpu.time{cpu.mode="iowait"}');
   });
@@ -44,7 +44,7 @@ describe('memory', () => {
   it('counts the cache of ZFS above its minimum as free', () => {
     machine.write('proc/meminfo', 'MemTotal: 1000 kB\nMemAvailable: 100 kB\n');
     machine.write('proc/spl/kstat/zfs/arcstats', '13 1 0x01\nname type data\nc_min 4 102400\nsize 4 614400\n');
-    expect(valuesOf(openTelemetry(machine.root).read())['system.memory.utilization']).toBeCloseTo(0.4);
+    expect(valuesOf(telemetryAt(machine.root).read())['system.memory.utilization']).toBeCloseTo(0.4);
   });
 
   it.each([
@@ -54,7 +54,7 @@ describe('memory', () => {
     machine.write('proc/self/mountinfo', mounts);
     machine.write('proc/meminfo', 'MemTotal: 1000 kB\nMemAvailable: 20 kB\n');
     machine.write('proc/spl/kstat/zfs/arcstats', `name type data\nc_min 4 1000\nsize 4 ${size}\n`);
-    expect(valuesOf(openTelemetry(machine.root).read())['system.memory.utilization']).toBeCloseTo(0.98);
+    expect(valuesOf(telemetryAt(machine.root).read())['system.memory.utilization']).toBeCloseTo(0.98);
   });
 
   it('of a container does not include the page cache', async () => {
@@ -62,7 +62,7 @@ describe('memory', () => {
     machine.write('sys/fs/cgroup/memory.current', '900\n');
     machine.write('sys/fs/cgroup/memory.max', '1000\n');
     machine.write('sys/fs/cgroup/memory.stat', 'anon 100\nfile 800\ninactive_file 700\n');
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     expect(valuesOf(telemetry.read())).toMatchObject({
       'container.memory.working_set': 200,
       'container.memory.utilization': 0.2,
@@ -77,7 +77,7 @@ describe('a container', () => {
     machine.write('sys/fs/cgroup/memory.current', '300\n');
     machine.write('sys/fs/cgroup/memory.max', '600\n');
     machine.write('sys/fs/cgroup/memory.stat', 'inactive_file 0\n');
-    const telemetry = openTelemetry(join(machine.root, 'host'), undefined, machine.root);
+    const telemetry = openTelemetry(readerAt(join(machine.root, 'host'), machine.root));
     expect(valuesOf(telemetry.read())).toMatchObject({ 'container.memory.utilization': 0.5 });
   });
 
@@ -91,7 +91,7 @@ describe('a container', () => {
     machine.write('sys/fs/cgroup/cpu/box/cpu.cfs_period_us', '100000\n');
     machine.write('sys/fs/cgroup/cpu/box/cpu.stat', 'nr_periods 9\nthrottled_time 3000000000\n');
     machine.write('sys/fs/cgroup/cpuacct/cpuacct.usage', '5000000000\n');
-    expect(valuesOf(openTelemetry(machine.root).read())).toMatchObject({
+    expect(valuesOf(telemetryAt(machine.root).read())).toMatchObject({
       'container.memory.utilization': 0.3,
       'container.cpu.time': 5,
       'starling.container.cpu.throttled_time': 3,
@@ -104,7 +104,7 @@ describe('a container', () => {
     machine.write('sys/fs/cgroup/memory.max', 'max\n');
     machine.write('sys/fs/cgroup/cpu.max', 'max 100000\n');
     machine.write('sys/fs/cgroup/cpu.stat', 'usage_usec 1000000\n');
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     const names = Object.keys(valuesOf([...telemetry.read(), ...(await telemetry.readSlow())]));
     expect(names.filter((name) => name.includes('container.'))).toEqual([]);
   });
@@ -118,7 +118,7 @@ describe('a container', () => {
       machine.write(`sys/fs/cgroup/${group}/memory.stat`, 'inactive_file 0\n');
       machine.write(`sys/fs/cgroup/${group}/cpu.max`, `${quota} 100000\n`);
     }
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     expect(valuesOf([...telemetry.read(), ...(await telemetry.readSlow())])).toMatchObject({
       'container.memory.utilization': 0.9,
       'starling.container.memory.limit': 1_000,
@@ -131,7 +131,7 @@ describe('a container', () => {
     machine.write('sys/fs/cgroup/memory.current', '300\n');
     machine.write('sys/fs/cgroup/memory.max', 'max\n');
     machine.write('sys/fs/cgroup/memory.stat', 'inactive_file 0\n');
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     expect(valuesOf(telemetry.read())).not.toHaveProperty('container.memory.utilization');
     machine.write('sys/fs/cgroup/memory.max', '600\n');
     expect(valuesOf(telemetry.read())['container.memory.utilization']).toBe(0.5);
@@ -146,17 +146,17 @@ describe('disks', () => {
     machine.addDisk('nvme1c0n1', 'virtual/nvme-fabrics/ctl/nvme0');
     machine.addDisk('nvme1n1', 'virtual/nvme-subsystem/nvme-subsys1');
     machine.writeDisks(sectors);
-    expect(valuesOf(openTelemetry(machine.root).read())[diskRead]).toBe(15 * 512);
+    expect(valuesOf(telemetryAt(machine.root).read())[diskRead]).toBe(15 * 512);
   });
 
   it('are counted without their partitions if there is no /sys', () => {
     machine.writeDisks({ sda: 10, sda1: 7, nvme0n1: 5, nvme0n1p1: 3, sdaa: 1 });
-    expect(valuesOf(openTelemetry(machine.root).read())[diskRead]).toBe(16 * 512);
+    expect(valuesOf(telemetryAt(machine.root).read())[diskRead]).toBe(16 * 512);
   });
 
   it('have the busy time of the busiest one', () => {
     machine.writeDisks({ sda: 1_000, sdb: 0 });
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     expect(valuesOf(telemetry.read())['system.disk.io_time']).toBe(1);
     machine.writeDisks({ sda: 1_500, sdb: 700 });
     expect(valuesOf(telemetry.read())['system.disk.io_time']).toBeCloseTo(1.7);
@@ -165,14 +165,14 @@ describe('disks', () => {
   it('are all read from a long file', () => {
     const names = Array.from({ length: 2_000 }, (_, i) => `disk${'abcdefghij'[i % 10]}${'x'.repeat(i / 10)}`);
     machine.writeDisks(Object.fromEntries(names.map((name) => [name, 1])));
-    expect(valuesOf(openTelemetry(machine.root).read())[diskRead]).toBe(2_000 * 512);
+    expect(valuesOf(telemetryAt(machine.root).read())[diskRead]).toBe(2_000 * 512);
   });
 });
 
 describe('disk errors', () => {
   const ofDevice = (name: string, device: string) => `${name}{system.device="${device}"}`;
   const errorsOf = async () => {
-    const values = valuesOf(publishedOf(await openTelemetry(machine.root).readSlow()));
+    const values = valuesOf(publishedOf(await telemetryAt(machine.root).readSlow()));
     return Object.fromEntries(Object.entries(values).filter(([id]) => id.includes('system.device')));
   };
 
@@ -233,7 +233,7 @@ describe('network interfaces', () => {
     machine.addInterface('uplink', 'pci0000:00');
     for (const name of ['lo', 'mybridge', 'guest7']) machine.addInterface(name, 'virtual');
     machine.writeInterfaces({ lo: 9, uplink: 100, mybridge: 100, guest7: 100 });
-    expect(valuesOf(openTelemetry(machine.root).read())[received]).toBe(100);
+    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
   });
 
   it('are counted once when both ends of a pair are hardware', () => {
@@ -242,11 +242,11 @@ describe('network interfaces', () => {
     machine.link('sys/class/net/fast0/master', '../../../vmbus/net/eth0');
     machine.link('sys/class/net/eth0/lower_fast0', '../../../pci0000:00/net/fast0');
     machine.writeInterfaces({ eth0: 100, fast0: 100 });
-    expect(valuesOf(openTelemetry(machine.root).read())[received]).toBe(100);
+    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
     machine.addInterface('port1', 'mdio');
     machine.link('sys/class/net/port1/lower_eth0', '../../../vmbus/net/eth0');
     machine.writeInterfaces({ eth0: 100, fast0: 100, port1: 60 });
-    expect(valuesOf(openTelemetry(machine.root).read())[received]).toBe(100);
+    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
   });
 
   it('of a container are counted although they are virtual, but a bridge inside it is not', () => {
@@ -255,13 +255,13 @@ describe('network interfaces', () => {
     machine.write('sys/class/net/eth0/ifindex', '2\n');
     machine.link('sys/class/net/inner1/master', '../docker0');
     machine.writeInterfaces({ lo: 9, eth0: 100, docker0: 50, inner1: 50 });
-    expect(valuesOf(openTelemetry(machine.root).read())[received]).toBe(100);
+    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
   });
 
   it('that appear later are counted from their second reading', () => {
     for (const name of ['eth0', 'eth1', 'eth2']) machine.addInterface(name, 'pci0000:00');
     machine.writeInterfaces({ lo: 1 });
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     expect(valuesOf(telemetry.read())).not.toHaveProperty(received);
     machine.writeInterfaces({ lo: 1, eth1: 7e12 });
     expect(valuesOf(telemetry.read())[received]).toBe(0);
@@ -271,12 +271,12 @@ describe('network interfaces', () => {
 
   it('may have a colon in their name', () => {
     machine.writeInterfaces({ 'eth0:1': 100 });
-    expect(valuesOf(openTelemetry(machine.root).read())[received]).toBe(100);
+    expect(valuesOf(telemetryAt(machine.root).read())[received]).toBe(100);
   });
 
   it('are counted without the values that cannot be read', () => {
     machine.write('proc/net/dev', 'eth0: 100 1 18446744073709551615 0 0 0 0 0 50 1 0 0 0 0 0 0\neth1: x\n');
-    expect(valuesOf(openTelemetry(machine.root).read())).toMatchObject({
+    expect(valuesOf(telemetryAt(machine.root).read())).toMatchObject({
       [received]: 100,
       'system.network.io{network.io.direction="transmit"}': 50,
       'system.network.errors{network.io.direction="receive"}': 0,
@@ -288,7 +288,7 @@ describe('processes and threads', () => {
   it('are counted separately', async () => {
     machine.write('proc/loadavg', '0.50 0.40 0.30 2/345 99\n');
     for (const name of ['1', '17', '4242', 'sys']) machine.write(`proc/${name}/comm`, 'x\n');
-    expect(valuesOf(await openTelemetry(machine.root).readSlow())).toMatchObject({
+    expect(valuesOf(await telemetryAt(machine.root).readSlow())).toMatchObject({
       'system.cpu.load_average.1m': 0.5,
       'system.process.count': 3,
       'starling.thread.count': 345,
@@ -298,7 +298,7 @@ describe('processes and threads', () => {
   it('have no count when this process cannot see those of others', async () => {
     machine.write('proc/self/mountinfo', '22 1 0:21 / /proc rw - proc proc rw,hidepid=invisible\n');
     machine.write('proc/4242/comm', 'x\n');
-    expect(valuesOf(await openTelemetry(machine.root).readSlow())).not.toHaveProperty('system.process.count');
+    expect(valuesOf(await telemetryAt(machine.root).readSlow())).not.toHaveProperty('system.process.count');
   });
 });
 
@@ -317,7 +317,7 @@ describe('file systems', () => {
         '31 28 8:2 /part /again rw - ext4 /dev/sdb1 ro\n' +
         '32 28 0:50 / /nfs rw - nfs4 server:/ rw\n',
     );
-    const values = valuesOf(await openTelemetry(machine.root).readSlow());
+    const values = valuesOf(await telemetryAt(machine.root).readSlow());
     expect(Object.entries(values).filter(([id]) => id.startsWith('starling.filesystem.read_only'))).toEqual([
       [readOnly('/'), 0],
       [readOnly('/data'), 1],
@@ -331,7 +331,7 @@ it('the mount point of a Kubernetes volume fits in a descriptor', async () => {
   const mountpoint = `/var/lib/kubelet/pods/${id}/volumes/kubernetes.io~csi/pvc-${id}/mount`;
   machine.write(`${mountpoint}/file`, '');
   machine.write('proc/self/mountinfo', `30 1 8:1 / ${mountpoint} rw - ext4 /dev/sdb rw\n`);
-  const readings = await openTelemetry(machine.root).readSlow();
+  const readings = await telemetryAt(machine.root).readSlow();
   const utilization = readings.find(({ metric }) => metric.name === 'system.filesystem.utilization');
   expect(utilization?.metric.attributes).toEqual({ 'system.filesystem.mountpoint': `volume pvc-${id}` });
   expect(readings.map(({ metric }) => metricError(metric)).filter((error) => error !== null)).toEqual([]);
@@ -343,7 +343,7 @@ describe('a machine with many devices', () => {
     for (const name of names) machine.write(`${name}/file`, '');
     const mounts = names.map((name, i) => `${i} 1 8:${i} / /${name} rw - ext4 /dev/${name} rw\n`);
     machine.write('proc/self/mountinfo', mounts.join(''));
-    const readings = await openTelemetry(machine.root).readSlow();
+    const readings = await telemetryAt(machine.root).readSlow();
     expect(readings.length).toBeGreaterThan(limits.maxMetrics);
     const published = publishedOf(readings).map(({ metric }) => metric.name);
     expect(published.filter((name) => name === 'system.filesystem.utilization')).toHaveLength(64);
@@ -358,7 +358,7 @@ describe('temperatures', () => {
     machine.write('sys/class/hwmon/hwmon1/name', 'board\n');
     machine.write('sys/class/hwmon/hwmon1/temp1_input', '-128000\n');
     machine.write('sys/class/hwmon/hwmon1/temp2_input', '127500\n');
-    const values = valuesOf(publishedOf(await openTelemetry(machine.root).readSlow()));
+    const values = valuesOf(publishedOf(await telemetryAt(machine.root).readSlow()));
     expect(Object.entries(values).filter(([name]) => name.startsWith('hw.'))).toEqual([
       ['hw.temperature{hw.name="coretemp"}', 52],
     ]);
@@ -367,7 +367,7 @@ describe('temperatures', () => {
   const writeChip = (files: Record<string, string | number>) => {
     for (const [file, text] of Object.entries(files)) machine.write(`sys/class/hwmon/hwmon0/${file}`, `${text}\n`);
   };
-  const temperatureOf = async (telemetry = openTelemetry(machine.root)) =>
+  const temperatureOf = async (telemetry = telemetryAt(machine.root)) =>
     (await telemetry.readSlow()).find(({ metric }) => metric.name === 'hw.temperature')?.value;
 
   it.each([
@@ -385,7 +385,7 @@ describe('temperatures', () => {
 
   it('include an input of a board that becomes hot', async () => {
     writeChip({ name: 'it8728', temp1_input: 40_000 });
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     await telemetry.readSlow();
     writeChip({ temp1_input: 105_000 });
     expect(await temperatureOf(telemetry)).toBe(105);
@@ -398,20 +398,20 @@ describe('temperatures', () => {
   ])('have no value while a hot input %s, also beside a cool one and after a restart', async (_, change) => {
     const id = 'hw.temperature{hw.name="nvme"}';
     writeChip({ name: 'nvme', temp1_input: 105_000, temp2_input: 40_000 });
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     await telemetry.readSlow();
     writeChip(change);
     for (let i = 0; i < 2; i++) expect(valuesOf(await telemetry.readSlow())).toHaveProperty([id], undefined);
     expect(telemetry.sources()).toContainEqual(expect.objectContaining({ name: 'nvme', state: 'unmeasured' }));
     machine.remove('sys/class/hwmon/hwmon0/temp2_input');
-    expect(valuesOf(await openTelemetry(machine.root).readSlow())).toHaveProperty([id], undefined);
+    expect(valuesOf(await telemetryAt(machine.root).readSlow())).toHaveProperty([id], undefined);
     writeChip({ temp1_input: 50_000, temp1_fault: 0 });
     expect(await temperatureOf(telemetry)).toBe(50);
   });
 
   it('keep their value when a cool input is lost', async () => {
     writeChip({ name: 'amdgpu', temp1_input: 60_000, temp2_input: 40_000 });
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     await telemetry.readSlow();
     writeChip({ temp1_input: '' });
     expect(await temperatureOf(telemetry)).toBe(40);
@@ -419,7 +419,7 @@ describe('temperatures', () => {
 
   it('of a disk are read only while it is in use, so that it can spin down', async () => {
     writeChip({ name: 'drivetemp', temp1_input: 40_000, 'device/block/sda/stat': '5 0 0 0 7' });
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     expect(await temperatureOf(telemetry)).toBeUndefined();
     writeChip({ 'device/block/sda/stat': '6 0 0 0 7' });
     expect(await temperatureOf(telemetry)).toBe(40);
@@ -431,7 +431,7 @@ describe('telemetry', () => {
     machine.write('proc/pressure/io', 'some avg10=1.00 avg60=0.00 total=2500000\nfull avg10=0.00 total=1000000\n');
     machine.write('proc/vmstat', 'pswpin 3\npswpout 4\noom_kill 2\n');
     machine.write('proc/net/snmp', 'Tcp: RtoMin RetransSegs InErrs\nTcp: 200 42 0\n');
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     expect(valuesOf([...telemetry.read(), ...(await telemetry.readSlow())])).toMatchObject({
       'starling.pressure.io.some': 2.5,
       'starling.pressure.io.full': 1,
@@ -442,7 +442,7 @@ describe('telemetry', () => {
   });
 
   it('counts I/O pressure as waiting for disks only while a disk is busy', () => {
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     const read = (waitedSeconds: number, busySeconds: number) => {
       machine.write('proc/pressure/io', `some avg10=99.00 total=${waitedSeconds * 1e6}\n`);
       machine.writeDisks({ sda: busySeconds * 1_000 });
@@ -454,7 +454,7 @@ describe('telemetry', () => {
 
   it('keeps a metric without a value while its file cannot be read', () => {
     machine.write('proc/pressure/cpu', 'some avg10=1.00 total=7000000\n');
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     telemetry.read();
     machine.remove('proc/pressure');
     const values = valuesOf(telemetry.read());
@@ -462,7 +462,7 @@ describe('telemetry', () => {
   });
 
   it('comes from Node.js on a machine without /proc', async () => {
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     const values = valuesOf([...telemetry.read(), ...(await telemetry.readSlow())]);
     for (const name of [
       'system.memory.utilization',
@@ -476,7 +476,7 @@ describe('telemetry', () => {
   });
 
   it('contains each metric of this machine once', async () => {
-    const telemetry = openTelemetry();
+    const telemetry = telemetryAt();
     const readings = [...telemetry.read(), ...(await telemetry.readSlow())];
     expect(Object.keys(valuesOf(readings))).toHaveLength(readings.length);
   });

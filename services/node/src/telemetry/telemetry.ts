@@ -1,9 +1,10 @@
 /** Measures this machine and this process, and reads the metrics of users. */
+import { type Machine, openMachine } from '@starling/features/node';
 import { metricId, type Result } from '@starling/gossip';
 import { type Log, readList } from '@starling/runtime';
-import { type Collector, collectorLimits, CollectorRunner } from './collector.js';
+import { openCgroup } from './cgroup.js';
+import { type Collector, collectorLimits, CollectorRunner, type MountAccess } from './collector.js';
 import * as collectorsByName from './collectors/index.js';
-import { type MachineFiles, openMachineFiles } from './machine-files.js';
 import { type Measurement, type RankedReading, unmeasurable } from './reading.js';
 import { type SourceState, SourceStates } from './source-states.js';
 import type { SourceReport, TimeLimits } from './source.js';
@@ -34,24 +35,20 @@ export interface TelemetryOptions {
   /** Names of collectors that do not run. */
   readonly collectorsOff?: readonly string[];
   readonly log?: Pick<Log, 'info' | 'warn'>;
-  readonly mounts?: MachineFiles['mounts'];
+  readonly mounts?: MountAccess;
+  readonly readUserMetrics?: ((closing: AbortSignal) => Promise<UserMetrics>) | undefined;
   readonly collectors?: readonly Collector[];
   readonly limits?: TimeLimits;
-  readonly monotonicMs?: () => number;
 }
 
-/**
- * `root` is prepended to every path of the machine: for tests, and for a container that measures its host. `ownRoot` is the
- * same for the control group of this process, which the host's files do not show.
- */
-export function openTelemetry(
-  root = '',
-  readUserMetrics: (closing: AbortSignal) => Promise<UserMetrics> = async () => ({ measurements: [], reports: [] }),
-  ownRoot = root,
-  options: TelemetryOptions = {},
-): Telemetry {
-  const { collectorsOff = [], limits = collectorLimits, monotonicMs = () => performance.now() } = options;
-  const files = { ...openMachineFiles(root, ownRoot), mounts: options.mounts };
+const noUserMetrics: UserMetrics = { measurements: [], reports: [] };
+
+export function openTelemetry(machine: Machine, options: TelemetryOptions = {}): Telemetry {
+  const { collectorsOff = [], limits = collectorLimits, readUserMetrics, mounts } = options;
+  const monotonicMs = (): number => machine.clock.now().monotonicMs;
+  const wallMs = (): number => machine.clock.now().wallMs;
+  const ownProcess = openMachine({ ...machine, root: '' });
+  const files = { ...machine, ownProcess, readCgroup: openCgroup(ownProcess.read), mounts };
   const closing = new AbortController();
   const runners = (options.collectors ?? collectors)
     .filter(({ name }) => !collectorsOff.includes(name))
@@ -74,13 +71,16 @@ export function openTelemetry(
       return selectFast(fast.flatMap((runner) => runner.measurements()));
     },
     readSlow: async () => {
-      const [user] = await Promise.all([readUserMetrics(closing.signal), ...slow.map((runner) => runner.runAsync())]);
+      const [user] = await Promise.all([
+        readUserMetrics?.(closing.signal) ?? noUserMetrics,
+        ...slow.map((runner) => runner.runAsync()),
+      ]);
       if (closing.signal.aborted) return [];
-      states.update([...runners.flatMap((runner) => runner.reports()), ...switchedOff, ...user.reports], Date.now());
+      states.update([...runners.flatMap((runner) => runner.reports()), ...switchedOff, ...user.reports], wallMs());
       const measurements = [...slow.flatMap((runner) => runner.measurements()), ...user.measurements];
-      return [...selectSlow(measurements), ...states.readings(Date.now())];
+      return [...selectSlow(measurements), ...states.readings(wallMs())];
     },
-    sources: () => states.list(Date.now()),
+    sources: () => states.list(wallMs()),
     close: () => closing.abort(),
   };
 }

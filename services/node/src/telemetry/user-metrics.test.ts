@@ -3,8 +3,7 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Machine, publishedOf, valuesOf } from './machine.fixture.js';
-import { openTelemetry } from './telemetry.js';
+import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from './machine.fixture.js';
 import { userMetricCollector, type UserMetricSources } from './user-metrics.js';
 
 let machine: Machine;
@@ -23,11 +22,15 @@ afterEach(() => {
 /** A reading waits for each source until its deadline. */
 function open(sources: Partial<UserMetricSources> = { directory: machine.root }, deadlineMs = 60_000) {
   const write = (line: string) => lines.push(line);
-  const read = userMetricCollector(
-    { directory: null, exporters: [], selected: [], ...sources },
-    { waitMs: 2 * deadlineMs, deadlineMs },
-  );
-  const telemetry = openTelemetry('', read, '', { collectors: [], log: { warn: write, info: write } as never });
+  const read = userMetricCollector({ directory: null, exporters: [], selected: [], ...sources }, readerAt(), {
+    waitMs: 2 * deadlineMs,
+    deadlineMs,
+  });
+  const telemetry = telemetryAt('', {
+    readUserMetrics: read,
+    collectors: [],
+    log: { warn: write, info: write } as never,
+  });
   return {
     ...telemetry,
     values: async () => valuesOf((await telemetry.readSlow()).filter(({ rank }) => rank === 'user')),

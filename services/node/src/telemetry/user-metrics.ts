@@ -7,7 +7,7 @@ import type { PrometheusSeries } from './prometheus-text.js';
 import { gauge, type Measurement, rounding } from './reading.js';
 import { ScrapeSelection } from './scrape-selection.js';
 import { sourceId } from './source-states.js';
-import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.js';
+import { type Outcome, Poller, type SourceReport, type TimeLimits, type Timing } from './source.js';
 import { type MetricsText, metricsFileReader, readExporter } from './user-sources.js';
 
 export interface UserMetricSources {
@@ -53,12 +53,13 @@ type Series = ReadonlyMap<string, Measurement>;
 /** The returned function reads all sources; `closing` cancels its requests. */
 export function userMetricCollector(
   { directory, exporters, selected }: UserMetricSources,
+  timing: Timing,
   limits: TimeLimits = sourceLimits,
 ): (closing: AbortSignal) => Promise<UserMetrics> {
   const selection = new ScrapeSelection(selected);
   const readers = [
-    ...(directory === null ? [] : [directoryReader(directory, limits)]),
-    exporterReader([...new Set(exporters)], selection, limits),
+    ...(directory === null ? [] : [directoryReader(directory, limits, timing)]),
+    exporterReader([...new Set(exporters)], selection, limits, timing),
   ];
   let previous: ReadonlyMap<string, Series> = new Map();
   return async (closing) => {
@@ -82,8 +83,12 @@ export function userMetricCollector(
   };
 }
 
-function directoryReader(directory: string, limits: TimeLimits): (closing: AbortSignal) => Promise<readonly Source[]> {
-  const listing = new Poller(() => readdir(directory), limits);
+function directoryReader(
+  directory: string,
+  limits: TimeLimits,
+  timing: Timing,
+): (closing: AbortSignal) => Promise<readonly Source[]> {
+  const listing = new Poller(() => readdir(directory), limits, timing);
   let pollers = new Map<string, Poller<MetricsText>>();
   return async (closing) => {
     const listed = await listing.poll(closing);
@@ -98,7 +103,7 @@ function directoryReader(directory: string, limits: TimeLimits): (closing: Abort
     // Emacs puts a lock beside a file that is being edited, and macOS its attributes.
     const names = listed.value.filter((name) => name.endsWith('.prom') && !/^\.[#_]/.test(name)).sort();
     const pollerOf = (name: string) =>
-      pollers.get(name) ?? new Poller(metricsFileReader(join(directory, name)), limits);
+      pollers.get(name) ?? new Poller(metricsFileReader(join(directory, name)), limits, timing);
     pollers = new Map(names.slice(0, maxFiles).map((name) => [name, pollerOf(name)]));
     const sources: Source[] = [];
     for (const [name, poller] of pollers) {
@@ -116,12 +121,13 @@ function exporterReader(
   urls: readonly string[],
   selected: ScrapeSelection,
   limits: TimeLimits,
+  timing: Timing,
 ): (closing: AbortSignal) => Promise<readonly Source[]> {
   // The query may contain a secret.
   const places = urls.map((url) => new URL(url)).map(({ host, pathname }) => host + pathname);
   const exporters = urls.map((url, i) => ({
     name: places.filter((place) => place === places[i]).length > 1 ? `${places[i]} (${i + 1})` : `${places[i]}`,
-    poller: new Poller((cancelled) => readExporter(url, (name) => selected.has(name), cancelled), limits),
+    poller: new Poller((cancelled) => readExporter(url, (name) => selected.has(name), cancelled), limits, timing),
   }));
   return (closing) =>
     Promise.all(

@@ -2,9 +2,8 @@ import { spawn } from 'node:child_process';
 import { statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { Machine } from './machine.fixture.js';
+import { Machine, telemetryAt } from './machine.fixture.js';
 import { askMountHelper } from './mount-helper.js';
-import { openTelemetry } from './telemetry.js';
 
 const volumes = '/var/lib/kubelet/pods/3fa85f64-5717-4562-b3fc-2c963f66afa6/volumes';
 const script = join(import.meta.dirname, '../../../../charts/starling/files/mount-helper.mjs');
@@ -36,7 +35,7 @@ it.skipIf(process.platform !== 'linux')('measures through the helper, and names 
     ]);
 
   const claimOf = (volume: string) => (volume === 'pvc-1' ? 'shop/data-postgres-0' : undefined);
-  const telemetry = openTelemetry(machine.root, undefined, machine.root, { mounts: { ask, claimOf } });
+  const telemetry = telemetryAt(machine.root, { mounts: { ask, claimOf } });
   onTestFinished(() => telemetry.close());
   const measured = async () =>
     (await telemetry.readSlow())

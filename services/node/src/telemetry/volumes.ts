@@ -1,5 +1,5 @@
 /** PersistentVolumes of Kubernetes among the mounts of a machine. */
-import type { Mount } from './proc.js';
+import type { Mount } from '@starling/features/node';
 
 /** Kinds of volumes that have no PersistentVolume. */
 const ofPodOnly = /^(?:empty-dir|secret|configmap|projected|downward-api)$/;

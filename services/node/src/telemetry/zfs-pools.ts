@@ -2,8 +2,7 @@
  * Estimates how full ZFS pools are. The datasets of a pool share its free space, so `df` shows each of many datasets as
  * half empty while the pool is nearly full. Exact figures need /dev/zfs, which the sandbox of the node hides.
  */
-import type { Space } from './mount-prober.js';
-import type { Mount } from './proc.js';
+import type { Mount, Space } from '@starling/features/node';
 import { gauge, type Measurement, rounding } from './reading.js';
 
 /** The datasets are measured one after another, so their figures for the free space of one pool differ a little. */

@@ -18,18 +18,19 @@ export interface Measuring {
 const maxLoggedMetrics = 10;
 
 export function startMeasuring(
-  { settings, log, version, clock, kubernetesApi }: NodeBase,
+  { settings, log, version, clock, scheduler, machine, kubernetesApi }: NodeBase,
   labels: () => Settings['labels'],
   features: Required<Pick<RunningFeature, 'readings' | 'onReadings'>>,
   idsWithCondition: () => readonly string[],
 ): Measuring {
-  const { hostRoot, userMetrics, collectorsOff, mountHelper } = settings.telemetry;
+  const { userMetrics, collectorsOff, mountHelper } = settings.telemetry;
   const mounts = {
     measuredRemotes: settings.telemetry.remoteMounts,
     ask: mountHelper === null ? undefined : askMountHelper(mountHelper),
     claimOf: settings.machine === null ? undefined : kubernetesApi?.volumeClaims(() => clock.now().monotonicMs),
   };
-  const telemetry = openTelemetry(hostRoot, userMetricCollector(userMetrics), '', { collectorsOff, log, mounts });
+  const readUserMetrics = userMetricCollector(userMetrics, machine);
+  const telemetry = openTelemetry(machine, { readUserMetrics, collectorsOff, log, mounts });
   const sampler = new Sampler({
     read: telemetry.read,
     readSlow: async () => [...(await telemetry.readSlow()), ...features.readings()],
@@ -37,6 +38,7 @@ export function startMeasuring(
     idsWithCondition,
     intervalMs: settings.sampleIntervalMs,
     nowMs: () => clock.now().monotonicMs,
+    scheduler,
     // Zone and pool may arrive after the start.
     get identity() {
       return { name: settings.name, version, labels: labels() };

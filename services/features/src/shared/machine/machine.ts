@@ -18,6 +18,9 @@ export interface Machine {
   readonly root: string;
   /** The underlying calls, for the files of this process itself, which are not below `root`. */
   readonly host: Host;
+  /** The clock and the scheduler that limit the duration of reads. */
+  readonly clock: { now(): Now };
+  readonly scheduler: Scheduler;
   /** Blocks the node, so use it only for small local files and for files that the kernel answers from memory. */
   readonly read: (path: string, options?: ReadOptions) => string;
   /** Reads like `read`, but throws `Unmeasurable` if the file is absent or closed. */
@@ -43,14 +46,9 @@ export interface Machine {
   readonly bootId: string;
 }
 
-export interface MachineOptions {
-  readonly host: Host;
-  readonly root: string;
-  readonly clock: { now(): Now };
-  readonly scheduler: Scheduler;
-}
+export type MachineOptions = Pick<Machine, 'host' | 'root' | 'clock' | 'scheduler'>;
 
-export function openMachine({ host, root }: MachineOptions): Machine {
+export function openMachine({ host, root, clock, scheduler }: MachineOptions): Machine {
   const attempt = <Value>(path: string, call: (fullPath: string) => Value, absent: Value): Value => {
     try {
       return call(root + path);
@@ -69,6 +67,8 @@ export function openMachine({ host, root }: MachineOptions): Machine {
   return {
     root,
     host,
+    clock,
+    scheduler,
     read,
     readRequired: (path) => {
       try {

@@ -1,7 +1,7 @@
+import { Unmeasurable } from '@starling/features/node';
 import type { Collector } from '../collector.js';
 import { Total } from '../counters.js';
 import { counter, gauge, rounding } from '../reading.js';
-import { Unmeasurable } from '../source.js';
 
 const workingSet = gauge('container.memory.working_set', 'By', rounding.tenthOfMegabyte);
 const utilization = gauge('container.memory.utilization', '1', rounding.thousandth);

@@ -2,9 +2,9 @@
  * What the kernel tells everybody about failing disks. SMART needs privileges, and the error count of a SCSI disk includes
  * commands that it merely does not know. The files are read one after another, so that a driver that hangs holds one thread.
  */
+import type { Machine } from '@starling/features/node';
 import type { Collector } from '../collector.js';
 import { sum } from '../counters.js';
-import type { MachineFiles } from '../machine-files.js';
 import { parseNumber, words } from '../proc.js';
 import { gauge, type Measurement, rounding } from '../reading.js';
 
@@ -13,7 +13,7 @@ export const diskErrors: Collector = {
   description: 'Errors that ext4 and btrfs have recorded, and arrays of md, btrfs and ZFS that lack a disk',
   speed: 'slow',
   open: (files) => async () => [
-    ...(await readExt4(files)),
+    ...readExt4(files),
     ...(await readBtrfs(files)),
     ...(await readMd(files)),
     ...(await readZfs(files)),
@@ -31,18 +31,18 @@ function ofDevice(name: string, unit: string): (device: string, value: number | 
 const errors = ofDevice('starling.filesystem.errors', '{error}');
 const degraded = ofDevice('starling.raid.degraded', '');
 
-async function readExt4({ list, readAsync }: MachineFiles): Promise<Measurement[]> {
+function readExt4({ list, read }: Machine): Measurement[] {
   const measurements: Measurement[] = [];
-  for (const device of await list('/sys/fs/ext4'))
-    measurements.push(...errors(device, parseNumber(await readAsync(`/sys/fs/ext4/${device}/errors_count`))));
+  for (const device of list('/sys/fs/ext4'))
+    measurements.push(...errors(device, parseNumber(read(`/sys/fs/ext4/${device}/errors_count`))));
   return measurements;
 }
 
-async function readBtrfs({ list, readAsync }: MachineFiles): Promise<Measurement[]> {
+async function readBtrfs({ list, readAsync }: Machine): Promise<Measurement[]> {
   const measurements: Measurement[] = [];
-  for (const id of await list('/sys/fs/btrfs')) {
+  for (const id of list('/sys/fs/btrfs')) {
     const folder = `/sys/fs/btrfs/${id}`;
-    const disks = await list(`${folder}/devinfo`);
+    const disks = list(`${folder}/devinfo`);
     if (disks.length === 0) continue;
     let [errorCount, isDegraded] = [0, false];
     for (const disk of disks) {
@@ -50,7 +50,7 @@ async function readBtrfs({ list, readAsync }: MachineFiles): Promise<Measurement
       errorCount += sum(counts.map((word) => parseNumber(word) ?? 0));
       isDegraded ||= (await readAsync(`${folder}/devinfo/${disk}/missing`)) === '1';
     }
-    const devices = await list(`${folder}/devices`);
+    const devices = list(`${folder}/devices`);
     // The names of all disks of a large array do not fit in an attribute.
     const name = devices.join(' ').replace(/^(.{100}\S*) .{60,}/, '$1 …') || id;
     measurements.push(...errors(name, errorCount), ...degraded(name, Number(isDegraded)));
@@ -58,9 +58,9 @@ async function readBtrfs({ list, readAsync }: MachineFiles): Promise<Measurement
   return measurements;
 }
 
-async function readMd({ list, readAsync }: MachineFiles): Promise<Measurement[]> {
+async function readMd({ list, readAsync }: Machine): Promise<Measurement[]> {
   const measurements: Measurement[] = [];
-  for (const device of (await list('/sys/block')).filter((name) => name.startsWith('md'))) {
+  for (const device of list('/sys/block').filter((name) => name.startsWith('md'))) {
     const missing = parseNumber(await readAsync(`/sys/block/${device}/md/degraded`)) ?? 0;
     // An array that is inactive or without redundancy has no count of missing disks.
     const state = await readAsync(`/sys/block/${device}/md/array_state`);
@@ -73,9 +73,9 @@ async function readMd({ list, readAsync }: MachineFiles): Promise<Measurement[]>
   return measurements;
 }
 
-async function readZfs({ list, readAsync }: MachineFiles): Promise<Measurement[]> {
+async function readZfs({ list, readAsync }: Machine): Promise<Measurement[]> {
   const measurements: Measurement[] = [];
-  for (const pool of await list('/proc/spl/kstat/zfs')) {
+  for (const pool of list('/proc/spl/kstat/zfs')) {
     const state = await readAsync(`/proc/spl/kstat/zfs/${pool}/state`);
     if (state !== '') measurements.push(...degraded(pool, Number(state !== 'ONLINE')));
   }

@@ -14,10 +14,11 @@ export const disk: Collector = {
   name: 'disk',
   description: 'Bytes, operations and busy time of the disks',
   speed: 'fast',
-  open: ({ read, readRequired, root }) => {
+  open: (machine) => {
+    const { read, readRequired } = machine;
     const measure = addUpDevices<DiskCounts>({
       read: () => parseDisks(readRequired('/proc/diskstats')),
-      find: (names) => findDisks(names, root),
+      find: (names) => findDisks(names, machine),
       whenNone: 'this machine has no disk',
       metrics: {
         readBytes: counter('system.disk.io', 'By', kilobyte, reading),

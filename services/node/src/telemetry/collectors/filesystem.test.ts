@@ -1,9 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Machine, publishedOf, valuesOf } from '../machine.fixture.js';
-import { type AskMounts, MountProber, parseStat } from '../mount-prober.js';
+import { type AskMounts, parseStat, Unmeasurable } from '@starling/features/node';
+import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from '../machine.fixture.js';
+import { MountProber } from '../mount-prober.js';
 import { findFileSystems } from '../mounts.js';
-import { Unmeasurable } from '../source.js';
-import { openTelemetry } from '../telemetry.js';
 
 let machine: Machine;
 beforeEach(() => void (machine = new Machine()));
@@ -56,7 +55,7 @@ describe('a file system', () => {
   it('that has always been read-only cannot be full, but one that became read-only can', async () => {
     machine.write('data/file', '');
     mount('/ overlay ro', '/data ext4');
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     await telemetry.readSlow();
     mount('/ overlay ro', '/data ext4 ro');
     await telemetry.readSlow();
@@ -71,7 +70,7 @@ describe('a file system', () => {
     machine.write('hosts', '');
     const pods = [1, 2].map((pod) => `/var/lib/kubelet/pods/${pod}/volume ext4`);
     mount('/closed ext4 rw 9:1', '/open ext4 rw 9:1', '/hosts ext4', ...pods);
-    const telemetry = openTelemetry(machine.root);
+    const telemetry = telemetryAt(machine.root);
     const ids = Object.keys(valuesOf(publishedOf(await telemetry.readSlow())));
     expect(ids.filter((id) => /^system.filesystem.utilization|kind="mount"/.test(id))).toEqual([
       utilization('/open'),
@@ -81,7 +80,7 @@ describe('a file system', () => {
 
   it('that is out of reach still shows whether it is read-only', async () => {
     mount('/closed ext4 ro');
-    const values = valuesOf(await openTelemetry(machine.root).readSlow());
+    const values = valuesOf(await telemetryAt(machine.root).readSlow());
     expect(values['starling.filesystem.read_only{system.filesystem.mountpoint="/closed"}']).toBe(1);
   });
 
@@ -103,7 +102,7 @@ describe('a file system', () => {
   ])('that %s at the start keeps its series for rules, without values', async (_, line, answer, point) => {
     mount(line);
     const ask: AskMounts = async (paths) => paths.map(() => answer);
-    const values = valuesOf(await openTelemetry(machine.root, undefined, machine.root, { mounts: { ask } }).readSlow());
+    const values = valuesOf(await telemetryAt(machine.root, { mounts: { ask } }).readSlow());
     expect(values).toHaveProperty([utilization(point)], undefined);
     expect(values).toHaveProperty(
       [`starling.filesystem.inode.utilization{system.filesystem.mountpoint="${point}"}`],
@@ -115,7 +114,7 @@ describe('a file system', () => {
     const points = [...Array.from({ length: 200 }, (_, i) => `/tank/${i}`), '/backup'];
     for (const point of points) machine.write(`${point}/file`, '');
     mount(...points.map((point) => `${point} zfs`));
-    expect(valuesOf(await openTelemetry(machine.root).readSlow())[utilization('/backup')]).toBeGreaterThan(0);
+    expect(valuesOf(await telemetryAt(machine.root).readSlow())[utilization('/backup')]).toBeGreaterThan(0);
   });
 });
 
@@ -139,7 +138,7 @@ it('any number of mounts that hang stop no other, and each is asked once at a ti
   let waiting = 0;
   const ask: AskMounts = (paths) =>
     paths.some((path) => hung.includes(path)) ? new Promise(() => waiting++) : Promise.resolve(paths.map(() => space));
-  const prober = new MountProber('', new AbortController().signal, ask);
+  const prober = new MountProber(readerAt(), new AbortController().signal, ask);
   const fileSystems = find(...hung.map((point) => `${point} nfs4`), '/data ext4');
   for (let round = 0; round < 3; round++) {
     let outcomes: Awaited<ReturnType<MountProber['probe']>> | undefined;
@@ -156,7 +155,7 @@ it('measures the space of a remote mount that the user names, and reports a name
   mount('/ ext4', '/share 9p', '/other nfs4');
   for (const folder of ['share', 'other']) machine.write(`${folder}/file`, '');
   const mounts = { measuredRemotes: ['/share/', '/gone'] };
-  const telemetry = openTelemetry(machine.root, undefined, '', { mounts });
+  const telemetry = telemetryAt(machine.root, { mounts });
   const values = valuesOf(await telemetry.readSlow());
   expect(values[utilization('/share')]).toBeGreaterThan(0);
   expect(values).not.toHaveProperty([utilization('/other')]);

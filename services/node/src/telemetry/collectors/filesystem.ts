@@ -1,8 +1,8 @@
 /** Space, inodes and state of the local file systems, and whether those on the network answer. */
+import type { Mount, Space } from '@starling/features/node';
 import type { Collected, Collector } from '../collector.js';
-import { MountProber, type Space } from '../mount-prober.js';
+import { MountProber } from '../mount-prober.js';
 import { type FileSystem, findFileSystems } from '../mounts.js';
-import type { Mount } from '../proc.js';
 import { gauge, type Measurement, type Rank, rounding, unmeasurable } from '../reading.js';
 import type { Outcome, SourceReport } from '../source.js';
 import { volumeOf } from '../volumes.js';
@@ -17,15 +17,13 @@ export const filesystem: Collector = {
   name: 'filesystem',
   description: 'Space, inodes and state of local file systems; whether network and FUSE mounts answer',
   speed: 'slow',
-  open: (
-    { read, root, mounts: { ask, measuredRemotes = [], claimOf = (volume: string): string => volume } = {} },
-    closing,
-  ) => {
-    const prober = new MountProber(root, closing, ask);
+  open: (machine, closing) => {
+    const { ask, measuredRemotes = [], claimOf = (volume: string): string => volume } = machine.mounts ?? {};
+    const prober = new MountProber(machine, closing, ask);
     const wanted = measuredRemotes.map((mountpoint) => mountpoint.replace(/(?<=.)\/+$/, ''));
     let writable: ReadonlySet<string> = new Set();
     return async () => {
-      const all = findFileSystems(read);
+      const all = findFileSystems(machine.read);
       const fileSystems = all.slice(0, maxFileSystems);
       const outcomes = await prober.probe(fileSystems);
       // What has been read-only all along, such as a system image, is full by design.

@@ -1,7 +1,7 @@
 /** Faults of hardware and hypervisor that the kernel tells everybody. A healthy machine publishes none of these series. */
+import type { Machine } from '@starling/features/node';
 import type { Collector } from '../collector.js';
 import { Increase, sum } from '../counters.js';
-import type { MachineFiles } from '../machine-files.js';
 import { parseCpuSeconds, parseNumber, words } from '../proc.js';
 import { gauge, type Measurement, rounding } from '../reading.js';
 
@@ -29,7 +29,7 @@ export const hardware: Collector = {
       const share = elapsedSeconds === 0 ? 0 : Math.min(1, stolenSeconds / elapsedSeconds);
       return [
         ...(seconds.steal === undefined ? [] : [{ metric: steal, value: share, rank: 'local' } as const]),
-        ...(await readMemoryErrors(files)),
+        ...readMemoryErrors(files),
         ...(await readBonds(files)),
       ];
     };
@@ -40,8 +40,8 @@ function countOf(metric: Measurement['metric'], value: number): Measurement {
   return { metric, value, rank: value === 0 ? 'local' : 'machine' };
 }
 
-async function readMemoryErrors({ list, read }: MachineFiles): Promise<Measurement[]> {
-  const controllers = (await list(controllerFolder)).filter((name) => /^mc\d+$/.test(name));
+function readMemoryErrors({ list, read }: Machine): Measurement[] {
+  const controllers = list(controllerFolder).filter((name) => /^mc\d+$/.test(name));
   const total = (file: string): number =>
     sum(controllers.map((name) => parseNumber(read(`${controllerFolder}/${name}/${file}`)) ?? 0));
   return controllers.length === 0
@@ -49,7 +49,7 @@ async function readMemoryErrors({ list, read }: MachineFiles): Promise<Measureme
     : [countOf(uncorrected, total('ue_count')), countOf(corrected, total('ce_count'))];
 }
 
-async function readBonds({ read, readAsync }: MachineFiles): Promise<Measurement[]> {
+async function readBonds({ read, readAsync }: Machine): Promise<Measurement[]> {
   const measurements: Measurement[] = [];
   for (const bond of words(read('/sys/class/net/bonding_masters')).filter((name) => name !== '')) {
     const links = words(await readAsync(`/sys/class/net/${bond}/bonding/slaves`)).filter((name) => name !== '');

@@ -2,8 +2,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { ConditionMonitor } from '../../../../features/src/base/conditions/condition-monitor.js';
 import { defaultRules } from '../../../../features/src/base/conditions/rules.js';
-import { Machine } from '../machine.fixture.js';
-import { openTelemetry } from '../telemetry.js';
+import { Machine, telemetryAt } from '../machine.fixture.js';
 import { filesystem, hardware, kernelLimits, swap } from './index.js';
 
 type Files = Readonly<Record<string, string>>;
@@ -29,7 +28,7 @@ async function messagesOf(filesAt: (second: number) => Files): Promise<string[]>
   const space = { blockBytes: 512, blocks: 500, free: 100, available: 100, inodes: 100, freeInodes: 99 };
   const mounts = { ask: async (paths: readonly string[]) => paths.map(() => space) };
   for (const [path, text] of Object.entries(filesAt(0))) machine.write(path, text);
-  const telemetry = openTelemetry(machine.root, undefined, machine.root, {
+  const telemetry = telemetryAt(machine.root, {
     collectors: [filesystem, hardware, kernelLimits, swap],
     mounts,
   });

@@ -1,5 +1,5 @@
+import type { Machine } from '@starling/features/node';
 import type { Collector } from '../collector.js';
-import { listDirectory } from '../devices.js';
 import { platform } from '../platform.js';
 import { parseNumber, type ReadText, words } from '../proc.js';
 import { gauge, rounding } from '../reading.js';
@@ -20,14 +20,14 @@ export const load: Collector = {
   description: 'Load averages, uptime, and the numbers of processes, threads and open files',
   speed: 'slow',
   open:
-    ({ read, root }) =>
+    ({ read, list }) =>
     () => {
       const text = read('/proc/loadavg');
       const loads = text === '' ? platform.loadAverages() : words(text).slice(0, 3).map(parseNumber);
       return [
         ...averages.map((metric, i) => ({ metric, value: loads[i] })),
         { metric: uptime, value: parseNumber(words(read('/proc/uptime'))[0]) ?? platform.uptimeSeconds() },
-        { metric: processCount, value: countProcesses(read, root) },
+        { metric: processCount, value: countProcesses(read, list) },
         { metric: threadCount, value: parseNumber(words(text)[3]?.split('/')[1]) },
         { metric: openFiles, value: parseNumber(words(read('/proc/sys/fs/file-nr'))[0]) },
       ];
@@ -35,8 +35,8 @@ export const load: Collector = {
 };
 
 /** Undefined when this process may not see those of others. */
-function countProcesses(read: ReadText, root: string): number | undefined {
-  const processes = listDirectory(`${root}/proc`).filter((name) => /^\d+$/.test(name));
+function countProcesses(read: ReadText, list: Machine['list']): number | undefined {
+  const processes = list('/proc').filter((name) => /^\d+$/.test(name));
   const isRestricted = / - proc \S+ \S*\bhidepid=(?:[24]|invisible|ptraceable)\b/.test(read('/proc/self/mountinfo'));
   return processes.length === 0 || (isRestricted && !processes.includes('1')) ? undefined : processes.length;
 }

@@ -1,8 +1,8 @@
+import { parseMounts, Unmeasurable } from '@starling/features/node';
 import type { Collector } from '../collector.js';
 import { platform } from '../platform.js';
-import { parseMemory, parseMounts, parseZfsReclaimable } from '../proc.js';
+import { parseMemory, parseZfsReclaimable } from '../proc.js';
 import { gauge, rounding } from '../reading.js';
-import { Unmeasurable } from '../source.js';
 
 const usage = gauge('system.memory.usage', 'By', rounding.tenthOfMegabyte, { 'system.memory.state': 'used' });
 const utilization = gauge('system.memory.utilization', '1', rounding.thousandth);

@@ -11,10 +11,10 @@ export const network: Collector = {
   name: 'network',
   description: 'Bytes, errors and dropped packets of the network interfaces',
   speed: 'fast',
-  open: ({ readRequired, root }) =>
+  open: (machine) =>
     addUpDevices<NetworkCounts>({
-      read: () => parseInterfaces(readRequired('/proc/net/dev')),
-      find: (names) => findInterfaces(names, root),
+      read: () => parseInterfaces(machine.readRequired('/proc/net/dev')),
+      find: (names) => findInterfaces(names, machine),
       whenNone: 'this machine has no interface except loopback',
       metrics: {
         receivedBytes: counter('system.network.io', 'By', kilobyte, receive),

@@ -1,8 +1,8 @@
+import { Unmeasurable } from '@starling/features/node';
 import type { Collector } from '../collector.js';
 import { Total } from '../counters.js';
 import { parseField, parseMemory, parseZfsReclaimable } from '../proc.js';
 import { counter, gauge, rounding } from '../reading.js';
-import { Unmeasurable } from '../source.js';
 
 const { whole, tenthOfMegabyte } = rounding;
 const swapUsage = gauge('system.paging.usage', 'By', tenthOfMegabyte, { 'system.paging.state': 'used' });

@@ -1,8 +1,8 @@
+import { Unmeasurable } from '@starling/features/node';
 import type { Collector } from '../collector.js';
 import { Total } from '../counters.js';
 import { parsePressure } from '../proc.js';
 import { counter, rounding } from '../reading.js';
-import { Unmeasurable } from '../source.js';
 
 /** For a whole machine, the kernel does not define the full pressure of the CPU. */
 const pressures = [

@@ -1,6 +1,5 @@
 import { performance } from 'node:perf_hooks';
 import type { Collector } from '../collector.js';
-import { listDirectory } from '../devices.js';
 import { platform } from '../platform.js';
 import { counter, gauge, rounding } from '../reading.js';
 
@@ -14,7 +13,7 @@ export const ownProcess: Collector = {
   name: 'process',
   description: 'CPU time, memory, open files and event loop of the node itself',
   speed: 'slow',
-  open: () => {
+  open: ({ ownProcess: files }) => {
     let loop = performance.eventLoopUtilization();
     return () => {
       const { user, system } = process.cpuUsage();
@@ -23,7 +22,7 @@ export const ownProcess: Collector = {
       return [
         { metric: cpuTime, value: (user + system) / 1e6 },
         { metric: memoryUsage, value: platform.residentBytes() },
-        { metric: openFiles, value: listDirectory('/dev/fd').length || undefined },
+        { metric: openFiles, value: files.list('/dev/fd').length || undefined },
         { metric: uptime, value: process.uptime() },
         { metric: eventLoop, value: performance.eventLoopUtilization(loop, before).utilization || 0 },
       ];

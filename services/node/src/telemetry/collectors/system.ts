@@ -1,4 +1,3 @@
-import { machine, release, type } from 'node:os';
 import type { Collector } from '../collector.js';
 import { gauge, rounding } from '../reading.js';
 
@@ -10,10 +9,15 @@ export const system: Collector = {
   name: 'system',
   description: 'Operating system, kernel and architecture',
   speed: 'slow',
-  open: ({ read }) => {
+  open: ({
+    read,
+    host: {
+      system: { type, release, architecture },
+    },
+  }) => {
     // In a container, this is the system of the image unless the root of the host is mounted.
-    const name = /^PRETTY_NAME=["']?([^"'\n]+)/m.exec(read('/etc/os-release'))?.[1] ?? type();
-    const attributes = { 'host.arch': cleaned(machine()), kernel: cleaned(release()), 'os.name': cleaned(name) };
+    const name = /^PRETTY_NAME=["']?([^"'\n]+)/m.exec(read('/etc/os-release'))?.[1] ?? type;
+    const attributes = { 'host.arch': cleaned(architecture), kernel: cleaned(release), 'os.name': cleaned(name) };
     const metric = gauge('starling.system.info', '', rounding.whole, attributes);
     return () => [{ metric, value: 1 }];
   },

@@ -1,9 +1,9 @@
 /** Temperatures of the machine: the highest of each kind of sensor, such as those of all cores. */
+import { type Machine, Unmeasurable } from '@starling/features/node';
 import type { Collected, Collector } from '../collector.js';
-import type { MachineFiles } from '../machine-files.js';
 import { parseNumber, words } from '../proc.js';
 import { gauge, type Measurement, rounding, unmeasurable } from '../reading.js';
-import { type SourceReport, Unmeasurable } from '../source.js';
+import type { SourceReport } from '../source.js';
 
 /** Sensors without a chip behind them return values outside of this range, degrees Celsius. */
 const plausible = { from: -60, to: 125 };
@@ -42,14 +42,14 @@ interface Input {
 }
 
 class Sensors {
-  readonly #files: MachineFiles;
+  readonly #files: Machine;
   /** Paths of inputs that have had a value which an open input does not have. */
   readonly #connected = new Set<string>();
   /** Paths of inputs whose last valid value was hot. */
   readonly #hot = new Set<string>();
   readonly #disks = new Map<string, { readonly operations: string; readonly idleReadings: number }>();
 
-  constructor(files: MachineFiles) {
+  constructor(files: Machine) {
     this.#files = files;
   }
 
@@ -102,9 +102,9 @@ class Sensors {
 
   async #readChips(): Promise<Input[]> {
     const inputs: Input[] = [];
-    for (const chip of await this.#files.list('/sys/class/hwmon')) {
+    for (const chip of this.#files.list('/sys/class/hwmon')) {
       const folder = `/sys/class/hwmon/${chip}`;
-      const files = await this.#files.list(folder);
+      const files = this.#files.list(folder);
       const names = files.flatMap((file) => /^temp\d+(?=_input$)/.exec(file) ?? []);
       const kind = names.length === 0 ? '' : await this.#read(`${folder}/name`);
       if (kind === 'drivetemp' && !(await this.#isDiskActive(folder))) {
@@ -138,7 +138,7 @@ class Sensors {
 
   async #readZones(): Promise<Input[]> {
     const inputs: Input[] = [];
-    for (const zone of await this.#files.list('/sys/class/thermal')) {
+    for (const zone of this.#files.list('/sys/class/thermal')) {
       if (!zone.startsWith('thermal_zone')) continue;
       const path = `/sys/class/thermal/${zone}`;
       const celsius = celsiusOf(await this.#read(`${path}/temp`));
@@ -149,7 +149,7 @@ class Sensors {
   }
 
   async #isDiskActive(folder: string): Promise<boolean> {
-    const [disk] = await this.#files.list(`${folder}/device/block`);
+    const [disk] = this.#files.list(`${folder}/device/block`);
     if (disk === undefined) return true;
     const [reads, , , , writes] = words(await this.#read(`${folder}/device/block/${disk}/stat`));
     const operations = `${reads} ${writes}`;
