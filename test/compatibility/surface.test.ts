@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { problems, schemas } from '@starling/contract';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import * as commands from '../../services/cli/src/commands/index.js';
 import { exitCodes } from '../../services/node/src/errors.js';
 import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
 import { runInProcess } from '../support/command-in-process.js';
@@ -84,7 +85,9 @@ async function commandLine(path: readonly string[] = [], helpAbove = ''): Promis
   const entries = prefixed(['starling', ...path].join(' '), optionsOf(stdout));
   // An argument with fixed values, as in `notify test`, has the help of its command.
   if (stdout === helpAbove) return entries;
-  for (const command of commandsOf(stdout)) entries.push(...(await commandLine([...path, command], stdout)));
+  // The help of the program omits the released spellings that have moved.
+  const below = path.length === 0 ? Object.values(commands).map(({ name }) => name) : commandsOf(stdout);
+  for (const command of below) entries.push(...(await commandLine([...path, command], stdout)));
   return entries;
 }
 

@@ -4,7 +4,8 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { Command } from '../../services/cli/src/command.js';
 import * as commands from '../../services/cli/src/commands/index.js';
-import { argumentSyntax, descriptionOf, flagSyntax, inHelpOrder } from '../../services/cli/src/parser.js';
+import { inHelpOrder } from '../../services/cli/src/help.js';
+import { argumentSyntax, descriptionOf, flagSyntax } from '../../services/cli/src/parser.js';
 import { exitCodeMeanings } from '../../services/cli/src/usage.js';
 
 function table(header: string[], rows: string[][]): string {
@@ -50,6 +51,7 @@ function reference(): string {
       all.map(({ name, group, summary }) => [`[${name}](#starling-${name})`, group, summary]),
     ),
     ...all.flatMap((command) => sectionsOf(command)),
+    'The commands below `demo` also work without that word, and `starling cluster` is `starling demo --without-shop`.',
     '## Exit codes',
     table(['Code', 'Meaning'], Object.entries(exitCodeMeanings)),
     '`starling node` and `starling gateway` end with the exit codes of the servers, such as 78 for an invalid setting.',

@@ -88,7 +88,7 @@ async function expectLiveCluster(starling: string, env = environment): Promise<s
   const folder = emptyFolder();
   const [port = 0] = await freePorts(1);
   const url = `http://127.0.0.1:${port}`;
-  const cluster = start(folder, starling, ['cluster', '--demo', '--nodes', '3', '--port', String(port)], env);
+  const cluster = start(folder, starling, ['demo', '--nodes', '3', '--port', String(port)], env);
   await eventually(cluster.output, () => cluster.output().includes(`Open ${url}`), startDeadlineMs);
 
   expect((await getJson<NodesResponse>(`${url}/v1/nodes`))?.counts.alive).toBe(3);
@@ -138,7 +138,7 @@ describe('The tarball of npm pack', () => {
     const { stdout, stderr } = await run(scratch, starling, line.split(' ')).catch(
       (error: { stdout: string; stderr: string }) => error,
     );
-    expect(stdout + stderr).toMatch(/starling (help|status|cluster)/);
+    expect(stdout + stderr).toMatch(/starling (help|status|demo)/);
     expect(stdout + stderr).not.toMatch(/\bnp[xm]\b/);
   });
 

@@ -95,8 +95,8 @@ export const commandsRunElsewhere: readonly {
     lines: ["'starling invite web-1 --ssh root@web-1 --page'"],
   },
   {
-    command: 'starling cluster --demo',
+    command: 'starling demo',
     file: 'test/package/install.test.ts',
-    lines: ["starling, ['cluster', '--demo', "],
+    lines: ["starling, ['demo', "],
   },
 ];

@@ -3,7 +3,7 @@
  *
  *     export const greet = defineCommand({
  *       name: 'greet',
- *       group: 'Network',
+ *       group: 'Every day',
  *       summary: 'greet a node',
  *       arguments: { node: { help: 'the name of one node', required: true } },
  *       flags: { ...gatewayFlags, loud: { help: 'use capital letters' } },
@@ -12,7 +12,7 @@
  */
 
 /** The headings of the help, in order. */
-export const commandGroups = ['Network', 'Hosts', 'Servers', 'Local cluster'] as const;
+export const commandGroups = ['Every day', 'Configuration', 'Machines', 'Programs'] as const;
 
 export interface Argument {
   /** A noun phrase. It also completes the error "kill needs ...". */
@@ -49,7 +49,8 @@ export type Values<A extends Arguments, F extends Flags> = {
 
 export interface Command<A extends Arguments = Arguments, F extends Flags = Flags> {
   readonly name: string;
-  readonly group: (typeof commandGroups)[number];
+  /** An `Unlisted` command is a released spelling that keeps working, but that the help omits. */
+  readonly group: (typeof commandGroups)[number] | 'Unlisted';
   /** One line for the list of commands, in lower case and without a full stop. */
   readonly summary: string;
   /** Sentences that follow the summary in the help of this command. */

@@ -5,7 +5,7 @@ import { runCommandLine } from './parser.js';
 const received = vi.fn((_values: unknown) => Promise.resolve(3));
 const add = defineCommand({
   name: 'add',
-  group: 'Network',
+  group: 'Every day',
   summary: 'add a note',
   arguments: { node: { help: 'the name of one node', required: true } },
   flags: {
@@ -16,8 +16,8 @@ const add = defineCommand({
   },
   run: received,
 });
-const note = defineCommand({ name: 'note', group: 'Network', summary: 'manage notes', subcommands: [add] });
-const server = defineCommand({ name: 'server', group: 'Servers', summary: 'run a server', forward: received });
+const note = defineCommand({ name: 'note', group: 'Every day', summary: 'manage notes', subcommands: [add] });
+const server = defineCommand({ name: 'server', group: 'Programs', summary: 'run a server', forward: received });
 const run = (line: string) => runCommandLine([note, server], line.split(' '));
 
 it.each([

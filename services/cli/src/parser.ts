@@ -1,7 +1,8 @@
 /** Parses a command line with commander, according to the definitions of the commands. */
 import { strayCharacterError } from '@starling/runtime';
-import { Argument, CommanderError, Option, Command as Parser } from 'commander';
-import { type Command, commandGroups, type Flag } from './command.js';
+import { Argument, CommanderError, type CommandOptions, Option, Command as Parser } from 'commander';
+import type { Command, Flag } from './command.js';
+import { formatOverview, inHelpOrder } from './help.js';
 import { commandName, version } from './installation.js';
 import { commandExitCodes, exitCodeMeanings, UsageError } from './usage.js';
 
@@ -14,7 +15,12 @@ interface Call {
 /** Runs the command that `args` name, and returns its exit code. @throws UsageError, CommandError */
 export async function runCommandLine(commands: readonly Command[], args: readonly string[]): Promise<number> {
   const [first = 'help', ...rest] = args;
-  const call: Call = { args: first === 'help' ? [...rest, '--help'] : args, exitCode: commandExitCodes.done };
+  if (['help', '--help', '-h'].includes(first) && rest.length === 0) {
+    process.stdout.write(formatOverview(commands));
+    return commandExitCodes.done;
+  }
+  const topic = rest[0] === 'all' ? [] : rest;
+  const call: Call = { args: first === 'help' ? [...topic, '--help'] : args, exitCode: commandExitCodes.done };
   try {
     await createProgram(commands, call).parseAsync(call.args, { from: 'user' });
     return call.exitCode;
@@ -23,11 +29,6 @@ export async function runCommandLine(commands: readonly Command[], args: readonl
     // Commander has printed the help or the version.
     return error.exitCode === 0 ? commandExitCodes.done : commandExitCodes.usage;
   }
-}
-
-/** By group, and in the given order within a group. */
-export function inHelpOrder(commands: readonly Command[]): Command[] {
-  return commandGroups.flatMap((group) => commands.filter((command) => command.group === group));
 }
 
 /** Such as `--from <node>`. */
@@ -48,7 +49,7 @@ export function descriptionOf({ summary, details }: Command): string {
 function createProgram(commands: readonly Command[], call: Call): Parser {
   const exitCodes = Object.entries(exitCodeMeanings).map(([code, meaning]) => `  ${code}  ${meaning}`);
   const program = new Parser('starling')
-    .description('Starling: inspect a network, run its servers, or try a cluster on this machine.')
+    .description('Starling: inspect a network, run its servers, or try a demo on this machine.')
     .version(version, '-V, --version', 'show the version')
     .helpOption('-h, --help', 'show this help')
     .helpCommand(false)
@@ -58,12 +59,14 @@ function createProgram(commands: readonly Command[], call: Call): Parser {
     .addHelpText('after', `\nHelp for one command: ${commandName()} help <command>`)
     .addHelpText('after', `\nExit codes:\n${exitCodes.join('\n')}`);
   for (const command of inHelpOrder(commands)) addCommand(program, command, call).helpGroup(`${command.group}:`);
+  for (const command of commands)
+    if (command.group === 'Unlisted') addCommand(program, command, call, { hidden: true });
   return program;
 }
 
-function addCommand(parent: Parser, command: Command, call: Call): Parser {
+function addCommand(parent: Parser, command: Command, call: Call, options: CommandOptions = {}): Parser {
   const parser = parent
-    .command(command.name)
+    .command(command.name, options)
     .summary(command.summary)
     .description(descriptionOf(command))
     .configureOutput({ outputError: (text) => rejectUsage(text, command) });

@@ -1,6 +1,5 @@
 /** Formats values, times and names for the page. */
-import { formatCount, formatMetric, printable, type Quantity, unknownQuantity } from '@starling/contract';
-import { knownTitle } from './metric-titles.js';
+import { knownTitle, formatCount, formatMetric, printable, type Quantity, unknownQuantity } from '@starling/contract';
 
 export {
   formatCount,

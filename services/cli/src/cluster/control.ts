@@ -76,7 +76,7 @@ export async function sendControlRequest(
 ): Promise<ControlResponse> {
   const socket = await connect(path).catch((error: unknown) => {
     if (isNotListening(error))
-      throw new CommandError(`No cluster is running in this folder. Start one with \`${commandName()} cluster\`.`);
+      throw new CommandError(`No cluster is running in this folder. Start one with \`${commandName()} demo\`.`);
     throw new CommandError(`Cannot access the control socket ${path}: ${reasonOf(error)}.`);
   });
   return new Promise((resolve, reject) => {

@@ -26,7 +26,7 @@ const pollMs = 250;
 
 export const apply = defineCommand({
   name: 'apply',
-  group: 'Network',
+  group: 'Configuration',
   summary: 'give all nodes the rules and checks of a policy file',
   details:
     'The file replaces the whole policy, and an error in it changes nothing. The exit code is 3 if a running node does not apply the policy.',

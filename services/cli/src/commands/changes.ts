@@ -19,8 +19,8 @@ const { listChanges, addMark } = apiRoutes;
 
 export const changesCommand = defineCommand({
   name: 'changes',
-  group: 'Network',
-  summary: 'show what changed on the machines: upgrades, restarts, rollouts, reboots and marks',
+  group: 'Every day',
+  summary: 'list upgrades, restarts, rollouts and reboots',
   details: 'The list includes the machines that are missing.',
   examples: ['changes', 'changes db-1 --since 7d'],
   arguments: { node: { help: 'the name of one node, or the beginning of its id' } },
@@ -48,8 +48,8 @@ export const changesCommand = defineCommand({
 
 export const markCommand = defineCommand({
   name: 'mark',
-  group: 'Network',
-  summary: 'record a change, such as a deployment, so that the findings of the next 15 minutes name it',
+  group: 'Every day',
+  summary: 'record a change, such as a deployment',
   details: 'A mark applies to the whole network unless --node names a machine.',
   examples: ['mark "deploy 42"', 'mark "new pg_hba.conf" --node db-1'],
   arguments: { text: { help: 'a text in quotes that says what was changed', required: true, isText: true } },

@@ -21,7 +21,7 @@ const stripSymbols = ' .#+';
 
 export const checks = defineCommand({
   name: 'checks',
-  group: 'Network',
+  group: 'Every day',
   summary: 'show whether the checked services are up, and from where',
   details: 'The exit code is 3 if a check is down or unknown.',
   examples: ['checks', 'checks shop'],

@@ -16,7 +16,7 @@ const { listExpectations, retireExpectation } = apiRoutes;
 
 export const expected = defineCommand({
   name: 'expected',
-  group: 'Network',
+  group: 'Configuration',
   summary: 'list the ports, mounts, routes, resolvers and links that machines are expected to have',
   examples: ['expected', 'expected web-1'],
   arguments: { node: { help: 'the name of a node or the beginning of its id; by default all' } },
@@ -31,9 +31,9 @@ export const expected = defineCommand({
 
 export const retire = defineCommand({
   name: 'retire',
-  group: 'Network',
+  group: 'Configuration',
   summary: 'stop expecting a port, a mount, the default route, DNS or the speed of a link on one machine',
-  details: 'If the port or mount returns and stays, it is expected again. To retire a whole machine, use "forget".',
+  details: 'If the port or mount returns and stays, it is expected again. To remove a whole machine, use "forget".',
   examples: ['retire web-1 8080', 'retire web-1 nginx', 'retire db-1 /mnt/old', 'retire lab-3 dns'],
   arguments: {
     node: { help: 'the name of a node or the beginning of its id', required: true },

@@ -1,4 +1,4 @@
-/** `starling forget`: retires an absent node that will not return. */
+/** `starling forget`: removes an absent node that will not return from every node. */
 import { type ForgetResponse, paths, printable, schemas } from '@starling/contract';
 import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
@@ -6,9 +6,10 @@ import { commandExitCodes } from '../usage.js';
 
 export const forget = defineCommand({
   name: 'forget',
-  group: 'Network',
-  summary: 'retire a node that is missing or has shut down',
-  details: 'Every node stops expecting it, and drops its history. If it returns, it is expected again.',
+  group: 'Machines',
+  summary: 'remove a dead machine from every node',
+  details:
+    'Use it for a machine that is missing or has shut down, and will not return. Its finding ends, and its history is deleted. If the machine returns, it is watched again. On a host that still runs, use "leave".',
   arguments: { node: { help: 'the name of one node, or the beginning of its id', required: true } },
   flags: queryFlags,
   async run({ node, url, dir, from }): Promise<number> {

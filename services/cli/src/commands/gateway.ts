@@ -4,7 +4,7 @@ import { runInFolder } from '../hosts/run-in-folder.js';
 
 export const gateway = defineCommand({
   name: 'gateway',
-  group: 'Servers',
+  group: 'Programs',
   summary: 'run the gateway, which serves the page and the HTTP API',
   details:
     'Each setting is a flag or an environment variable; --help lists them. --dir takes them from a folder that join wrote.',

@@ -1,6 +1,6 @@
 import type { HistoryResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { csvCell, formatHistory, listEvents, readSince } from './history.js';
+import { csvCell, formatCsv, formatHistory, listEvents, readSince } from './history.js';
 
 const cpu = { name: 'system.cpu.utilization', attributes: {}, unit: '1', type: 'gauge' as const, slow: false };
 const answer: HistoryResponse = {
@@ -19,9 +19,20 @@ const answer: HistoryResponse = {
 it('draws one line for each metric, with gaps, and names its last and highest value', () => {
   const chart = ['▁', '▅', ' ', '█'].map((cell) => cell.repeat(15)).join('');
   expect(formatHistory(answer)).toBe(
-    `node-3 from 11:00 UTC to 12:00 UTC\n\nsystem.cpu.utilization  ${chart}  last 50.0 %, highest 90.0 %\n`,
+    `node-3 from 11:00 UTC to 12:00 UTC\n\nCPU busy  ${chart}  last 50.0 %, highest 90.0 %\n`,
   );
   expect(formatHistory({ ...answer, series: [] })).toBe('There is no history for this period yet.\n');
+});
+
+it('narrows the charts to the width of the terminal', () => {
+  expect(formatHistory(answer, 70).split('\n')[2]).toHaveLength(70);
+});
+
+it('leaves out the rows before the first value on request, and keeps later gaps', () => {
+  const series = answer.series.map((one) => ({ ...one, means: [null, 0.25, null, 0.5] }));
+  const times = (isTrimmed: boolean) => formatCsv({ ...answer, series }, isTrimmed).match(/\d\d:\d\d(?=:)/g);
+  expect(times(false)).toEqual(['11:00', '11:15', '11:30', '11:45']);
+  expect(times(true)).toEqual(['11:15', '11:30', '11:45']);
 });
 
 it('lists events with their times', () => {

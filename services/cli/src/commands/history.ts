@@ -4,6 +4,7 @@ import {
   type EventsResponse,
   formatMetric,
   type HistoryResponse,
+  knownTitle,
   paths,
   printable,
   printableJson,
@@ -19,13 +20,13 @@ type Values = HistoryResponse['series'][number]['means'];
 
 /** Of all nodes, if none is named. */
 const defaultMetric = 'system.cpu.utilization';
-/** Characters in a line of the chart. */
-const columns = 60;
+/** The number of characters in a chart. The chart shrinks so that its line fits the terminal. */
+const chartColumns = { min: 10, max: 60 } as const;
 const bars = [...'▁▂▃▄▅▆▇█'];
 
 export const history = defineCommand({
   name: 'history',
-  group: 'Network',
+  group: 'Every day',
   summary: 'show past metrics or events, also of missing nodes',
   details: 'With a node, it shows the metrics of that node. Without, it shows one metric of all nodes.',
   examples: ['history node-7 --since 2h', 'history node-7 --since 1y --csv', 'history --events --since 7d'],
@@ -40,11 +41,13 @@ export const history = defineCommand({
     events: { help: 'list what happened: problems, restarts, and nodes that were missing' },
     json: { help: 'print JSON' },
     csv: { help: 'print CSV' },
+    trim: { help: 'with --csv, leave out the time before the first value, such as before the network existed' },
   },
-  async run({ node, url, dir, from, metric, since: sinceText, events, json, csv }): Promise<number> {
+  async run({ node, url, dir, from, metric, since: sinceText, events, json, csv, trim }): Promise<number> {
     const since = sinceText === undefined ? undefined : readSince(sinceText, events ? 7 : 366);
     if (events && metric !== undefined) throw new UsageError('--events lists what happened, and takes no --metric.');
     if (json && csv) throw new UsageError('Choose either --json or --csv.');
+    if (trim && !csv) throw new UsageError('--trim needs --csv.');
     const base = await gatewayUrl(url, dir);
     if (events) {
       const query = queryFor(from, { ...(node && { node }), ...(since && { from: since }) });
@@ -56,7 +59,11 @@ export const history = defineCommand({
     const wanted = metric ?? (node === undefined ? defaultMetric : undefined);
     const query = queryFor(from, { ...(wanted && { metric: wanted }), ...(since && { from: since }) });
     const answer = await fetchFrom<HistoryResponse>(base, `${path}${query}`, schemas.historyResponse);
-    const text = json ? `${printableJson(answer)}\n` : csv ? formatCsv(answer) : formatHistory(answer);
+    const text = json
+      ? `${printableJson(answer)}\n`
+      : csv
+        ? formatCsv(answer, trim)
+        : formatHistory(answer, process.stdout.columns);
     process.stdout.write(text);
     return commandExitCodes.done;
   },
@@ -78,26 +85,37 @@ export function readSince(text: string, maxDays: number, nowMs: number = Date.no
 }
 
 /** One line for each node, or for each metric of one node. */
-export function formatHistory({ asOf, from, stepSeconds, metrics, series }: HistoryResponse): string {
+export function formatHistory(
+  { asOf, from, stepSeconds, metrics, series }: HistoryResponse,
+  terminalColumns: number = Infinity,
+): string {
   const drawn = series.filter(({ means }) => means.some((value) => value !== null)).sort(compareNames);
   const [first] = drawn;
   if (first === undefined) return 'There is no history for this period yet.\n';
   const isOneMetric = drawn.every(({ metric }) => metric === first.metric);
   const isOneNode = drawn.every(({ node }) => node === first.node);
-  const subject = printable(isOneNode ? first.name : first.metric);
-  const titleOf = ({ name, metric }: typeof first) => printable(isOneNode ? metric : name);
-  const width = Math.max(...drawn.map((one) => titleOf(one).length));
-  const all = drawn.flatMap(({ means }) => known(means));
-  const rows = drawn.map((one) => {
-    const { unit = '', name = '' } = metrics[one.metric] ?? {};
-    const text = (value: number | undefined) => {
-      const quantity = formatMetric(value, unit, name);
+  const metricTitleOf = (id: string): string => {
+    const { name = id, attributes = {} } = metrics[id] ?? {};
+    return knownTitle(name, attributes) ?? id;
+  };
+  const subject = printable(isOneNode ? first.name : metricTitleOf(first.metric));
+  const labelled = drawn.map(({ name, metric, means, maxima }) => {
+    const { unit = '', name: metricName = '' } = metrics[metric] ?? {};
+    const text = (value: number | undefined): string => {
+      const quantity = formatMetric(value, unit, metricName);
       return `${quantity.number} ${quantity.unit}`.trim();
     };
-    const values = known(one.means);
+    const summary = `last ${text(known(means).at(-1))}, highest ${text(highest(known(maxima)))}`;
+    return { title: printable(isOneNode ? metricTitleOf(metric) : name), means, summary };
+  });
+  const titleColumns = highest(labelled.map(({ title }) => title.length));
+  const freeColumns = terminalColumns - titleColumns - highest(labelled.map(({ summary }) => summary.length)) - 4;
+  const columns = Math.max(chartColumns.min, Math.min(chartColumns.max, freeColumns));
+  const all = drawn.flatMap(({ means }) => known(means));
+  const rows = labelled.map(({ title, means, summary }) => {
     // Lines of one metric have one scale, so that they can be compared.
-    const chart = chartOf(one.means, isOneMetric ? all : values);
-    return `${titleOf(one).padEnd(width)}  ${chart}  last ${text(values.at(-1))}, highest ${text(highest(known(one.maxima)))}\n`;
+    const chart = chartOf(means, isOneMetric ? all : known(means), columns);
+    return `${title.padEnd(titleColumns)}  ${chart}  ${summary}\n`;
   });
   const endMs = Math.min(Date.parse(from) + 1_000 * stepSeconds * first.means.length, Date.parse(asOf.time));
   const end = timeOf(new Date(endMs).toISOString(), asOf.time);
@@ -113,7 +131,7 @@ function highest(values: readonly number[]): number {
 }
 
 /** One line from 0, or the lowest value of `scale` if negative, to the highest; a space where nothing was measured. */
-function chartOf(means: Values, scale: readonly number[]): string {
+function chartOf(means: Values, scale: readonly number[], columns: number): string {
   const low = scale.reduce((a, b) => Math.min(a, b), 0);
   const range = highest([...scale, low]) - low || 1;
   return Array.from({ length: columns }, (_, i) => {
@@ -143,9 +161,13 @@ export function csvCell(text: string): string {
   return `"${shown.replaceAll('"', '""')}"`;
 }
 
-function formatCsv({ from, stepSeconds, series }: HistoryResponse): string {
+/** @param isTrimmed whether the rows begin at the first time at which any series has a value */
+export function formatCsv({ from, stepSeconds, series }: HistoryResponse, isTrimmed: boolean): string {
+  const firstValues = series.map(({ means }) => means.findIndex((mean) => mean !== null)).filter((index) => index >= 0);
+  const firstRow = isTrimmed ? firstValues.reduce((a, b) => Math.min(a, b), Infinity) : 0;
   const rows = series.flatMap(({ name, metric, means, maxima }) =>
-    means.map((mean, i) => {
+    means.flatMap((mean, i) => {
+      if (i < firstRow) return [];
       const at = new Date(Date.parse(from) + 1_000 * stepSeconds * i).toISOString();
       return `${at},${csvCell(name)},${csvCell(metric)},${mean ?? ''},${maxima[i] ?? ''}\n`;
     }),

@@ -29,8 +29,8 @@ const outcomeNotes: Readonly<Record<string, string>> = {
 
 export const incidentsCommand = defineCommand({
   name: 'incidents',
-  group: 'Network',
-  summary: 'list past and open incidents with their start, duration and worst value',
+  group: 'Every day',
+  summary: 'list past and open incidents',
   details: 'With the id of an incident, it shows that incident, what its cause means, and what to do.',
   examples: ['incidents', 'incidents host-2 --since 7d --cause filesystem-full', 'incidents 3fa2c41d-1798272000'],
   arguments: { node: { help: 'the name of a node, the beginning of its id, or the id of an incident' } },

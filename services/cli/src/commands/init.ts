@@ -15,7 +15,7 @@ import { CommandError, commandExitCodes, UsageError } from '../usage.js';
 
 export const init = defineCommand({
   name: 'init',
-  group: 'Hosts',
+  group: 'Machines',
   summary: "create the root and the operator key of a network, on the operator's computer",
   details: 'A second call keeps all keys, and changes only the seeds and the receivers of later invitations.',
   examples: [

@@ -12,7 +12,7 @@ import { exchangeRevocations } from './revoke.js';
 
 export const invitations = defineCommand({
   name: 'invitations',
-  group: 'Hosts',
+  group: 'Machines',
   summary: 'list the invitations, and show those that no node uses',
   examples: ['invitations --url http://127.0.0.1:8080'],
   flags: { ...gatewayFlags, ...operatorFlags, json: { help: 'print JSON' } },

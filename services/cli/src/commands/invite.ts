@@ -13,7 +13,7 @@ type Order = Pick<InvitationOrder, 'name' | 'labels' | 'days' | 'notify'>;
 
 export const invite = defineCommand({
   name: 'invite',
-  group: 'Hosts',
+  group: 'Machines',
   summary: 'admit a host: over SSH, or with an invitation on standard output',
   details:
     'With --ssh, the keys are made on the host and never leave it. An invitation contains them, so it is a lasting secret.',

@@ -12,7 +12,7 @@ const maxPeriodMs = 400 * 86_400_000;
 
 export const job = defineCommand({
   name: 'job',
-  group: 'Hosts',
+  group: 'Configuration',
   summary: 'run a command, and report when it fails or is overdue',
   details:
     'The output and the exit code are those of the command. The command runs even if its result cannot be recorded.',

@@ -14,7 +14,7 @@ import { CommandError, commandExitCodes, UsageError } from '../usage.js';
 
 export const joinCommand = defineCommand({
   name: 'join',
-  group: 'Hosts',
+  group: 'Machines',
   summary: 'install an invitation on this host, start the node, and wait for a peer',
   details:
     'It can be repeated, and keeps the identity and your own settings. The exit code is 3 if the node runs without a peer.',

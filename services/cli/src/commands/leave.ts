@@ -14,10 +14,10 @@ const pollMs = 100;
 
 export const leave = defineCommand({
   name: 'leave',
-  group: 'Hosts',
-  summary: 'retire this host, so that no node misses it',
+  group: 'Machines',
+  summary: 'take this host out of the network for good',
   details:
-    'It stops node and gateway, and deletes their certificates, the identity and the history. It revokes nothing.',
+    'It says farewell to the other nodes, stops node and gateway, and deletes their certificates, the identity and the history. It revokes nothing. For a host that is already dead, use "forget".',
   flags: { dir: { value: 'folder', help: 'the folder of "join --dir"' } },
   async run({ dir }): Promise<number> {
     const host = new HostFolder(dir);

@@ -21,7 +21,7 @@ const figureTitles = ['LINKS', 'LOSS', 'ROUND TRIP'];
 
 export const networkCommand = defineCommand({
   name: 'network',
-  group: 'Network',
+  group: 'Every day',
   summary: 'show loss, delay and cuts between the nodes',
   details: 'The exit code is 3 if the network has a fault.',
   examples: ['network --url http://127.0.0.1:8080'],

@@ -4,7 +4,7 @@ import { runInFolder } from '../hosts/run-in-folder.js';
 
 export const nodeCommand = defineCommand({
   name: 'node',
-  group: 'Servers',
+  group: 'Programs',
   summary: 'run the node of this machine',
   details:
     'Each setting is a flag or an environment variable; --help lists them. --dir takes them from a folder that join wrote.',

@@ -6,7 +6,7 @@ import { commandExitCodes } from '../usage.js';
 
 export const notify = defineCommand({
   name: 'notify',
-  group: 'Network',
+  group: 'Configuration',
   summary: 'send a test message to the notification addresses of a node',
   examples: ['notify test --from node-1'],
   arguments: { action: { help: 'the action "test"', required: true, choices: ['test'] } },

@@ -9,7 +9,7 @@ import { commandExitCodes } from '../usage.js';
 
 export const policy = defineCommand({
   name: 'policy',
-  group: 'Network',
+  group: 'Configuration',
   summary: 'print the policy in force, with its comments',
   details: 'The text goes to standard output, so it can be saved and edited. Its version goes to standard error.',
   examples: ['policy', 'policy --schema'],

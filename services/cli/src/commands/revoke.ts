@@ -34,7 +34,7 @@ const pollMs = 250;
 
 export const revoke = defineCommand({
   name: 'revoke',
-  group: 'Hosts',
+  group: 'Machines',
   summary: 'expel a host for good, or withdraw an invitation',
   details:
     'A name stands for all invitations with that name; if only some of them are revoked already, it needs --all. The exit code is 3 if a running node does not apply the revocation.',

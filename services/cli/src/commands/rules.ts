@@ -9,7 +9,7 @@ const maxShown = 5;
 
 export const rules = defineCommand({
   name: 'rules',
-  group: 'Network',
+  group: 'Configuration',
   summary: 'show the rules of a node, and what each of them matches now',
   details: 'The node that answers shows every series with its value. Of another node, it knows counts and conditions.',
   examples: ['rules', 'rules node-3', 'rules --from node-3 --all'],

@@ -8,8 +8,8 @@ import { commandExitCodes, UsageError } from '../usage.js';
 
 export const silenceCommand = defineCommand({
   name: 'silence',
-  group: 'Network',
-  summary: 'mute the notifications about a node, a label or a rule for a time',
+  group: 'Every day',
+  summary: 'mute notifications for a time',
   details: 'The page and the status still show the findings. What is still wrong at the end is announced.',
   examples: [
     'silence host-2 --for 2h --reason "new disk"',

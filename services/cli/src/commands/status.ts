@@ -39,7 +39,7 @@ const maxLinesOfCause = 5;
 
 export const status = defineCommand({
   name: 'status',
-  group: 'Network',
+  group: 'Every day',
   summary: 'show whether the network is whole, and what needs attention',
   details: 'The exit code is 3 if something needs attention.',
   examples: ['status --url http://127.0.0.1:8080'],

@@ -27,7 +27,7 @@ import { CommandError, commandExitCodes } from '../usage.js';
 
 export const verify = defineCommand({
   name: 'verify',
-  group: 'Network',
+  group: 'Machines',
   summary: "check the signature and certificate of a node's newest record",
   details:
     'With --url, also pass your own copy of the root certificates with --trust. Otherwise the command uses those that the gateway provides, which a malicious gateway could have forged.',

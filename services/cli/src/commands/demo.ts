@@ -1,0 +1,94 @@
+/** `starling demo`: runs a network on this machine, and breaks it on request. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { readSampleInterval } from '@starling/runtime';
+import { maxInitialNodes, runCluster } from '../cluster/run-cluster.js';
+import { localNodeArgument, runControl } from '../cluster/run-control.js';
+import { type Command, defineCommand, type Values } from '../command.js';
+import { readPolicyFile } from '../policy/policy-file.js';
+import { UsageError } from '../usage.js';
+
+const flags = {
+  nodes: { value: 'count', default: '10', help: `the number of nodes, at most ${maxInitialNodes}` },
+  ratio: { value: 'share', default: '0.3', help: 'the share of the other nodes to which each node connects' },
+  port: { value: 'port', default: '8080', help: 'the port of the web UI' },
+  seed: { value: 'number', default: '1', help: 'determines which nodes each node contacts first' },
+  'sample-interval': { value: 'duration', default: '1s', help: 'how often each node measures itself' },
+  rules: { value: 'file', help: 'STARLING_RULES of all nodes' },
+  policy: { value: 'file', help: 'rules and checks of all nodes; changes of the file take effect within seconds' },
+  notify: { value: 'address', list: true, help: 'STARLING_NOTIFY of all nodes' },
+} as const;
+
+const details =
+  'The demo keeps its files in .starling in the current folder. Other commands find the demo when they run in the same folder.';
+
+function controlCommand(name: 'kill' | 'pause' | 'resume' | 'start' | 'stop', summary: string): Command {
+  return defineCommand({
+    name,
+    group: 'Unlisted',
+    summary,
+    arguments: localNodeArgument,
+    run: ({ node }) => runControl(name, node),
+  });
+}
+
+// These commands were released without the prefix `demo`, so they also exist at the top, where the help omits them.
+export const kill = controlCommand('kill', 'kill a node or a service (kill -9)');
+export const stop = controlCommand('stop', 'stop a node or a service gracefully');
+export const start = controlCommand('start', 'start a killed or stopped node or service again');
+export const pause = controlCommand('pause', 'freeze a node or a service');
+export const resume = controlCommand('resume', 'continue a paused node or service');
+export const add = defineCommand({
+  name: 'add',
+  group: 'Unlisted',
+  summary: 'add a node',
+  run: () => runControl('add', null),
+});
+
+export const demo = defineCommand({
+  name: 'demo',
+  group: 'Programs',
+  summary: 'run nodes, a small shop and the web UI on this machine until Ctrl+C',
+  details,
+  examples: ['demo --nodes 20 --ratio 0.2 --port 9000', 'demo kill node-7'],
+  flags: { ...flags, 'without-shop': { help: 'run only the nodes and the web UI, as --policy does' } },
+  subcommands: [kill, stop, start, pause, resume, add],
+  run: (values) => runDemo(values, !values['without-shop']),
+});
+
+export const cluster = defineCommand({
+  name: 'cluster',
+  group: 'Unlisted',
+  summary: 'run nodes and the web UI on this machine until Ctrl+C',
+  details,
+  flags: { ...flags, demo: { help: 'also run a small shop, unless --policy is given' } },
+  run: (values) => runDemo(values, values.demo),
+});
+
+async function runDemo(values: Values<Record<never, never>, typeof flags>, hasShop: boolean): Promise<number> {
+  const { nodes, ratio, port, seed, 'sample-interval': sampleInterval, rules, policy, notify = '' } = values;
+  if (!(Number(ratio) > 0 && Number(ratio) <= 1))
+    throw new UsageError(`--ratio takes a number above 0 and at most 1, not "${ratio}".`);
+  const parsed = readSampleInterval(sampleInterval);
+  if (!parsed.ok) throw new UsageError(`--sample-interval: ${parsed.reason}.`);
+  if (rules !== undefined && !existsSync(rules)) throw new UsageError(`--rules: ${resolve(rules)} does not exist.`);
+  if (policy !== undefined) await readPolicyFile(policy);
+  return runCluster({
+    nodes: readInteger('nodes', nodes, 1, maxInitialNodes),
+    ratio: Number(ratio),
+    port: readInteger('port', port, 1, 65_535),
+    seed: readInteger('seed', seed, 0, 2 ** 31),
+    sampleInterval,
+    rules: rules === undefined ? null : resolve(rules),
+    policy: policy === undefined ? undefined : resolve(policy),
+    isDemo: hasShop && policy === undefined,
+    notify,
+  });
+}
+
+function readInteger(flag: string, text: string, min: number, max: number): number {
+  const value = Number(text);
+  if (!Number.isInteger(value) || value < min || value > max)
+    throw new UsageError(`--${flag} takes a whole number from ${min} to ${max}, not "${text}".`);
+  return value;
+}

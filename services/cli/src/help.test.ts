@@ -1,0 +1,18 @@
+import { expect, it } from 'vitest';
+import * as listedCommands from './commands/index.js';
+import { formatOverview } from './help.js';
+
+const overview = formatOverview(Object.values(listedCommands));
+
+it('the help fits on one screen, and begins with the status', () => {
+  const lines = overview.trimEnd().split('\n');
+  expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  expect(lines[3]).toMatch(/^ {2}status /);
+});
+
+it('the help names every command, except the spellings that moved below "demo"', () => {
+  const isNamed = (name: string) => new RegExp(`^  ${name} |^\\w+: .* ${name}\\b`, 'm').test(overview);
+  const omitted = Object.values(listedCommands).flatMap(({ name }) => (isNamed(name) ? [] : name));
+  expect(omitted.sort()).toEqual(['add', 'cluster', 'kill', 'pause', 'resume', 'start', 'stop']);
+});

@@ -1,0 +1,53 @@
+/** The help of `starling` without a command, which fits on one screen of 80 by 24 characters. */
+import { type Command, commandGroups } from './command.js';
+import { commandName } from './installation.js';
+
+/** The order in which people reach for the commands of a group. Other commands follow in the order of their names. */
+const leadingCommands = [
+  'status',
+  'incidents',
+  'checks',
+  'changes',
+  'history',
+  'network',
+  'apply',
+  'policy',
+  'init',
+  'invite',
+  'join',
+  'demo',
+];
+
+/** Returns the commands that the help lists, by group. */
+export function inHelpOrder(commands: readonly Command[]): Command[] {
+  const rankOf = ({ name }: Command): number =>
+    leadingCommands.includes(name) ? leadingCommands.indexOf(name) : leadingCommands.length;
+  const sorted = [...commands].sort((a, b) => rankOf(a) - rankOf(b) || a.name.localeCompare(b.name));
+  return commandGroups.flatMap((group) => sorted.filter((command) => command.group === group));
+}
+
+/** Explains each daily command, and names all other commands. */
+export function formatOverview(commands: readonly Command[]): string {
+  const listed = inHelpOrder(commands);
+  const [dailyGroup, ...otherGroups] = commandGroups;
+  const daily = listed.filter(({ group }) => group === dailyGroup);
+  const namesIn = (heading: string): string =>
+    listed.flatMap(({ name, group }) => (group === heading ? name : [])).join(' ');
+  const lines = [
+    'Usage: starling <command> [options]',
+    '',
+    `${dailyGroup}:`,
+    ...daily.map(({ name, summary }) => `  ${name.padEnd(11)}${summary}`),
+    '',
+    ...otherGroups.map((group) => `${`${group}:`.padEnd(16)}${namesIn(group)}`),
+    '',
+    `${commandName()} help <command>   explains one command`,
+    `${commandName()} help all         explains all commands and the exit codes`,
+    `${commandName()} demo             runs a network to try on this machine`,
+    '',
+    'Options:',
+    '  -V, --version  show the version',
+    '  -h, --help     show this help',
+  ];
+  return `${lines.join('\n')}\n`;
+}
