@@ -8,3 +8,4 @@ export * from './routes/peers.js';
 export * from './routes/changes.js';
 export * from './routes/checks.js';
 export * from './routes/policy.js';
+export * from './routes/graph.js';

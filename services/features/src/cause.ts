@@ -37,6 +37,11 @@ export interface Cause {
   readonly isSymptom?: true;
   /** True if the finding says all about its subject, so that it inhibits the other findings about that subject. */
   readonly isDiagnosis?: true;
+  /**
+   * The wording of one finding for most machines, as in "DNS fails on 4 of 5 machines". The findings of the single machines
+   * become its victims.
+   */
+  readonly everywhere?: { readonly name: string; readonly verb: string };
   /** True if the rule's metric exists only during a fault. A rule about such a metric does not report missing data. */
   readonly isFaultMetric?: true;
   /** Inhibition: a finding of this kind hides findings of the listed kinds on the same nodes. */

@@ -8,6 +8,7 @@ import type { Log, SettingDefinition, ValidSettingValues } from '@starling/runti
 import type { Registry } from '@starling/runtime/http';
 import type { ApiServerProbe } from './shared/kubernetes/api-server.js';
 import type { Rule } from './base/conditions/rules.js';
+import type { Graph } from './base/graph/graph.js';
 import type { GraphSource, Subject } from './base/graph/subject.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from './history/record.js';
@@ -55,6 +56,8 @@ export interface FeatureContext<Settings = unknown> {
   readonly isQuiet: () => boolean;
   /** Returns the current findings of all features. Do not call this from a `findings` hook, which would recurse. */
   readonly findings: () => readonly Finding[];
+  /** Returns the current graph of what needs what. Do not call this from a `findings`, `graph` or `review` hook. */
+  readonly graph: () => Graph;
   /**
    * Applies the current silences to findings that have already ended, so that their "resolved" messages are muted too.
    */
@@ -238,7 +241,7 @@ export interface RunningFeature {
   /**
    * Post-processes the findings of all features, for example to replace several by their common cause. Must be pure.
    */
-  readonly review?: (findings: readonly Finding[], view: FinderView) => readonly Finding[];
+  readonly review?: (findings: readonly Finding[], view: FinderView, graph?: Graph) => readonly Finding[];
   /** The stage of post-processing in which this feature's `review` hook runs. The default is `merge`. */
   readonly reviewStage?: ReviewStage;
   /** The handlers for the HTTP API routes that this feature serves. */

@@ -16,6 +16,7 @@ export * from './base/conditions/record.js';
 export { withdrawalOf, withdrawalsKind, withdrawalTexts } from './base/conditions/withdrawals.js';
 export { continueRecap, type Increment, incrementKind } from './history/increment.js';
 export * from './history/record.js';
+export * from './base/graph/cause-search.js';
 export * from './base/graph/graph.js';
 export * from './base/graph/grouping.js';
 export * from './base/graph/subject.js';

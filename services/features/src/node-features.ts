@@ -17,3 +17,4 @@ export { changesFeature } from './changes/node.js';
 export { longHistoryFeature } from './history/long/node.js';
 export { checksFeature } from './checks/node.js';
 export { policyFeature } from './base/policy/node.js';
+export { graphFeature } from './base/graph/node.js';

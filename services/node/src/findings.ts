@@ -4,6 +4,7 @@
  */
 import { type Finding, isExpected, sortFindings } from '@starling/contract';
 import {
+  CauseSearch,
   conditionFindings,
   FindingLog,
   finderViewOf,
@@ -18,7 +19,7 @@ import { reviewStages, type RunningFeature } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from './network-reader.js';
 
-type FindingSource = Pick<RunningFeature, 'findings' | 'graph' | 'review' | 'reviewStage' | 'policy'>;
+type FindingSource = Pick<RunningFeature, 'findings' | 'graph' | 'lookForCause' | 'review' | 'reviewStage' | 'policy'>;
 
 type FindingsView = Pick<NetworkReader, 'asOf' | 'statuses' | 'record' | 'subscribe'> & {
   now(): Now;
@@ -35,6 +36,10 @@ export class Findings implements FindingsReader {
   readonly #features: FindingSource[] = [];
   /** Null until somebody asks after a change, so that a node that nobody reads computes nothing. */
   #current: readonly Finding[] | null = null;
+  #graph = new Graph({ nodes: [] }, []);
+  readonly #causeSearch = new CauseSearch((subjects) => {
+    for (const feature of this.#features) feature.lookForCause?.(subjects);
+  });
 
   constructor(view: FindingsView) {
     this.#view = view;
@@ -83,6 +88,11 @@ export class Findings implements FindingsReader {
     return findings.filter(({ isCondition }) => isCondition);
   }
 
+  graph(): Graph {
+    this.current();
+    return this.#graph;
+  }
+
   incidents(): readonly LoggedIncident[] {
     this.current();
     return this.log.incidents;
@@ -114,10 +124,12 @@ export class Findings implements FindingsReader {
     let findings: readonly Finding[] = found;
     for (const stage of reviewStages) {
       for (const { review, reviewStage = 'merge' } of this.#features)
-        if (reviewStage === stage) findings = review?.(findings, view) ?? findings;
+        if (reviewStage === stage) findings = review?.(findings, view, graph) ?? findings;
       if (stage === 'merge')
         findings = groupFindings(this.log.withFixedStarts(withoutReplaced(findings), now), graph).findings;
     }
+    this.#graph = graph;
+    this.#causeSearch.update(findings, graph, view.asOf.node);
     this.log.update(findings, view, now);
     return sortFindings(findings);
   }

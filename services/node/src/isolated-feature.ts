@@ -79,7 +79,7 @@ export async function startIsolated(
   return {
     ...feature,
     findings: (view) => [...(attempt(() => feature.findings?.(view)) ?? []), ...failureFindings()],
-    review: (findings, view) => attempt(() => feature.review?.(findings, view)) ?? findings,
+    review: (findings, view, graph) => attempt(() => feature.review?.(findings, view, graph)) ?? findings,
     graph: (view) => {
       const part = attempt(() => feature.graph?.(view));
       if (part === undefined) return {};

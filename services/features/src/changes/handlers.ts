@@ -1,8 +1,9 @@
 /** HTTP handlers that list the recent changes of machines, and that add a user's note (a mark) such as "deploy 42". */
-import { type ChangesResponse, findNodes, type NodeStatus, ProblemError, type RouteHandlers } from '@starling/contract';
+import { type ChangesResponse, ProblemError, type RouteHandlers } from '@starling/contract';
 import { readTime } from '@starling/runtime';
 import type { FeatureContext } from '../feature.js';
 import { type FinderView, finderViewOf } from '../finder.js';
+import { findNode } from '../shared/find-node.js';
 import { type PlacedChange, toListedChange } from './change-types.js';
 import { changesBetween, observedJournalOf } from './network-journal.js';
 import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
@@ -69,13 +70,4 @@ function readMarkText(text: string): string {
       `The text of the mark has ${bytes} bytes. Shorten it to ${maxSubjectBytes}.`,
     );
   return line;
-}
-
-/** @throws ProblemError if no node or several nodes match */
-function findNode(nodes: readonly NodeStatus[], text: string): NodeStatus {
-  const [found, ...others] = findNodes(nodes, text);
-  if (found === undefined) throw new ProblemError('unknown-node', `No node is named "${text}".`);
-  if (others.length === 0) return found;
-  const ids = [found, ...others].map(({ id }) => id);
-  throw new ProblemError('ambiguous-name', `${ids.length} nodes match. Use an id: ${ids.join(', ')}`);
 }

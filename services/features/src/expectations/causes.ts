@@ -102,6 +102,7 @@ export const expectationCauses: Causes = {
   'dns-failing': {
     class: 'service',
     about: ['resolver'],
+    everywhere: { name: 'DNS', verb: 'fails on' },
     effect: 'stops',
     isFaultMetric: true,
     phrases: ['cannot resolve names', 'cannot resolve names'],

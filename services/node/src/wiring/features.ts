@@ -99,6 +99,7 @@ function featureContext(
     isWatched: () => engine.isWatched(),
     isQuiet: () => engine.isQuiet(),
     findings: () => findings.current(),
+    graph: () => findings.graph(),
     withSilences: (given) => running.reduce((result, feature) => feature.withSilences?.(result) ?? result, given),
     publish: (kind, value, options) =>
       driver.feed({

@@ -77,6 +77,7 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
         isWeak(a) - isWeak(b) ||
         isExplained(a) - isExplained(b) ||
         a.doubt - b.doubt ||
+        Number(a.isRemote) - Number(b.isRemote) ||
         (order.get(a.cause) ?? 0) - (order.get(b.cause) ?? 0),
     );
     if (best !== undefined) parents.set(finding, best);
@@ -157,8 +158,9 @@ function addFault(faultsAt: Map<SubjectId, Fault[]>, subject: SubjectId, fault: 
   return true;
 }
 
-function passOver({ origin = 'built-in', isClaimed }: Need, { cause, doubt, isRemote }: Fault): Fault {
-  const certainty = isClaimed === true ? 'possible' : origin === 'learned' ? 'probable' : 'certain';
+function passOver({ origin = 'built-in', isClaimed, isAssumed }: Need, { cause, doubt, isRemote }: Fault): Fault {
+  const certainty =
+    isClaimed === true ? 'possible' : origin === 'learned' || isAssumed === true ? 'probable' : 'certain';
   return { cause, doubt: Math.max(doubt, certainties.indexOf(certainty)), isRemote: isRemote || origin !== 'built-in' };
 }
 

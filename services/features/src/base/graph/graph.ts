@@ -1,5 +1,6 @@
 /** Joins the parts of the graph that the features contribute. Edges are computed on demand, and only once. */
 import { type NodeStatus, zoneOf } from '@starling/contract';
+import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../finder.js';
 import { type GraphPart, type Need, parseSubject, type Subject, type SubjectId, subjectId } from './subject.js';
 
@@ -68,5 +69,15 @@ function machinePart({ nodes }: Pick<FinderView, 'nodes'>): GraphPart {
         return [machine];
     }
   };
-  return { needsOf: (subject) => neededBy(subject).map((id) => ({ subject: id })) };
+  return {
+    needsOf: (subject) => [
+      ...neededBy(subject).map((id) => ({ subject: id })),
+      ...(subject.type === 'job' && subject.node !== '' ? [assumedResolverOf(subject.node)] : []),
+    ],
+  };
+}
+
+/** Returns the edge from a program that uses the network to the resolver of its machine. */
+export function assumedResolverOf(node: NodeId): Need {
+  return { subject: subjectId('resolver', node), isAssumed: true };
 }

@@ -71,6 +71,8 @@ export interface Need {
    * announced.
    */
   readonly isClaimed?: boolean;
+  /** True if most subjects of this type have the need, but nobody knows whether this subject has it. */
+  readonly isAssumed?: boolean;
   /** True if the needing subject probes the needed subject, so that a failed probe is evidence about the target too. */
   readonly isTarget?: boolean;
   /** The observed state of the edge, which the API shows. The default follows from the findings about the needed subject. */

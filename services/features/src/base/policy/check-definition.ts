@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { isLoopbackName } from '@starling/contract';
 import { readDuration, suggestName } from '@starling/runtime';
 import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from './document.js';
+import { type DeclaredNeed, readNeeds } from './needs.js';
 import { type NodeSelector, readSelector } from './selector.js';
 import { type CheckTarget, parseTarget, urlExamples } from '../../shared/probes/target.js';
 
@@ -30,6 +31,7 @@ export interface ServiceCheck {
   readonly isOnEachNode: boolean;
   /** Name of the node that runs the service, if the policy states it. */
   readonly machine: string | null;
+  readonly needs: readonly DeclaredNeed[];
 }
 
 export const checkFields = [
@@ -42,6 +44,7 @@ export const checkFields = [
   'on',
   'each',
   'machine',
+  'needs',
 ] as const;
 const checkNamePattern = /^[\p{L}\p{N}][\p{L}\p{N}._-]{0,62}$/u;
 
@@ -86,6 +89,7 @@ export function readCheck(name: string, node: DocumentNode): ServiceCheck {
     on: readSelector(fields.get('on')),
     isOnEachNode: readSwitch(fields, 'each'),
     machine: readText(fields, 'machine'),
+    needs: readNeeds(fields.get('needs')),
   };
 }
 

@@ -8,11 +8,13 @@ import type { Result } from '@starling/gossip/format';
 import { formatSize, suggestName } from '@starling/runtime';
 import { changeRule, defaultRuleSet, lineFinderOf, type RuleSet } from '../conditions/rules-file.js';
 import { type DocumentNode, InvalidValue, parseDocument } from './document.js';
+import { doubtsAboutNeeds } from './needs.js';
 import { maxPolicyBytes, policyVersionOf } from './packing.js';
 import type { PolicySource } from './record.js';
 import { PolicyReport } from './section.js';
 import { checksSection } from './sections/checks.js';
 import { historySection } from './sections/history.js';
+import { jobsSection } from './sections/jobs.js';
 import { rulesSection } from './sections/rules.js';
 import { isSelected } from './selector.js';
 
@@ -21,6 +23,7 @@ export const policySections = {
   rules: rulesSection,
   checks: checksSection,
   history: historySection,
+  jobs: jobsSection,
 } as const;
 
 type SectionName = keyof typeof policySections;
@@ -62,6 +65,7 @@ export async function readPolicy(text: string): Promise<Result<Policy>> {
   const report = new PolicyReport(lineFinderOf(text));
   const sections = readSections(document.value, report);
   const { errors, doubts } = report;
+  doubts.push(...doubtsAboutNeeds(sections.checks, sections.jobs));
   return { ok: true, value: { ...sections, text, version: policyVersionOf(text), errors, doubts } };
 }
 

@@ -2,6 +2,7 @@
 import { type checkFields, doubtsAboutCheck, readCheck, type ServiceCheck } from '../check-definition.js';
 import { InvalidValue } from '../document.js';
 import { maxChecks } from '../limits.js';
+import { needsSchema } from '../needs.js';
 import { flag, on, oneOrList, scalar, text } from '../schema-parts.js';
 import type { PolicySection } from '../section.js';
 
@@ -24,6 +25,7 @@ const checkProperties: Readonly<Record<(typeof checkFields)[number], object>> = 
   on,
   each: flag('Each selected node probes for itself, as for a service on localhost. By default three nodes decide.'),
   machine: { ...scalar, description: 'Name of the node that runs the service, if the URL does not tell.' },
+  needs: needsSchema,
 };
 
 export const checksSection: PolicySection<readonly ServiceCheck[]> = {

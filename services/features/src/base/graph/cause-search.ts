@@ -1,0 +1,28 @@
+/**
+ * Asks the features to look at this machine when a new finding anywhere awaits its cause. Causes are slower than their
+ * victims: a check fails within seconds, while the ports of a machine are scanned only twice a minute.
+ */
+import type { Finding } from '@starling/contract';
+import type { NodeId } from '@starling/gossip/format';
+import type { Graph } from './graph.js';
+import { parseSubject, type Subject } from './subject.js';
+
+export class CauseSearch {
+  readonly #lookForCause: (subjects: readonly Subject[]) => void;
+  #searchedKeys: ReadonlySet<string> = new Set();
+
+  constructor(lookForCause: (subjects: readonly Subject[]) => void) {
+    this.#lookForCause = lookForCause;
+  }
+
+  /** Call this method with each new list of grouped findings. A finding starts one search while it awaits its cause. */
+  update(findings: readonly Finding[], graph: Graph, self: NodeId): void {
+    const awaiting = findings.filter(({ awaitsCause }) => awaitsCause === true);
+    const starts = awaiting.flatMap(({ key, about }) => (this.#searchedKeys.has(key) ? [] : (about ?? [])));
+    this.#searchedKeys = new Set(awaiting.map(({ key }) => key));
+    const subjects = [...graph.reachableFrom(starts)]
+      .map(parseSubject)
+      .filter(({ node }) => node === self || node === '');
+    if (subjects.length > 0) this.#lookForCause(subjects);
+  }
+}
