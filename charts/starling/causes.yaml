@@ -248,6 +248,12 @@ job-failed:
 job-overdue:
   alert: StarlingJobOverdue
   advice: Find out whether the job hangs, or its cron entry or timer no longer runs. `starling job <name> --retire` removes a job for good.
+job-interrupted:
+  alert: StarlingJobInterrupted
+  advice: Find out what killed the run, and run the job again. The finding resolves when a later run ends.
+job-hanging:
+  alert: StarlingJobHanging
+  advice: Find out what the run waits for, or raise `--max-duration`. Starling never stops a run.
 policy-invalid:
   alert: StarlingPolicyInvalid
   advice: Correct the line that the finding names, or upgrade the nodes. `starling policy` shows what is in force.

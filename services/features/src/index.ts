@@ -28,6 +28,7 @@ export { recordedIncidents } from './base/incidents/recorded.js';
 export * from './base/incidents/stored-incidents.js';
 export * from './notifications/record.js';
 export * from './finder.js';
+export * from './jobs/runs.js';
 export { describeRefusal } from './membership/refusals.js';
 export * from './mesh/other-sides.js';
 export { rejectionAdvice } from './membership/rejections.js';

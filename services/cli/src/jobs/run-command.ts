@@ -1,7 +1,8 @@
+/** Runs the command of a job if Node.js was started directly, as in `node starling.mjs job`. Otherwise bin/job.sh runs it. */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 
-const forwardedSignals = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM'] as const;
+const forwardedSignals = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM', 'SIGUSR1', 'SIGUSR2'] as const;
 
 /**
  * Runs a command without a shell, with the input and output of this process. Resolves to the exit code that a shell would

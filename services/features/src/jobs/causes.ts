@@ -1,6 +1,6 @@
 /**
- * The default rules about failed and overdue jobs. They evaluate the metrics that `starling job` writes into a text
- * file.
+ * The default rules about jobs. They evaluate the metrics that `starling job` writes into a text file, and the metrics
+ * that node.ts derives.
  */
 import type { Causes } from '../cause.js';
 
@@ -11,7 +11,8 @@ export const jobCauses: Causes = {
     effect: 'stops',
     isSymptom: true,
     phrases: ['has a failed job', 'have failed jobs'],
-    meaning: 'The last run of a command under `starling job` ended with an exit code other than 0.',
+    meaning:
+      'The last run of a command under `starling job` ended with an exit code that is neither 0 nor in `--success`.',
     advice: 'Read the output of the job, and run the job again. `starling job <name> --retire` removes a job for good.',
     rule: {
       metric: 'starling_job_exit_code',
@@ -26,7 +27,7 @@ export const jobCauses: Causes = {
     effect: 'stops',
     isSymptom: true,
     phrases: ['has an overdue job', 'have overdue jobs'],
-    meaning: 'A command under `starling job` has not finished within `--every` plus its grace time.',
+    meaning: 'A command under `starling job` has not finished by the time of its next run plus its grace time.',
     advice:
       'Find out whether the job hangs, or its cron entry or timer no longer runs. `starling job <name> --retire` removes a job for good.',
     rule: {
@@ -35,6 +36,41 @@ export const jobCauses: Causes = {
       above: 0,
       keepSeconds: 0,
       text: 'The job {job_name} is overdue: it should have finished by {time}',
+    },
+  },
+  'job-interrupted': {
+    class: 'service',
+    about: ['job', 'job_name'],
+    effect: 'stops',
+    isSymptom: true,
+    isDiagnosis: true,
+    isFaultMetric: true,
+    phrases: ['has an interrupted job', 'have interrupted jobs'],
+    meaning:
+      'A run was killed together with `starling job`, as by a timeout or a power cut. The node notices a killed run in another container only after a reboot.',
+    advice: 'Find out what killed the run, and run the job again. The finding resolves when a later run ends.',
+    rule: {
+      metric: 'starling.job.interrupted',
+      above: 0,
+      keepSeconds: 0,
+      text: 'The job {job_name} did not finish: its run from {time} was killed',
+    },
+  },
+  'job-hanging': {
+    class: 'service',
+    about: ['job', 'job_name'],
+    effect: 'stops',
+    isSymptom: true,
+    isDiagnosis: true,
+    isFaultMetric: true,
+    phrases: ['has a hanging job', 'have hanging jobs'],
+    meaning: 'A run under `starling job` has taken longer than `--max-duration`, and is still running.',
+    advice: 'Find out what the run waits for, or raise `--max-duration`. Starling never stops a run.',
+    rule: {
+      metric: 'starling.job.hanging',
+      above: 0,
+      keepSeconds: 0,
+      text: 'The job {job_name} takes too long: it has been running since {time}',
     },
   },
 };

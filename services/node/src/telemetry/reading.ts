@@ -14,10 +14,10 @@ export interface Measurement extends Omit<Reading, 'value'> {
 }
 
 /**
- * The order in which series get the room in a descriptor: `machine`, `user`, `detail`. Rules see all series, and one with a
+ * The order in which series get the room in a descriptor: `machine`, `user`, `detail`, `job`. Rules see all series, and one with a
  * condition comes first; otherwise a `local` one is not published.
  */
-export type Rank = 'machine' | 'user' | 'detail' | 'local';
+export type Rank = 'machine' | 'user' | 'detail' | 'job' | 'local';
 
 export interface RankedReading extends Reading {
   /** By default `machine`. */

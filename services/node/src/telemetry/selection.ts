@@ -17,7 +17,7 @@ type Identity = Pick<Descriptor, 'name' | 'version' | 'labels'>;
 const maxUserSeries = 64;
 /** Published only while something is left out. */
 const omittedSeries = gauge('starling.series.omitted', '{series}', rounding.whole);
-const ranks: readonly Rank[] = ['machine', 'user', 'detail'];
+const ranks: readonly Rank[] = ['machine', 'user', 'detail', 'job'];
 
 export function selectSeries(
   identity: Identity,

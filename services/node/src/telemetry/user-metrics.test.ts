@@ -47,6 +47,15 @@ async function startExporter(listener: RequestListener): Promise<string> {
 }
 
 describe('text files', () => {
+  it('of jobs do not count among the series of users, and their open runs are not published', async () => {
+    machine.write(
+      'job.prom',
+      'starling_job_exit_code{job_name="a"} 0\nstarling_job_run_start_timestamp_seconds{job_name="a"} 1\n',
+    );
+    const readings = (await open().readSlow()).filter(({ metric }) => metric.name.startsWith('starling_job_'));
+    expect(readings.map(({ rank }) => rank)).toEqual(['job', 'local']);
+  });
+
   it('need one line to publish a metric', async () => {
     machine.write('b.prom', 'backup_age_seconds 12\n');
     machine.write('notes.txt', 'other 1\n');

@@ -2,9 +2,10 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { jobMetrics, openRunMetric } from '@starling/features';
 import { type MetricDefinition, metricId } from '@starling/gossip';
 import type { PrometheusSeries } from './prometheus-text.js';
-import { gauge, type Measurement, rounding } from './reading.js';
+import { gauge, type Measurement, type Rank, rounding } from './reading.js';
 import { ScrapeSelection } from './scrape-selection.js';
 import { sourceId } from './source-states.js';
 import { type Outcome, Poller, type SourceReport, type TimeLimits, type Timing } from './source.js';
@@ -163,7 +164,7 @@ function addSource(
     series.set(id, {
       metric,
       value: Number.isFinite(one.value) ? one.value : null,
-      rank: 'user',
+      rank: rankOf(one),
       sources: one === given ? sources : ofLabelled,
     });
     owners.set(id, name);
@@ -197,6 +198,12 @@ function distinguish(
   const labelled = { ...series, labels: { ...series.labels, [label]: exporter } };
   const idOf = (one: PrometheusSeries): string => metricId(defineMetric(one, 0));
   return (owners.get(idOf(series)) ?? exporter) !== exporter || previous.has(idOf(labelled)) ? labelled : series;
+}
+
+/** The series of `starling job` do not count among the series of users. A run's series would change the descriptor twice. */
+function rankOf({ name }: PrometheusSeries): Rank {
+  if (name === openRunMetric) return 'local';
+  return Object.values<string>(jobMetrics).includes(name) ? 'job' : 'user';
 }
 
 function errorOfSeries(

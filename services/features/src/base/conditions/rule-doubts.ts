@@ -53,6 +53,8 @@ export function checkRule(rule: Rule, given: Partial<Rule>, original: Rule | und
     doubts.push(`"${direction}" reverses the default rule, which no longer applies. Give the new rule its own name`);
   if (/timestamp/.test(rule.metric) && (rule.measure ?? 'mean') === 'mean' && threshold > 1 && threshold < 1e9)
     doubts.push(`${rule.metric} is a time. To judge its age, add "measure": "age"`);
+  if (rule.metric === 'starling_job_exit_code' && given.overSeconds !== undefined)
+    doubts.push('"over" averages the exit codes. To tolerate failed runs, use starling job --failures');
   return { rule: checked, doubts };
 }
 
