@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Scanner } from '../../services/features/dist/consumers/scanner.js';
-import { openSystemFiles } from '../../services/features/dist/consumers/system-files.js';
+import { openOwnMachine } from './own-machine.mjs';
 
 const pods = 200;
 const processesPerPod = 5;
@@ -21,15 +21,16 @@ export async function measure({ quick }) {
   const root = mkdtempSync(join(tmpdir(), 'starling-bench-'));
   try {
     writeMachine(root);
-    const scanner = new Scanner(openSystemFiles(root));
+    const machine = openOwnMachine(root);
+    const scanner = new Scanner(machine);
     const scans = quick ? 1 : 20;
-    scanner.scan(0);
+    scanner.scan(machine.inventory(0).workloads(), 0);
     let microseconds = 0;
     for (let i = 1; i <= scans; i++) {
       // The pause makes each scan as cold as in a node.
       await sleep(500);
       const start = process.cpuUsage();
-      scanner.scan(i * intervalMs);
+      scanner.scan(machine.inventory(0).workloads(), i * intervalMs);
       const { user, system } = process.cpuUsage(start);
       microseconds += user + system;
     }

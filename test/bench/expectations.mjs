@@ -38,39 +38,38 @@ export async function measure({ quick }) {
 
 /** Returns the CPU time in milliseconds. Resolvers are not probed. */
 async function measureReadings(count) {
-  const { openSystemFiles } = await import('../../services/features/dist/consumers/system-files.js');
-  const { openMachineAccess } = await import('../../services/features/dist/expectations/machine-access.js');
   const { ExpectationMonitor } = await import('../../services/features/dist/expectations/monitor.js');
   const { openFileCounter, ProcessLimits } = await import('../../services/features/dist/resources/process-limits.js');
   const { TimeLeft } = await import('../../services/features/dist/resources/time-left.js');
   const { hardware, kernelLimits, swap } = await import('../../services/node/dist/telemetry/collectors/index.js');
-  const { openMachineFiles } = await import('../../services/node/dist/telemetry/machine-files.js');
+  const { openOwnMachine } = await import('./own-machine.mjs');
+  const own = openOwnMachine();
+  let inventory;
+  const machine = { ...own, inventory: () => inventory };
   const monitor = new ExpectationMonitor(
     {
-      machine: openMachineAccess(''),
+      machine: machine,
       kinds: ['port', 'mount', 'route', 'link'],
       saved: null,
       showsOwners: true,
       isRuleOn: () => true,
       queryDns: () => Promise.reject(new Error('The benchmark probes nothing')),
-      systemMonotonicMs: () => performance.now(),
     },
     0,
   );
-  const processLimits = new ProcessLimits(openSystemFiles(''), openFileCounter(''), true);
+  const processLimits = new ProcessLimits(machine, openFileCounter(machine), true);
   const timeLeft = new TimeLeft();
   const collectors = [hardware, kernelLimits, swap].map((collector) =>
-    collector.open(openMachineFiles('', ''), new AbortController().signal),
+    collector.open(machine, new AbortController().signal),
   );
   const read = async (nowMs) => {
-    if (monitor.isScanDue(nowMs)) {
+    if (nowMs % 30_000 === 0) {
+      inventory = own.inventory(0);
+      if (nowMs % 60_000 === 0) processLimits.scan();
       await monitor.scan(nowMs);
       JSON.stringify([monitor.list(), monitor.save()]);
     }
-    const shares = [
-      ...(await Promise.all(collectors.map((collect) => collect()))).flat(),
-      ...processLimits.readings(nowMs),
-    ];
+    const shares = [...(await Promise.all(collectors.map((collect) => collect()))).flat(), ...processLimits.readings()];
     timeLeft.update([...shares, ...monitor.readings(nowMs)], nowMs);
   };
   // The first scan looks up the owners of all ports.

@@ -14,12 +14,12 @@ import { formatInvitation, type Invitation, parseInvitation } from '../../servic
 import { operatorIdOf } from '../../services/cli/src/hosts/keys.js';
 import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.js';
 import { savedReceivers, saveReceivers } from '../../services/cli/src/hosts/receivers.js';
-import * as journal from '../../services/features/src/changes/stored-journal.js';
+import { journalFile } from '../../services/features/src/changes/stored-journal.js';
 import { stripSlots } from '../../services/features/src/shared/probes/strip.js';
 import { formatState, parseState } from '../../services/features/src/shared/state.js';
 import { votesFile } from '../../services/features/src/checks/saved-votes.js';
 import { parseSavedHealth } from '../../services/features/src/cluster-health/saved-health.js';
-import { parseStoredExpectations } from '../../services/features/src/expectations/stored.js';
+import { expectationsFile } from '../../services/features/src/expectations/stored.js';
 import type { StoredFile } from '../../services/features/src/feature.js';
 import { openHistory } from '../../services/features/src/history/history.js';
 import { type HistoryFiles, HistoryStore } from '../../services/features/src/history/history-store.js';
@@ -35,7 +35,7 @@ import type {
 import { openState } from '../../services/features/src/shared/state.js';
 import { VirtualTime } from '../../services/features/src/shared/virtual-time.fixture.js';
 import { type Replica, type ReplicaContext, replicate } from '../../services/features/src/shared/replicated/node.js';
-import { parseStoredPeaks } from '../../services/features/src/resources/stored-peaks.js';
+import { peaksFile } from '../../services/features/src/resources/stored-peaks.js';
 import {
   decodeRevocations,
   encodeRevocations,
@@ -269,12 +269,16 @@ const silence = {
 
 /** The files of the data directory. */
 export const samples: Readonly<Record<string, Sample>> = {
-  'changes.json': textSample(journal.serializeState, journal.parseJournalFile, {
-    changes: [{ type: 'upgraded', atMs: timeMs, subject: 'postgresql-16', detail: '16.6-1', others: 2 }],
-    occurrences: { 'upgraded postgresql-16': [timeMs] },
-    facts: { bootId: 'a boot id', kernel: '6.8.0-52-generic', name: 'web-1', version: '0.2.0', policy: '0123abcd' },
-    packages: { path: '/var/log/dpkg.log', inode: 7, size: 4_096, modifiedMs: timeMs },
-  }),
+  'changes.json': textSample(
+    (state) => formatState(journalFile, state),
+    (text) => parseState(journalFile, text),
+    {
+      changes: [{ type: 'upgraded', atMs: timeMs, subject: 'postgresql-16', detail: '16.6-1', others: 2 }],
+      occurrences: { 'upgraded postgresql-16': [timeMs] },
+      facts: { bootId: 'a boot id', kernel: '6.8.0-52-generic', name: 'web-1', version: '0.2.0', policy: '0123abcd' },
+      packages: { path: '/var/log/dpkg.log', inode: 7, size: 4_096, modifiedMs: timeMs },
+    },
+  ),
   'checks.json': textSample(
     (votes) => formatState(votesFile, votes),
     (text) => parseState(votesFile, text),
@@ -299,7 +303,7 @@ export const samples: Readonly<Record<string, Sample>> = {
     hasNameResolved: true,
     failed: [{ part: 'dns', state: 'failed', sinceMs: timeMs, reason: 'no answer' }],
   }),
-  'expectations.json': textSample(JSON.stringify, parseStoredExpectations, {
+  'expectations.json': textSample(JSON.stringify, (text) => parseState(expectationsFile, text), {
     kinds: ['port'],
     entries: [
       {
@@ -322,7 +326,9 @@ export const samples: Readonly<Record<string, Sample>> = {
   'history-recent': recentHistory,
   'incidents-recent.json': incidents,
   'incidents.json': incidents,
-  'peaks.json': textSample(JSON.stringify, parseStoredPeaks, [{ resource: 'memory', share: 0.85, atMs: timeMs }]),
+  'peaks.json': textSample(JSON.stringify, (text) => parseState(peaksFile, text), [
+    { resource: 'memory', share: 0.85, atMs: timeMs },
+  ]),
   'policy.json': replicaSample(
     policyKind,
     { key: policyEntryKey, expiresAtMs: null, value: packPolicy('rules: {}\n') },

@@ -1,5 +1,4 @@
 /** A rule whose metric nothing measures never reports anything, and nobody notices. */
-import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { certificateMetric } from '../../services/features/src/base/conditions/node.js';
 import { defaultRules, type Rules } from '../../services/features/src/base/conditions/rules.js';
@@ -49,10 +48,9 @@ beforeAll(async () => {
 
   const kills = new KillLog();
   kills.add([{ victim: null, count: 1, isAtLimit: true, isCertain: false }], 1);
-  const units = new FailedUnits(async () => 'backup.service loaded failed failed Backup\n');
-  units.readings(0);
-  await setImmediate();
-  measured.push(...kills.readings(0), ...units.readings(0), readingOfSink({ name: 'chat', failureReason: 'timeout' }));
+  const units = new FailedUnits({ error: '', lacksBus: false });
+  units.update(new Map([['backup.service', { ActiveState: 'failed' }]]));
+  measured.push(...kills.readings(0), ...units.readings(), readingOfSink({ name: 'chat', failureReason: 'timeout' }));
   measured.push({ metric: certificateMetric, value: 1 }, ...kubeletDiskReadings(measured));
   measured.push(...sharedNameReadings({ id: 'a', name: 'db' }, [{ id: 'b', name: 'db', state: 'alive' } as never]));
 });

@@ -7,8 +7,7 @@ import { afterEach, expect, it } from 'vitest';
 import { ConditionMonitor } from '../../services/features/src/base/conditions/condition-monitor.js';
 import { defaultRules, type Rules } from '../../services/features/src/base/conditions/rules.js';
 import { ConsumerMonitor } from '../../services/features/src/consumers/monitor.js';
-import { openSystemFiles } from '../../services/features/src/consumers/system-files.js';
-import { Machine, telemetryAt } from '../../services/node/src/telemetry/machine.fixture.js';
+import { Machine, readerAt, telemetryAt } from '../../services/node/src/telemetry/machine.fixture.js';
 import { eventually } from '../support/eventually.js';
 
 const rules: Rules = Object.fromEntries(
@@ -83,12 +82,13 @@ function watch(root?: string) {
   const telemetry = telemetryAt(root);
   cleanUps.push(() => telemetry.close());
   const monitor = new ConditionMonitor(rules);
-  const consumers = new ConsumerMonitor(openSystemFiles(root ?? ''), true);
+  const consumers = new ConsumerMonitor(readerAt(root), true);
   let texts: readonly string[] = [];
   const judge = async () => {
     const readings = [...telemetry.read(), ...(await telemetry.readSlow())];
     const now = { monotonicMs: performance.now(), wallMs: Date.now() };
-    consumers.onReadings(readings, now);
+    consumers.onReadings(readings);
+    consumers.scan(now);
     readings.push(...consumers.readings(now, 60_000));
     texts = monitor.update(readings, true, now)?.current.map(({ text }) => text) ?? texts;
   };

@@ -154,7 +154,7 @@ interface Comparison {
   readonly allowed: number;
 }
 
-type Telemetry = ReturnType<typeof openTelemetry>;
+type Telemetry = ReturnType<typeof telemetryAt>;
 
 async function compare(telemetry: Telemetry): Promise<readonly Comparison[]> {
   const measure = () => Object.entries(references).map(([id, [reference]]) => [id, reference()] as const);

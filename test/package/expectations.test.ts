@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { openMachineAccess } from '../../services/features/src/expectations/machine-access.js';
 import { ExpectationMonitor } from '../../services/features/src/expectations/monitor.js';
-import { Systemd } from '../../services/features/src/expectations/systemd.js';
+import { type Host, openMachine, openSystemHost } from '../../services/features/src/shared/machine/index.js';
+import { VirtualTime } from '../../services/features/src/shared/virtual-time.fixture.js';
 import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
 import { isInstalled } from '../support/installed.mjs';
 import { Containers } from './containers.js';
@@ -33,25 +33,38 @@ it.skipIf(!canMakeNamespaces || !isInstalled('apt-get'))(
     // The container has no D-Bus, which systemctl needs unless it runs as root.
     const run = (program: string, args: readonly string[]): Promise<string> =>
       shell(`${program === 'ss' ? 'setpriv --reuid 65534 ' : ''}${program} ${args.join(' ')}`);
-    let nowMs = 0;
+    const time = new VirtualTime();
+    const system = openSystemHost();
+    const root = containers.rootOf('web');
+    const inside = (path: string): string => root + path.replace(/^\/proc\/net\//, '/proc/1/net/');
+    const host: Host = {
+      ...system,
+      read: (path, options) => system.read(inside(path), options),
+      list: (path) => system.list(inside(path)),
+      readLink: (path) => system.readLink(inside(path)),
+      stat: (path) => system.stat(inside(path)),
+      watch: (path, onChange) => system.watch(inside(path), onChange),
+      run,
+      monotonicMs: () => system.monotonicMs() + time.monotonicMs,
+    };
+    const machine = openMachine({ host, root: '', clock: time, scheduler: time.scheduler });
     const monitor = new ExpectationMonitor(
       {
-        machine: { ...openMachineAccess(containers.rootOf('web')), run },
+        machine,
         kinds: ['port'],
         saved: null,
         showsOwners: true,
         isRuleOn: () => true,
         queryDns: () => expect.fail('no resolver is probed'),
-        systemMonotonicMs: () => Number(process.hrtime.bigint() / 1_000_000n) + nowMs,
       },
       0,
     );
     const faultsAfter = async (scans: number, beforeScan = 'true'): Promise<string[]> => {
       for (let i = 0; i < scans; i++) {
         await shell(beforeScan);
-        await monitor.scan((nowMs += 30_000));
+        await monitor.scan((time.monotonicMs += 30_000));
       }
-      const faults = monitor.readings(nowMs).filter(({ value }) => value === 1);
+      const faults = monitor.readings(time.monotonicMs).filter(({ value }) => value === 1);
       return faults.map(({ metric, reason }) => `${Object.values(metric.attributes).join()} ${reason}`);
     };
     const states = (): string[] =>
@@ -83,7 +96,7 @@ it.skipIf(!canMakeNamespaces || !isInstalled('apt-get'))(
 
     // The detection of containers that keep crashing relies on this behaviour of systemd.
     const changed: string[] = [];
-    new Systemd(openMachineAccess(containers.rootOf('web'))).onRunChange((unit) => changed.push(unit));
+    machine.systemd.onRunChange((unit) => changed.push(unit));
     await shell('systemctl stop shop; systemd-run --quiet --scope --unit docker-5d sleep 0.1');
     await expect.poll(() => changed.filter((unit) => unit === 'docker-5d.scope'), { timeout: 60_000 }).toHaveLength(2);
   },

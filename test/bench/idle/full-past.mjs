@@ -2,7 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeChange, maxChanges } from '../../../services/features/dist/changes/record.js';
-import { journalFile, serializeState } from '../../../services/features/dist/changes/stored-journal.js';
+import { formatState } from '../../../services/features/dist/shared/state.js';
+import { journalFile } from '../../../services/features/dist/changes/stored-journal.js';
 import { serializeHistory } from '../../../services/features/dist/history/history-store.js';
 import { longHistoryFile } from '../../../services/features/dist/history/long/long-history.js';
 import { LongRecorder } from '../../../services/features/dist/history/long/long-recorder.js';
@@ -48,5 +49,5 @@ export function storeFullPast(dataDir, nowMs) {
   mkdirSync(dataDir, { recursive: true, mode: 0o700 });
   writeFileSync(join(dataDir, longHistoryFile.name), fullLongHistory(nowMs));
   const state = { changes: fullJournal(nowMs), occurrences: {}, facts: null, packages: null };
-  writeFileSync(join(dataDir, journalFile.name), serializeState(state));
+  writeFileSync(join(dataDir, journalFile.name), formatState(journalFile, state));
 }

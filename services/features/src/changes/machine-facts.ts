@@ -1,6 +1,5 @@
 /** Reads properties of a machine, such as its kernel version, and detects changes between two readings. */
-import { release, uptime } from 'node:os';
-import type { SystemFiles } from '../consumers/system-files.js';
+import type { Machine } from '../shared/machine/machine.js';
 import { type JournalEntry, makeChange } from './record.js';
 
 /** Properties of a machine that are watched for changes. An empty string means that the property is unknown. */
@@ -13,18 +12,13 @@ export interface MachineFacts {
 }
 
 export function readSystemFacts(
-  files: SystemFiles,
+  machine: Machine,
 ): Pick<MachineFacts, 'bootId' | 'kernel'> & { readonly system: string } {
   return {
-    bootId: files.read('/proc/sys/kernel/random/boot_id').trim(),
-    kernel: files.read('/proc/sys/kernel/osrelease').trim() || release(),
-    system: /^PRETTY_NAME=["']?([^"'\n]+)/m.exec(files.read('/etc/os-release'))?.[1] ?? '',
+    bootId: machine.bootId,
+    kernel: machine.read('/proc/sys/kernel/osrelease').trim() || machine.host.system.release,
+    system: /^PRETTY_NAME=["']?([^"'\n]+)/m.exec(machine.read('/etc/os-release'))?.[1] ?? '',
   };
-}
-
-/** Returns the time since the boot, including the time in which the machine was suspended. */
-export function readUptimeMs(files: SystemFiles): number {
-  return 1_000 * (Number.parseFloat(files.read('/proc/uptime')) || uptime());
 }
 
 /** Returns the changes, such as a reboot or a new kernel, between two readings. `bootMs` and `nowMs` are Unix times. */

@@ -13,25 +13,24 @@
  * If several machines have the same fault, the finding also says what sets them apart from the healthy machines, such
  * as their kernel version (shared-facts.ts).
  */
-import { networkInterfaces } from 'node:os';
 import { metricId } from '@starling/gossip';
 import { readBoolean, setting } from '@starling/runtime';
-import { consumerSettings, publishesNames } from '../consumers/setting.js';
-import { openSystemFiles } from '../consumers/system-files.js';
-import { latestMachineScan } from '../expectations/latest-scan.js';
+import { orUnknown } from '../shared/machine/errors.js';
+import { scanIntervalMs } from '../shared/machine/machine.js';
+import { consumerSettings, expectationSettings, publishesNames, watchedParts } from '../shared/machine/settings.js';
 import type { Feature } from '../feature.js';
 import { addressesOf } from './addresses.js';
 import { changeHandlers } from './handlers.js';
 import { JournalPublisher } from './journal-publisher.js';
-import { readSystemFacts, readUptimeMs } from './machine-facts.js';
-import { emptyObserverState, MachineObserver } from './observer.js';
+import { readSystemFacts } from './machine-facts.js';
+import { emptyObserverState, type Lists, MachineObserver } from './observer.js';
 import { withPrecedingChanges } from './preceding.js';
-import type { PresentThing } from './presence.js';
 import { RunningWorkloads } from './running-workloads.js';
-import { journalFile, parseJournalFile, serializeState } from './stored-journal.js';
+import { journalFile } from './stored-journal.js';
 
 const settings = {
   ...consumerSettings,
+  ...expectationSettings,
   changes: setting(
     'CHANGES',
     'true',
@@ -51,17 +50,29 @@ const conditionGapMs = 40_000;
 export const changesFeature: Feature<typeof settings> = {
   settings,
   start: async (context) => {
-    const { self, network, clock, publish, guard } = context;
-    const { root } = context.machine;
+    const { self, network, clock, publish, guard, machine } = context;
     const isObserving = context.settings.changes;
-    const file = context.storage(journalFile);
-    const stored = (await file.read(parseJournalFile)) ?? emptyObserverState;
-    const files = openSystemFiles(root);
-    const { bootId, kernel, system } = readSystemFacts(files);
-    const workloads = new RunningWorkloads(root);
+    const state = await context.state(journalFile);
+    const stored = state.loaded ?? emptyObserverState;
+    const { bootId, kernel, system } = readSystemFacts(machine);
+    const workloads = new RunningWorkloads(machine);
+    const watched = watchedParts(context.settings.expectations, machine);
+    const readLists = (ports: Lists['ports'] = null): Lists | undefined => {
+      if (!isObserving) return undefined;
+      const inventory = machine.inventory();
+      const running = inventory.workloads();
+      const mounts = watched.devices ? inventory.mounts()?.mounts.filter(({ lifetime }) => lifetime !== 'never') : null;
+      const interfaces = inventory.addresses();
+      return {
+        workloads: running && orUnknown(() => workloads.list(running)),
+        ports,
+        mounts: mounts?.map(({ mountpoint }) => ({ key: mountpoint, subject: mountpoint })) ?? null,
+        addresses: interfaces && addressesOf(interfaces),
+      };
+    };
     const observer = new MachineObserver(
       {
-        root,
+        machine,
         facts: () => ({
           bootId,
           kernel,
@@ -69,40 +80,38 @@ export const changesFeature: Feature<typeof settings> = {
           version: self.version,
           policy: context.policy()?.version ?? '',
         }),
-        uptimeMs: () => readUptimeMs(files),
-        lists: {
-          workloads: () => workloads.list(),
-          ports: () =>
-            latestMachineScan(self)?.ports.map(({ name, owner }) => ({ key: name, subject: name, detail: owner })) ??
-            null,
-          mounts: () => latestMachineScan(self)?.mounts.map((path) => ({ key: path, subject: path })) ?? null,
-          // In a container, the node sees the container's addresses instead of the machine's, so it lists no addresses.
-          addresses: () => (root === '' ? readAddresses() : null),
-        },
       },
       isObserving ? stored : { ...emptyObserverState, changes: stored.changes.filter(({ type }) => type === 'mark') },
     );
     const publisher = new JournalPublisher({
       header: isObserving ? { isObserving, kernel, system } : { isObserving, kernel: '', system: '' },
-      showsNames: publishesNames(context.settings.consumers, root),
+      showsNames: publishesNames(context.settings.consumers, machine),
       nodeCount: () => network.nodeCount(),
       publish,
     });
-    let savedText = serializeState(observer.state);
+    state.track(() => observer.state);
     let savedChanges = observer.journal.changes;
-    const save = async (): Promise<void> => {
-      const text = serializeState(observer.state);
+    const save = (): Promise<void> => {
       savedChanges = observer.journal.changes;
-      if (text !== savedText) await file.write((savedText = text));
+      return state.save();
     };
-    const update = (isForCondition: boolean): Promise<void> | undefined => {
-      if (isObserving) observer.observe(clock.now(), isForCondition);
+    const update = (isForCondition: boolean, lists?: Lists): Promise<void> | undefined => {
+      if (isObserving) observer.observe(clock.now(), lists);
       publisher.update(observer.journal.changes, clock.now().monotonicMs, isForCondition ? 'next-bundle' : 'in-budget');
       // Write the file only if the journal's entries have changed. A mere repetition of a routine change causes no
       // write.
       return observer.journal.changes === savedChanges ? undefined : save();
     };
+    const scan = async (): Promise<void> => {
+      const listed = isObserving && watched.network ? await machine.inventory().ports() : null;
+      const ports = listed?.flatMap(({ name, owner }) =>
+        owner === null ? [] : { key: name, subject: name, detail: owner.traits.owner },
+      );
+      await update(false, readLists(ports));
+    };
     guard(() => update(false));
+    guard(scan);
+    context.scheduler.every(scanIntervalMs, scan);
     await save();
 
     /**
@@ -130,23 +139,13 @@ export const changesFeature: Feature<typeof settings> = {
         explainedAtMs.set(key, nowMs);
         if (hasBegun && nowMs - scannedAtMs >= minScanGapMs) {
           scannedAtMs = nowMs;
-          void update(true);
+          void update(true, readLists());
         }
         return undefined;
       },
       onReadings: (_readings, isComplete) => {
         if (isComplete) void update(false);
       },
-      stop: save,
     };
   },
 };
-
-/** Returns the network interfaces, or null if a sandbox forbids listing them. */
-function readAddresses(): PresentThing[] | null {
-  try {
-    return addressesOf(networkInterfaces());
-  } catch {
-    return null;
-  }
-}

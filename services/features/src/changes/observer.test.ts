@@ -1,7 +1,9 @@
-import { openSync, renameSync, utimesSync } from 'node:fs';
+import { renameSync, utimesSync } from 'node:fs';
 import type { Finding, NodeStatus } from '@starling/contract';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { completeFinding, finderViewOf } from '../finder.js';
+import type { Machine } from '../shared/machine/machine.js';
+import { formatState, parseState } from '../shared/state.js';
 import { addressesOf } from './addresses.js';
 import { typeDefinitions } from './change-types.js';
 import { withoutNames } from './journal.js';
@@ -12,16 +14,7 @@ import { withPrecedingChanges } from './preceding.js';
 import type { PresentThing } from './presence.js';
 import { type JournalEntry, journalKind, maxChanges } from './record.js';
 import { RunningWorkloads } from './running-workloads.js';
-import { parseJournalFile, serializeState } from './stored-journal.js';
-
-// Unit tests share their workers. A module that an earlier file has loaded would not see the mock.
-vi.hoisted(() => vi.resetModules());
-
-// Simulate "permission denied" with a mock. File permissions would not work, because the tests may run as root.
-vi.mock('node:fs', async (importOriginal) => {
-  const fs = await importOriginal<{ openSync: typeof openSync }>();
-  return { ...fs, openSync: vi.fn(fs.openSync) };
-});
+import { journalFile } from './stored-journal.js';
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -33,18 +26,27 @@ let bootedAtMs: number;
 let facts: MachineFacts;
 let ports: PresentThing[];
 let machine: ChangingMachine;
+let reader: Machine;
+let workloads: RunningWorkloads;
 let observer: MachineObserver;
 
 const wallMs = (): number => startMs + elapsedMs + clockErrorMs;
-const observe = (): void => observer.observe({ monotonicMs: elapsedMs, wallMs: wallMs() });
+const observe = (): void => {
+  const running = reader.inventory(0).workloads();
+  const lists = { workloads: running && workloads.list(running), ports, mounts: null, addresses: null };
+  observer.observe({ monotonicMs: elapsedMs, wallMs: wallMs() }, lists);
+};
 const describeChange = (change: JournalEntry): string => typeDefinitions[change.type].describe(change);
 const texts = (): string[] => observer.journal.changes.map(describeChange);
 
 function startNode(state: ObserverState = emptyObserverState): void {
-  const workloads = new RunningWorkloads(machine.tree.root);
-  const lists = { workloads: () => workloads.list(), ports: () => ports, mounts: () => null, addresses: () => null };
-  const sources = { root: machine.tree.root, facts: () => facts, uptimeMs: () => elapsedMs - bootedAtMs, lists };
-  observer = new MachineObserver(sources, parseJournalFile(serializeState(state)));
+  const opened = machine.tree.open();
+  reader = { ...opened, uptimeMs: () => elapsedMs - bootedAtMs };
+  workloads = new RunningWorkloads(reader);
+  observer = new MachineObserver(
+    { machine: reader, facts: () => facts },
+    parseState(journalFile, formatState(journalFile, state)),
+  );
   observe();
 }
 
@@ -112,9 +114,7 @@ describe('packages', () => {
 
   it('a log that only administrators can read still shows that packages were changed', () => {
     machine.upgrade('openssl');
-    vi.mocked(openSync).mockImplementationOnce(() => {
-      throw new Error('EACCES');
-    });
+    vi.spyOn(reader, 'read').mockReturnValueOnce('');
     observe();
     expect(texts()).toEqual(['packages were changed']);
   });
@@ -375,5 +375,5 @@ it('a node that hides consumers hides the names of packages, units and programs'
 
 it.each(['', '{}', 'null', '{"journal":"zz","occurrences":{},"facts":null,"packages":null}'])(
   'the stored text %j is reported as damaged',
-  (text) => expect(() => parseJournalFile(text)).toThrow(),
+  (text) => expect(() => parseState(journalFile, text)).toThrow(),
 );

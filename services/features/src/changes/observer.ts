@@ -1,6 +1,8 @@
 /** Detects changes on this machine, such as upgrades and restarts, and writes them into the change journal. */
 import { formatSpan } from '@starling/contract';
 import type { Now } from '@starling/gossip';
+import { orUnknown } from '../shared/machine/errors.js';
+import type { Machine } from '../shared/machine/machine.js';
 import { MachineJournal, type Occurrences } from './journal.js';
 import { changesOfFacts, type MachineFacts } from './machine-facts.js';
 import { PackageLog, type PackagePosition } from './package-log.js';
@@ -19,16 +21,12 @@ export const emptyObserverState: ObserverState = { changes: [], occurrences: {},
 
 type ListName = 'workloads' | 'ports' | 'mounts' | 'addresses';
 
+/** The machine's current workloads, ports, mounts and addresses. Null means "unknown at present". */
+export type Lists = Readonly<Record<ListName, readonly PresentThing[] | null>>;
+
 export interface MachineSources {
-  /** The path at which the host's file system is mounted in this container; empty outside of containers. */
-  readonly root: string;
+  readonly machine: Machine;
   readonly facts: () => MachineFacts;
-  /** Returns the time since the boot, including the time in which the machine was suspended. */
-  readonly uptimeMs: () => number;
-  /**
-   * Functions that list the machine's current workloads, ports, mounts and addresses. Null means "unknown at present".
-   */
-  readonly lists: Readonly<Record<ListName, () => readonly PresentThing[] | null>>;
 }
 
 const typesOfLists: Readonly<Record<ListName, PresenceTypes>> = {
@@ -38,7 +36,6 @@ const typesOfLists: Readonly<Record<ListName, PresenceTypes>> = {
   addresses: { came: 'address-added', went: 'address-removed', returned: 'address-added' },
 };
 
-const listIntervalMs = 30_000;
 /** A service that starts within this time after a boot is part of the boot, and is not recorded as a change. */
 const bootDurationMs = 5 * 60_000;
 /** The smallest jump of the system clock that is recorded as a change. NTP corrects smaller errors gradually. */
@@ -51,13 +48,12 @@ export class MachineObserver {
   readonly #trackers = new Map<ListName, PresenceTracker>();
   #facts: MachineFacts | null;
   #workloads: readonly PresentThing[] = [];
-  #listedAtMs = Number.NEGATIVE_INFINITY;
   #previous: (Now & { readonly bootMs: number }) | null = null;
 
   constructor(sources: MachineSources, state: ObserverState) {
     this.journal = new MachineJournal(state.changes, state.occurrences);
     this.#sources = sources;
-    this.#packages = new PackageLog(sources.root, state.packages);
+    this.#packages = new PackageLog(sources.machine, state.packages);
     this.#facts = state.facts;
     for (const [name, types] of Object.entries(typesOfLists))
       this.#trackers.set(name as ListName, new PresenceTracker(types));
@@ -70,28 +66,23 @@ export class MachineObserver {
 
   /**
    * Looks for changes. Every call checks the clock, the versions and the package log, which is cheap. Workloads, ports,
-   * mounts and addresses are listed every 30 s, or at once if `isUrgent` is true.
+   * mounts and addresses are compared only if `lists` is given.
    */
-  observe(now: Now, isUrgent = false): void {
-    const uptimeMs = this.#sources.uptimeMs();
+  observe(now: Now, lists?: Lists): void {
+    const uptimeMs = this.#sources.machine.uptimeMs();
     const bootMs = now.wallMs - uptimeMs;
     const changes = this.#checkClock(now, bootMs);
     const facts = this.#sources.facts();
     if (this.#facts !== null) changes.push(...changesOfFacts(this.#facts, facts, bootMs, now.wallMs));
     this.#facts = facts;
-    // Start the scan up to 2 s early. Otherwise a call just before the due time would leave the scan to the next call.
-    if (isUrgent || now.monotonicMs - this.#listedAtMs >= listIntervalMs - 2_000) {
-      this.#listedAtMs = now.monotonicMs;
-      for (const [name, tracker] of this.#trackers) {
-        const things = this.#sources.lists[name]();
-        if (things === null) continue;
-        if (name === 'workloads') this.#workloads = things;
-        changes.push(...tracker.update(things, now.wallMs, uptimeMs < bootDurationMs));
-      }
+    for (const [name, tracker] of this.#trackers) {
+      const things = lists?.[name] ?? null;
+      if (things !== null) changes.push(...tracker.update(things, now.wallMs, uptimeMs < bootDurationMs));
     }
+    this.#workloads = lists?.workloads ?? this.#workloads;
     const isRunning = (packageName: string): boolean =>
       this.#workloads.some(({ subject }) => subject.split(/[-.@]/)[0] === packageName.split('-')[0]);
-    changes.push(...this.#packages.read(isRunning));
+    changes.push(...(orUnknown(() => this.#packages.read(isRunning)) ?? []));
     for (const change of changes) this.journal.add(change);
   }
 

@@ -2,7 +2,7 @@
  * Detects package manager runs. The log of dpkg names the packages; on other systems, only the modification time of the
  * package database shows a run.
  */
-import { closeSync, openSync, readSync, type Stats, statSync } from 'node:fs';
+import type { Machine } from '../shared/machine/machine.js';
 import { type JournalEntry, makeChange, maxSubjectBytes } from './record.js';
 
 /**
@@ -46,13 +46,13 @@ interface PackageAction {
 }
 
 export class PackageLog {
-  readonly #root: string;
+  readonly #machine: Machine;
   #position: PackagePosition | null;
   /** The latest run of the package manager, which may still be in progress. */
   #run: { readonly startMs: number; endMs: number; readonly actions: PackageAction[] } | null = null;
 
-  constructor(root: string, position: PackagePosition | null) {
-    this.#root = root;
+  constructor(machine: Machine, position: PackagePosition | null) {
+    this.#machine = machine;
     this.#position = position;
   }
 
@@ -67,17 +67,19 @@ export class PackageLog {
   read(isRunning: (packageName: string) => boolean): JournalEntry[] {
     const before = this.#position;
     for (const path of new Set([before?.path ?? dpkgLog, dpkgLog, ...databases])) {
-      const stats = statOrNull(this.#root + path);
+      const stats = this.#machine.stat(path);
       if (stats === null) continue;
       const { ino: inode, size, mtimeMs: modifiedMs } = stats;
       const isSameFile = before?.path === path && before.inode === inode;
       if (isSameFile && before.size === size && before.modifiedMs === modifiedMs) return [];
+      // If logrotate has replaced or emptied the log, read the file from its beginning.
+      const start = Math.max(isSameFile && before.size <= size ? before.size : 0, size - maxReadBytes);
+      const tail = Buffer.from(path === dpkgLog ? this.#machine.read(path, { start }) : '');
       this.#position = { path, inode, size, modifiedMs };
       if (path !== dpkgLog) return before?.path === path ? this.#onDatabaseChanged(modifiedMs) : [];
-      // If logrotate has replaced or emptied the log, read the file from its beginning.
-      const offset = isSameFile && before.size <= size ? before.size : 0;
-      const text = readRange(this.#root + path, Math.max(offset, size - maxReadBytes), size);
-      if (text === null) return isSameFile && before.size < size ? this.#onDatabaseChanged(modifiedMs) : [];
+      // Some systems show the log only to administrators.
+      if (tail.length === 0) return isSameFile && before.size < size ? this.#onDatabaseChanged(modifiedMs) : [];
+      const text = tail.toString('utf8', 0, size - start);
       return this.#onActions(parseActions(text, modifiedMs), isRunning);
     }
     return [];
@@ -144,27 +146,4 @@ function summarizeRun(
     .slice(0, maxNamedPackages)
     .map(({ name }) => name);
   return makeChange(first.type, startMs, names.join(', '), first.version, alike.length - names.length);
-}
-
-function statOrNull(path: string): Stats | null {
-  try {
-    return statSync(path, { throwIfNoEntry: false }) ?? null;
-  } catch {
-    return null;
-  }
-}
-
-/** Returns null if the file cannot be read, as on a system that shows the log only to administrators. */
-function readRange(path: string, start: number, end: number): string | null {
-  try {
-    const file = openSync(path, 'r');
-    try {
-      const buffer = Buffer.allocUnsafe(end - start);
-      return buffer.toString('utf8', 0, readSync(file, buffer, 0, buffer.length, start));
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    return null;
-  }
 }

@@ -1,11 +1,9 @@
 /**
- * Lists the systemd units, containers and pods that run on a machine, by reading its cgroups. Scheduled jobs are left
+ * Lists the systemd units, containers and pods that run on a machine. Scheduled jobs are left
  * out.
  */
-import { lstatSync, type Stats } from 'node:fs';
-import { openCgroups } from '../consumers/cgroups.js';
-import { openSystemFiles, type SystemFiles } from '../consumers/system-files.js';
-import { findWorkloads, PodNames } from '../consumers/workloads.js';
+import type { Machine } from '../shared/machine/machine.js';
+import type { Workload } from '../shared/machine/workloads.js';
 import type { PresentThing } from './presence.js';
 
 const unitDirectories = [
@@ -40,47 +38,33 @@ const statefulPod = /-\d{1,4}$/;
 type Identity = Pick<PresentThing, 'key' | 'detail' | 'revisions' | 'isPermanent'>;
 
 export class RunningWorkloads {
-  readonly #root: string;
-  readonly #files: SystemFiles;
-  readonly #hierarchy: string;
-  readonly #podNames: PodNames;
+  readonly #machine: Machine;
   /** Caches which workload each cgroup belongs to, so that a unit's files are looked up only once after each start. */
   #identities = new Map<string, Identity | null>();
 
-  constructor(root: string) {
-    this.#root = root;
-    this.#files = openSystemFiles(root);
-    this.#hierarchy = openCgroups(this.#files).hierarchy;
-    this.#podNames = new PodNames(this.#files);
+  constructor(machine: Machine) {
+    this.#machine = machine;
   }
 
-  /**
-   * Lists the running workloads, with one entry for all pods of a Deployment or DaemonSet. Returns null while the
-   * cgroups are unreadable.
-   */
-  list(): PresentThing[] | null {
-    const workloads = findWorkloads(this.#files, this.#hierarchy);
-    // The cgroup root always has files. So an empty listing is a failed read, and does not mean that all units stopped.
-    if (workloads.length === 0 && this.#files.list(this.#hierarchy).length === 0) return null;
-    const podNames = workloads.some(({ podUid }) => podUid) ? this.#podNames.read() : new Map<string, string>();
+  /** Lists the running workloads, with one entry for all pods of a Deployment or DaemonSet. */
+  list(workloads: readonly Workload[]): PresentThing[] {
     const identities = new Map<string, Identity | null>();
     const things = new Map<string, PresentThing>();
-    for (const { path, name, podUid } of workloads) {
-      const stats = this.#stat(this.#hierarchy + path);
-      if (stats === undefined) continue;
-      // A restarted workload gets a new cgroup with the same path. Add the inode and the creation time to tell the new
-      // cgroup from the old cgroup.
-      const instance = `${path} ${stats.ino} ${stats.birthtimeMs}`;
+    for (const { path, name, pathName, podUid, inode, createdMs } of workloads) {
+      // A restarted workload gets a new cgroup with the same path and a new inode.
+      const instance = `${path} ${inode}`;
       let identity = this.#identities.get(instance);
       if (identity === undefined)
-        identity = podUid === undefined ? this.#identifyService(name, path) : identifyPod(podNames.get(podUid));
+        identity =
+          podUid === undefined
+            ? this.#identifyService(pathName, path)
+            : identifyPod(name === pathName ? undefined : name);
       if (identity !== undefined) identities.set(instance, identity);
       if (identity === undefined || identity === null) continue;
       const sibling = things.get(identity.key);
-      const createdMs = stats.mtimeMs;
       things.set(identity.key, {
         ...(sibling !== undefined && (sibling.createdMs ?? 0) > createdMs ? sibling : identity),
-        subject: identity.key,
+        subject: podUid === undefined ? name : identity.key,
         instances: [...(sibling?.instances ?? []), instance],
         revisions: [...(sibling?.revisions ?? []), ...(identity.revisions ?? [])],
         createdMs: Math.max(sibling?.createdMs ?? 0, createdMs),
@@ -98,18 +82,10 @@ export class RunningWorkloads {
     if (!name.endsWith('.service')) return { key: name };
     if (passingUnitPattern.test(name) || path.includes('/user@')) return null;
     const timers = [name.replace(/\.service$/, '.timer'), name.replace(/@.*/, '@.timer')];
-    const exists = (file: string): boolean => this.#stat(file) !== undefined;
+    const exists = (file: string): boolean => this.#machine.readLink(file) !== '' || this.#machine.stat(file) !== null;
     if (unitDirectories.some((directory) => timers.some((timer) => timer !== name && exists(`${directory}/${timer}`))))
       return null;
     return { key: name, isPermanent: exists(`/etc/systemd/system/multi-user.target.wants/${name}`) };
-  }
-
-  #stat(path: string): Stats | undefined {
-    try {
-      return lstatSync(this.#root + path, { throwIfNoEntry: false });
-    } catch {
-      return undefined;
-    }
   }
 }
 

@@ -2,32 +2,32 @@
  * The file `changes.json`, which holds the change journal and the state needed to detect changes made while the node
  * was down.
  */
-import { fromHex, toHex } from '@starling/gossip/format';
+import { toHex } from '@starling/gossip/format';
+import { decodeStored, type StateDeclaration, stored } from '../shared/state.js';
 import type { ObserverState } from './observer.js';
 import { journalKind } from './record.js';
 
-export const journalFile = { name: 'changes.json', maxBytes: 131_072, content: 'journal of changes' } as const;
+type StoredJournal = Omit<ObserverState, 'changes'> & { readonly journal: string };
 
-/**
- * Encodes the journal file. The changes are stored in their wire format, so the file stays compatible across releases.
- */
-export function serializeState({ changes, occurrences, facts, packages }: ObserverState): string {
-  const journal = toHex(journalKind.encode({ isObserving: true, kernel: '', system: '', changes }));
-  return `${JSON.stringify({ journal, occurrences, facts, packages })}\n`;
-}
+const { text, number, integer, list, map, object, orNull } = stored;
 
-/** @throws Error if the file is damaged */
-export function parseJournalFile(text: string): ObserverState {
-  const { journal, occurrences, facts, packages } = JSON.parse(text) as Omit<ObserverState, 'changes'> & {
-    journal: unknown;
-  };
-  const payload = typeof journal === 'string' ? fromHex(journal) : null;
-  const changes = payload === null ? undefined : journalKind.decode(payload)?.changes;
-  const isText = (value: unknown): boolean => typeof value === 'string';
-  const isValid =
-    Object.values(occurrences).every((timesMs) => timesMs.every(Number.isFinite)) &&
-    (facts === null || [facts.bootId, facts.kernel, facts.name, facts.version, facts.policy].every(isText)) &&
-    (packages === null || (isText(packages.path) && Number.isSafeInteger(packages.size) && packages.size >= 0));
-  if (changes === undefined || !isValid) throw new Error('The file is damaged');
-  return { changes, occurrences, facts, packages };
-}
+export const journalFile: StateDeclaration<ObserverState, StoredJournal> = {
+  name: 'changes.json',
+  maxBytes: 131_072,
+  content: 'journal of changes',
+  schema: object({
+    journal: text,
+    occurrences: map(list(number)),
+    facts: orNull(object({ bootId: text, kernel: text, name: text, version: text, policy: text })),
+    packages: orNull(object({ path: text, size: { ...integer, minimum: 0 } })),
+  }),
+  // The changes are stored in their wire format, so the file stays compatible across releases.
+  toStored: ({ changes, occurrences, facts, packages }) => {
+    const journal = toHex(journalKind.encode({ isObserving: true, kernel: '', system: '', changes }));
+    return { journal, occurrences, facts, packages };
+  },
+  fromStored: ({ journal, occurrences, facts, packages }) => {
+    const changes = decodeStored(journalKind, journal)?.changes;
+    return changes === undefined ? null : { changes, occurrences, facts, packages };
+  },
+};

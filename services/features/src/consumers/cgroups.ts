@@ -1,5 +1,7 @@
 /** Reads the resource usage of a control group, for cgroup v1 and v2. All values include the group's children. */
-import { fieldOf, type SystemFiles } from './system-files.js';
+import { fieldOf } from '../shared/machine/files.js';
+import type { Machine } from '../shared/machine/machine.js';
+import { hierarchyOf } from '../shared/machine/workloads.js';
 
 export interface Usage {
   readonly cpuSeconds: number;
@@ -47,11 +49,11 @@ const mountpoint = '/sys/fs/cgroup';
 /** Cgroup v1 shows "no memory limit" as about 2^63, so a limit above this value counts as none. */
 const maxLimitBytes = 2 ** 60;
 
-export function openCgroups(files: SystemFiles): Cgroups {
-  return files.list(mountpoint).includes('cgroup.controllers') ? version2(files) : version1(files);
+export function openCgroups(files: Machine): Cgroups {
+  return hierarchyOf(files, 'memory') === mountpoint ? version2(files) : version1(files);
 }
 
-function version2({ read }: SystemFiles): Cgroups {
+function version2({ read }: Machine): Cgroups {
   return {
     hierarchy: mountpoint,
     isExact: true,
@@ -73,7 +75,7 @@ function version2({ read }: SystemFiles): Cgroups {
   };
 }
 
-function version1({ read, listDirectories }: SystemFiles): Cgroups {
+function version1({ read, listDirectories }: Machine): Cgroups {
   const hierarchy = `${mountpoint}/memory`;
   const limitHits = (path: string): number => Number(read(`${hierarchy}${path}/memory.failcnt`));
   const killsIn = (path: string): number => fieldOf(read(`${hierarchy}${path}/memory.oom_control`), 'oom_kill');

@@ -5,7 +5,8 @@
 import { formatMetric } from '@starling/contract';
 import type { Reading } from '../feature.js';
 import type { Resource, TopConsumers } from './record.js';
-import { fieldOf, type SystemFiles } from './system-files.js';
+import { fieldOf } from '../shared/machine/files.js';
+import type { Machine } from '../shared/machine/machine.js';
 
 /** The whole machine's usage: CPUs, bytes of memory, and bytes of I/O per second. A value is 0 if it is unknown. */
 export interface MachineUsage extends Readonly<Record<Resource, number>> {
@@ -45,11 +46,11 @@ export function describeCulprit(resource: Resource, top: TopConsumers, usage: Ma
 
 /** Measures the whole machine's CPU, memory and disk usage, for comparison with the usage of single workloads. */
 export class UsageMeter {
-  readonly #files: SystemFiles;
+  readonly #files: Machine;
   #readings: readonly Reading[] = [];
   #previous: Counters | null = null;
 
-  constructor(files: SystemFiles) {
+  constructor(files: Machine) {
     this.#files = files;
   }
 
@@ -74,7 +75,8 @@ export class UsageMeter {
       cpu: rateOf('busySeconds'),
       stolenCpus: rateOf('stolenSeconds'),
       memory: this.memory().usedBytes,
-      io: rateOf('diskBytes'),
+      // The first scan may precede the first reading of the disks.
+      io: before.diskBytes === 0 ? 0 : rateOf('diskBytes'),
     };
   }
 

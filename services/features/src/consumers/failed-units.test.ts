@@ -1,53 +1,56 @@
-import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
+import { MemoryHost } from '../shared/machine/memory-host.fixture.js';
 import { FailedUnits } from './failed-units.js';
 
-async function read(units: FailedUnits, seconds: number) {
-  units.readings(seconds * 1_000);
-  await setImmediate();
-  return units.readings(seconds * 1_000).map(({ metric, reason }) => reason ?? metric.attributes['unit']);
+/** Returns a function that scans while the given units have failed, or while `systemctl` fails with the given error. */
+function startScanning(): (answer: readonly string[] | Error) => Promise<unknown[]> {
+  const host = new MemoryHost();
+  host.statuses.set('/run/systemd/system', {});
+  const machine = host.open();
+  const units = new FailedUnits(machine.systemd);
+  return async (answer) => {
+    host.programs.set('systemctl', ([command]) => {
+      if (answer instanceof Error) throw answer;
+      const format = (unit: string): string =>
+        command === 'show' ? `Id=${unit}\nActiveState=failed\n` : `● ${unit} loaded failed failed A unit`;
+      return answer.map(format).join('\n');
+    });
+    units.update(await machine.inventory(0).units());
+    return units.readings().map(({ metric: { attributes }, reason, value }) => {
+      const { unit } = attributes;
+      return unit === 'others' ? value : (unit ?? reason ?? attributes['reason']);
+    });
+  };
 }
 
 it('reports each failed unit, and counts those beyond the first few', async () => {
-  let output = 'backup.service  loaded failed failed Nightly backup\n● data.mount not-found failed failed /data\n';
-  const units = new FailedUnits(async () => output);
-  expect(await read(units, 0)).toEqual(['backup.service', 'data.mount']);
-  output = [...'abcdefghij'].map((name) => `${name}.service loaded failed failed ${name}\n`).join('');
-  expect(await read(units, 10)).toHaveLength(2);
-  expect((await read(units, 30)).slice(6)).toEqual(['g.service', 'h.service', 'others']);
-  expect(units.readings(30_000).at(-1)?.value).toBe(2);
-  output = '';
-  expect(await read(units, 60)).toEqual([]);
+  const scan = startScanning();
+  expect(await scan(['backup.service', 'data.mount'])).toEqual(['backup.service', 'data.mount']);
+  expect(await scan([...'abcdefghij'])).toEqual([...'abcdefgh', 2]);
+  expect(await scan([])).toEqual([]);
 });
 
 it('keeps naming the same units when another one fails', async () => {
-  const named = 'bcdefghi';
-  let names = named;
-  const units = new FailedUnits(async () => [...names].map((name) => `${name} loaded failed failed\n`).join(''));
-  await read(units, 0);
-  names = `a${named}`;
-  expect(await read(units, 30)).toEqual([...named, 'others']);
+  const scan = startScanning();
+  await scan([...'bcdefghi']);
+  expect(await scan([...'abcdefghi'])).toEqual([...'bcdefghi', 1]);
 });
 
 it('keeps the units while systemd does not answer, and reports that after three attempts', async () => {
-  let answer = async () => 'backup.service loaded failed failed Nightly backup\n';
-  const units = new FailedUnits(() => answer());
-  await read(units, 0);
-  answer = () => Promise.reject(Object.assign(new Error('Command failed'), { stderr: 'Failed to connect to bus\n' }));
-  await read(units, 30);
-  expect(await read(units, 60)).toEqual(['backup.service']);
-  expect(await read(units, 90)).toEqual(['backup.service', 'Failed to connect to bus']);
+  const scan = startScanning();
+  const error = new Error('Failed to connect to bus: No such file or directory');
+  await scan(['backup.service']);
+  await scan(error);
+  expect(await scan(error)).toEqual(['backup.service']);
+  expect(await scan(error)).toEqual(['backup.service', error.message]);
 });
 
 it('reports at once that systemd does not answer after a start', async () => {
-  const units = new FailedUnits(() => Promise.reject(new Error('Failed to connect to bus')));
-  expect(await read(units, 0)).toEqual(['Failed to connect to bus']);
+  expect(await startScanning()(new Error('Failed to connect to bus'))).toEqual(['Failed to connect to bus']);
 });
 
 it('lists the units as not measured on a system without D-Bus, and reports no failure', async () => {
-  const units = new FailedUnits(() => Promise.reject(new Error('Failed to connect to bus: No such file or directory')));
-  await read(units, 0);
-  expect(units.readings(0).map(({ metric }) => [metric.name, metric.attributes['reason']])).toEqual([
-    ['starling.source.unmeasured', expect.stringContaining('install the package dbus')],
+  expect(await startScanning()(new Error('Failed to connect to bus: No such file or directory'))).toEqual([
+    expect.stringContaining('install the package dbus'),
   ]);
 });

@@ -1,45 +1,40 @@
-/**
- * Lists the failed systemd units by asking `systemctl`, which needs no privileges. Cgroups would not show failed units.
- */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+/** Reports the failed systemd units. */
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
+import type { Systemd, Units } from '../shared/machine/systemd.js';
 
-const intervalMs = 30_000;
-const timeoutMs = 10_000;
 /**
  * Maximum number of failed units that are reported by name. Each becomes an alert, and a node publishes only 16 alerts.
  */
 const maxUnits = 8;
 const toleratedFailures = 2;
-/** Matches the error of systemctl on a machine without D-Bus. Version 253 and later say "system scope bus". */
-const lacksBusPattern = /^Failed to connect to .*bus.*: No such file or directory/;
 const sources = ['collector systemd'];
 
-export async function listFailedUnits(): Promise<string> {
-  const options = ['--state=failed', '--plain', '--no-legend', '--full', '--no-pager'];
-  const env = { PATH: `${process.env['PATH'] ?? '/usr/bin'}:/usr/bin:/bin`, LC_ALL: 'C' };
-  return (await promisify(execFile)('systemctl', ['list-units', ...options], { env, timeout: timeoutMs })).stdout;
-}
-
 export class FailedUnits {
-  readonly #list: () => Promise<string>;
+  readonly #systemd: Pick<Systemd, 'error' | 'lacksBus'>;
   #units: readonly string[] = [];
-  #askedAtMs = Number.NEGATIVE_INFINITY;
   #failures = 0;
   #hasAnswered = false;
-  #error = '';
 
-  constructor(list: () => Promise<string>) {
-    this.#list = list;
+  constructor(systemd: Pick<Systemd, 'error' | 'lacksBus'>) {
+    this.#systemd = systemd;
   }
 
-  /**
-   * Returns readings from the last answer of systemctl, and starts a new query in the background if that answer is old.
-   */
-  readings(nowMs: number): Reading[] {
-    if (nowMs - this.#askedAtMs >= intervalMs) void this.#ask(nowMs);
+  /** @param units null if systemd has not answered */
+  update(units: Units | null): void {
+    this.#failures = units === null ? this.#failures + 1 : 0;
+    if (units === null) return;
+    const failed = new Set([...units].flatMap(([unit, { ActiveState }]) => (ActiveState === 'failed' ? unit : [])));
+    // Put the failed units that already have an alert first. The list is truncated later, and dropping such a unit
+    // would wrongly resolve its alert.
+    this.#units = [...new Set([...this.#units.filter((unit) => failed.has(unit)), ...failed])];
+    this.#hasAnswered = true;
+  }
+
+  readings(): Reading[] {
+    // A machine without D-Bus is not faulty. Say that its units are not measured, instead of reporting a failed source.
+    if (this.#systemd.lacksBus)
+      return [unmeasuredReading('systemd', 'failed units cannot be listed without D-Bus; install the package dbus')];
     const counts = this.#units.slice(0, maxUnits).map((unit): [string, number] => [unit, 1]);
     if (this.#units.length > maxUnits) counts.push(['others', this.#units.length - maxUnits]);
     const failed = counts.map(([unit, value]) => ({
@@ -50,29 +45,8 @@ export class FailedUnits {
     // If systemctl fails, keep using its last answer for a few attempts. If it has never answered, report the error at
     // once: an empty list of failed units would wrongly resolve their alerts.
     if (this.#failures <= (this.#hasAnswered ? toleratedFailures : 0)) return failed;
-    // A machine without D-Bus is not faulty. Say that its units are not measured, instead of reporting a failed source.
-    if (!this.#hasAnswered && lacksBusPattern.test(this.#error))
-      return [unmeasuredReading('systemd', 'failed units cannot be listed without D-Bus; install the package dbus')];
     const source = gauge('starling.source.failed', { kind: 'collector', source: 'systemd' });
-    return [...failed, { metric: source, value: 1, reason: this.#error }];
-  }
-
-  async #ask(nowMs: number): Promise<void> {
-    this.#askedAtMs = nowMs;
-    try {
-      // Parse systemctl's columns: unit, load state, active state, substate, description. Old versions print a bullet
-      // first.
-      const lines = (await this.#list()).matchAll(/^(?:[●*×] +)?(\S+) +\S+ +failed /gm);
-      const failed = new Set([...lines].map(([, unit = '']) => unit));
-      // Put the failed units that already have an alert first. The list is truncated later, and dropping such a unit
-      // would wrongly resolve its alert.
-      this.#units = [...new Set([...this.#units.filter((unit) => failed.has(unit)), ...failed])];
-      [this.#failures, this.#hasAnswered] = [0, true];
-    } catch (error) {
-      const { stderr, message } = error as Error & { readonly stderr?: string };
-      this.#error = (stderr || message).trim().split('\n')[0] ?? '';
-      this.#failures += 1;
-    }
+    return [...failed, { metric: source, value: 1, reason: this.#systemd.error }];
   }
 }
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { MachineTree } from './machine.fixture.js';
+import { MachineTree } from '../shared/machine/machine-tree.fixture.js';
+import { VirtualTime } from '../shared/virtual-time.fixture.js';
 import { ConsumerMonitor } from './monitor.js';
-import { openSystemFiles } from './system-files.js';
 
 const [MiB, GiB] = [2 ** 20, 2 ** 30];
 const container = `/${'c'.repeat(64)}`;
@@ -10,7 +10,11 @@ const hourMs = 3_600_000;
 describe.each([1, 2] as const)('with cgroups v%i', (version) => {
   let tree: MachineTree;
   let monitor: ConsumerMonitor;
-  const at = (seconds: number) => ({ monotonicMs: seconds * 1_000, wallMs: 1e12 + seconds * 1_000 });
+  const time = new VirtualTime(1e12);
+  const at = (seconds: number) => {
+    time.monotonicMs = seconds * 1_000;
+    return time.now();
+  };
   const measure = (seconds: number, value = 0.23) => {
     const metric = {
       name: 'system.memory.utilization',
@@ -19,7 +23,8 @@ describe.each([1, 2] as const)('with cgroups v%i', (version) => {
       type: 'gauge',
       exponent: -3,
     } as const;
-    monitor.onReadings([{ metric, value }], at(seconds));
+    monitor.onReadings([{ metric, value }]);
+    monitor.scan(at(seconds));
   };
   const kills = (seconds: number) =>
     monitor
@@ -30,7 +35,7 @@ describe.each([1, 2] as const)('with cgroups v%i', (version) => {
 
   beforeEach(() => {
     tree = new MachineTree(version);
-    monitor = new ConsumerMonitor(openSystemFiles(tree.root), true);
+    monitor = new ConsumerMonitor(tree.open(time), true);
   });
   afterEach(() => tree.remove());
 
@@ -56,7 +61,7 @@ describe.each([1, 2] as const)('with cgroups v%i', (version) => {
     expect(monitor.explain('system.filesystem.utilization', at(0))).toBeUndefined();
   });
 
-  it('scans every 30 s, and at once when a condition begins', () => {
+  it('scans at once when a condition begins', () => {
     const pod = tree.addPod(1, 'shop/web-1');
     tree.setGroup('/system.slice/old.service', { cpuSeconds: 9_000, io: 80 * GiB });
     tree.setGroup(pod, { cpuSeconds: 10 });
@@ -65,7 +70,6 @@ describe.each([1, 2] as const)('with cgroups v%i', (version) => {
     measure(2);
     tree.setGroup(pod, { cpuSeconds: 25, io: 200 * MiB });
     tree.setProcess(7, 'make', '/', { cpuSeconds: 8 });
-    measure(12);
     expect(monitor.top?.cpu).toEqual([]);
     expect(monitor.explain('system.cpu.utilization', at(12))).toBe('most: shop/web-1, 1.50 CPUs');
     expect(monitor.top?.cpu[1]).toEqual({ name: 'process make', value: 0.4 });
@@ -234,7 +238,7 @@ describe.each([1, 2] as const)('with cgroups v%i', (version) => {
   });
 
   it('names nothing when it is switched off, and counts every kill for the machine', () => {
-    monitor = new ConsumerMonitor(openSystemFiles(tree.root), false);
+    monitor = new ConsumerMonitor(tree.open(time), false);
     measure(0);
     tree.setGroup(tree.addPod(1, 'shop/worker'), { anon: MiB, limit: 32 * MiB, limitHits: 1, kills: 1 });
     tree.setKills(1);

@@ -1,7 +1,4 @@
-/**
- * Decides when to scan which workloads use the most CPU, memory and I/O, and words the result for alerts. The node's
- * regular measurements trigger the scans, so there is no timer.
- */
+/** Measures which workloads use the most CPU, memory and I/O, counts OOM kills, and words the results for alerts. */
 import type { Now } from '@starling/gossip';
 import type { Reading } from '../feature.js';
 import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.js';
@@ -10,13 +7,14 @@ import { KillLog } from './kill-log.js';
 import type { MachineKills } from './oom-kills.js';
 import type { Resource, TopConsumers } from './record.js';
 import { Scanner } from './scanner.js';
-import { fieldOf, type SystemFiles } from './system-files.js';
+import { orUnknown } from '../shared/machine/errors.js';
+import { fieldOf } from '../shared/machine/files.js';
+import type { Machine } from '../shared/machine/machine.js';
 
-const scanIntervalMs = 30_000;
 /**
  * Minimum time between two scans of the workloads. Rates need time to be measured, and several alerts may fire at once.
  */
-const minIntervalMs = 2_000;
+export const minIntervalMs = 2_000;
 /**
  * The method `explain` is called repeatedly while an alert fires. If the calls pause for longer than this, the next
  * call is assumed to be for a new alert.
@@ -33,7 +31,7 @@ const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
 ];
 
 export class ConsumerMonitor {
-  readonly #files: SystemFiles;
+  readonly #machine: Machine;
   /**
    * Measures the resource usage of pods, containers and services. Null if that measurement is switched off. Every OOM
    * kill is then attributed to the whole machine running out of memory.
@@ -47,7 +45,6 @@ export class ConsumerMonitor {
   /** The whole machine's usage, measured over the same period as the list of the largest consumers. */
   #usage: MachineUsage | null = null;
   #scannedAtMs = Number.NEGATIVE_INFINITY;
-  #scans = 0;
   #totalKills: number | undefined;
   /**
    * The `allocstall` lines of /proc/vmstat at the last reading. They change when the machine has had to reclaim memory.
@@ -57,10 +54,10 @@ export class ConsumerMonitor {
   #peakUtilization: number | undefined;
   #utilization: number | undefined;
 
-  constructor(files: SystemFiles, isScanning: boolean) {
-    this.#files = files;
-    this.#meter = new UsageMeter(files);
-    this.#scanner = isScanning ? new Scanner(files) : null;
+  constructor(machine: Machine, isScanning: boolean) {
+    this.#machine = machine;
+    this.#meter = new UsageMeter(machine);
+    this.#scanner = isScanning ? new Scanner(machine) : null;
   }
 
   /** The workloads that use the most CPU, memory and I/O. The getter returns the same object until the next scan. */
@@ -68,14 +65,15 @@ export class ConsumerMonitor {
     return this.#top;
   }
 
-  onReadings(readings: readonly Reading[], now: Now): void {
+  onReadings(readings: readonly Reading[]): void {
     const value = readings.find(({ metric }) => metric.name === 'system.memory.utilization')?.value;
     this.#utilization = value;
     this.#meter.onReadings(readings);
     if (value !== undefined) this.#peakUtilization = Math.max(this.#peakUtilization ?? 0, value);
-    // Run the second scan soon after the first, because CPU and I/O rates need two scans.
-    const intervalMs = this.#scans === 1 ? minIntervalMs : scanIntervalMs;
-    if (now.monotonicMs - this.#scannedAtMs >= intervalMs) this.#scan(now, this.#countKills());
+  }
+
+  scan(now: Now): void {
+    if (now.monotonicMs - this.#scannedAtMs >= minIntervalMs) orUnknown(() => this.#update(now, true));
   }
 
   /**
@@ -83,8 +81,7 @@ export class ConsumerMonitor {
    * in the result for `windowMs`.
    */
   readings(now: Now, windowMs: number): Reading[] {
-    const kills = this.#countKills();
-    if (kills.count > 0) this.#scan(now, kills);
+    orUnknown(() => this.#update(now, false));
     return this.#totalKills === undefined ? [] : this.#kills.readings(now.monotonicMs - windowMs);
   }
 
@@ -96,7 +93,7 @@ export class ConsumerMonitor {
     if (resource === undefined) return undefined;
     const hasBegun = now.monotonicMs - (this.#explainedAtMs.get(metric) ?? -Infinity) > conditionGapMs;
     this.#explainedAtMs.set(metric, now.monotonicMs);
-    if (hasBegun && now.monotonicMs - this.#scannedAtMs >= minIntervalMs) this.#scan(now, this.#countKills());
+    if (hasBegun) this.scan(now);
     // For an OOM kill alert, name the killed workload. The workload that uses the most memory now may be unrelated.
     if (metric.endsWith('oom_kills')) return this.#kills.describeVictim();
     return this.#top === null || this.#usage === null ? undefined : describeCulprit(resource, this.#top, this.#usage);
@@ -107,29 +104,42 @@ export class ConsumerMonitor {
     return this.#growth.describe();
   }
 
-  #countKills(): MachineKills {
-    const text = this.#files.read('/proc/vmstat');
-    const before = this.#totalKills;
-    if (text.includes('oom_kill ')) this.#totalKills = fieldOf(text, 'oom_kill');
-    const hadMemoryLeft = (this.#peakUtilization ?? 1) < plentyOfMemory;
-    this.#peakUtilization = this.#utilization;
+  /**
+   * Counts the new OOM kills, and scans the workloads if a scan is wanted or a process was killed. After a failed read, the
+   * same kills are counted again at the next call.
+   */
+  #update(now: Now, isScanWanted: boolean): void {
+    const text = this.#machine.read('/proc/vmstat');
+    const total = text.includes('oom_kill ') ? fieldOf(text, 'oom_kill') : this.#totalKills;
+    const count = Math.max(0, (total ?? 0) - (this.#totalKills ?? Number.POSITIVE_INFINITY));
     const stalls = text.match(/^allocstall.*$/gm)?.join();
-    const hasStalled = stalls === undefined || stalls !== this.#stalls;
+    if (isScanWanted || count > 0) {
+      const hadMemoryLeft = (this.#peakUtilization ?? 1) < plentyOfMemory;
+      const hasStalled = stalls === undefined || stalls !== this.#stalls;
+      if (!this.#scan(now, { count, hadMemoryLeft, hasStalled, totalBytes: this.#meter.memory().totalBytes })) return;
+    }
+    this.#totalKills = total;
     this.#stalls = stalls;
-    const count = before === undefined ? 0 : Math.max(0, (this.#totalKills ?? 0) - before);
-    return { count, hadMemoryLeft, hasStalled, totalBytes: count === 0 ? 0 : this.#meter.memory().totalBytes };
+    this.#peakUtilization = this.#utilization;
   }
 
-  #scan({ monotonicMs, wallMs }: Now, kills: MachineKills): void {
-    const { count } = kills;
-    const scan = this.#scanner?.scan(monotonicMs, kills);
-    const unexplained = count > 0 ? [{ victim: null, count, isAtLimit: false, isCertain: false }] : [];
-    this.#kills.add(scan?.kills ?? unexplained, monotonicMs);
-    this.#top = scan === undefined ? null : { measuredMs: Math.round(wallMs), ...scan.top };
-    this.#usage = scan === undefined ? null : this.#meter.measure(monotonicMs);
-    if (scan !== undefined)
-      this.#growth.add(scan.top.memory, this.#usage?.memory ?? 0, this.#meter.memory().totalBytes);
+  /** Returns false if the workloads are unknown. */
+  #scan({ monotonicMs, wallMs }: Now, kills: MachineKills): boolean {
+    const { count, totalBytes } = kills;
+    if (this.#scanner === null) {
+      if (count > 0) this.#kills.add([{ victim: null, count, isAtLimit: false, isCertain: false }], monotonicMs);
+      return true;
+    }
+    // A scan from before a kill would still list the victim.
+    const workloads = this.#machine.inventory(count > 0 ? 0 : undefined).workloads();
+    if (workloads === null) return false;
+    const usage = this.#meter.measure(monotonicMs);
+    const scan = this.#scanner.scan(workloads, monotonicMs, kills);
+    this.#kills.add(scan.kills, monotonicMs);
+    this.#top = { measuredMs: Math.round(wallMs), ...scan.top };
+    this.#usage = usage;
+    this.#growth.add(scan.top.memory, usage.memory, totalBytes);
     this.#scannedAtMs = monotonicMs;
-    this.#scans += 1;
+    return true;
   }
 }

@@ -9,13 +9,12 @@
  * The feature also finds the victims of OOM kills (oom-kills.ts) and reports failed systemd units (failed-units.ts). To
  * save traffic, a node publishes its list of top consumers only while a user is looking at that node.
  */
-import { existsSync } from 'node:fs';
 import type { Feature } from '../feature.js';
-import { FailedUnits, listFailedUnits, unmeasuredReading } from './failed-units.js';
-import { ConsumerMonitor } from './monitor.js';
+import { scanIntervalMs } from '../shared/machine/machine.js';
+import { FailedUnits, unmeasuredReading } from './failed-units.js';
+import { ConsumerMonitor, minIntervalMs } from './monitor.js';
 import { consumersKind, type TopConsumers } from './record.js';
-import { consumerSettings as settings, publishesNames } from './setting.js';
-import { openSystemFiles } from './system-files.js';
+import { consumerSettings as settings, publishesNames } from '../shared/machine/settings.js';
 
 /**
  * How long an OOM kill at a container's or service's memory limit is reported by default. The rule `out-of-memory` can
@@ -29,24 +28,31 @@ const offReasons = {
 
 export const consumersFeature: Feature<typeof settings> = {
   settings,
-  start: ({ settings: { consumers }, machine: { root }, clock, publish, isWatched, rule }) => {
-    const isEnabled = publishesNames(consumers, root);
-    const monitor = new ConsumerMonitor(openSystemFiles(root), isEnabled);
-    const hasSystemd = isEnabled && root === '' && existsSync('/run/systemd/system');
-    const units = hasSystemd ? new FailedUnits(listFailedUnits) : null;
+  start: ({ settings: { consumers }, machine, clock, scheduler, guard, publish, isWatched, rule }) => {
+    const isEnabled = publishesNames(consumers, machine);
+    const monitor = new ConsumerMonitor(machine, isEnabled);
+    const units = isEnabled ? new FailedUnits(machine.systemd) : null;
+    const scan = async (): Promise<void> => {
+      monitor.scan(clock.now());
+      units?.update(await machine.inventory().units());
+    };
+    // The second scan follows soon after the first, because CPU and I/O rates need two scans.
+    guard(scan);
+    scheduler.after(minIntervalMs + 1, () => monitor.scan(clock.now()));
+    scheduler.every(scanIntervalMs, scan);
     const notices = isEnabled
       ? []
       : [unmeasuredReading('consumers', offReasons[consumers === 'auto' ? 'auto' : 'false'])];
     let published: TopConsumers | null = null;
     return {
       onReadings: (readings) => {
-        monitor.onReadings(readings, clock.now());
+        monitor.onReadings(readings);
         const { top } = monitor;
         if (top !== null && top !== published && isWatched()) publish(consumersKind, (published = top));
       },
       readings: () => [
         ...monitor.readings(clock.now(), 1_000 * (rule('out-of-memory')?.overSeconds ?? defaultKillSeconds)),
-        ...(units?.readings(clock.now().monotonicMs) ?? []),
+        ...(units?.readings() ?? []),
         ...notices,
       ],
       explainCondition: (_rule, { name, attributes }) =>

@@ -1,7 +1,8 @@
 /** Measures the processes that belong to no pod, container or service, such as the processes of a login session. */
 import type { Usage } from './cgroups.js';
-import { fieldOf, type SystemFiles } from './system-files.js';
-import { workloadInPath } from './workloads.js';
+import { fieldOf } from '../shared/machine/files.js';
+import type { Machine } from '../shared/machine/machine.js';
+import { workloadInPath } from '../shared/machine/workloads.js';
 
 export interface ProcessUsage extends Usage {
   /** The process id and start time, which together are unique within one boot. */
@@ -24,30 +25,15 @@ const kernelThreadFlag = 0x0020_0000;
 /** Indexes of fields in /proc/<pid>/stat. Index 0 is the first field after the process name. */
 const fields = { flags: 6, userTicks: 11, systemTicks: 12, startTicks: 19 } as const;
 
-/** Matches shells and init programs that only launch a container's real program. */
-const starterPattern =
-  /^(?:(?:ba|da|a)?sh|(?:docker-|dumb-)?init|tini.*|catatonit|s6-.*|runc.*|pause|.*entrypo.*|.*\.sh)$/;
-const maxProgramCandidates = 8;
-
-/**
- * Returns the name of the main program in a cgroup, or null. The program's name is shown instead of a container's name,
- * because only root can read container names.
- */
-export function mainProgramOf(files: SystemFiles, groupDirectory: string): string | null {
-  const ids = files.read(`${groupDirectory}/cgroup.procs`).split('\n', maxProgramCandidates);
-  const programs = ids.filter((id) => /^[1-9]\d*$/.test(id)).map((id) => files.read(`/proc/${id}/comm`).trim());
-  return programs.find((program) => program !== '' && !starterPattern.test(program)) ?? null;
-}
-
 export class LooseProcesses {
-  readonly #files: SystemFiles;
+  readonly #files: Machine;
   /**
    * Caches the workload of each process, by process id. Processes rarely move to another cgroup, so each process is
    * looked up only once.
    */
   #workloads = new Map<string, string | typeof noWorkload | typeof kernelThread>();
 
-  constructor(files: SystemFiles) {
+  constructor(files: Machine) {
     this.#files = files;
   }
 

@@ -4,18 +4,12 @@
  */
 import { type Cgroups, type GroupUsage, type MemoryEvents, openCgroups, type Usage } from './cgroups.js';
 import { attributeKills, type Kill, type KillEvidence, type MachineKills } from './oom-kills.js';
-import { LooseProcesses, mainProgramOf } from './processes.js';
+import { LooseProcesses } from './processes.js';
 import { type Consumer, maxConsumers, type Resource } from './record.js';
-import type { SystemFiles } from './system-files.js';
-import { findWorkloads, PodNames, type Workload } from './workloads.js';
+import type { Machine } from '../shared/machine/machine.js';
+import type { Workload } from '../shared/machine/workloads.js';
 
-export interface Victim extends KillEvidence {
-  /**
-   * True for a pod that belongs to another Kubernetes node. Such pods are visible when several Kubernetes nodes run on
-   * one kernel, as in a kind cluster.
-   */
-  readonly isForeign: boolean;
-}
+export type Victim = KillEvidence & Pick<Workload, 'isForeign'>;
 
 export interface Scan {
   /**
@@ -29,10 +23,7 @@ interface NamedUsage extends Usage {
   readonly name: string;
 }
 
-interface Group extends NamedUsage, GroupUsage, MemoryEvents, Pick<Victim, 'limitBytes' | 'isForeign'> {
-  readonly inode: number;
-  /** The workload's name as derived from its cgroup path alone, such as `pod <uid>`. */
-  readonly pathName: string;
+interface Group extends Workload, GroupUsage, MemoryEvents, Pick<Victim, 'limitBytes'> {
   /** True if the cgroup was recreated under the same path, as happens when systemd restarts a service. */
   readonly isRecreated: boolean;
 }
@@ -40,9 +31,8 @@ interface Group extends NamedUsage, GroupUsage, MemoryEvents, Pick<Victim, 'limi
 const noEvents: MemoryEvents = { kills: 0, limitHits: 0 };
 
 export class Scanner {
-  readonly #files: SystemFiles;
+  readonly #files: Machine;
   readonly #cgroups: Cgroups;
-  readonly #podNames: PodNames;
   readonly #processes: LooseProcesses;
   /** The cgroups of the previous scan, by path. */
   #groups: ReadonlyMap<string, Group> = new Map();
@@ -50,16 +40,15 @@ export class Scanner {
   #usage: ReadonlyMap<string, NamedUsage> = new Map();
   #scannedAtMs: number | null = null;
 
-  constructor(files: SystemFiles) {
+  constructor(files: Machine) {
     this.#files = files;
     this.#cgroups = openCgroups(files);
-    this.#podNames = new PodNames(files);
     this.#processes = new LooseProcesses(files);
   }
 
-  scan(nowMs: number, newKills?: MachineKills): Scan {
+  scan(workloads: readonly Workload[], nowMs: number, newKills?: MachineKills): Scan {
     const hasKills = newKills !== undefined && newKills.count > 0;
-    const groups = this.#readGroups(hasKills);
+    const groups = this.#readGroups(workloads, hasKills);
     const unaccounted = [...groups].filter(([, group]) => !group.hasMemoryAccounting);
     const pathsByName = new Map(unaccounted.map(([path, { pathName }]) => [pathName, path]));
     const { loose: processes, memoryByWorkload } = this.#processes.read(groups.size > 0, new Set(pathsByName.keys()));
@@ -80,34 +69,22 @@ export class Scanner {
    * Reads the usage of all cgroups. To save file reads, memory limits and OOM counters are read only for new cgroups
    * and after a kill.
    */
-  #readGroups(hasKills: boolean): Map<string, Group> {
+  #readGroups(workloads: readonly Workload[], hasKills: boolean): Map<string, Group> {
     const cgroups = this.#cgroups;
-    const workloads = findWorkloads(this.#files, cgroups.hierarchy);
-    const podNames = workloads.some(({ podUid }) => podUid) ? this.#podNames.read() : new Map<string, string>();
     return new Map(
       workloads.map((workload): [string, Group] => {
-        const { path, name: pathName, podUid } = workload;
+        const { path, inode } = workload;
         const usage = cgroups.usage(path);
-        const inode = this.#files.inode(cgroups.hierarchy + path);
         const previous = this.#groups.get(path);
         const isRecreated =
           previous !== undefined && (previous.inode !== inode || usage.cpuSeconds < previous.cpuSeconds);
         const known = isRecreated ? undefined : previous;
         const kept = hasKills ? undefined : known;
-        const name = podNames.get(podUid ?? '') ?? this.#nameOf(workload, previous);
-        const isForeign = podUid !== undefined && podNames.size > 0 && name === pathName;
         const limitBytes = kept === undefined ? cgroups.limitBytes(path) : kept.limitBytes;
         const { kills, limitHits } = this.#eventsOf(path, kept, hasKills);
-        return [path, { ...usage, name, pathName, inode, isRecreated, isForeign, limitBytes, kills, limitHits }];
+        return [path, { ...workload, ...usage, isRecreated, limitBytes, kills, limitHits }];
       }),
     );
-  }
-
-  /** Appends the name of a container's main program to the container's id, because users do not recognize a bare id. */
-  #nameOf({ path, name }: Workload, previous: Group | undefined): string {
-    if (previous !== undefined && previous.name !== name) return previous.name;
-    const program = name.startsWith('container ') ? mainProgramOf(this.#files, this.#cgroups.hierarchy + path) : null;
-    return program === null ? name : `${name} (${program})`;
   }
 
   #eventsOf(path: string, kept: Group | undefined, hasKills: boolean): MemoryEvents {

@@ -2,9 +2,10 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import type { NodeStatus } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
-import { MachineTree } from '../consumers/machine.fixture.js';
+import { MachineTree } from '../shared/machine/machine-tree.fixture.js';
 import type { FeatureContext } from '../feature.js';
 import { finderViewOf, runFinders } from '../finder.js';
+import { VirtualTime } from '../shared/virtual-time.fixture.js';
 import { containerFindings } from './findings.js';
 import { containersFeature } from './node.js';
 import { containersKind, type ContainersRecord } from './record.js';
@@ -14,6 +15,7 @@ const uid = '0a1b2c3d-0000-4000-8000-000000000001';
 async function startMachine(version: 1 | 2, containers: 'show' | 'notify' = 'show', restartsBefore = 0) {
   const tree = new MachineTree(version);
   onTestFinished(() => tree.remove());
+  const time = new VirtualTime();
   let nowMs = 0;
   let record: ContainersRecord | null = null;
   const setRestarts = (count: number): void => {
@@ -28,7 +30,7 @@ async function startMachine(version: 1 | 2, containers: 'show' | 'notify' = 'sho
   setRestarts(restartsBefore);
   const context = {
     settings: { containers },
-    machine: { root: tree.root },
+    machine: tree.open(time),
     clock: { now: () => ({ monotonicMs: nowMs, wallMs: nowMs }) },
     publish: (_kind: unknown, value: ContainersRecord) =>
       (record = containersKind.decode(containersKind.encode(value))),
@@ -37,6 +39,7 @@ async function startMachine(version: 1 | 2, containers: 'show' | 'notify' = 'sho
   /** Lets time pass, and returns the findings. A non-alerting finding is in parentheses. */
   const scanAfter = (seconds: number): string[] => {
     nowMs += seconds * 1_000;
+    time.monotonicMs = nowMs;
     feature.onReadings?.([], true);
     const view = finderViewOf({
       asOf: { node: 'n1', name: 'n1', time: new Date(nowMs).toISOString() },

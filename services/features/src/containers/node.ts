@@ -11,12 +11,12 @@
  * cluster's operator.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { openSystemFiles } from '../consumers/system-files.js';
 import type { Feature } from '../feature.js';
 import { containerFindings } from './findings.js';
 import { type ContainerProblem, containersKind, maxContainerProblems } from './record.js';
 import { RestartTracker } from './restarts.js';
 import { containerSettings } from '../shared/kubernetes/settings.js';
+import { orUnknown } from '../shared/machine/errors.js';
 import { ThrottlingTracker } from './throttling.js';
 
 const scanIntervalMs = 30_000;
@@ -25,9 +25,8 @@ export const containersFeature: Feature<typeof containerSettings> = {
   settings: containerSettings,
   start: ({ settings: { containers }, machine, clock, publish }) => {
     if (containers === 'off') return { findings: containerFindings };
-    const files = openSystemFiles(machine.root);
-    const restarts = new RestartTracker(files);
-    const throttling = new ThrottlingTracker(files);
+    const restarts = new RestartTracker(machine);
+    const throttling = new ThrottlingTracker(machine);
     let published: readonly ContainerProblem[] | null = null;
     let scannedAtMs = Number.NEGATIVE_INFINITY;
     return {
@@ -44,11 +43,13 @@ export const containersFeature: Feature<typeof containerSettings> = {
             })
             .sort((a, b) => a.sinceMs - b.sinceMs || (a.name < b.name ? -1 : 1))
             .slice(0, maxContainerProblems / 2);
-        const problems = [
+        const workloads = machine.inventory().workloads();
+        if (workloads === null) return;
+        const problems = orUnknown(() => [
           ...problemsOf('crash-loop', restarts.scan(monotonicMs)),
-          ...problemsOf('throttled', throttling.scan(monotonicMs)),
-        ];
-        if (isDeepStrictEqual(problems, published)) return;
+          ...problemsOf('throttled', throttling.scan(workloads, monotonicMs)),
+        ]);
+        if (problems === null || isDeepStrictEqual(problems, published)) return;
         published = problems;
         publish(containersKind, { isNotifying: containers === 'notify', problems });
       },

@@ -2,7 +2,7 @@
  * Finds crash-looping containers from the kubelet's log symlinks, which contain the restart count. The logs are not
  * read.
  */
-import type { SystemFiles } from '../consumers/system-files.js';
+import type { Machine } from '../shared/machine/machine.js';
 
 interface History {
   readonly restarts: number;
@@ -24,11 +24,11 @@ const loopWindowMs = 16 * 60_000;
 const recoveryMs = 7 * 60_000;
 
 export class RestartTracker {
-  readonly #files: SystemFiles;
+  readonly #files: Machine;
   /** The restart history by pod uid and container name; null before the first scan. */
   #histories: ReadonlyMap<string, History> | null = null;
 
-  constructor(files: SystemFiles) {
+  constructor(files: Machine) {
     this.#files = files;
   }
 

@@ -1,6 +1,7 @@
 /** Finds the pods that are throttled by their CPU limit most of the time. */
-import { fieldOf, type SystemFiles } from '../consumers/system-files.js';
-import { findWorkloads, PodNames } from '../consumers/workloads.js';
+import { fieldOf } from '../shared/machine/files.js';
+import type { Machine } from '../shared/machine/machine.js';
+import { hierarchyOf, type Workload } from '../shared/machine/workloads.js';
 
 interface Throttling {
   /**
@@ -11,32 +12,31 @@ interface Throttling {
   readonly isReported: boolean;
 }
 
-const mountpoint = '/sys/fs/cgroup';
 /** The kubelet's default for the period of a CPU quota. */
 const periodMs = 100;
 
 export class ThrottlingTracker {
-  readonly #files: SystemFiles;
-  readonly #podNames: PodNames;
+  readonly #files: Machine;
   readonly #hierarchy: string;
   /** The throttling state by pod uid. */
   #pods: ReadonlyMap<string, Throttling> = new Map();
   #scannedAtMs = 0;
 
-  constructor(files: SystemFiles) {
+  constructor(files: Machine) {
     this.#files = files;
-    this.#podNames = new PodNames(files);
-    this.#hierarchy = files.list(mountpoint).includes('cgroup.controllers') ? mountpoint : `${mountpoint}/cpu`;
+    this.#hierarchy = hierarchyOf(files, 'cpu');
   }
 
   /** Returns the names of the CPU-throttled pods. A pod is added or removed only after two scans in a row agree. */
-  scan(nowMs: number): string[] {
-    const names = this.#podNames.read();
+  scan(workloads: readonly Workload[], nowMs: number): string[] {
+    const names = new Map(
+      workloads.flatMap(({ podUid, name, pathName }) => (podUid && name !== pathName ? [[podUid, name]] : [])),
+    );
     // Measure throttling as a share of all elapsed time. The kernel's own ratio ignores idle time, so a mostly idle pod
     // with short bursts would look heavily throttled.
     const halfOfPeriods = (nowMs - this.#scannedAtMs) / periodMs / 2;
     const pods = new Map<string, Throttling>();
-    for (const { path, podUid = '' } of findWorkloads(this.#files, this.#hierarchy)) {
+    for (const { path, podUid = '' } of workloads) {
       if (!names.has(podUid)) continue;
       const before = this.#pods.get(podUid);
       const periods = this.#readPeriods(this.#hierarchy + path);

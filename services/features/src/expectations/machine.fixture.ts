@@ -7,11 +7,13 @@ import { ruleOf } from '../base/conditions/overflow.js';
 import { defaultRules } from '../base/conditions/rules.js';
 import type { Reading } from '../feature.js';
 import type { DnsResult } from '../shared/probes/dns.js';
-import type { MachineAccess } from './machine-access.js';
+import type { Machine } from '../shared/machine/machine.js';
+import { MemoryHost, systemError } from '../shared/machine/memory-host.fixture.js';
+import { formatState, parseState } from '../shared/state.js';
 import { ExpectationMonitor } from './monitor.js';
 import { expectationKinds } from './record.js';
-import { parseStoredExpectations, type StoredExpectations } from './stored.js';
-import type { UnitProperties } from './systemd.js';
+import { expectationsFile, type StoredExpectations } from './stored.js';
+import type { UnitProperties } from '../shared/machine/systemd.js';
 
 export interface Socket {
   readonly cgroup?: string;
@@ -45,6 +47,8 @@ export class MadeUpMachine {
    * sends no notification begins with `Shown: `.
    */
   readonly messages: string[] = [];
+  /** The programs that time out, and the files that cannot be read. */
+  readonly failing = new Set<string>();
   systemState = 'running';
   showsOwners = true;
   dns: DnsResult = { ok: true };
@@ -54,6 +58,7 @@ export class MadeUpMachine {
   monitor!: ExpectationMonitor;
   #conditions: ConditionMonitor | undefined;
   #saved: StoredExpectations | null = null;
+  #nextScanMs = 0;
   #counter = 0;
   #unitsChangedAt = 0;
   #onUnitLinkChange: (name: string) => void = () => undefined;
@@ -89,10 +94,14 @@ export class MadeUpMachine {
   /** Starts the node, or restarts it with its saved state. */
   startNode(): void {
     if (this.#conditions !== undefined)
-      this.#saved = parseStoredExpectations(JSON.stringify({ ...this.monitor.save(), retirements: [] }));
+      this.#saved = parseState(
+        expectationsFile,
+        formatState(expectationsFile, { ...this.monitor.save(), retirements: [] }),
+      );
+    this.#nextScanMs = 0;
     this.monitor = new ExpectationMonitor(
       {
-        machine: this.#access(),
+        machine: this.#open(),
         kinds: expectationKinds,
         saved: this.#saved,
         showsOwners: this.showsOwners,
@@ -101,7 +110,6 @@ export class MadeUpMachine {
           this.dnsQueries += 1;
           return this.dns;
         },
-        systemMonotonicMs: () => this.nowMs,
       },
       this.nowMs,
     );
@@ -136,7 +144,10 @@ export class MadeUpMachine {
         ...(changes?.ended.map(({ id }) => `Resolved: ${id}`) ?? []),
       );
       this.monitor.noteFailedUnits(readings);
-      if (this.monitor.isScanDue(this.nowMs)) await this.monitor.scan(this.nowMs);
+      if (this.nowMs >= this.#nextScanMs) {
+        await this.monitor.scan(this.nowMs);
+        this.#nextScanMs = this.nowMs + (this.monitor.isHurried ? 10_000 : 30_000);
+      }
       this.nowMs += stepMs;
     }
     return this.messages.slice(before);
@@ -151,6 +162,7 @@ export class MadeUpMachine {
   }
 
   #read(path: string): string | null {
+    if (this.failing.has(path)) throw systemError('EMFILE');
     if (path === '/proc/self/mountinfo') return [...this.mounts.values()].map((line) => `1 1 ${line}\n`).join('');
     if (path !== '/proc/net/tcp') return this.files.get(path) ?? null;
     const line = (local: string, peer: string, state: string, queue: number, inode: number, uid = 0): string =>
@@ -168,11 +180,12 @@ export class MadeUpMachine {
     const connections = [...this.ports].flatMap(([port, { waiting = [] }]) =>
       waiting.map((peer) => line(`0100000A:${hex(port, 4)}`, `0200000A:${hex(peer, 4)}`, '01', 0, 0)),
     );
-    return [...listeners, ...connections].join('');
+    return ['  sl  local_address rem_address   st\n', ...listeners, ...connections].join('');
   }
 
   #run(program: string, args: readonly string[]): string {
     this.programRuns += 1;
+    if (this.failing.has(program)) throw new Error('no answer');
     if (program === 'ss') {
       const lines = [...this.ports.values()].map(({ program: name, inode, cgroup }) =>
         ['tcp LISTEN', name && `users:(("${name}",pid=1,fd=3))`, `ino:${inode}`, cgroup && `cgroup:${cgroup}`].join(
@@ -185,8 +198,10 @@ export class MadeUpMachine {
     if (args[0] === 'list-sockets') return '';
     if (args[0] === 'list-units')
       return [...this.units]
-        .map(([unit, { SubState }]) =>
-          SubState === 'auto-restart' ? `${unit} loaded activating auto-restart X\n` : '',
+        .map(([unit, { ActiveState, SubState }]) =>
+          SubState === 'auto-restart' || ActiveState === 'failed'
+            ? `${unit} loaded ${ActiveState} ${SubState} X\n`
+            : '',
         )
         .join('');
     const blocks = args
@@ -195,17 +210,22 @@ export class MadeUpMachine {
     return blocks.map((block) => block.map(([name, value]) => `${name}=${value}\n`).join('')).join('\n');
   }
 
-  #access(): MachineAccess {
-    return {
-      read: (path) => this.#read(path),
-      readAsync: async (path) => this.#read(path),
-      list: (path) =>
-        [...this.links.keys()].flatMap((link) => (link.startsWith(`${path}/`) ? link.slice(path.length + 1) : [])),
-      readLink: (path) => this.links.get(path) ?? '',
-      modifiedMs: () => this.#unitsChangedAt,
-      watch: (_path, onChange) => void (this.#onUnitLinkChange = onChange),
-      statError: async (path) => (this.brokenMounts.has(path) ? 'EIO' : null),
-      run: async (program, args) => this.#run(program, args),
-    };
+  #open(): Machine {
+    const host = Object.assign(new MemoryHost(), {
+      files: this.files,
+      links: this.links,
+      read: (path: string) => this.#read(path) ?? '',
+      watch: (_path: string, onChange: (name: string) => void) => void (this.#onUnitLinkChange = onChange),
+      statAsync: (path: string) => Promise.reject(systemError(this.brokenMounts.has(path) ? 'EIO' : 'EACCES')),
+      run: async (program: string, args: readonly string[]) => this.#run(program, args),
+    });
+    Object.defineProperty(host.time, 'monotonicMs', { get: () => this.nowMs });
+    const changedAt = (): number => this.#unitsChangedAt;
+    host.statuses.set('/run/systemd/system', {}).set('/run/systemd/units', {
+      get mtimeMs() {
+        return changedAt();
+      },
+    });
+    return host.open();
   }
 }

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { refusedReason } from '../shared/probes/dns.js';
+import { parseState } from '../shared/state.js';
 import { choose } from './handlers.js';
 import { defaultRoute, MadeUpMachine } from './machine.fixture.js';
 import { type Expectation, expectationKinds, expectationsKind } from './record.js';
 import { RetireRequests, retireSubject } from './retire-requests.js';
 import { describeScope } from './scope.js';
-import { parseStoredExpectations } from './stored.js';
+import { expectationsFile } from './stored.js';
 
 const noAnswer = { ok: false, isAnswered: false, reason: 'no answer' } as const;
 
@@ -264,5 +265,5 @@ it('a record counts the expectations that do not fit', () => {
 
 it.each(['', 'null', '{}', '{"kinds":[],"loops":[],"retirements":[],"entries":[{"name":1,"traits":{}}]}'])(
   'the damaged file %j is rejected, so that the node keeps it',
-  (text) => expect(() => parseStoredExpectations(text)).toThrow(),
+  (text) => expect(() => parseState(expectationsFile, text)).toThrow(),
 );

@@ -4,23 +4,22 @@
  */
 import { listOf } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
+import { ifUnread } from '../shared/machine/errors.js';
 import type { Reading } from '../feature.js';
 import type { DnsQuery, DnsResult } from '../shared/probes/dns.js';
 import { ContainerLoops } from './container-loops.js';
-import type { MachineScan } from './latest-scan.js';
 import { type Entry, Ledger } from './ledger.js';
-import type { MachineAccess } from './machine-access.js';
+import type { Inventory, Machine } from '../shared/machine/machine.js';
 import { MountObserver } from './mounts.js';
 import { linkObserver, ResolverObserver, routeObserver } from './network.js';
 import type { Observer } from './observer.js';
 import { PortObserver } from './ports.js';
 import type { Expectation, ExpectationKind } from './record.js';
 import type { StoredExpectations } from './stored.js';
-import { Systemd } from './systemd.js';
 import { ambiguousResult, type RestartLoop, UnitWatcher } from './unit-watcher.js';
 
 export interface ExpectationOptions {
-  readonly machine: MachineAccess;
+  readonly machine: Machine;
   /** Which kinds of items this node watches: ports, mounts, routes, DNS or links. */
   readonly kinds: readonly ExpectationKind[];
   readonly saved: StoredExpectations | null;
@@ -28,13 +27,8 @@ export interface ExpectationOptions {
   readonly showsOwners: boolean;
   readonly isRuleOn: (name: string) => boolean;
   readonly queryDns: (query: DnsQuery) => Promise<DnsResult>;
-  /** Returns the current time on the monotonic clock that systemd's timestamps use. */
-  readonly systemMonotonicMs: () => number;
 }
 
-const scanIntervalMs = 30_000;
-/** The shorter time between scans that applies while a missing item or a stalled port is still unconfirmed. */
-const hurriedIntervalMs = 10_000;
 /**
  * After a fault has ended, its metric keeps being reported with the value 0 for this long. The alert rule needs these
  * values to notice a fault that keeps coming back.
@@ -71,15 +65,12 @@ export class ExpectationMonitor {
    */
   readonly #recentFaults = new Map<string, { readonly metric: MetricDefinition; readonly atMs: number }>();
   #failedUnits: ReadonlySet<string> = new Set();
-  #nextScanMs = Number.NEGATIVE_INFINITY;
-  #isScanning = false;
 
   constructor(options: ExpectationOptions, nowMs: number) {
     const { machine, kinds, saved, queryDns } = options;
-    const bootId = machine.read('/proc/sys/kernel/random/boot_id')?.trim() ?? '';
-    const systemd = new Systemd(machine);
+    const { systemd } = machine;
     const ledger = new Ledger(
-      bootId,
+      machine.bootId,
       saved && {
         kinds: saved.kinds.filter((kind) => kinds.includes(kind)),
         entries: saved.entries.filter(({ kind }) => kinds.includes(kind)),
@@ -90,7 +81,7 @@ export class ExpectationMonitor {
     if (kinds.includes('port'))
       systemd.onRunChange((unit) => {
         containerLoops.onRunChange(unit);
-        void units.onRunChange(unit);
+        void units.onRunChange(unit).catch(ifUnread);
       });
     const isMainRouteAbsent = (): boolean =>
       ledger.hasAbsence('route') && !ledger.present('route').some(({ name }) => name === 'IPv4');
@@ -99,48 +90,40 @@ export class ExpectationMonitor {
     this.#units = units;
     this.#observers = [
       new PortObserver({
-        ...options,
-        systemd,
+        machine,
         units,
         containerLoops,
-        bootId,
         isUnitReported: (unit) => this.#isUnitReported(unit),
       }),
-      new MountObserver(machine, systemd),
+      new MountObserver(machine),
       routeObserver(machine),
       linkObserver(machine),
       new ResolverObserver(machine, queryDns, () => isMainRouteAbsent() && options.isRuleOn('route-missing')),
     ].filter(({ kind }) => kinds.includes(kind));
   }
 
-  isScanDue(nowMs: number): boolean {
-    return !this.#isScanning && nowMs >= this.#nextScanMs;
+  /** True while a missing item or a stalled port is still unconfirmed. */
+  get isHurried(): boolean {
+    return this.#observers.some(
+      (observer) => this.#ledger.hasAbsence(observer.kind, 'working') || observer.isSuspicious?.() === true,
+    );
   }
 
-  async scan(nowMs: number): Promise<MachineScan> {
+  /** A kind of item that cannot be read keeps its state until the next scan. */
+  async scan(nowMs: number): Promise<void> {
+    const inventory = this.#options.machine.inventory();
+    if (this.#options.kinds.includes('port')) await this.#units.update(nowMs, inventory).catch(ifUnread);
+    for (const observer of this.#observers) await this.#observe(observer, nowMs, inventory).catch(ifUnread);
+  }
+
+  async #observe(observer: Observer, nowMs: number, inventory: Inventory): Promise<void> {
     const ledger = this.#ledger;
-    this.#isScanning = true;
-    try {
-      if (this.#options.kinds.includes('port')) await this.#units.update(nowMs);
-      for (const observer of this.#observers) {
-        const { kind } = observer;
-        const sightings = await observer.observe(ledger.entries(kind), nowMs);
-        if (sightings === null) continue;
-        const absent = ledger.absentFrom(kind, sightings);
-        const verdicts = (absent.length > 0 ? await observer.explain?.(absent) : undefined) ?? new Map<string, never>();
-        ledger.update({ kind, sightings, verdicts, nowMs });
-      }
-    } finally {
-      const isHurried = this.#observers.some(
-        (observer) => ledger.hasAbsence(observer.kind, 'working') || observer.isSuspicious?.() === true,
-      );
-      this.#nextScanMs = nowMs + (isHurried ? hurriedIntervalMs : scanIntervalMs);
-      this.#isScanning = false;
-    }
-    return {
-      ports: ledger.present('port').map(({ name, traits }) => ({ name, owner: this.#shown(traits.owner) })),
-      mounts: ledger.present('mount').map(({ name }) => name),
-    };
+    const { kind } = observer;
+    const sightings = await observer.observe(ledger.entries(kind), nowMs, inventory);
+    if (sightings === null) return;
+    const absent = ledger.absentFrom(kind, sightings);
+    const verdicts = (absent.length > 0 ? await observer.explain?.(absent) : undefined) ?? new Map<string, never>();
+    ledger.update({ kind, sightings, verdicts, nowMs });
   }
 
   /** Extracts the names of the failed systemd units from a full measurement of the machine. */

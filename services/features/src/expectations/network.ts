@@ -1,7 +1,8 @@
 /** Observes the default routes, the resolvers and the speeds of the network links. */
+import { ifUnread } from '../shared/machine/errors.js';
 import { type DnsQuery, type DnsResult, refusedReason } from '../shared/probes/dns.js';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
-import type { MachineAccess } from './machine-access.js';
+import type { Machine } from '../shared/machine/machine.js';
 import type { Observer } from './observer.js';
 
 /** Matches a default route. The capture groups are the route's interface and flags. */
@@ -19,7 +20,7 @@ const ipv6StaticDefault = /^0{32} 00 0{32} 00 \w{32} 00000400 \w+ \w+ 00000003 /
 const maxIpv6TableBytes = 32_768;
 const routeFlags = { up: 0x1, reject: 0x200 } as const;
 
-export function routeObserver(machine: MachineAccess): Observer {
+export function routeObserver(machine: Machine): Observer {
   const isUsable = (device: string, hexFlags: string): boolean =>
     device !== '*' &&
     device !== 'lo' &&
@@ -32,7 +33,9 @@ export function routeObserver(machine: MachineAccess): Observer {
    */
   const observeSecondFamily = (known: readonly Readonly<Entry>[]): Sighting[] => {
     let bytes = 0;
-    const table = machine.read('/proc/net/ipv6_route', (chunk) => (bytes += chunk.length) > maxIpv6TableBytes) ?? '';
+    const table = machine.read('/proc/net/ipv6_route', {
+      isEnough: (chunk) => (bytes += chunk.length) > maxIpv6TableBytes,
+    });
     if (ipv6StaticDefault.test(table))
       return [{ name: 'IPv6', earnMs: earnMs.managed, traits: { isConfigured: true }, fault: null }];
     const wasStatic = known.some(({ name, traits }) => name === 'IPv6' && traits.isConfigured === true);
@@ -43,12 +46,12 @@ export function routeObserver(machine: MachineAccess): Observer {
     kind: 'route',
     observe: async (known) => {
       // Read only the first chunk of the routing table, which may have a million routes. Default routes come first.
-      const ipv4 = machine.read('/proc/net/route', () => true);
-      if (ipv4 === null) return null;
+      const ipv4 = machine.read('/proc/net/route', { isEnough: () => true });
+      if (ipv4 === '') return null;
       if ([...ipv4.matchAll(ipv4Default)].some(([, device = '', flags = '']) => isUsable(device, flags)))
         return [{ name: 'IPv4', earnMs: earnMs.managed, fault: null }, ...observeSecondFamily(known)];
       if (known.some(({ name }) => name === 'IPv4')) return observeSecondFamily(known);
-      const hasIpv6 = hasIpv6Default(machine.read('/proc/net/ipv6_route') ?? '');
+      const hasIpv6 = hasIpv6Default(machine.read('/proc/net/ipv6_route'));
       return hasIpv6 ? [{ name: 'IPv6', earnMs: earnMs.managed, fault: null }] : [];
     },
   };
@@ -71,14 +74,14 @@ const internalResolvers = 'internal resolvers';
 
 export class ResolverObserver implements Observer {
   readonly kind = 'dns';
-  readonly #machine: MachineAccess;
+  readonly #machine: Machine;
   readonly #query: (query: DnsQuery) => Promise<DnsResult>;
   readonly #isRouteAbsent: () => boolean;
   #probedAtMs = Number.NEGATIVE_INFINITY;
   /** Why the last probe failed; null if it succeeded. */
   #failure: string | null = null;
 
-  constructor(machine: MachineAccess, query: (query: DnsQuery) => Promise<DnsResult>, isRouteAbsent: () => boolean) {
+  constructor(machine: Machine, query: (query: DnsQuery) => Promise<DnsResult>, isRouteAbsent: () => boolean) {
     this.#machine = machine;
     this.#query = query;
     this.#isRouteAbsent = isRouteAbsent;
@@ -115,7 +118,7 @@ export class ResolverObserver implements Observer {
    * Tests the name servers of /etc/resolv.conf in turn. Returns null as soon as one answers, and otherwise the errors.
    */
   async #probe(): Promise<string | null> {
-    const lines = (this.#machine.read('/etc/resolv.conf') ?? '').matchAll(/^nameserver[ \t]+([^\s#;]+)/gm);
+    const lines = this.#machine.read('/etc/resolv.conf').matchAll(/^nameserver[ \t]+([^\s#;]+)/gm);
     const reasons = new Set<string>();
     for (const [, server = ''] of [...lines].slice(0, maxServers)) {
       const result = await this.#query({ name: probeName, servers: [server] });
@@ -137,7 +140,7 @@ const variableLink = /\/(?:virtual|usb\d*|virtio\d+|(?:VMBUS|MSFT1000):\d+)\//;
  */
 const slowLinkMs = 60_000;
 
-export function linkObserver(machine: MachineAccess): Observer {
+export function linkObserver(machine: Machine): Observer {
   const slowSinceMs = new Map<string, number>();
   return {
     kind: 'link',
@@ -147,7 +150,7 @@ export function linkObserver(machine: MachineAccess): Observer {
         if (variableLink.test(machine.readLink(`/sys/class/net/${name}`))) continue;
         // Skip Wi-Fi interfaces, since some drivers report the fluctuating bit rate as the link speed.
         if (machine.readLink(`/sys/class/net/${name}/phy80211`) !== '') continue;
-        const speed = Number(await machine.readAsync(`/sys/class/net/${name}/speed`));
+        const speed = Number(await machine.readAsync(`/sys/class/net/${name}/speed`).catch(ifUnread));
         const best = known.find((entry) => entry.name === name)?.bestLevel ?? 0;
         // A link without a carrier has no speed. Old drivers then report 65,535 or 2^32 - 1.
         const hasSpeed = speed > 0 && speed !== 65_535 && speed < 2 ** 31;

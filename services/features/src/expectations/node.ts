@@ -10,15 +10,15 @@
  *
  * To stop expecting that port, a user runs `starling retire web-1 443` on any node.
  */
-import { readBoolean, setting, type ValidSettingValues } from '@starling/runtime';
-import { consumerSettings } from '../consumers/setting.js';
-import type { Feature, FeatureContext, RunningFeature, StoredFile } from '../feature.js';
+import type { ValidSettingValues } from '@starling/runtime';
+import type { Feature, FeatureContext, RunningFeature } from '../feature.js';
+import { scanIntervalMs } from '../shared/machine/machine.js';
+import { consumerSettings, expectationSettings, watchedParts } from '../shared/machine/settings.js';
 import { probeSettings } from '../shared/probes/settings.js';
 import { roomForYieldingRecords } from '../shared/record-room.js';
+import type { Task } from '../shared/scheduler.js';
+import type { State } from '../shared/state.js';
 import { expectationHandlers } from './handlers.js';
-import { noteMachineScan } from './latest-scan.js';
-import { earnMs, type Entry } from './ledger.js';
-import { openMachineAccess } from './machine-access.js';
 import { ExpectationMonitor } from './monitor.js';
 import {
   type Expectation,
@@ -31,15 +31,10 @@ import {
   retireRequestsKind,
 } from './record.js';
 import { RetireRequests, retireSubject } from './retire-requests.js';
-import { expectationsFile, parseStoredExpectations, type StoredExpectations } from './stored.js';
+import { expectationsFile, type StoredExpectations } from './stored.js';
 
 const settings = {
-  expectations: setting(
-    'EXPECTATIONS',
-    'true',
-    readBoolean,
-    'Expects the ports, mounts, default route, DNS and link speeds that have worked on this machine to keep working, and notices systemd units in a restart loop (docs/expectations.md). Every member can read the ports and mount points.',
-  ),
+  ...expectationSettings,
   ...probeSettings,
   ...consumerSettings,
 } as const;
@@ -50,9 +45,7 @@ export const expectationsFeature: Feature<typeof settings> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
     const kinds = observedKinds(context);
-    const file = context.storage(expectationsFile);
-    const own =
-      kinds.length === 0 ? null : new OwnExpectations(context, kinds, file, await file.read(parseStoredExpectations));
+    const own = kinds.length === 0 ? null : new OwnExpectations(context, kinds, await context.state(expectationsFile));
     const requests = new RetireRequests((current, isUrgent) => {
       context.publish(retireRequestsKind, current, { isUrgent });
       own?.retire(current);
@@ -61,11 +54,9 @@ export const expectationsFeature: Feature<typeof settings> = {
     return {
       handlers: expectationHandlers(context, requests),
       onReadings: (readings, isComplete) => {
-        if (isComplete) {
-          own?.monitor.noteFailedUnits(readings);
-          requests.dropExpired(context.clock.now().monotonicMs);
-        }
-        if (own?.monitor.isScanDue(context.clock.now().monotonicMs) === true) context.guard(() => own.scan());
+        if (!isComplete) return;
+        own?.monitor.noteFailedUnits(readings);
+        requests.dropExpired(context.clock.now().monotonicMs);
       },
       readings: () => own?.monitor.readings(context.clock.now().monotonicMs) ?? [],
       explainCondition: (_rule, { name, attributes: { unit = '' } }) =>
@@ -75,16 +66,15 @@ export const expectationsFeature: Feature<typeof settings> = {
   },
 };
 
-/**
- * Returns which kinds of items this node watches. In Kubernetes, ports come and go with pods, and each pod has its own
- * route and DNS. So a pod watches only mounts and links, and only if it can see the host's files.
- */
-function observedKinds({ settings: { expectations, probes }, machine: { root } }: Context): ExpectationKind[] {
-  if (!expectations || process.platform !== 'linux') return [];
-  if ('KUBERNETES_SERVICE_HOST' in process.env) return root === '' ? [] : ['mount', 'link'];
-  return expectationKinds.filter((kind) => kind !== 'dns' || probes);
+function observedKinds({ settings: { expectations, probes }, machine }: Context): ExpectationKind[] {
+  const { network, devices } = watchedParts(expectations, machine);
+  return expectationKinds.filter((kind) =>
+    kind === 'mount' || kind === 'link' ? devices : network && (kind !== 'dns' || probes),
+  );
 }
 
+/** The shorter time between scans that applies while a missing item or a stalled port is still unconfirmed. */
+const hurriedIntervalMs = 10_000;
 /** A node remembers this many completed `starling retire` requests, so that it does not carry out a request twice. */
 const maxRememberedRetirements = 128;
 
@@ -92,37 +82,46 @@ class OwnExpectations {
   readonly monitor: ExpectationMonitor;
   readonly #context: Context;
   readonly #kinds: readonly ExpectationKind[];
-  readonly #file: StoredFile;
+  readonly #state: State<StoredExpectations>;
   #retirements: readonly string[];
   #published = '';
   #savedKey: string;
-  #saving: Promise<void> = Promise.resolve();
+  #earlyScan: Task | undefined;
+  #isScanning = false;
   #isStopped = false;
 
-  constructor(context: Context, kinds: readonly ExpectationKind[], file: StoredFile, saved: StoredExpectations | null) {
+  constructor(context: Context, kinds: readonly ExpectationKind[], state: State<StoredExpectations>) {
+    const saved = state.loaded;
     this.#context = context;
     this.#kinds = kinds;
-    this.#file = file;
+    this.#state = state;
     this.#retirements = saved?.retirements ?? [];
     this.#savedKey = keyOf(saved);
     this.monitor = new ExpectationMonitor(
       {
-        machine: openMachineAccess(context.machine.root),
+        machine: context.machine,
         kinds,
         saved,
         showsOwners: context.settings.consumers !== 'false',
         isRuleOn: (name) => context.rule(name) !== undefined,
         queryDns: (query) => context.probes.queryDns(query),
-        systemMonotonicMs: () => Number(process.hrtime.bigint() / 1_000_000n),
       },
       context.clock.now().monotonicMs,
     );
+    state.track(() => this.#stored());
+    context.scheduler.after(0, () => this.scan());
+    context.scheduler.every(scanIntervalMs, () => this.scan());
   }
 
   async scan(): Promise<void> {
-    const { self, clock } = this.#context;
-    noteMachineScan(self, await this.monitor.scan(clock.now().monotonicMs));
-    if (!this.#isStopped) this.#publishAndSave(false);
+    if (this.#isScanning) return;
+    const { clock, scheduler } = this.#context;
+    this.#earlyScan?.cancel();
+    this.#isScanning = true;
+    await this.monitor.scan(clock.now().monotonicMs).finally(() => (this.#isScanning = false));
+    if (this.#isStopped) return;
+    this.#publishAndSave(false);
+    if (this.monitor.isHurried) this.#earlyScan = scheduler.after(hurriedIntervalMs, () => this.scan());
   }
 
   /**
@@ -143,17 +142,8 @@ class OwnExpectations {
     }
   }
 
-  /**
-   * On shutdown, saves how long each new port and mount has existed. An item is monitored only once it has existed long
-   * enough, and a restart must not reset that time.
-   */
-  async stop(): Promise<void> {
+  stop(): void {
     this.#isStopped = true;
-    const isEarning = ({ state, traits, presentMs }: Entry): boolean =>
-      state === 'new' || (traits.isConfigured === false && presentMs < earnMs.casual);
-    if (this.monitor.save().entries.some(isEarning)) this.#savedKey = '';
-    this.#save();
-    await this.#saving;
   }
 
   #publishAndSave(isUrgent: boolean): void {
@@ -161,7 +151,9 @@ class OwnExpectations {
     const text = JSON.stringify(expectations);
     if (text !== this.#published) this.#context.publish(expectationsKind, this.#fitting(expectations), { isUrgent });
     this.#published = text;
-    this.#save();
+    const key = keyOf(this.#stored());
+    if (key !== this.#savedKey) void this.#state.save();
+    this.#savedKey = key;
   }
 
   /**
@@ -183,19 +175,14 @@ class OwnExpectations {
     }
   }
 
-  #save(): void {
-    const stored: StoredExpectations = { ...this.monitor.save(), retirements: this.#retirements };
-    const key = keyOf(stored);
-    if (key === this.#savedKey) return;
-    this.#savedKey = key;
-    const text = JSON.stringify(stored);
-    this.#saving = this.#saving.then(() => this.#file.write(text));
+  #stored(): StoredExpectations {
+    return { ...this.monitor.save(), retirements: this.#retirements };
   }
 }
 
 /**
  * Summarizes the state to be saved, leaving out the values that change with every scan. The state is written to disk
- * only when this summary changes.
+ * only when this summary changes, and when the node stops.
  */
 function keyOf(stored: StoredExpectations | null): string {
   if (stored === null) return '';

@@ -1,3 +1,4 @@
+import type { Inventory } from '../shared/machine/machine.js';
 import type { Entry, Sighting, AbsenceVerdict } from './ledger.js';
 import type { ExpectationKind } from './record.js';
 
@@ -9,7 +10,7 @@ export interface Observer {
    * @param known the items of this kind that earlier scans have found
    * @param nowMs the time on the monotonic clock
    */
-  observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<readonly Sighting[] | null>;
+  observe(known: readonly Readonly<Entry>[], nowMs: number, inventory: Inventory): Promise<readonly Sighting[] | null>;
   /**
    * Returns why each missing port, mount or other item is gone, for example because it was stopped on purpose. An item
    * that is not in the returned map counts as a fault.

@@ -180,6 +180,49 @@ describe('ordinary administration causes no message', () => {
   });
 });
 
+describe('a read that fails', () => {
+  it('does not replace the owner of a port, so a later stop of its unit causes no message', async () => {
+    const machine = await startServer((first) => first.startUnit('shop.service', [8080]));
+    machine.failing.add('ss');
+    machine.endUnit('nginx.service');
+    machine.startUnit('nginx.service', [443]);
+    await machine.run(60);
+    machine.endUnit('nginx.service');
+    machine.endUnit('shop.service');
+    expect(await machine.run(hour)).toEqual([]);
+  });
+
+  it('is repeated until the owner of a port is known', async () => {
+    const machine = await startServer((first) => first.failing.add('ss'));
+    expect(machine.monitor.list()).toContainEqual(expect.objectContaining({ name: '443', owner: 'user root' }));
+    machine.failing.clear();
+    await machine.run(330);
+    expect(machine.monitor.list()).toContainEqual(expect.objectContaining({ name: '443', owner: 'nginx' }));
+  });
+
+  it('does not turn a stop into a crash while systemd gives no answer', async () => {
+    const machine = await startServer();
+    machine.failing.add('systemctl');
+    machine.endUnit('nginx.service');
+    await machine.run(300);
+    machine.failing.clear();
+    await machine.run(300);
+    expect(machine.messages).toEqual([]);
+  });
+
+  it.each(['/proc/net/tcp', '/proc/self/mountinfo', '/proc/net/route'])(
+    'of %s neither raises nor resolves a fault',
+    async (path) => {
+      const machine = await startServer();
+      machine.ports.delete(443);
+      await machine.run(150);
+      machine.failing.add(path);
+      await machine.run(hour);
+      expect(machine.messages).toEqual([closed443]);
+    },
+  );
+});
+
 it('the random ports of NFS are not expected on a machine with a widened port range, but its fixed port is', async () => {
   const machine = await startServer((first) => {
     first.files.set('/proc/sys/net/ipv4/ip_local_port_range', '1024\t65535\n');

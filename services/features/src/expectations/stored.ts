@@ -1,6 +1,6 @@
 /** The file that preserves the list of expected ports, mounts and other items across a reboot. */
-import type { StoredFileOptions } from '../feature.js';
-import type { Entry, SavedLedger } from './ledger.js';
+import { type StateDeclaration, stored } from '../shared/state.js';
+import type { SavedLedger } from './ledger.js';
 import { expectationKinds, expectationStates } from './record.js';
 import type { RestartLoop } from './unit-watcher.js';
 
@@ -12,30 +12,31 @@ export interface StoredExpectations extends SavedLedger {
   readonly retirements: readonly string[];
 }
 
-export const expectationsFile: StoredFileOptions = {
+const { text, number, list, object } = stored;
+const entrySchema = object({
+  name: text,
+  fault: text,
+  bootId: text,
+  traits: object({}, { owner: text, unit: text }),
+  presentMs: number,
+  bestLevel: number,
+});
+
+export const expectationsFile: StateDeclaration<StoredExpectations> = {
   name: 'expectations.json',
   maxBytes: 4 * 1_024 * 1_024,
   content: 'expectations of this machine',
+  schema: object({
+    kinds: list(text),
+    entries: list(entrySchema),
+    loops: list(object({ unit: text, count: number })),
+    retirements: list(text),
+  }),
+  // Entries with a kind or state from a later release are skipped.
+  fromStored: (saved) => ({
+    ...saved,
+    entries: saved.entries.filter(
+      ({ kind, state }) => expectationKinds.includes(kind) && expectationStates.includes(state),
+    ),
+  }),
 };
-
-/**
- * Parses the saved list of expected ports and mounts. Entries with a kind or state from a later release are skipped.
- * @throws Error if the file is damaged
- */
-export function parseStoredExpectations(text: string): StoredExpectations {
-  const stored = JSON.parse(text) as StoredExpectations;
-  const isValid =
-    [stored.kinds, stored.entries, stored.loops, stored.retirements].every((list) => Array.isArray(list)) &&
-    stored.entries.every(isEntry) &&
-    stored.loops.every(({ unit, count }) => typeof unit === 'string' && Number.isFinite(count));
-  if (!isValid) throw new Error('The file has no readable expectations.');
-  const entries = stored.entries.filter(
-    ({ kind, state }) => expectationKinds.includes(kind) && expectationStates.includes(state),
-  );
-  return { ...stored, entries };
-}
-
-function isEntry({ name, fault, bootId, traits, presentMs, bestLevel }: Entry): boolean {
-  const texts = [name, fault, bootId, traits.owner ?? '', traits.unit ?? ''];
-  return texts.every((text) => typeof text === 'string') && [presentMs, bestLevel].every(Number.isFinite);
-}

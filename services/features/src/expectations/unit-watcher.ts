@@ -2,13 +2,15 @@
  * Finds services that systemd restarts again and again. systemd never marks such a unit as `failed` if its restarts are
  * a few seconds apart. The check is cheap while no unit starts or stops.
  */
-import type { Systemd, UnitProperties } from './systemd.js';
+import type { Inventory } from '../shared/machine/machine.js';
+import type { Systemd, UnitProperties } from '../shared/machine/systemd.js';
+import { findRestartLoop } from '../shared/restart-loop.js';
 
 /**
- * A systemd unit is in a restart loop if, within ten minutes, this many scans each find that it has restarted again.
+ * A systemd unit is in a restart loop if, within ten minutes, three scans each find that it has restarted again.
  */
-const loopUpdates = 3;
-const windowMs = 10 * 60_000;
+const loopOptions = { count: 3, windowMs: 10 * 60_000, holdMs: 10 * 60_000 };
+const { windowMs } = loopOptions;
 /**
  * Restarts must go on for this long to count as a loop, since a unit may retry briefly while it waits for another
  * service.
@@ -100,16 +102,20 @@ export class UnitWatcher {
     return this.#endedServices;
   }
 
-  async update(nowMs: number): Promise<void> {
+  async update(nowMs: number, inventory: Inventory): Promise<void> {
     const changedAtMs = this.#systemd.changedAtMs();
     this.#endedServices = [];
     this.#resultQueries.clear();
     if (changedAtMs !== this.#changedAtMs) {
-      this.#changedAtMs = changedAtMs;
       const started = this.#compareRuns(nowMs);
-      const candidates = [...this.#restarts.keys(), ...(await this.#systemd.restartingUnits()), ...started];
+      const ended = await inventory.units();
+      const waiting = [...(ended ?? [])].flatMap(([unit, properties]) => (isWaiting(properties) ? unit : []));
+      const candidates = [...this.#restarts.keys(), ...waiting, ...started];
       const answers = await this.#systemd.show(candidates.filter((unit) => !restartsByDesign.test(unit)));
-      for (const [unit, properties] of answers ?? []) this.#count(unit, properties, nowMs);
+      // Without an answer, no loop counts as over, and the next scan asks again.
+      if (ended === null || answers === null) return;
+      this.#changedAtMs = changedAtMs;
+      for (const [unit, properties] of answers) this.#count(unit, properties, nowMs);
     }
     for (const [unit, restarts] of this.#restarts) {
       const { timesMs, isLooping } = restarts;
@@ -117,7 +123,7 @@ export class UnitWatcher {
       const calmMs = Math.max(minCalmMs, (3 * spanMs) / Math.max(1, timesMs.length - 1));
       if (nowMs - restarts.changedAtMs >= (isLooping ? Math.min(calmMs, windowMs) : windowMs))
         this.#restarts.delete(unit);
-      else if (!isLooping && timesMs.length >= loopUpdates && spanMs >= minLoopMs) {
+      else if (!isLooping && findRestartLoop(timesMs, nowMs, loopOptions) !== null && spanMs >= minLoopMs) {
         restarts.isLooping = true;
         if (restarts.result === '' && restarts.mayBeWorker) restarts.result = ambiguousResult;
       }

@@ -9,32 +9,31 @@
  *
  * causes.ts also has the built-in rules about kernel limits, swap and hardware.
  */
-import { consumerSettings } from '../consumers/setting.js';
-import { openSystemFiles } from '../consumers/system-files.js';
-import { openMachineAccess } from '../expectations/machine-access.js';
+import { orUnknown } from '../shared/machine/errors.js';
+import { consumerSettings } from '../shared/machine/settings.js';
 import type { Feature, RunningFeature } from '../feature.js';
 import { InterfaceErrors } from './interface-errors.js';
-import { openFileCounter, ProcessLimits } from './process-limits.js';
-import { peaksFile, PeakStore } from './stored-peaks.js';
+import { openFileCounter, ProcessLimits, processScanIntervalMs } from './process-limits.js';
+import { onMonotonicClock, onWallClock, peaksFile, peaksSaveIntervalMs } from './stored-peaks.js';
 import { TimeLeft } from './time-left.js';
 
 export const resourcesFeature: Feature<typeof consumerSettings> = {
   settings: consumerSettings,
-  start: async ({ settings: { consumers }, machine: { root }, clock, storage }): Promise<RunningFeature> => {
-    const machine = openMachineAccess(root);
-    const peakStore = new PeakStore(storage(peaksFile));
-    const timeLeft = new TimeLeft(await peakStore.read(clock.now()));
-    const processLimits = new ProcessLimits(openSystemFiles(root), openFileCounter(root), consumers !== 'false');
-    const interfaceErrors = new InterfaceErrors(() => machine.read('/proc/net/dev') ?? '');
+  start: async ({ settings: { consumers }, machine, clock, scheduler, state }): Promise<RunningFeature> => {
+    const peaks = await state(peaksFile);
+    const timeLeft = new TimeLeft(onMonotonicClock(peaks.loaded ?? [], clock.now()));
+    peaks.track(() => onWallClock(timeLeft.peaks(), clock.now()), peaksSaveIntervalMs);
+    const processLimits = new ProcessLimits(machine, openFileCounter(machine), consumers !== 'false');
+    processLimits.scan();
+    scheduler.every(processScanIntervalMs, () => processLimits.scan());
+    const interfaceErrors = new InterfaceErrors(() => machine.read('/proc/net/dev'));
     return {
       onReadings: (readings, isComplete) => {
         if (!isComplete) return;
         timeLeft.update(readings, clock.now().monotonicMs);
-        interfaceErrors.update(readings);
-        if (peakStore.isWriteDue(clock.now())) void peakStore.write(timeLeft.peaks(), clock.now());
+        orUnknown(() => interfaceErrors.update(readings));
       },
-      stop: () => peakStore.write(timeLeft.peaks(), clock.now()),
-      readings: () => [...processLimits.readings(clock.now().monotonicMs), ...timeLeft.readings()],
+      readings: () => [...processLimits.readings(), ...timeLeft.readings()],
       explainCondition: (_rule, { name, attributes }) =>
         name === 'system.network.errors'
           ? interfaceErrors.describe(attributes['network.io.direction'] ?? '')

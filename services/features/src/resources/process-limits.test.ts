@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { expect, it, onTestFinished } from 'vitest';
-import { openSystemFiles, type SystemFiles } from '../consumers/system-files.js';
+import { openMachine, openSystemHost } from '../shared/machine/index.js';
+import { MemoryHost } from '../shared/machine/memory-host.fixture.js';
 import { openFileCounter, ProcessLimits } from './process-limits.js';
 
 function limitsOf(
@@ -8,29 +9,19 @@ function limitsOf(
   counts: Record<string, number>,
   showsNames = true,
 ): ProcessLimits {
-  const list = (path: string): string[] => [
-    ...new Set(
-      Object.keys(files).flatMap((file) =>
-        file.startsWith(`${path}/`) ? (file.slice(path.length).match(/^\/([^/]+)\//)?.[1] ?? []) : [],
-      ),
-    ),
-  ];
-  const system: SystemFiles = {
-    read: (path) => files[path] ?? '',
-    list,
-    listDirectories: list,
-    readLink: () => '',
-    inode: () => 0,
-  };
-  return new ProcessLimits(system, (pid) => counts[pid] ?? 0, showsNames);
+  const host = new MemoryHost();
+  for (const [path, text] of Object.entries(files)) host.files.set(path, text);
+  return new ProcessLimits(host.open(), (pid) => counts[pid] ?? 0, showsNames);
 }
 
 const processFiles = (pid: number, name: string, limit: number) => ({
   [`/proc/${pid}/comm`]: `${name}\n`,
   [`/proc/${pid}/limits`]: `Max processes 9 9 processes\nMax open files            ${limit}      524288     files\n`,
 });
-const summary = (limits: ProcessLimits, nowMs: number) =>
-  limits.readings(nowMs).map(({ metric, value, reason }) => [metric.attributes['process'], value, reason]);
+const summary = (limits: ProcessLimits, scans = true) => {
+  if (scans) limits.scan();
+  return limits.readings().map(({ metric, value, reason }) => [metric.attributes['process'], value, reason]);
+};
 
 it('the worker that is nearest to its limit stands for its program, and a sandbox is ignored', () => {
   const files = {
@@ -41,15 +32,15 @@ it('the worker that is nearest to its limit stands for its program, and a sandbo
   };
   const counts = { 1: 600, 2: 1_000, 3: 20, 4: 100 };
   const limits = limitsOf(files, counts);
-  expect(summary(limits, 0)).toEqual([['nginx', 1, '1,000 open files']]);
+  expect(summary(limits)).toEqual([['nginx', 1, '1,000 open files']]);
   Object.assign(counts, { 2: 30, 4: 900 });
-  expect(summary(limits, 10_000)).toEqual([['nginx', 0.6, '1,000 open files']]);
-  expect(summary(limits, 60_000).map(([name]) => name)).toEqual(['java', 'nginx']);
-  expect(summary(limitsOf(files, counts, false), 0)).toEqual([['a process', 0.9, '1,000 open files']]);
+  expect(summary(limits, false)).toEqual([['nginx', 0.6, '1,000 open files']]);
+  expect(summary(limits).map(([name]) => name)).toEqual(['java', 'nginx']);
+  expect(summary(limitsOf(files, counts, false))).toEqual([['a process', 0.9, '1,000 open files']]);
 });
 
 it('PostgreSQL has no share, because its cache of open files fills the limit by design', () => {
-  expect(summary(limitsOf(processFiles(1, 'postgres', 1_024), { 1: 993 }), 0)).toEqual([]);
+  expect(summary(limitsOf(processFiles(1, 'postgres', 1_024), { 1: 993 }))).toEqual([]);
 });
 
 it('a service at its limit of tasks has a share, unless that limit is a sandbox', () => {
@@ -63,7 +54,7 @@ it('a service at its limit of tasks has a share, unless that limit is a sandbox'
     ...unit('ntp.service', 1, '1'),
     ...unit('db.service', 900, 'max'),
   };
-  expect(summary(limitsOf(files, {}), 0)).toEqual([['shop.service', 1, '512 tasks']]);
+  expect(summary(limitsOf(files, {}))).toEqual([['shop.service', 1, '512 tasks']]);
 });
 
 it.skipIf(process.platform !== 'linux')('a real process that has used up its open files is found', async () => {
@@ -71,7 +62,8 @@ it.skipIf(process.platform !== 'linux')('a real process that has used up its ope
   const child = spawn('bash', ['-c', script]);
   onTestFinished(() => void child.kill());
   await new Promise((resolve) => child.stdout.once('data', resolve));
-  expect(summary(new ProcessLimits(openSystemFiles(''), openFileCounter(''), true), 0)).toContainEqual([
+  const machine = openMachine({ ...new MemoryHost().open(), host: openSystemHost() });
+  expect(summary(new ProcessLimits(machine, openFileCounter(machine), true))).toContainEqual([
     'bash',
     1,
     '77 open files',

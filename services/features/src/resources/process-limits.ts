@@ -1,10 +1,10 @@
 /**
  * Finds the processes that are near their limit of open files, and the workloads that are near their limit of tasks.
  */
-import { readdirSync, statfsSync, statSync } from 'node:fs';
 import { formatCount } from '@starling/contract';
-import type { SystemFiles } from '../consumers/system-files.js';
-import { findWorkloads } from '../consumers/workloads.js';
+import type { Machine } from '../shared/machine/machine.js';
+import { orUnknown } from '../shared/machine/errors.js';
+import { hierarchyOf, type Workload } from '../shared/machine/workloads.js';
 import type { Reading } from '../feature.js';
 
 interface Usage {
@@ -20,7 +20,7 @@ type Gauge = () => Usage | null;
 /**
  * All processes are examined this often. In between, only the processes that use over half of their limit are measured.
  */
-const scanIntervalMs = 60_000;
+export const processScanIntervalMs = 60_000;
 const notableShare = 0.5;
 /**
  * Process limits below this value are ignored, because they are deliberate sandboxes, such as sshd's child that may
@@ -34,27 +34,18 @@ const minLimit = 32;
 const fillsLimitByDesign = /^(?:postgres|postmaster)$/;
 const maxSeries = 8;
 const maxProcesses = 8_192;
-const procFileSystemType = 0x9fa0;
 
-/** Returns a function that counts the open files of a process. The count is 0 if it cannot be read. */
-export function openFileCounter(root: string): (pid: string) => number {
-  const attempt = (count: () => number): number => {
-    try {
-      return count();
-    } catch {
-      return 0;
-    }
-  };
-  const sizeOf = (pid: string): number => statSync(`${root}/proc/${pid}/fd`, { throwIfNoEntry: false })?.size ?? 0;
+/** Returns a function that counts the open files of a process. The count is 0 if the files are hidden from this user. */
+export function openFileCounter({ stat, list }: Machine): (pid: string) => number {
+  const sizeOf = (pid: string): number => stat(`/proc/${pid}/fd`)?.size ?? 0;
   // Since Linux 6.2, the size of /proc/<pid>/fd is the number of open files, and every user can read it. On older
-  // kernels the directory must be listed, which only its owner may do.
-  const tellsSize =
-    attempt(() => statfsSync(`${root}/proc`).type) === procFileSystemType && attempt(() => sizeOf('self')) > 0;
-  return (pid) => attempt(() => (tellsSize ? sizeOf(pid) : readdirSync(`${root}/proc/${pid}/fd`).length));
+  // kernels the directory must be listed, which only its owner may do. Only the real /proc has the size 0.
+  const tellsSize = orUnknown(() => stat('/proc')?.size === 0 && sizeOf('self') > 0) === true;
+  return (pid) => (tellsSize ? sizeOf(pid) : list(`/proc/${pid}/fd`).length);
 }
 
 export class ProcessLimits {
-  readonly #files: SystemFiles;
+  readonly #files: Machine;
   readonly #countOpenFiles: (pid: string) => number;
   readonly #showsNames: boolean;
   /**
@@ -68,28 +59,32 @@ export class ProcessLimits {
    */
   #harmlessCounts: ReadonlyMap<string, number> = new Map();
   #gauges: readonly Gauge[] = [];
-  #scannedAtMs = Number.NEGATIVE_INFINITY;
+  #usages: readonly Usage[] = [];
 
-  constructor(files: SystemFiles, countOpenFiles: (pid: string) => number, showsNames: boolean) {
+  constructor(files: Machine, countOpenFiles: (pid: string) => number, showsNames: boolean) {
     this.#files = files;
     this.#countOpenFiles = countOpenFiles;
     this.#showsNames = showsNames;
+  }
+
+  /** Selects the processes and workloads that `readings` measures. A failed scan keeps the previous selection. */
+  scan(): void {
+    const workloads = this.#files.inventory().workloads();
+    const notable = workloads && orUnknown(() => [...this.#scanProcesses(), ...this.#scanWorkloads(workloads)]);
+    if (notable === null) return;
+    notable.sort((a, b) => shareOf(b.usage) - shareOf(a.usage));
+    this.#gauges = notable.slice(0, 4 * maxSeries).map(({ gauge }) => gauge);
   }
 
   /**
    * Returns how close processes are to their limits. Processes with the same name share a series, which shows the worst
    * value.
    */
-  readings(nowMs: number): Reading[] {
-    if (nowMs - this.#scannedAtMs >= scanIntervalMs) {
-      this.#scannedAtMs = nowMs;
-      this.#gauges = [...this.#scanProcesses(), ...this.#scanWorkloads()]
-        .sort((a, b) => shareOf(b.usage) - shareOf(a.usage))
-        .slice(0, 4 * maxSeries)
-        .map(({ gauge }) => gauge);
-    }
+  readings(): Reading[] {
+    const usages = orUnknown(() => this.#gauges.flatMap((gauge) => gauge() ?? []));
+    this.#usages = usages?.sort((a, b) => shareOf(b) - shareOf(a)) ?? this.#usages;
     const readings = new Map<string, Reading>();
-    for (const usage of this.#gauges.flatMap((gauge) => gauge() ?? []).sort((a, b) => shareOf(b) - shareOf(a))) {
+    for (const usage of this.#usages) {
       const attributes = { process: this.#showsNames ? usage.name : 'a process', limit: usage.limit };
       const key = `${attributes.limit} ${attributes.process}`;
       if (readings.has(key) || readings.size >= maxSeries) continue;
@@ -132,10 +127,10 @@ export class ProcessLimits {
     return { name, limit: 'open files', used: this.#countOpenFiles(pid), max };
   }
 
-  #scanWorkloads(): { usage: Usage; gauge: Gauge }[] {
+  #scanWorkloads(workloads: readonly Workload[]): { usage: Usage; gauge: Gauge }[] {
     const files = this.#files;
-    const hierarchy = files.read('/sys/fs/cgroup/cgroup.controllers') === '' ? '/sys/fs/cgroup/pids' : '/sys/fs/cgroup';
-    return findWorkloads(files, hierarchy).flatMap(({ path, name }) =>
+    const hierarchy = hierarchyOf(files, 'pids');
+    return workloads.flatMap(({ path, name }) =>
       ifNotable(() => {
         const used = Number(files.read(`${hierarchy}${path}/pids.current`));
         const max = used < notableShare * minLimit ? 0 : Number(files.read(`${hierarchy}${path}/pids.max`));

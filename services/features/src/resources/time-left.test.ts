@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest';
+import { formatState, parseState } from '../shared/state.js';
 import { ConditionMonitor } from '../base/conditions/condition-monitor.js';
 import { defaultRules } from '../base/conditions/rules.js';
 import { MemoryGrowth } from '../consumers/growth.js';
 import type { Reading } from '../feature.js';
 import { InterfaceErrors } from './interface-errors.js';
-import { PeakStore } from './stored-peaks.js';
+import { onMonotonicClock, onWallClock, peaksFile } from './stored-peaks.js';
 import { TimeLeft } from './time-left.js';
 
 const gauge = (name: string, attributes = {}): Reading['metric'] => ({
@@ -155,16 +156,11 @@ it('a weekly backup is reported only in its first week', () => {
 it.each([
   [1, 0],
   [9, 2],
-])('a warm-up to a level that the node stored %i days ago gives %i messages', async (days, count) => {
+])('a warm-up to a level that the node stored %i days ago gives %i messages', (days, count) => {
   const before = new TimeLeft();
   messagesOf(memory, 10, () => 0.85, 15, 86_400, before);
-  let text = '';
-  const file = {
-    read: async <T>(parse: (stored: string) => T) => parse(text),
-    write: async (written: string) => void (text = written),
-  };
-  await new PeakStore(file).write(before.peaks(), { monotonicMs: 600_000, wallMs: 1.8e12 });
-  const peaks = await new PeakStore(file).read({ monotonicMs: 0, wallMs: 1.8e12 + days * 86_400_000 });
+  const text = formatState(peaksFile, onWallClock(before.peaks(), { monotonicMs: 600_000, wallMs: 1.8e12 }));
+  const peaks = onMonotonicClock(parseState(peaksFile, text), { monotonicMs: 0, wallMs: 1.8e12 + days * 86_400_000 });
   const warmUp = (minute: number) => Math.min(0.85, 0.1 + 0.02 * minute);
   expect(messagesOf(memory, 60, warmUp, 15, 30, new TimeLeft(peaks))).toHaveLength(count);
 });

@@ -8,18 +8,15 @@
  * For example, three crashes within 15 minutes become one `crash-loop` finding, which replaces the findings about each
  * absence. A resolved absence gets a reason such as "the machine rebooted without a shutdown" (findings.ts).
  */
-import { readFile } from 'node:fs/promises';
-import { uptime } from 'node:os';
 import type { Feature } from '../feature.js';
 import { crashLoopFindings } from './findings.js';
 import { restartsKind } from './record.js';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';
 
 export const restartsFeature: Feature = {
-  start: async ({ state, publish, clock }) => {
+  start: async ({ state, publish, clock, machine }) => {
     const saved = await state(runLogFile);
-    const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8').catch(() => '')).trim();
-    const readBoot = (): Boot => ({ id: bootId, atMs: Math.round(clock.now().wallMs - uptime() * 1_000) });
+    const readBoot = (): Boot => ({ id: machine.bootId, atMs: Math.round(clock.now().wallMs - machine.uptimeMs()) });
     let run = beginRun(saved.loaded, readBoot(), clock.now().wallMs);
     saved.track(() => run);
     await saved.save();

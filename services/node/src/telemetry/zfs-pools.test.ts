@@ -4,7 +4,15 @@ import { measureZfsPools } from './zfs-pools.js';
 /** Each dataset uses 60 GiB. */
 function sharesOf(freeGibibytes: readonly number[]): unknown[] {
   const datasets = freeGibibytes.map((free, i) => ({
-    mount: { device: `0:${i}`, mountpoint: `/${i}`, type: 'zfs', source: `tank/${i}`, isReadOnly: false },
+    mount: {
+      device: `0:${i}`,
+      root: '/',
+      options: 'rw',
+      mountpoint: `/${i}`,
+      type: 'zfs',
+      source: `tank/${i}`,
+      isReadOnly: false,
+    },
     space: { blockBytes: 2 ** 30, blocks: 60 + free, free, available: free, inodes: 9, freeInodes: 8 },
   }));
   return measureZfsPools(datasets).map(({ value }) => value);

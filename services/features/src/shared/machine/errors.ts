@@ -27,7 +27,12 @@ export function orUnknown<Value>(read: () => Value): Value | null {
   try {
     return read();
   } catch (error) {
-    if (error instanceof ReadError) return null;
-    throw error;
+    return ifUnread(error);
   }
+}
+
+/** The form of `orUnknown` for promises: `promise.catch(ifUnread)`. */
+export function ifUnread(error: unknown): null {
+  if (error instanceof ReadError) return null;
+  throw error;
 }

@@ -1,106 +1,66 @@
 /**
- * The one reader of the machine, for all collectors and features (`context.machine`).
+ * The one module through which collectors and features observe the machine (`context.machine`).
  *
- * What is absent or closed to this user gives an empty result, because processes, control groups and devices come and go.
- * Any other failure throws a `ReadError`. A feature wraps its reads in `orUnknown`, and keeps what it knew if the result is
- * null.
+ * - host.ts declares the calls of the operating system, which a test replaces.
+ * - files.ts reads files and runs programs, and tells an absent file from a failed read.
+ * - This file adds systemd and the inventory: the workloads, units, ports, mounts and addresses of one scan.
+ *
+ * A feature asks for the inventory in `scheduler.every(scanIntervalMs, ...)`. The scheduler runs all such work at the same
+ * moment, so all features share one scan. A part is read when the first feature asks for that part. A part that cannot be
+ * read is null ("unknown"), and the next scan reads it again.
  */
-import type { Now } from '@starling/gossip';
-import type { Scheduler } from '../scheduler.js';
-import { isAbsence, orUnknown, ReadError, reasonOf, Unmeasurable } from './errors.js';
-import type { FileStatus, Host, ReadOptions } from './host.js';
+import { type DataMounts, readDataMounts } from './data-mounts.js';
+import { ifUnread, orUnknown } from './errors.js';
+import { type Files, type MachineOptions, openFiles } from './files.js';
+import { type Port, PortScanner } from './ports.js';
+import { Systemd, type Units } from './systemd.js';
+import { type Workload, WorkloadScanner } from './workloads.js';
 
-export interface Machine {
-  /**
-   * The path at which the host's file system is mounted in this container; empty outside of containers. The functions below
-   * prepend this path themselves.
-   */
-  readonly root: string;
-  /** The underlying calls, for the files of this process itself, which are not below `root`. */
-  readonly host: Host;
-  /** The clock and the scheduler that limit the duration of reads. */
-  readonly clock: { now(): Now };
-  readonly scheduler: Scheduler;
-  /** Blocks the node, so use it only for small local files and for files that the kernel answers from memory. */
-  readonly read: (path: string, options?: ReadOptions) => string;
-  /** Reads like `read`, but throws `Unmeasurable` if the file is absent or closed. */
-  readonly readRequired: (path: string) => string;
-  /** Reads a large file, or a file behind which a driver may wait for a lock or a device. The text is trimmed. */
-  readonly readAsync: (path: string) => Promise<string>;
-  readonly list: (path: string) => readonly string[];
-  readonly listDirectories: (path: string) => readonly string[];
-  readonly readLink: (path: string) => string;
-  readonly stat: (path: string) => FileStatus | null;
-  /** Calls `onChange` with the name of each entry that appears in a directory or leaves it, if the kernel allows that. */
-  readonly watch: (path: string, onChange: (name: string) => void) => void;
-  /**
-   * Runs a program and resolves to its output, or to null if the program fails. The output is empty if the program is missing,
-   * or if the node observes the machine from a container.
-   */
-  readonly run: (program: string, args: readonly string[]) => Promise<string | null>;
-  /** Returns the network interfaces of this process, or null if a sandbox forbids listing them. */
-  readonly interfaces: () => ReturnType<Host['interfaces']> | null;
-  /** Returns the time since the boot, including the time in which the machine was suspended. */
-  readonly uptimeMs: () => number;
-  /** The random id of this boot; empty if the kernel has none. */
-  readonly bootId: string;
+export const scanIntervalMs = 30_000;
+
+export interface Inventory {
+  /** The pods, containers, guests and services that have a control group. */
+  readonly workloads: () => readonly Workload[] | null;
+  /** The systemd units that have failed, are stopping, or wait for their automatic restart. */
+  readonly units: () => Promise<Units | null>;
+  readonly ports: () => Promise<readonly Port[] | null>;
+  readonly mounts: () => DataMounts | null;
+  /** Null in a container, whose addresses are not the addresses of the machine. */
+  readonly addresses: Files['interfaces'];
 }
 
-export type MachineOptions = Pick<Machine, 'host' | 'root' | 'clock' | 'scheduler'>;
+export interface Machine extends Files {
+  readonly systemd: Systemd;
+  /** Returns the latest scan if that scan is younger than `maxAgeMs`, and otherwise begins a new scan. */
+  readonly inventory: (maxAgeMs?: number) => Inventory;
+}
 
-export function openMachine({ host, root, clock, scheduler }: MachineOptions): Machine {
-  const attempt = <Value>(path: string, call: (fullPath: string) => Value, absent: Value): Value => {
-    try {
-      return call(root + path);
-    } catch (error) {
-      return ifAbsent(error, path, absent);
-    }
-  };
-  // In a container, /proc/self has the network and the mounts of the container, and /proc/1 has those of the machine.
-  const ofFirstProcess = (path: string): string =>
-    root === '' ? path : path.replace(/^\/proc\/(?:self\/(?=mountinfo)|(?=net\/))/, '/proc/1/');
-  const read = (path: string, options?: ReadOptions): string => {
-    const readFile = (file: string): string => attempt(file, (fullPath) => host.read(fullPath, options), '');
-    const preferred = ofFirstProcess(path);
-    return readFile(preferred) || (preferred === path ? '' : readFile(path));
-  };
+export function openMachine(options: MachineOptions): Machine {
+  const files = openFiles(options);
+  const systemd = new Systemd(files);
+  const workloads = new WorkloadScanner(files);
+  const ports = new PortScanner(files, systemd);
+  let latest: (Inventory & { readonly atMs: number }) | null = null;
   return {
-    root,
-    host,
-    clock,
-    scheduler,
-    read,
-    readRequired: (path) => {
-      try {
-        return read(path) || host.read(root + path);
-      } catch (error) {
-        if (!isAbsence(error)) throw error;
-        const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-        throw new Unmeasurable(isMissing ? `this machine has no ${path}` : `${path}: ${reasonOf(error)}`);
-      }
+    ...files,
+    systemd,
+    inventory: (maxAgeMs = 1_000) => {
+      const atMs = files.clock.now().monotonicMs;
+      if (latest !== null && atMs - latest.atMs < maxAgeMs) return latest;
+      latest = {
+        atMs,
+        workloads: once(() => orUnknown(() => workloads.scan())),
+        units: once(() => systemd.endedUnits().catch(ifUnread)),
+        ports: once(() => ports.scan().catch(ifUnread)),
+        mounts: once(() => orUnknown(() => readDataMounts(files))),
+        addresses: once(() => (files.root === '' ? files.interfaces() : null)),
+      };
+      return latest;
     },
-    readAsync: async (path) => {
-      let text = '';
-      for (const file of new Set([ofFirstProcess(path), path]))
-        text ||= await host.readAsync(root + file).catch((error: unknown) => ifAbsent(error, file, ''));
-      return text.trim();
-    },
-    list: (path) => attempt(path, host.list.bind(host), []),
-    listDirectories: (path) => attempt(path, host.listDirectories.bind(host), []),
-    readLink: (path) => attempt(path, host.readLink.bind(host), ''),
-    stat: (path) => attempt<FileStatus | null>(path, host.stat.bind(host), null),
-    watch: (path, onChange) => void orUnknown(() => attempt(path, (full) => host.watch(full, onChange), undefined)),
-    run: async (program, args) =>
-      root === '' ? host.run(program, args).catch((error: unknown) => (isAbsence(error) ? '' : null)) : '',
-    interfaces: () => orUnknown(() => attempt('', () => host.interfaces(), null)),
-    uptimeMs: () =>
-      1_000 * Number.parseFloat(orUnknown(() => read('/proc/uptime')) ?? '') ||
-      (orUnknown(() => attempt('', () => host.uptimeMs(), null)) ?? host.monotonicMs()),
-    bootId: orUnknown(() => read('/proc/sys/kernel/random/boot_id').trim()) ?? '',
   };
 }
 
-function ifAbsent<Value>(error: unknown, path: string, absent: Value): Value {
-  if (isAbsence(error)) return absent;
-  throw new ReadError(`${path}: ${reasonOf(error)}`);
+function once<Value>(read: () => Value): () => Value {
+  let result: { readonly value: Value } | undefined;
+  return () => (result ??= { value: read() }).value;
 }

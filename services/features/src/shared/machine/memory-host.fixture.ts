@@ -4,8 +4,9 @@ import { VirtualTime } from '../virtual-time.fixture.js';
 import type { FileStatus, Host, ReadOptions, SpaceAnswer, SystemInfo } from './host.js';
 import { type Machine, openMachine } from './machine.js';
 
+/** The error has no stack trace, which would take most of the time of a long test. */
 export function systemError(code: string): Error {
-  return Object.assign(new Error(code), { code });
+  return Object.assign(Object.create(Error.prototype) as Error, { code, message: code });
 }
 
 export class MemoryHost implements Host {
@@ -20,7 +21,11 @@ export class MemoryHost implements Host {
   readonly watchers = new Map<string, (name: string) => void>();
   networkInterfaces: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = {};
 
-  constructor(readonly time = new VirtualTime()) {}
+  readonly time: VirtualTime;
+
+  constructor(time = new VirtualTime()) {
+    this.time = time;
+  }
 
   /** Returns a new reader of this machine, as a node opens at each start. */
   open(root = ''): Machine {

@@ -2,13 +2,22 @@
  * Finds the unit, program or user that owns a listening port. On recent kernels, `ss` shows a socket's cgroup to
  * everybody, but its program only to root and to the socket's owner. The socket's user id is always known.
  */
-import type { Traits } from './ledger.js';
-import type { MachineAccess } from './machine-access.js';
+import type { Files } from './files.js';
 import type { Listener } from './sockets.js';
 import type { Systemd } from './systemd.js';
 
 export interface PortOwner {
-  readonly traits: Traits;
+  readonly traits: {
+    /** The display name: a program, a unit or a user. */
+    readonly owner: string;
+    readonly unit?: string;
+    /** Identifies the service behind the port, unless the owner listens on behalf of unrelated services. */
+    readonly service?: string;
+    /** False if a person opened the port in a login session. */
+    readonly isConfigured?: boolean;
+  };
+  /** True if the look-up has failed, so that little more than the socket's user is known. */
+  readonly isGuess: boolean;
   /**
    * Who started the program behind a port:
    * - `system`: the machine itself, usually through systemd.
@@ -40,22 +49,25 @@ export function isContainerRuntime(unit: string | undefined): boolean {
 
 /** Looks up the unit, program or user of each listening socket. The result is keyed by socket inode. */
 export async function findOwners(
-  machine: MachineAccess,
+  machine: Files,
   systemd: Systemd,
   listeners: readonly Listener[],
 ): Promise<Map<string, PortOwner>> {
-  const output = (await machine.run('ss', ['--tcp', '--udp', '--listening', '--numeric', '-e', '-p'])) ?? '';
-  const lines = new Map(output.split('\n').map((line) => [/ ino:(\d+)/.exec(line)?.[1], line]));
+  const output = await machine.run('ss', ['--tcp', '--udp', '--listening', '--numeric', '-e', '-p']);
+  const lines = new Map(output?.split('\n').map((line) => [/ ino:(\d+)/.exec(line)?.[1], line]));
   const socketUnits = await systemd.socketUnits();
   const users = new Map(
-    (machine.read('/etc/passwd') ?? '').split('\n').map((line) => [line.split(':')[2], line.split(':')[0]]),
+    machine
+      .read('/etc/passwd')
+      .split('\n')
+      .map((line) => [line.split(':')[2], line.split(':')[0]]),
   );
-  const ownGroup = /^0::(.+)$/m.exec(machine.read('/proc/self/cgroup') ?? '')?.[1];
+  const ownGroup = /^0::(.+)$/m.exec(machine.read('/proc/self/cgroup'))?.[1];
   return new Map(
     listeners.map(({ name, inode, uid }) => {
       const line = lines.get(inode) ?? '';
       const group = / cgroup:(\/\S*)/.exec(line)?.[1] ?? '';
-      const unit = socketUnits.get(name) ?? /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/.exec(group)?.[1];
+      const unit = socketUnits?.get(name) ?? /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/.exec(group)?.[1];
       // Show Node.js as `node`, although it names its process `MainThread`.
       const program = /users:\(\("([^"]+)"/.exec(line)?.[1]?.replace(/^(?:node-)?MainThread$/, 'node');
       const tellingProgram = genericProgram.test(program ?? '') ? undefined : program;
@@ -76,7 +88,8 @@ export async function findOwners(
         ...(origin === 'session' && isOfOtherGroup && { isConfigured: false }),
       };
       const isUnmanagedContainer = isOfRuntime || (isOfOtherGroup && unit === undefined && containerGroup.test(group));
-      return [inode, { traits, origin, isUnmanagedContainer }];
+      const isGuess = socketUnits === null || (output !== '' && line === '');
+      return [inode, { traits, isGuess, origin, isUnmanagedContainer }];
     }),
   );
 }

@@ -1,5 +1,5 @@
 /** Reads the listening sockets of the machine from /proc/net (proc_net(5)). */
-import type { MachineAccess } from './machine-access.js';
+import type { Files } from './files.js';
 
 /** All sockets that listen at one port. */
 export interface Listener {
@@ -32,16 +32,16 @@ const tcpConnection = /:\w{4} (?!0A)0\w \w{8}:/;
 const loopbackAddress = /^(?:(?:0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 
 /** Returns the machine's listening TCP and UDP ports, or null if /proc/net/tcp cannot be read. */
-export function readListeners(machine: MachineAccess): Listener[] | null {
+export function readListeners(machine: Files): Listener[] | null {
   // Stop reading at the first socket that is not listening. The kernel lists all listening sockets first, and reading
   // 20,000 connections would take 100 ms.
-  const readTcp = (path: string): string | null => machine.read(path, (chunk) => tcpConnection.test(chunk));
+  const readTcp = (path: string): string => machine.read(path, { isEnough: (chunk) => tcpConnection.test(chunk) });
   const tcp = readTcp('/proc/net/tcp');
-  if (tcp === null) return null;
+  if (tcp === '') return null;
   // Skip /proc/net/tcp6 if no IPv6 socket exists, because the kernel would visit every IPv4 connection to produce it.
-  const hasTcp6 = machine.read('/proc/net/sockstat6')?.includes('TCP6: inuse 0\n') !== true;
+  const hasTcp6 = !machine.read('/proc/net/sockstat6').includes('TCP6: inuse 0\n');
   const tcp6 = hasTcp6 ? readTcp('/proc/net/tcp6') : '';
-  const udp = `${machine.read('/proc/net/udp') ?? ''}${machine.read('/proc/net/udp6') ?? ''}`;
+  const udp = `${machine.read('/proc/net/udp')}${machine.read('/proc/net/udp6')}`;
   const listeners = new Map<string, Listener>();
   const add = ([, address = '', hexPort = '', queue = '', uid = '', inode = '']: string[], isTcp: boolean): void => {
     const port = Number.parseInt(hexPort, 16);
@@ -52,7 +52,7 @@ export function readListeners(machine: MachineAccess): Listener[] | null {
     if (isTcp) listener.waiting += Number.parseInt(queue, 16);
     listeners.set(name, listener);
   };
-  for (const match of `${tcp}${tcp6 ?? ''}`.matchAll(tcpListener)) add(match, true);
+  for (const match of `${tcp}${tcp6}`.matchAll(tcpListener)) add(match, true);
   for (const match of udp.matchAll(udpListener)) add(match, false);
   return [...listeners.values()];
 }
@@ -61,10 +61,10 @@ export function readListeners(machine: MachineAccess): Listener[] | null {
  * Returns the remote addresses of the connections in each port's accept queue. Such connections have inode 0 in
  * /proc/net/tcp.
  */
-export async function readWaitingPeers(machine: MachineAccess): Promise<ReadonlyMap<number, readonly string[]>> {
+export async function readWaitingPeers(machine: Files): Promise<ReadonlyMap<number, readonly string[]>> {
   const peers = new Map<number, string[]>();
   for (const path of ['/proc/net/tcp', '/proc/net/tcp6']) {
-    const table = (await machine.readAsync(path)) ?? '';
+    const table = await machine.readAsync(path);
     for (const [, hexPort = '', peer = ''] of table.matchAll(/:(\w{4}) (\w+:\w{4}) 0[18] \S+ \S+ \w+ +\d+ +\d+ 0 /g)) {
       const port = Number.parseInt(hexPort, 16);
       const ofPort = peers.get(port) ?? [];

@@ -4,6 +4,9 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { VirtualTime } from '../virtual-time.fixture.js';
+import { type Machine, openMachine } from './machine.js';
+import { openSystemHost } from './system-host.js';
 
 export interface GroupValues {
   readonly cpuSeconds?: number;
@@ -24,6 +27,10 @@ export class MachineTree {
     this.#version = version;
     if (version === 2) this.write('/sys/fs/cgroup/cgroup.controllers', 'cpuset cpu io memory pids\n');
     this.setKills(0);
+  }
+
+  open(time = new VirtualTime()): Machine {
+    return openMachine({ host: openSystemHost(), root: this.root, clock: time, scheduler: time.scheduler });
   }
 
   write(path: string, text: string): void {
