@@ -30,7 +30,7 @@ const stages = [
     browser: { projects: ['ui'], workers: 1, hasOwnNetwork: true },
     // These tests only compute. They get a lower priority, and use the time that the other groups leave.
     computing: {
-      projects: ['unit', 'property', 'simulation', 'chart'],
+      projects: ['unit', 'property', 'simulation', 'fleet', 'chart'],
       workers: availableParallelism(),
       priority: computingPriority,
     },

@@ -8,24 +8,23 @@ import {
   openSystemProbes,
   TimerScheduler,
 } from '@starling/features/node';
-import { formatHostPort, parseSeeds, type Seed } from '@starling/runtime';
-import { startApi } from './api/api.js';
-import { createRandom, startSystemTimer, systemClock as clock } from './clock.js';
+import { formatHostPort, parseSeeds } from '@starling/runtime';
+import { createRandom, startSystemTimer, systemClock } from './clock.js';
 import { DeprecatedFields } from './api/deprecated-fields.js';
 import { StartError, withListenErrors } from './errors.js';
 import { Findings } from './findings.js';
 import { openIdentity } from './identity/identity.js';
 import { IncidentKeeper } from './incident-keeper.js';
-import { watchRetirementRequest } from './retirement.js';
 import type { Settings } from './settings.js';
 import { StateFile } from './state-file.js';
 import type { NodeBase, ProcessContext } from './wiring/base.js';
-import { openCertificates, publishTrust, startCertificateRenewal } from './wiring/certificates.js';
+import { publishTrust, startCertificateRenewal } from './wiring/certificates.js';
 import { RunningFeatures } from './wiring/features.js';
 import { createGossip } from './wiring/gossip.js';
 import { openKubernetesApi, readNodeLabels } from './wiring/kubernetes.js';
 import { startMeasuring } from './wiring/measuring.js';
 import { MetricsEndpoint } from './wiring/metrics-endpoint.js';
+import { systemPlatform } from './wiring/platform.js';
 
 export interface RunningNode {
   /** Tells the peers that this node leaves, then stops everything, in less than 5 s. */
@@ -40,19 +39,13 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
 
 /** Resolves when the node runs. Until then it is live, but not ready. @throws StartError */
 export async function composeNode(settings: Settings, context: ProcessContext): Promise<RunningNode> {
-  const seeds = parseSeeds(settings.seeds);
-  if (!seeds.ok) throw new StartError(`STARLING_SEEDS: ${seeds.reason}`);
-  const running: Stop[] = [];
-  const stop = async () => {
-    for (const stopOne of running.splice(0).reverse()) await stopOne();
-  };
+  const identity = await openIdentity(settings.dataDir, (error) =>
+    error === null
+      ? context.log.info('The data directory can be written again')
+      : context.log.warn(`The node runs, but cannot save its incarnation: ${error.message}`),
+  );
   try {
-    const identity = await openIdentity(settings.dataDir, (error) =>
-      error === null
-        ? context.log.info('The data directory can be written again')
-        : context.log.warn(`The node runs, but cannot save its incarnation: ${error.message}`),
-    );
-    running.push(identity.release);
+    const clock = systemClock;
     const kubernetesApi = await openKubernetesApi(settings);
     const scheduler = new TimerScheduler(clock, startSystemTimer);
     const base: NodeBase = {
@@ -67,9 +60,25 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
       openReceiverTransport: openReceiverClient,
+      platform: systemPlatform,
       kubernetesApi,
     };
-    await startParts(base, seeds.value, (stopOne) => running.push(stopOne));
+    const node = await startNode(base);
+    return { stop: () => node.stop().then(identity.release) };
+  } catch (error) {
+    await identity.release();
+    throw error;
+  }
+}
+
+/** Starts all parts of a node on the given base. The virtual fleet calls this function too. @throws StartError */
+export async function startNode(base: NodeBase): Promise<RunningNode> {
+  const running: Stop[] = [];
+  const stop = async (): Promise<void> => {
+    for (const stopOne of running.splice(0).reverse()) await stopOne();
+  };
+  try {
+    await startParts(base, (stopOne) => running.push(stopOne));
     return { stop };
   } catch (error) {
     await stop();
@@ -77,13 +86,15 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
   }
 }
 
-async function startParts(base: NodeBase, seeds: readonly Seed[], onStop: (stop: Stop) => void): Promise<void> {
-  const { settings, identity, log } = base;
+async function startParts(base: NodeBase, onStop: (stop: Stop) => void): Promise<void> {
+  const { settings, identity, version, clock, platform, log } = base;
+  const seeds = parseSeeds(settings.seeds);
+  if (!seeds.ok) throw new StartError(`STARLING_SEEDS: ${seeds.reason}`);
   const endpoint = new MetricsEndpoint(base);
   const metricsPort = await endpoint.open();
   onStop(() => metricsPort.close());
 
-  const certificates = await openCertificates(base, (reason) => (endpoint.requestWaitsFor = reason));
+  const certificates = await platform.openCertificates(base, (reason) => (endpoint.requestWaitsFor = reason));
   const labels = await readNodeLabels(base);
   const features = new RunningFeatures();
   const measuring = startMeasuring(
@@ -97,7 +108,7 @@ async function startParts(base: NodeBase, seeds: readonly Seed[], onStop: (stop:
   const { engine, driver, view, revoked, memory, kubernetes } = createGossip(base, {
     certificates,
     labels: labels(),
-    seeds,
+    seeds: seeds.value,
     sample: (nextInMs) => measuring.sampler.sample(nextInMs),
     onEvent: (event, now) => {
       base.onWork?.(now.monotonicMs);
@@ -129,7 +140,7 @@ async function startParts(base: NodeBase, seeds: readonly Seed[], onStop: (stop:
   const deprecated = settings.deprecatedFields ? new DeprecatedFields(view, clock) : undefined;
   onStop(() => deprecated?.close());
   const api = await withListenErrors('STARLING_API_LISTEN', settings.api.listen, () =>
-    startApi({
+    platform.startApi({
       view,
       findings,
       handlers: features.handlers,
@@ -158,7 +169,7 @@ async function startParts(base: NodeBase, seeds: readonly Seed[], onStop: (stop:
   onStop(() => driver.stop());
   publishTrust(driver, certificates.current());
   onStop(startCertificateRenewal(base, { certificates, engine, driver, api }));
-  onStop(watchRetirementRequest(base, () => driver.retireWithFarewell()));
+  onStop(platform.watchRetirementRequest(base, () => driver.retireWithFarewell()));
   log.info(
     {
       node: identity.nodeId,

@@ -113,12 +113,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   const audienceFor = (view: NetworkReader): Audience => {
     let own: Streams | undefined;
     return {
-      handlers: {
-        ...nodeHandlers({ ...options, view }),
-        ...historyHandlers(view, options.findings, clock),
-        ...incidentHandlers(view, options.findings, clock),
-        ...options.handlers,
-      },
+      handlers: routeHandlers({ ...options, view }),
       streams: () => {
         if (own === undefined)
           streams.push((own = new Streams(view, options.findings, cluster, clock, options.deprecated, options.onRead)));
@@ -156,6 +151,17 @@ export async function startApi(options: ApiOptions): Promise<Api> {
       connections.closePending();
     },
     close,
+  };
+}
+
+/** Returns the handlers of all routes: those of the node itself, and those of its features. */
+export function routeHandlers(options: ApiOptions): Audience['handlers'] {
+  const { view, findings, clock } = options;
+  return {
+    ...nodeHandlers(options),
+    ...historyHandlers(view, findings, clock),
+    ...incidentHandlers(view, findings, clock),
+    ...options.handlers,
   };
 }
 

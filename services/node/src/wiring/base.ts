@@ -6,6 +6,7 @@ import type { Clock } from '../clock.js';
 import type { Identity } from '../identity/identity.js';
 import type { KubernetesApi } from '../kubernetes/kubernetes.js';
 import type { Settings } from '../settings.js';
+import type { Platform } from './platform.js';
 
 /** What the process provides to the node. */
 export interface ProcessContext {
@@ -31,6 +32,7 @@ export interface NodeBase extends ProcessContext {
   readonly machine: Machine;
   readonly probes: FeatureContext['probes'];
   readonly random: Random;
+  readonly platform: Platform;
   /** Opens a file of the data directory. */
   readonly storage: FeatureContext['storage'];
   readonly openReceiverTransport: FeatureContext['openReceiverTransport'];

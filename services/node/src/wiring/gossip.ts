@@ -2,18 +2,16 @@
 import { recordKinds } from '@starling/features';
 import { createEngine, descriptorError, type Engine, type EngineEvent, kinds, type Now } from '@starling/gossip';
 import { AddressMemory, type Seed } from '@starling/runtime';
-import { type CertificateSource, clusterTagOf, verifyCredential } from '../certificates/certificates.js';
+import { type CertificateSource, clusterTagOf } from '../certificates/certificates.js';
 import { RevocationFilter } from '../certificates/revoked.js';
 import { openDiscovery, seedAddressesFile } from '../discovery/discovery.js';
 import { Driver, type DriverOptions } from '../driver/driver.js';
-import { StartError, withListenErrors } from '../errors.js';
-import { createSignatureVerifier } from '../identity/verify-signature.js';
+import { StartError } from '../errors.js';
 import type { Kubernetes } from '../kubernetes/kubernetes.js';
 import { EventLog, logKeyUse } from '../metrics/event-log.js';
 import { IsolationLog } from '../metrics/isolation-log.js';
 import { memoryFile, NetworkMemory } from '../network-memory.js';
 import type { Settings } from '../settings.js';
-import { openTransport } from '../transport/dual-transport.js';
 import { NetworkState } from '../view/network-state.js';
 import type { NodeBase } from './base.js';
 import { startKubernetes } from './kubernetes.js';
@@ -89,7 +87,8 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
   const revoked = new RevocationFilter();
   revoked.onChange((ids) => driver.feed({ type: 'revocations-changed', revoked: ids }));
   const driver: Driver = new Driver({
-    ...securedParts(base, options.certificates, revoked),
+    ...base.platform.securedParts(base, options.certificates, revoked),
+    persistIncarnation: identity.persistIncarnation,
     engine,
     discover: discovery.discover,
     sample: options.sample,
@@ -130,38 +129,4 @@ function createNodeEngine(
     connections,
     random,
   });
-}
-
-/** The parts of the driver that need the key of the node or its certificates. */
-function securedParts(
-  { settings, identity }: NodeBase,
-  certificates: CertificateSource,
-  revoked: RevocationFilter,
-): Pick<DriverOptions, 'openTransport' | 'sign' | 'verifySignature' | 'verifyCredential' | 'persistIncarnation'> {
-  const { cluster, listen } = settings;
-  const clusterTag = clusterTagOf(cluster);
-  return {
-    openTransport: (listener) =>
-      withListenErrors('STARLING_LISTEN', listen, () =>
-        openTransport(
-          {
-            ...listen,
-            cluster,
-            certificates: certificates.current,
-            trustedUntilMs: (chain) =>
-              revoked.hasLeaf(chain[0]) ? null : certificates.current().roots.trustedUntilMs(chain),
-            isRevoked: (leaf) => revoked.hasLeaf(leaf),
-            listener,
-          },
-          settings.transport,
-        ),
-      ),
-    sign: identity.sign,
-    verifySignature: createSignatureVerifier(),
-    verifyCredential: (credential, wallMs) => {
-      const { roots, isShared } = certificates.current();
-      return verifyCredential(credential, { roots, cluster, clusterTag, acceptsShared: isShared, wallMs });
-    },
-    persistIncarnation: identity.persistIncarnation,
-  };
 }

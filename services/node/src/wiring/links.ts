@@ -1,12 +1,11 @@
 /** Gives the features the measurements and probes of the transport. */
 import type { Links } from '@starling/features/node';
 import type { CertificateSource } from '../certificates/certificates.js';
-import { probe } from '../transport/probes.js';
 import type { NodeBase } from './base.js';
 import type { Gossip } from './gossip.js';
 
 export function linksOf(
-  { settings }: NodeBase,
+  { settings, platform }: NodeBase,
   { driver }: Pick<Gossip, 'driver'>,
   certificates: CertificateSource,
 ): Links {
@@ -14,7 +13,7 @@ export function linksOf(
   return {
     read: (connection) => driver.transport?.readLink(connection) ?? null,
     requestEcho: (connection) => driver.transport?.requestEcho(connection),
-    probe: (address, type, onResult) => void probe(address, type, options).then(onResult),
+    probe: (address, type, onResult) => void platform.probePath(address, type, options).then(onResult),
     isDiscovered: (address) => driver.discovered.has(address),
     busyMs: () => performance.eventLoopUtilization().active,
   };

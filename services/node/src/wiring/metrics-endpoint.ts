@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Finding } from '@starling/contract';
 import type { Engine } from '@starling/gossip';
-import { type MetricsPort, openMetricsPort } from '@starling/runtime/http';
+import type { MetricsPort } from '@starling/runtime/http';
 import type { Api } from '../api/api.js';
 import type { CertificateSource } from '../certificates/certificates.js';
 import type { DeprecatedFields } from '../api/deprecated-fields.js';
@@ -80,10 +80,10 @@ export class MetricsEndpoint {
   }
 
   open(): Promise<MetricsPort> {
-    const { settings, clock } = this.#base;
+    const { settings, clock, platform } = this.#base;
     const { registry } = this.metrics;
     return withListenErrors('STARLING_METRICS_LISTEN', settings.metricsListen, () =>
-      openMetricsPort({
+      platform.openMetricsPort({
         listen: settings.metricsListen,
         registry: {
           contentType: registry.contentType,

@@ -1,0 +1,68 @@
+/** The parts of a node that open sockets or read certificates. The virtual fleet (test/fleet) replaces these parts. */
+import type { ProbeResult, ProbeType } from '@starling/features/node';
+import type { Address } from '@starling/gossip';
+import { openMetricsPort } from '@starling/runtime/http';
+import { startApi } from '../api/api.js';
+import { type CertificateSource, clusterTagOf, verifyCredential } from '../certificates/certificates.js';
+import type { RevocationFilter } from '../certificates/revoked.js';
+import type { DriverOptions } from '../driver/driver.js';
+import { withListenErrors } from '../errors.js';
+import { createSignatureVerifier } from '../identity/verify-signature.js';
+import { watchRetirementRequest } from '../retirement.js';
+import { openTransport } from '../transport/dual-transport.js';
+import { probe, type ProbeOptions } from '../transport/probes.js';
+import type { NodeBase } from './base.js';
+import { openCertificates } from './certificates.js';
+
+/** The parts of the driver that need the key of the node or its certificates. */
+export type SecuredParts = Pick<DriverOptions, 'openTransport' | 'sign' | 'verifySignature' | 'verifyCredential'>;
+
+export interface Platform {
+  readonly openMetricsPort: typeof openMetricsPort;
+  readonly openCertificates: typeof openCertificates;
+  readonly securedParts: (base: NodeBase, certificates: CertificateSource, revoked: RevocationFilter) => SecuredParts;
+  readonly probePath: (address: Address, type: ProbeType, options: ProbeOptions) => Promise<ProbeResult>;
+  readonly startApi: typeof startApi;
+  readonly watchRetirementRequest: typeof watchRetirementRequest;
+}
+
+export const systemPlatform: Platform = {
+  openMetricsPort,
+  openCertificates,
+  securedParts,
+  probePath: probe,
+  startApi,
+  watchRetirementRequest,
+};
+
+function securedParts(
+  { settings, identity }: NodeBase,
+  certificates: CertificateSource,
+  revoked: RevocationFilter,
+): SecuredParts {
+  const { cluster, listen } = settings;
+  const clusterTag = clusterTagOf(cluster);
+  return {
+    openTransport: (listener) =>
+      withListenErrors('STARLING_LISTEN', listen, () =>
+        openTransport(
+          {
+            ...listen,
+            cluster,
+            certificates: certificates.current,
+            trustedUntilMs: (chain) =>
+              revoked.hasLeaf(chain[0]) ? null : certificates.current().roots.trustedUntilMs(chain),
+            isRevoked: (leaf) => revoked.hasLeaf(leaf),
+            listener,
+          },
+          settings.transport,
+        ),
+      ),
+    sign: identity.sign,
+    verifySignature: createSignatureVerifier(),
+    verifyCredential: (credential, wallMs) => {
+      const { roots, isShared } = certificates.current();
+      return verifyCredential(credential, { roots, cluster, clusterTag, acceptsShared: isShared, wallMs });
+    },
+  };
+}

@@ -1,0 +1,51 @@
+/** The system calls through which a node observes its made-up machine. */
+import type { Host, SpaceAnswer } from '@starling/features/node';
+import { systemError } from './file-tree.js';
+import type { Machine, Mount } from './machine.js';
+import type { VirtualProcess } from './time.js';
+
+const blockBytes = 4_096;
+const programMs = 20;
+
+export function hostOf(machine: Machine, process: VirtualProcess): Host {
+  const { files } = machine;
+  const interfaceOf = (address: string, cidr: string, internal: boolean) =>
+    [{ address, cidr, internal, netmask: '255.255.255.0', family: 'IPv4', mac: '02:00:00:00:00:01' }] as const;
+  return {
+    system: { type: 'Linux', release: machine.kernel, architecture: 'x86_64', container: null },
+    read: (path, options) => files.read(path).slice(options?.start ?? 0),
+    readAsync: async (path) => files.read(path),
+    list: (path) => files.list(path),
+    listDirectories: (path) => files.listDirectories(path),
+    readLink: (path) => files.readLink(path),
+    stat: (path) => files.stat(path),
+    statAsync: async (path) => files.stat(path),
+    statfs: async (paths) => {
+      machine.account();
+      return paths.map((path) => spaceOf(machine.mounts.get(path)));
+    },
+    watch: (path, onChange) => {
+      const watcher = (name: string): unknown => process.after(1, () => onChange(name));
+      files.watchers.set(path, [...(files.watchers.get(path) ?? []), watcher]);
+    },
+    run: async (name, args) => {
+      const program = machine.programs.get(name);
+      if (program === undefined) throw systemError('ENOENT');
+      await process.sleep(programMs);
+      return program(args);
+    },
+    interfaces: () => ({
+      lo: interfaceOf('127.0.0.1', '127.0.0.1/8', true),
+      eth0: interfaceOf(machine.address, `${machine.address}/24`, false),
+    }),
+    uptimeMs: () => machine.uptimeMs(),
+    monotonicMs: () => machine.uptimeMs(),
+  };
+}
+
+/** A path without a made-up mount counts as a nearly empty tmpfs. */
+function spaceOf(mount: Mount | undefined): SpaceAnswer {
+  const { sizeBytes = 2 ** 29, usedBytes = 2 ** 20 } = mount ?? {};
+  const free = Math.floor((sizeBytes - usedBytes) / blockBytes);
+  return { blockBytes, blocks: sizeBytes / blockBytes, free, available: free, inodes: 393_216, freeInodes: 368_622 };
+}

@@ -1,0 +1,253 @@
+/** A made-up Debian machine: its power, its disks, its services, and the Starling node that observes them. */
+import { debian } from './debian.js';
+import { FileTree } from './file-tree.js';
+import type { Fleet } from './fleet.js';
+import { addKernelFiles, type TcpSocket } from './kernel-files.js';
+import type { Network } from './network.js';
+import { NodeService } from './node.js';
+import { ss, systemctl } from './programs.js';
+import { Service, type ServiceSpec } from './service.js';
+import { type Duration, epochMs, type Task, type Timeline } from './time.js';
+
+export interface MachineSpec {
+  readonly name: string;
+  readonly zone?: string;
+  readonly services?: readonly ServiceSpec[];
+  /** Whether the node sends notifications to the chat and to the webhook of the fleet. */
+  readonly isSender?: boolean;
+  /** Environment variables of the node, such as `STARLING_EPHEMERAL`. */
+  readonly settings?: Readonly<Record<string, string>>;
+  /** Called before the first boot. */
+  readonly prepare?: (machine: Machine) => void;
+}
+
+/** An ext4 file system. A test may change its fields at any time. */
+export interface Mount {
+  readonly mountpoint: string;
+  readonly device: string;
+  readonly number: string;
+  sizeBytes: number;
+  usedBytes: number;
+  grownBytesPerSecond: number;
+  isMounted: boolean;
+  isReadOnly: boolean;
+}
+
+export const gigabyte = 2 ** 30;
+const kernelMemoryBytes = 0.3 * gigabyte;
+
+const systemServices: readonly ServiceSpec[] = [
+  { name: 'systemd-journald', program: 'systemd-journal', restart: 'always' },
+  { name: 'dbus', program: 'dbus-daemon', uid: 100 },
+  { name: 'cron', restart: 'on-failure' },
+  { name: 'ssh', program: 'sshd', ports: [22], restart: 'on-failure' },
+];
+
+export class Machine {
+  readonly fleet: Fleet;
+  readonly spec: MachineSpec;
+  readonly name: string;
+  readonly timeline: Timeline;
+  readonly network: Network;
+  readonly files = new FileTree(() => this.wallMs());
+  readonly services = new Map<string, Service>();
+  readonly node: NodeService;
+  readonly mounts = new Map<string, Mount>();
+  /** The programs that the node can run. A program fails by throwing or by rejecting. */
+  readonly programs = new Map<string, (args: readonly string[]) => string | Promise<string>>();
+  /** Each function lists TCP sockets that do not listen. */
+  readonly connections: (() => readonly TcpSocket[])[] = [];
+
+  // A test may change the following fields at any time.
+  address: string;
+  cpus = 4;
+  memoryBytes = 8 * gigabyte;
+  kernel = (debian.files['/proc/sys/kernel/osrelease'] ?? '').trim();
+  clockOffsetMs = 0;
+  /** The share of this machine's DNS queries that get no answer, if the resolver fails only for this machine. */
+  resolverLoss = 0;
+  /** The share of the time in which processes wait for each resource. */
+  readonly pressure = { cpu: 0, memory: 0, io: 0.01 };
+
+  isOn = false;
+  systemState: 'starting' | 'running' | 'stopping' = 'starting';
+  bootId = '';
+  readonly counters = { cpuSeconds: 0, writtenBytes: 0, oomKills: 0, waitedSeconds: { cpu: 0, memory: 0, io: 0 } };
+  #bootedAtMs = 0;
+  #accountedAtMs = 0;
+  #lastNumber = 1_000;
+  /** The pending steps of a boot or a shutdown. */
+  #steps: Task[] = [];
+
+  constructor(fleet: Fleet, spec: MachineSpec, address: string) {
+    this.fleet = fleet;
+    this.spec = spec;
+    this.address = address;
+    this.name = spec.name;
+    this.timeline = fleet.timeline;
+    this.network = fleet.network;
+    for (const [path, target] of Object.entries(debian.links)) this.files.link(path, target);
+    for (const [path, text] of Object.entries(debian.files)) this.files.write(path, text);
+    for (const path of ['/run/systemd/system', '/run/systemd/units']) this.files.makeDirectory(path);
+    this.files.write('/var/log/dpkg.log', '');
+    addKernelFiles(this);
+    this.programs.set('systemctl', (args) => systemctl(this, args));
+    this.programs.set('ss', (args) => ss(this, args));
+    const disk = { grownBytesPerSecond: 0, isMounted: true, isReadOnly: false };
+    for (const mount of [
+      { mountpoint: '/', device: 'vda', number: '254:0', sizeBytes: 40 * gigabyte, usedBytes: 12 * gigabyte },
+      { mountpoint: '/srv', device: 'vdb', number: '254:16', sizeBytes: 100 * gigabyte, usedBytes: 30 * gigabyte },
+    ]) {
+      this.mounts.set(mount.mountpoint, { ...mount, ...disk });
+      this.files.makeDirectory(mount.mountpoint.replace(/\/$/, ''));
+    }
+    for (const service of [...systemServices, ...(spec.services ?? [])]) this.install(service);
+    this.node = this.#register(new NodeService(this));
+    spec.prepare?.(this);
+  }
+
+  service(name: string): Service {
+    const service = this.services.get(name);
+    if (service === undefined) throw new Error(`${this.name} has no service ${name}.`);
+    return service;
+  }
+
+  mount(mountpoint: string): Mount {
+    const mount = this.mounts.get(mountpoint);
+    if (mount === undefined) throw new Error(`${this.name} has no mount ${mountpoint}.`);
+    this.account();
+    return mount;
+  }
+
+  /** Adds a unit, and does not start the unit. */
+  install(spec: ServiceSpec): Service {
+    return this.#register(new Service(this, spec));
+  }
+
+  uninstall(name: string): void {
+    const service = this.service(name);
+    service.stop();
+    this.services.delete(name);
+    for (const path of unitFilesOf(service)) this.files.remove(path);
+  }
+
+  /** Logs an upgrade as dpkg does. The caller restarts the services of the package. */
+  upgradePackage(name: string, from: string, to: string): void {
+    const time = new Date(this.wallMs()).toISOString().slice(0, 19).replace('T', ' ');
+    const lines = [
+      'startup archives unpack',
+      `upgrade ${name}:amd64 ${from} ${to}`,
+      `status unpacked ${name}:amd64 ${to}`,
+      'startup packages configure',
+      `configure ${name}:amd64 ${to} <none>`,
+      `status installed ${name}:amd64 ${to}`,
+    ];
+    this.files.append('/var/log/dpkg.log', lines.map((line) => `${time} ${line}\n`).join(''));
+  }
+
+  /** Switches the machine on. Its services start after `duration`. */
+  boot(duration: Duration = '15s'): void {
+    if (this.isOn) return;
+    this.account();
+    this.isOn = true;
+    this.systemState = 'starting';
+    this.#bootedAtMs = this.timeline.nowMs;
+    this.bootId = this.randomHex(32).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+    const waitedSeconds = { cpu: 0, memory: 0, io: 0 };
+    Object.assign(this.counters, { cpuSeconds: 0, writtenBytes: 0, oomKills: 0, waitedSeconds });
+    this.#step(duration, () => {
+      for (const service of this.services.values()) if ((service.spec.startedBy ?? 'boot') === 'boot') service.start();
+      this.#step('3s', () => (this.systemState = 'running'));
+    });
+  }
+
+  /** Stops all services in order, and switches the machine off 5 s later. */
+  shutDown(onOff: () => void = () => undefined): void {
+    this.systemState = 'stopping';
+    for (const service of [...this.services.values()].reverse()) service.stop();
+    this.#step('5s', () => {
+      this.cutPower();
+      onOff();
+    });
+  }
+
+  /** Shuts the machine down, and boots it after `downtime`. */
+  reboot(downtime: Duration = '20s'): void {
+    this.shutDown(() => this.#step(downtime, () => this.boot()));
+  }
+
+  cutPower(): void {
+    for (const step of this.#steps.splice(0)) step.cancel();
+    for (const service of this.services.values()) service.reset();
+    this.isOn = false;
+    this.network.onChanged();
+  }
+
+  wallMs(): number {
+    return epochMs + this.timeline.nowMs + this.clockOffsetMs;
+  }
+
+  uptimeMs(): number {
+    return this.timeline.nowMs - this.#bootedAtMs;
+  }
+
+  get usedMemoryBytes(): number {
+    let bytes = kernelMemoryBytes;
+    for (const service of this.services.values()) bytes += service.residentBytes;
+    return bytes;
+  }
+
+  get busyCpus(): number {
+    let cpus = 0;
+    for (const service of this.services.values()) if (service.process !== null) cpus += service.cpu;
+    return cpus;
+  }
+
+  /** Brings the counters up to the present. Each read of a counter calls this function. */
+  account(): void {
+    const seconds = (this.timeline.nowMs - this.#accountedAtMs) / 1_000;
+    this.#accountedAtMs = this.timeline.nowMs;
+    if (seconds === 0 || !this.isOn) return;
+    const { counters } = this;
+    const cpuShare = Math.min(1, this.cpus / this.busyCpus);
+    for (const { process, usage, cpu, writtenBytesPerSecond, leakedBytesPerSecond } of this.services.values()) {
+      if (process === null) continue;
+      for (const total of [usage, counters]) {
+        total.cpuSeconds += cpu * cpuShare * seconds;
+        total.writtenBytes += writtenBytesPerSecond * seconds;
+      }
+      usage.leakedBytes += leakedBytesPerSecond * seconds;
+    }
+    for (const resource of ['cpu', 'memory', 'io'] as const)
+      counters.waitedSeconds[resource] += this.pressure[resource] * seconds;
+    for (const mount of this.mounts.values())
+      mount.usedBytes = Math.min(mount.sizeBytes, mount.usedBytes + mount.grownBytesPerSecond * seconds);
+  }
+
+  /** Returns a new process id or socket inode. */
+  nextNumber(): number {
+    return ++this.#lastNumber;
+  }
+
+  randomHex(digits: number): string {
+    return Array.from({ length: digits }, () => Math.floor(16 * this.network.random()).toString(16)).join('');
+  }
+
+  #register<Kind extends Service>(service: Kind): Kind {
+    this.services.set(service.spec.name, service);
+    for (const path of unitFilesOf(service)) this.files.write(path, '');
+    return service;
+  }
+
+  #step(delay: Duration, work: () => unknown): void {
+    this.#steps.push(this.timeline.after(delay, work));
+  }
+}
+
+function unitFilesOf({ unit, spec: { name, startedBy = 'boot' } }: Service): string[] {
+  return {
+    boot: [`/lib/systemd/system/${unit}`, `/etc/systemd/system/multi-user.target.wants/${unit}`],
+    timer: [`/lib/systemd/system/${unit}`, `/lib/systemd/system/${name}.timer`],
+    transient: [`/run/systemd/transient/${unit}`],
+  }[startedBy];
+}

@@ -1,0 +1,92 @@
+/** The network between the made-up machines: who reaches whom, with which loss and delay, and which names exist. */
+import type { Random } from '@starling/gossip';
+import type { Machine } from './machine.js';
+
+/** A fault of the packets from some machines to others. A field that is left out matches everything. */
+export interface PathFault {
+  readonly from?: readonly string[];
+  readonly to?: readonly string[];
+  /** The port of the server. Nodes gossip on port 9740. */
+  readonly port?: number;
+  /** The share of packets that is lost. The default is 1, as behind a firewall that drops packets. */
+  readonly loss?: number;
+  readonly delayMs?: number;
+}
+
+export interface Path {
+  readonly loss: number;
+  readonly delayMs: number;
+}
+
+/** The DNS server of all machines. It is no member of the fleet. */
+export interface Resolver {
+  readonly address: string;
+  /** The share of queries without an answer. At 1, the server is dead. */
+  loss: number;
+  delayMs: number;
+}
+
+const healthyPath: Path = { loss: 0, delayMs: 0 };
+const deadPath: Path = { loss: 1, delayMs: 0 };
+
+export class Network {
+  readonly random: Random;
+  readonly machines = new Map<string, Machine>();
+  /** Names besides those of the machines, with the name of the machine to which each one resolves. */
+  readonly aliases = new Map<string, string>();
+  readonly resolver: Resolver = { address: '10.78.0.254', loss: 0, delayMs: 1 };
+  /** Called whenever a path may have changed. */
+  readonly listeners: (() => void)[] = [];
+  readonly #faults = new Set<PathFault>();
+
+  constructor(random: Random) {
+    this.random = random;
+  }
+
+  /** Adds a fault, and returns the function that repairs the fault. */
+  impair(fault: PathFault): () => void {
+    this.#faults.add(fault);
+    this.onChanged();
+    return () => {
+      this.#faults.delete(fault);
+      this.onChanged();
+    };
+  }
+
+  /** Drops all packets between these machines and the others. Returns the function that ends the partition. */
+  isolate(names: readonly string[]): () => void {
+    const others = [...this.machines.keys()].filter((name) => !names.includes(name));
+    const repairs = [this.impair({ from: names, to: others }), this.impair({ from: others, to: names })];
+    return () => repairs.forEach((repair) => repair());
+  }
+
+  onChanged(): void {
+    for (const listener of this.listeners) listener();
+  }
+
+  /** Returns the state of one direction of a connection to the server's `port`. */
+  path(from: Machine, to: Machine, port: number): Path {
+    if (!from.isOn || !to.isOn) return deadPath;
+    let path = healthyPath;
+    if (from === to) return path;
+    for (const fault of this.#faults) {
+      const isOnPath = (fault.from?.includes(from.name) ?? true) && (fault.to?.includes(to.name) ?? true);
+      if (!isOnPath || (fault.port ?? port) !== port) continue;
+      path = { loss: 1 - (1 - path.loss) * (1 - (fault.loss ?? 1)), delayMs: path.delayMs + (fault.delayMs ?? 0) };
+    }
+    return path;
+  }
+
+  /** Returns the combined loss and delay of a packet and its answer. */
+  roundTrip(client: Machine, server: Machine, port: number): Path {
+    const there = this.path(client, server, port);
+    const back = this.path(server, client, port);
+    return { loss: 1 - (1 - there.loss) * (1 - back.loss), delayMs: there.delayMs + back.delayMs };
+  }
+
+  /** Finds a machine by its name, an alias or its address. */
+  find(host: string): Machine | undefined {
+    const name = this.aliases.get(host) ?? host;
+    return this.machines.get(name) ?? [...this.machines.values()].find(({ address }) => address === host);
+  }
+}

@@ -1,0 +1,214 @@
+/**
+ * The Starling node of a made-up machine. It starts through the real `startNode`. Only its sockets, its certificates and the
+ * signatures of its gossip are made up.
+ */
+import { openMachine, TimerScheduler } from '@starling/features/node';
+import { seededRandom } from '@starling/gossip';
+import { createLog } from '@starling/runtime';
+import type { ApiOptions } from '../../../services/node/src/api/api.js';
+import { clusterTagOf } from '../../../services/node/src/certificates/credential.js';
+import type { NodeCertificates } from '../../../services/node/src/certificates/certificates.js';
+import { type RunningNode, startNode } from '../../../services/node/src/compose.js';
+import { readSettings } from '../../../services/node/src/settings.js';
+import type { NodeBase } from '../../../services/node/src/wiring/base.js';
+import type { Platform } from '../../../services/node/src/wiring/platform.js';
+import { cluster, toyCredential, toyCredentialFacts, toySign, toyVerify } from '../../simulator/src/toy-crypto.js';
+import { hostOf } from './host.js';
+import { createKey, type Key } from './keys.js';
+import type { Machine } from './machine.js';
+import { probesOf } from './probes.js';
+import { Service } from './service.js';
+import { type Duration, epochMs, toMs, type VirtualProcess } from './time.js';
+import { FleetTransport, gossipPort } from './transport.js';
+
+export const textFileFolder = '/var/lib/starling/metrics';
+const uid = 999;
+
+export class NodeService extends Service {
+  /** The environment variables of the next start. */
+  readonly settings: Record<string, string>;
+  /** The files of the data directory, by name. */
+  readonly storedFiles = new Map<string, string>();
+  /** The log of all runs, as JSON lines. */
+  readonly log: string[] = [];
+  key: Key;
+  version = '0.3.0';
+  override certificate = { notBeforeMs: epochMs - toMs('30d'), notAfterMs: epochMs + toMs('3650d') };
+  /** Changes the base of the node before each start, for example to add a made-up Kubernetes API. */
+  adapt: (base: NodeBase, process: VirtualProcess) => NodeBase = (base) => base;
+  transport: FleetTransport | undefined;
+  /** What the node would serve over HTTP. Undefined unless the node runs. */
+  api: ApiOptions | undefined;
+  metricsPort: Parameters<Platform['openMetricsPort']>[0] | undefined;
+  #incarnation = 0;
+  #keyCreatedAtMs: number | null = null;
+  #running: Promise<RunningNode> | null = null;
+  #retire: (() => void) | undefined;
+
+  constructor(machine: Machine) {
+    const spec = { name: 'starling-node', program: 'node', uid, memoryBytes: 8e7, ports: [9_740, 9_741, 9_742] };
+    super(machine, { ...spec, restart: 'always', restartDelay: '2s' });
+    const { name, zone, isSender, settings } = machine.spec;
+    this.key = createKey(machine.network.random);
+    this.settings = {
+      STARLING_CLUSTER: cluster,
+      STARLING_NAME: name,
+      STARLING_DATA_DIR: '/var/lib/starling',
+      STARLING_CERTIFICATE_DIR: '/etc/starling',
+      STARLING_TRUST_DIR: '/etc/starling',
+      STARLING_OPERATOR_KEYS: machine.fleet.operator.id,
+      ...(zone !== undefined && { STARLING_LABELS: `zone=${zone}` }),
+      ...(isSender === true && { STARLING_NOTIFY: 'slack:http://chat.example/,http://webhook.example/' }),
+      ...machine.fleet.spec.settings,
+      ...settings,
+    };
+    machine.files.write('/proc/self/cgroup', `0::${this.group}\n`);
+    machine.files.makeDirectory(textFileFolder);
+  }
+
+  /** Sends SIGTERM. The node says farewell, and its process ends a moment later. */
+  override stop(onStopped: () => void = () => undefined): void {
+    const running = this.#running;
+    this.#running = null;
+    if (running === null) return this.process === null ? super.stop() : undefined;
+    this.process?.after(0, async () => {
+      await (await running).stop();
+      this.process?.after(1, () => {
+        super.stop();
+        onStopped();
+      });
+    });
+  }
+
+  override restart(): void {
+    if (this.process === null) this.start();
+    else this.stop(() => this.start());
+  }
+
+  /** Ends the process with SIGKILL, and keeps systemd from restarting it. */
+  crash(): void {
+    this.kill();
+    super.stop();
+  }
+
+  /** Stops the process for a while, as SIGSTOP or a hypervisor does. */
+  pause(duration: Duration): void {
+    if (this.process !== null) this.process.pausedUntilMs = this.machine.timeline.nowMs + toMs(duration);
+    this.machine.network.onChanged();
+  }
+
+  /** Does what `starling leave` does. */
+  leave(): void {
+    this.#retire?.();
+    this.stop();
+  }
+
+  /** Deletes the data directory of a stopped node, so that the node starts with a new key. */
+  wipe(): void {
+    this.storedFiles.clear();
+    this.key = createKey(this.machine.network.random);
+    this.#incarnation = 0;
+    this.#keyCreatedAtMs = null;
+  }
+
+  protected override onStarted(process: VirtualProcess): void {
+    const { machine } = this;
+    // The node recognizes its own ports by its open files.
+    process.after(201, () => {
+      for (const [port, inode] of this.listeners) machine.files.link(`/proc/self/fd/${port}`, `socket:[${inode}]`);
+      this.#running = machine.timeline.whileLoading(startNode(this.adapt(this.#createBase(process), process)));
+      this.#running.catch((error: unknown) => machine.fleet.errors.push(`${machine.name}: ${String(error)}`));
+    });
+  }
+
+  protected override onEnded(): void {
+    this.#running = null;
+    this.transport = undefined;
+    this.api = undefined;
+    this.metricsPort = undefined;
+    this.machine.files.watchers.clear();
+    this.machine.network.onChanged();
+  }
+
+  #createBase(process: VirtualProcess): NodeBase {
+    const { machine, key, storedFiles } = this;
+    const { fleet, name } = machine;
+    const own = { STARLING_SEEDS: fleet.seeds.join(), STARLING_LISTEN: `${machine.address}:${gossipPort}` };
+    const scheduler = new TimerScheduler(process, (delayMs, onExpiry) => process.after(delayMs, onExpiry));
+    const keyCreatedAtMs = this.#keyCreatedAtMs;
+    this.#keyCreatedAtMs ??= machine.wallMs();
+    const write = (line: string): void => {
+      this.log.push(line);
+      if (/^\{"level":"(?:error|fatal)"/.test(line)) fleet.errors.push(`${name}: ${line}`);
+    };
+    return {
+      settings: readSettings({ ...own, ...this.settings }, []),
+      version: this.version,
+      identity: {
+        nodeId: key.id,
+        incarnation: ++this.#incarnation,
+        keyCreatedAtMs,
+        sign: key.sign,
+        persistIncarnation: async (incarnation) => void (this.#incarnation = incarnation),
+        release: async () => undefined,
+      },
+      clock: process,
+      scheduler,
+      random: seededRandom(Math.floor(2 ** 32 * machine.network.random())),
+      machine: openMachine({ host: hostOf(machine, process), root: '', clock: process, scheduler }),
+      probes: probesOf(machine, process),
+      openReceiverTransport: () => fleet.receivers.transportOf(machine, process),
+      storage: (file) => ({
+        read: async (parse) => (storedFiles.has(file.name) ? parse(storedFiles.get(file.name) ?? '') : null),
+        write: async (text) => void storedFiles.set(file.name, text),
+      }),
+      platform: this.#createPlatform(process),
+      kubernetesApi: null,
+      log: createLog({ level: 'info', format: 'json' }, { write }),
+      logLinesDropped: () => 0,
+      onFatalError: (error) => fleet.errors.push(`${name}: ${String(error)}`),
+      stopProcess: () => this.stop(),
+      stopping: new AbortController().signal,
+    };
+  }
+
+  #createPlatform(process: VirtualProcess): Platform {
+    const { machine, key } = this;
+    const uri = `spiffe://${cluster}/node/${key.id}`;
+    const clusterTag = clusterTagOf(cluster);
+    const credential = toyCredential(key, { clusterTag });
+    const roots = { fingerprints: [toyCredentialFacts(credential)?.rootFingerprint] };
+    const certificates = { ...this.certificate, credential, uri, roots } as unknown as NodeCertificates;
+    const close = async (): Promise<void> => undefined;
+    return {
+      openMetricsPort: async (options) => {
+        this.metricsPort = options;
+        return { address: options.listen, close };
+      },
+      openCertificates: async () => ({
+        current: () => certificates,
+        refresh: async () => ({ type: 'unchanged' }),
+        renewalObstacle: () => null,
+      }),
+      securedParts: () => ({
+        openTransport: async (listener) =>
+          (this.transport = new FleetTransport(machine, process, { fingerprint: key.leaf, uri }, listener)),
+        sign: (message) => toySign(key.publicKey, message),
+        verifySignature: toyVerify,
+        verifyCredential: (bytes) => {
+          const value = toyCredentialFacts(bytes);
+          return value === null ? { ok: false, reason: 'malformed' } : { ok: true, value };
+        },
+      }),
+      probePath: async (address, type) => this.transport?.probePath(address, type) ?? 'unknown',
+      startApi: async (options) => {
+        this.api = options;
+        return { address: options.listen, streams: 0, reload: () => undefined, close };
+      },
+      watchRetirementRequest: (_base, retire) => {
+        this.#retire = retire;
+        return () => undefined;
+      },
+    };
+  }
+}

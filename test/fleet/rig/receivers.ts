@@ -1,0 +1,48 @@
+/** The services that get the notifications of the fleet: a chat for people, and a webhook for programs. */
+import type { Finding } from '@starling/contract';
+import type { ReceiverTransport } from '@starling/features/node';
+import { DeliveryError } from '../../../services/features/src/notifications/delivery-queue.js';
+import type { Machine } from './machine.js';
+import type { VirtualProcess } from './time.js';
+
+/** One request that a receiver has accepted. */
+export interface Delivery {
+  /** The time since the start of the fleet. */
+  readonly atMs: number;
+  readonly sender: string;
+  /** The type of the receiver, such as `slack` or `webhook`; `heartbeat` for a heartbeat. */
+  readonly type: string;
+  readonly host: string;
+  readonly body: string;
+}
+
+export interface WebhookBody {
+  readonly text: string;
+  readonly status: string;
+  readonly findings: readonly Finding[];
+}
+
+export class Receivers {
+  readonly deliveries: Delivery[] = [];
+  /** The hosts, such as `chat.example`, that answer with the status 503. */
+  readonly failing = new Set<string>();
+  /** The senders that reach no receiver. */
+  readonly blockedSenders = new Set<string>();
+  responseMs = 50;
+
+  transportOf({ name, timeline }: Machine, process: VirtualProcess): ReceiverTransport {
+    const deliver = async (type: string, { hostname: host }: URL, body: string): Promise<void> => {
+      const isFailing = this.failing.has(host) || this.blockedSenders.has(name);
+      if (!isFailing) this.deliveries.push({ atMs: timeline.nowMs, sender: name, type, host, body });
+      await process.sleep(this.responseMs);
+      if (isFailing) throw new DeliveryError('HTTP status 503');
+    };
+    return {
+      send: async (sink, request) => {
+        for (let next: typeof request | undefined = request; next !== undefined; next = next.next)
+          await deliver(sink.receiver.type, sink.url(), next.body);
+      },
+      call: (address) => deliver('heartbeat', address.url(), ''),
+    };
+  }
+}

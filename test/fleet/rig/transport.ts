@@ -1,0 +1,208 @@
+/** The gossip transport of the fleet. It behaves like QUIC, and measures its links with the real echo protocol. */
+import type { LinkReading, PacketCount, ProbeResult, ProbeType } from '@starling/features/node';
+import type { Address, Channel, ConnectionEndCause, ConnectionId, PeerCertificate } from '@starling/gossip';
+import { Echo, increaseOf, isEcho } from '../../../services/node/src/transport/echo.js';
+import { transportLimits } from '../../../services/node/src/transport/transport-limits.js';
+import {
+  closeReasons,
+  type ConnectionStatistics,
+  type Transport,
+  type TransportGauges,
+  type TransportListener,
+  unanswered,
+} from '../../../services/node/src/transport/transport.js';
+import { maxDatagramBytes, retransmissionMs } from '../../simulator/src/link-faults.js';
+import type { Machine } from './machine.js';
+import type { VirtualProcess } from './time.js';
+
+export const gossipPort = 9_740;
+const latencyMs = 1;
+/** A dead path is noticed after 4 s without an answer, and a packet is sent at least every 2 s (PROTOCOL 2.5). */
+const unansweredMs = 4_000;
+const keepAliveMs = 2_000;
+
+/** One end of a connection. */
+interface End {
+  readonly id: ConnectionId;
+  readonly echo: Echo;
+  readonly peer: FleetTransport;
+  peerId: ConnectionId;
+  traffic: PacketCount;
+  trafficAtLastReading: PacketCount;
+  /** When the last message of this end arrives. A close arrives after that message. */
+  lastArrivalMs: number;
+  isTimingOut: boolean;
+}
+
+export class FleetTransport implements Transport {
+  readonly address: Address;
+  readonly #machine: Machine;
+  readonly #process: VirtualProcess;
+  readonly #certificate: PeerCertificate;
+  readonly #listener: TransportListener;
+  readonly #ends = new Map<ConnectionId, End>();
+  #lastId = 0;
+  #isOpen = true;
+
+  constructor(machine: Machine, process: VirtualProcess, certificate: PeerCertificate, listener: TransportListener) {
+    this.address = `${machine.address}:${gossipPort}`;
+    this.#machine = machine;
+    this.#process = process;
+    this.#certificate = certificate;
+    this.#listener = listener;
+  }
+
+  dial(address: Address): ConnectionId {
+    const id = ++this.#lastId;
+    const attempt = (waitedMs: number): void => {
+      if (!this.#isOpen) return;
+      const peer = this.#machine.network.find(address.replace(/:\d+$/, ''))?.node.transport;
+      if (peer !== undefined && this.#machine.network.random() >= this.#lossTo(peer))
+        return this.#connect(id, peer, address);
+      if (waitedMs >= transportLimits.handshakeMs)
+        return this.#listener.onDialFailed(id, address, closeReasons.dialUnanswered);
+      this.#process.after(1_000, () => attempt(waitedMs + 1_000));
+    };
+    this.#process.after(4 * latencyMs, () => attempt(0));
+    return id;
+  }
+
+  send(connection: ConnectionId, channel: Channel, bytes: Uint8Array): void {
+    const end = this.#ends.get(connection);
+    if (end === undefined) return;
+    this.#transmit(end, channel, bytes.slice());
+    void Promise.resolve().then(() => this.#listener.onSent(connection, 1));
+  }
+
+  close(connection: ConnectionId, _code: number, reason: string): void {
+    const end = this.#ends.get(connection);
+    if (end === undefined) return;
+    this.#ends.delete(connection);
+    this.#process.after(0, () => this.#listener.onClosed(connection, reason, null));
+    const { peer, peerId, lastArrivalMs } = end;
+    const delayMs = Math.max(0, lastArrivalMs - this.#machine.timeline.nowMs) + latencyMs;
+    if (this.#lossTo(peer) < 1) peer.#process.after(delayMs, () => peer.#drop(peerId, reason, null));
+    else peer.checkPaths();
+  }
+
+  /** Starts the timeout of each connection whose peer no longer answers. */
+  checkPaths(): void {
+    for (const end of this.#ends.values()) {
+      const isDead = (): boolean => !end.peer.#ends.has(end.peerId) || this.#lossTo(end.peer) === 1;
+      if (end.isTimingOut || !isDead()) continue;
+      end.isTimingOut = true;
+      this.#process.after(unansweredMs + keepAliveMs * this.#machine.network.random(), () => {
+        end.isTimingOut = false;
+        if (!isDead()) return;
+        this.#drop(end.id, unanswered, 'lost');
+        end.peer.checkPaths();
+      });
+    }
+  }
+
+  async probePath(address: Address, type: ProbeType): Promise<ProbeResult> {
+    const { network } = this.#machine;
+    const target = network.find(address.replace(/:\d+$/, ''));
+    const peer = target?.node.transport;
+    const isAnswered = peer !== undefined && network.random() >= this.#lossTo(peer) ** 3;
+    await this.#process.sleep(isAnswered ? 2 * latencyMs : transportLimits.probeMs);
+    return isAnswered ? 'passed' : type === 'large-frame' ? 'unknown' : 'lost';
+  }
+
+  requestEcho(connection: ConnectionId): void {
+    const end = this.#ends.get(connection);
+    end?.echo.request();
+    if (end !== undefined) this.#sendEcho(end);
+  }
+
+  readLink(connection: ConnectionId): LinkReading | null {
+    const end = this.#ends.get(connection);
+    if (end === undefined) return null;
+    const traffic = increaseOf(end.traffic, end.trafficAtLastReading);
+    end.trafficAtLastReading = end.traffic;
+    const { roundTripMs, sent, received } = end.echo.read();
+    return { roundTripMs, loss: { traffic, sent, received } };
+  }
+
+  statistics(connection: ConnectionId): ConnectionStatistics | null {
+    const end = this.#ends.get(connection);
+    if (end === undefined) return null;
+    const { loss, delayMs } = this.#machine.network.roundTrip(this.#machine, end.peer.#machine, gossipPort);
+    const { packets, lost } = end.traffic;
+    const counts = { packetsSent: packets, packetsLost: lost, bytesSent: 0, bytesReceived: 0 };
+    return { tcpReason: null, roundTripMs: 2 * latencyMs + delayMs, lossRatio: loss, ...counts };
+  }
+
+  recheckTrust(): void {}
+
+  counters(): Readonly<Record<string, number>> {
+    return {};
+  }
+
+  gauges(): TransportGauges {
+    return { connections: this.#ends.size, halfOpen: 0, receiveBufferBytes: 2 ** 21 };
+  }
+
+  async shutdown(): Promise<void> {
+    for (const connection of [...this.#ends.keys()]) this.close(connection, 0, 'the node shuts down');
+    this.#isOpen = false;
+  }
+
+  /** Returns the share of packets to the peer that get no answer. */
+  #lossTo(peer: FleetTransport): number {
+    const { network, timeline } = this.#machine;
+    const isListening = peer.#isOpen && peer.#process.isAlive && peer.#process.pausedUntilMs <= timeline.nowMs;
+    if (!isListening || peer.address !== `${peer.#machine.address}:${gossipPort}`) return 1;
+    return network.roundTrip(this.#machine, peer.#machine, gossipPort).loss;
+  }
+
+  #connect(id: ConnectionId, peer: FleetTransport, address: Address): void {
+    const peerId = ++peer.#lastId;
+    const acceptAtPeer = peer.#addEnd(peerId, this, id);
+    peer.#process.after(0, () => acceptAtPeer('accepted', this.address));
+    this.#addEnd(id, peer, peerId)('dialled', address);
+  }
+
+  /** Returns the function that tells the driver about the new connection. */
+  #addEnd(
+    id: ConnectionId,
+    peer: FleetTransport,
+    peerId: ConnectionId,
+  ): (direction: 'dialled' | 'accepted', address: Address) => void {
+    const traffic = { packets: 0, lost: 0 };
+    const echo = new Echo(() => false);
+    const end = { id, peer, peerId, echo, traffic, trafficAtLastReading: traffic };
+    this.#ends.set(id, { ...end, lastArrivalMs: 0, isTimingOut: false });
+    const fields = { localFingerprint: this.#certificate.fingerprint, peer: peer.#certificate, maxDatagramBytes };
+    return (direction, address) => this.#listener.onOpened({ connection: id, direction, address, ...fields });
+  }
+
+  #sendEcho(end: End): void {
+    this.#transmit(end, 'datagram', end.echo.take(this.#process.now().monotonicMs));
+  }
+
+  #transmit(end: End, channel: Channel, bytes: Uint8Array): void {
+    const { network, timeline } = this.#machine;
+    const { peer, peerId } = end;
+    const { loss, delayMs } = network.path(this.#machine, peer.#machine, gossipPort);
+    const isLost = loss > 0 && network.random() < loss;
+    end.traffic = { packets: end.traffic.packets + 1, lost: end.traffic.lost + Number(isLost) };
+    if (!isLost) {
+      end.lastArrivalMs = Math.max(end.lastArrivalMs, timeline.nowMs + latencyMs + delayMs);
+      peer.#process.after(latencyMs + delayMs, () => peer.#receive(peerId, channel, bytes));
+    } else if (channel === 'stream')
+      this.#process.after(retransmissionMs, () => this.#ends.has(end.id) && this.#transmit(end, channel, bytes));
+  }
+
+  #receive(connection: ConnectionId, channel: Channel, bytes: Uint8Array): void {
+    const end = this.#ends.get(connection);
+    if (end === undefined) return;
+    if (channel === 'stream' || !isEcho(bytes)) return this.#listener.onMessage(connection, channel, bytes);
+    end.echo.receive(Buffer.from(bytes), this.#process.now().monotonicMs);
+    if (end.echo.isDue) this.#sendEcho(end);
+  }
+
+  #drop(connection: ConnectionId, reason: string, cause: ConnectionEndCause | null): void {
+    if (this.#ends.delete(connection)) this.#listener.onClosed(connection, reason, cause);
+  }
+}
