@@ -1,6 +1,6 @@
 /** Metrics that users add: from text files, and from exporters on this machine. */
-import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Machine } from '@starling/features/node';
 import { setImmediate } from 'node:timers/promises';
 import { jobMetrics, openRunMetric } from '@starling/features';
 import { type MetricDefinition, metricId } from '@starling/gossip';
@@ -8,7 +8,7 @@ import type { PrometheusSeries } from './prometheus-text.js';
 import { gauge, type Measurement, type Rank, rounding } from './reading.js';
 import { ScrapeSelection } from './scrape-selection.js';
 import { sourceId } from './source-states.js';
-import { type Outcome, Poller, type SourceReport, type TimeLimits, type Timing } from './source.js';
+import { type Outcome, Poller, type SourceReport, type TimeLimits } from './source.js';
 import { type MetricsText, metricsFileReader, readExporter } from './user-sources.js';
 
 export interface UserMetricSources {
@@ -54,13 +54,13 @@ type Series = ReadonlyMap<string, Measurement>;
 /** The returned function reads all sources; `closing` cancels its requests. */
 export function userMetricCollector(
   { directory, exporters, selected }: UserMetricSources,
-  timing: Timing,
+  machine: Machine,
   limits: TimeLimits = sourceLimits,
 ): (closing: AbortSignal) => Promise<UserMetrics> {
   const selection = new ScrapeSelection(selected);
   const readers = [
-    ...(directory === null ? [] : [directoryReader(directory, limits, timing)]),
-    exporterReader([...new Set(exporters)], selection, limits, timing),
+    ...(directory === null ? [] : [directoryReader(directory, limits, machine)]),
+    exporterReader([...new Set(exporters)], selection, limits, machine),
   ];
   let previous: ReadonlyMap<string, Series> = new Map();
   return async (closing) => {
@@ -87,9 +87,9 @@ export function userMetricCollector(
 function directoryReader(
   directory: string,
   limits: TimeLimits,
-  timing: Timing,
+  machine: Machine,
 ): (closing: AbortSignal) => Promise<readonly Source[]> {
-  const listing = new Poller(() => readdir(directory), limits, timing);
+  const listing = new Poller(() => machine.host.listAsync(directory), limits, machine);
   let pollers = new Map<string, Poller<MetricsText>>();
   return async (closing) => {
     const listed = await listing.poll(closing);
@@ -104,7 +104,7 @@ function directoryReader(
     // Emacs puts a lock beside a file that is being edited, and macOS its attributes.
     const names = listed.value.filter((name) => name.endsWith('.prom') && !/^\.[#_]/.test(name)).sort();
     const pollerOf = (name: string) =>
-      pollers.get(name) ?? new Poller(metricsFileReader(join(directory, name)), limits, timing);
+      pollers.get(name) ?? new Poller(metricsFileReader(machine.host, join(directory, name)), limits, machine);
     pollers = new Map(names.slice(0, maxFiles).map((name) => [name, pollerOf(name)]));
     const sources: Source[] = [];
     for (const [name, poller] of pollers) {
@@ -122,13 +122,13 @@ function exporterReader(
   urls: readonly string[],
   selected: ScrapeSelection,
   limits: TimeLimits,
-  timing: Timing,
+  machine: Machine,
 ): (closing: AbortSignal) => Promise<readonly Source[]> {
   // The query may contain a secret.
   const places = urls.map((url) => new URL(url)).map(({ host, pathname }) => host + pathname);
   const exporters = urls.map((url, i) => ({
     name: places.filter((place) => place === places[i]).length > 1 ? `${places[i]} (${i + 1})` : `${places[i]}`,
-    poller: new Poller((cancelled) => readExporter(url, (name) => selected.has(name), cancelled), limits, timing),
+    poller: new Poller((cancelled) => readExporter(url, (name) => selected.has(name), cancelled), limits, machine),
   }));
   return (closing) =>
     Promise.all(

@@ -1,7 +1,6 @@
 /** Reads one text file or exporter with metrics of users. Neither may block, fill the memory, or reach other machines unasked. */
-import { watch } from 'node:fs';
-import { constants, open, opendir } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
+import type { Host } from '@starling/features/node';
 import { TextStreamDecoder } from '@starling/runtime';
 import { type ParsedLine, PrometheusParser, type PrometheusSeries } from './prometheus-text.js';
 
@@ -27,11 +26,10 @@ const maxRedirects = 3;
 const blockBytes = 512;
 
 /** The returned function reads the file, and throws if nothing can be read. */
-export function metricsFileReader(path: string): (cancelled: AbortSignal) => Promise<MetricsText> {
+export function metricsFileReader(host: Host, path: string): (cancelled: AbortSignal) => Promise<MetricsText> {
   let hadFinalLineFeed = false;
   return async (cancelled) => {
-    // Without O_NONBLOCK, opening a named pipe would wait for a writer.
-    const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const file = await host.openFile(path);
     try {
       const status = await file.stat();
       if (!status.isFile()) throw new Error('it is not a regular file');
@@ -141,20 +139,15 @@ class TextReader {
 }
 
 /**
- * Calls `onChanged` when a file in the directory changes; returns a function that ends it. Where the system cannot tell, as on
+ * Calls `onChanged` when a file in the directory changes. Where the system cannot tell, as on
  * some network file systems, or before the directory exists, nothing is called: the files are read regularly anyway.
  */
-export function watchTextFiles(directory: string, onChanged: () => void): () => void {
-  const stopping = new AbortController();
+export function watchTextFiles(host: Host, directory: string, onChanged: () => void): void {
   // `watch` would block the node if the directory is on a mount that hangs.
-  void opendir(directory)
-    .then((opened) => opened.close())
-    .then(() => {
-      const watcher = watch(directory, { persistent: false, signal: stopping.signal }, onChanged);
-      watcher.on('error', () => watcher.close());
-    })
+  void host
+    .listAsync(directory)
+    .then(() => host.watch(directory, onChanged))
     .catch(() => undefined);
-  return () => stopping.abort();
 }
 
 /** Of a URL, for the log: the query may contain a secret. */

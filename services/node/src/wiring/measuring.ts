@@ -52,13 +52,11 @@ export function startMeasuring(
   });
   // Not awaited: an exporter may take seconds to answer.
   void sampler.readSlow();
-  const stopWatching =
-    userMetrics.directory === null ? null : watchTextFiles(userMetrics.directory, () => sampler.requestSlowReading());
+  if (userMetrics.directory !== null) watchTextFiles(machine.host, userMetrics.directory, () => sampler.requestSlowReading());
   return {
     sampler,
     sources: telemetry.sources,
     stop: () => {
-      stopWatching?.();
       sampler.close();
       telemetry.close();
     },

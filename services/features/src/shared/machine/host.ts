@@ -14,6 +14,10 @@ export interface Host {
   /** Reads a large file, or a file behind which a driver may wait for a lock or a device. */
   readAsync(path: string): Promise<string>;
   list(path: string): readonly string[];
+  /** Use this for a directory whose file system may hang. */
+  listAsync(path: string): Promise<readonly string[]>;
+  /** Opens a file that may be huge, a named pipe, or on a file system that hangs. */
+  openFile(path: string): Promise<OpenFile>;
   listDirectories(path: string): readonly string[];
   readLink(path: string): string;
   /** Follows symbolic links. */
@@ -55,6 +59,12 @@ export interface FileStatus {
   readonly ino: number;
   readonly size: number;
   readonly mtimeMs: number;
+}
+
+export interface OpenFile {
+  stat(): Promise<FileStatus & { isFile(): boolean }>;
+  createReadStream(options: { autoClose: false; signal: AbortSignal }): AsyncIterable<Uint8Array>;
+  close(): Promise<void>;
 }
 
 export interface Space {

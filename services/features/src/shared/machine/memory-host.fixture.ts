@@ -1,12 +1,22 @@
 /** A made-up machine in memory, for the tests of one feature. Directories exist as long as they have an entry. */
 import type { NetworkInterfaceInfo } from 'node:os';
 import { VirtualTime } from '../virtual-time.fixture.js';
-import type { FileStatus, Host, ReadOptions, SpaceAnswer, SystemInfo } from './host.js';
+import type { FileStatus, Host, OpenFile, ReadOptions, SpaceAnswer, SystemInfo } from './host.js';
 import { type Machine, openMachine } from './machine.js';
 
 /** The error has no stack trace, which would take most of the time of a long test. */
 export function systemError(code: string): Error {
   return Object.assign(Object.create(Error.prototype) as Error, { code, message: code });
+}
+
+export function openText(text: string, status: FileStatus): OpenFile {
+  return {
+    stat: async () => ({ ...status, isFile: () => true }),
+    createReadStream: async function* () {
+      yield Buffer.from(text);
+    },
+    close: async () => undefined,
+  };
 }
 
 export class MemoryHost implements Host {
@@ -43,6 +53,14 @@ export class MemoryHost implements Host {
   list(path: string): string[] {
     const names = new Set(this.#below(path).map(([name = '']) => name));
     return this.#require(path, names.size === 0 ? undefined : [...names]);
+  }
+
+  async listAsync(path: string): Promise<string[]> {
+    return this.list(path);
+  }
+
+  async openFile(path: string): Promise<OpenFile> {
+    return openText(this.read(path), this.stat(path));
   }
 
   listDirectories(path: string): string[] {

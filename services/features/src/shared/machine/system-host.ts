@@ -6,6 +6,8 @@ import { StringDecoder } from 'node:string_decoder';
 import type { Host, ReadOptions } from './host.js';
 import { askMounts, programEnvironment } from './statfs.js';
 
+/** Without O_NONBLOCK, opening a named pipe would wait for a writer. */
+const withoutWaiting = fs.constants.O_RDONLY | fs.constants.O_NONBLOCK;
 const buffer = Buffer.allocUnsafe(65_536);
 const maxBytes = 4 * 1_024 * 1_024;
 const programTimeoutMs = 8_000;
@@ -24,6 +26,8 @@ export function openSystemHost(): Host {
     read,
     readAsync: (path) => fs.promises.readFile(path, 'utf8'),
     list: (path) => fs.readdirSync(path),
+    listAsync: (path) => fs.promises.readdir(path),
+    openFile: (path) => fs.promises.open(path, withoutWaiting),
     listDirectories: (path) =>
       fs.readdirSync(path, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? entry.name : [])),
     readLink: (path) => fs.readlinkSync(path),
@@ -40,7 +44,7 @@ export function openSystemHost(): Host {
 }
 
 function read(path: string, { start, isEnough }: ReadOptions = {}): string {
-  const file = fs.openSync(path, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
+  const file = fs.openSync(path, withoutWaiting);
   try {
     const decoder = new StringDecoder('utf8');
     let text = '';
