@@ -5,7 +5,7 @@
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
-import { groupBy } from '../mesh/statistics.js';
+import { groupBy } from '../shared/statistics.js';
 import type { PlacedChange } from './change-types.js';
 import { type JournalEntry, type JournalRecord, journalKind } from './record.js';
 

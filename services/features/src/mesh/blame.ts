@@ -5,7 +5,7 @@
  */
 import type { NodeId } from '@starling/gossip/format';
 import { type Fault, faults, type LinkFault, linkLimits, type LinkReport } from './record.js';
-import { groupBy } from './statistics.js';
+import { groupBy } from '../shared/statistics.js';
 
 /** A live node, together with its published measurements of its network links. */
 export interface Reporter {

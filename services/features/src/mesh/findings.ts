@@ -3,7 +3,7 @@ import { compareNames, type Finding, listOf, type NodeStatus } from '@starling/c
 import { completeFinding, type FinderView, type FindingDraft, type Phrases } from '../finder.js';
 import type { Testimony } from './blame.js';
 import { type Fault, shortZoneOf } from './record.js';
-import { groupBy, medianOf } from './statistics.js';
+import { groupBy, medianOf } from '../shared/statistics.js';
 import type { SettledVerdict } from './verdicts.js';
 
 type Wording = Pick<FindingDraft, 'text' | 'phrases' | 'evidence'>;

@@ -3,7 +3,7 @@
  * peers.
  */
 import { linkLimits } from './record.js';
-import { quantileOf } from './statistics.js';
+import { quantileOf } from '../shared/statistics.js';
 
 /**
  * Above this event loop utilization, the process counts as overloaded: packets wait longer than its timer lag suggests.

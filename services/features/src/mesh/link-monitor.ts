@@ -6,7 +6,7 @@ import { isSuspicious, LossWindow, ratioOf, sumOf } from './loss-window.js';
 import { ReachCheck } from './reach-check.js';
 import { type FaultyLink, faults, linkLimits, type LinkReport, type LinkTotals } from './record.js';
 import { SizeCheck } from './size-check.js';
-import { medianOf } from './statistics.js';
+import { medianOf } from '../shared/statistics.js';
 
 /** The thresholds of the network rules. A field is null or false if its rule is switched off. */
 export interface Thresholds {

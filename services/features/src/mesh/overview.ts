@@ -2,7 +2,7 @@
 import type { NetworkResponse, NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { type FaultyLink, type LinkReport, shortZoneOf } from './record.js';
-import { groupBy, medianOf } from './statistics.js';
+import { groupBy, medianOf } from '../shared/statistics.js';
 
 type Overview = Pick<NetworkResponse, 'nodes' | 'zones' | 'badLinks'>;
 

@@ -52,7 +52,8 @@ export function startMeasuring(
   });
   // Not awaited: an exporter may take seconds to answer.
   void sampler.readSlow();
-  if (userMetrics.directory !== null) watchTextFiles(machine.host, userMetrics.directory, () => sampler.requestSlowReading());
+  if (userMetrics.directory !== null)
+    watchTextFiles(machine.host, userMetrics.directory, () => sampler.requestSlowReading());
   return {
     sampler,
     sources: telemetry.sources,
