@@ -8,7 +8,7 @@ incident('a full disk is one message, and its end is another', async () => {
   await fleet.host(2).fillDisk();
   await fleet.untilFindings([/^host-2: \/srv is [\d.]+ % full/]);
   const { code, output } = await fleet.starling('status');
-  expect(output).toMatch(/^1 of 3 nodes needs attention \(since .*\): host-2 has a full disk\.\n/);
+  expect(output).toMatch(/^host-2 has a full disk \(since .*\)\.\n/);
   expect(code).toBe(3);
   await fleet.untilMessage(/full/);
 

@@ -14,7 +14,7 @@ incident('a small MTU and a zone that is cut off are one message each', async ()
   await dropBetween(zoneOf(fleet, 'zone-a'), zoneOf(fleet, 'zone-b'), packets.all);
   await expectIncident(fleet, /^zone-b is cut off or down: host-4, host-5 and host-6 are missing/, async () => {
     const { output } = await fleet.starling('status');
-    expect(output).toMatch(/^The network needs attention \(since .*\): zone-b is cut off or down\.\n/);
+    expect(output).toMatch(/^zone-b is cut off or down \(since .*\)\.\n/);
     await repair();
   });
   expect(await fleet.finalTexts()).toHaveLength(4);

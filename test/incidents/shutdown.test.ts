@@ -11,7 +11,7 @@ incident('a host that shuts down stays expected, also by hosts that restart or j
   await stopped.stop();
   await fleet.untilFindings([sentence]);
   const { code, output } = await fleet.starling('status');
-  expect(output).toMatch(/^1 of 3 nodes needs attention \(since .*\): host-2 has shut down\.\n/);
+  expect(output).toMatch(/^host-2 has shut down \(since .*\)\.\n/);
   expect(code).toBe(3);
   await fleet.untilMessage(/shut down/);
 

@@ -147,7 +147,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page
       .locator('[data-check=shop]', { hasText: /down from 3 of 3 places since \d\d:\d\d: connection refused/ })
       .waitFor();
-    await waitForText(page, 'headline', /^A service needs attention/);
+    await waitForText(page, 'headline', / is down \(since /);
     await page.locator('[data-cause=check-down] button').press('Enter');
     await waitForText(
       page,
@@ -168,7 +168,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
   it('names a killed node until somebody says that it will not return, and keeps its incident in the timeline', async () => {
     const page = await open('?view=table');
     await command('kill', 'node-4');
-    await waitForText(page, 'headline', /^1 of 4 nodes needs attention \(since \d\d:\d\d\): node-4 is missing\.$/);
+    await waitForText(page, 'headline', /^node-4 is missing \(since \d\d:\d\d\)\.$/);
     expect(await page.title()).toMatch(/^1 needs attention – /);
     await page.locator('[data-cause=missing] button').click();
     await page.getByRole('button', { name: 'Forget this node' }).click();

@@ -57,8 +57,8 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
   afterAll(() => closeBrowser(browser));
 
   it.each<[Situation, RegExp, RegExp]>([
-    ['partition', /^5 of 10 nodes are cut off \(since/, /5 nodes are cut off.*region us-east-2/s],
-    ['cut-off', /^1 of 10 nodes needs attention \(since .* is cut off\.$/, /cut off from all 9/],
+    ['partition', /^5 nodes are cut off \(since/, /5 nodes are cut off.*region us-east-2/s],
+    ['cut-off', / is cut off \(since .*\)\.$/, /cut off from all 9/],
   ])('says in one row what is wrong: %s', async (situation, headline, cause) => {
     const standIn = await startStandIn({ nodes: 10, situation, seed: 1 });
     onTestFinished(() => standIn.close());
@@ -92,7 +92,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     const timeline = page.getByRole('slider', { name: 'Time shown' });
     const { x = 0, y = 0, width = 0 } = (await timeline.boundingBox()) ?? {};
     await page.mouse.click(x + width * (1 - 8 / 24), y + 8);
-    await headline.getByText(/^1 of 10 nodes needs attention \(since .* is missing\.$/).waitFor();
+    await headline.getByText(/ is missing \(since .*\)\.$/).waitFor();
     expect(await page.getByTestId('live-state').innerText()).toMatch(/^[78] h .* ago$/);
   });
 
@@ -232,7 +232,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
 
     it('has every cause on the first screen, and leads from a cause to the map and to a chart', async () => {
       const page = await open(standIn());
-      expect(await page.getByTestId('headline').innerText()).toMatch(/^67 of 1,000 nodes need attention/);
+      expect(await page.getByTestId('headline').innerText()).toMatch(/^9 nodes are missing.*; 48 other problems/s);
       const causes = [/9 nodes are missing/, /48 nodes wait for their disks/, /10 nodes are silent/];
       expect(await page.locator('[data-cause]').allInnerTexts()).toEqual(
         causes.map((cause) => expect.stringMatching(cause)),

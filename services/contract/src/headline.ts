@@ -1,5 +1,6 @@
 /** The state of the network in one sentence, for the page, the terminal and the title of the tab. */
-import { compareNames, groupByCause, listOf } from './finding-text.js';
+import { compareNames, listOf } from './finding-text.js';
+import { type FindingGroup, groupByIncident, namesOfAffected } from './incident-groups.js';
 import { formatCount } from './quantities.js';
 import { printable } from './printable.js';
 import type { Finding, NodeStatus } from './types.js';
@@ -17,8 +18,8 @@ const incidentMs = 10 * 60_000;
 /** From this number on, it is worth saying what the nodes have in common. */
 const minAlike = 3;
 const maxTraits = 2;
-/** At most this many nodes that need attention are named, each once, and at most this many causes. */
-const maxNames = 4;
+/** The headline counts the nodes if more than this many have the worst cause. */
+const maxNames = 3;
 
 /** Such as `48 nodes wait for their disks`, or `node-7 is missing`. All findings have the same cause. */
 export function titleOf(findings: readonly [Subject, ...Subject[]]): string {
@@ -30,9 +31,11 @@ export function titleOf(findings: readonly [Subject, ...Subject[]]): string {
 }
 
 /**
- * Such as `All 300 nodes report.`, or `50 of 1,000 nodes need attention (since 14:22 UTC): db-1 and db-2 are missing and 48
- * wait for their disks. All are in zone eu-west-1b and run version 0.2.0.` `findings` are the sorted findings of `nodes`.
- * @param formatTime for a time in ISO 8601
+ * Returns one sentence about the worst cause, with a count of the other incidents. Examples are `All 300 nodes report.` and
+ * `db-1 is missing (since 14:22 UTC), which affects shop and 3 more; 2 other problems.` A finding that sends no notification
+ * is only a note.
+ * @param findings the sorted findings of `nodes`
+ * @param formatTime formats a time that is given in ISO 8601
  */
 export function headlineOf(
   nodes: readonly DescribedNode[],
@@ -42,18 +45,46 @@ export function headlineOf(
   const members = nodes.filter(isExpected);
   if (members.length === 0) return 'No node is known yet.';
   const absent = members.filter(({ state }) => state !== 'alive');
-  if (findings.length === 0 && absent.length > 0) return absenceSentence(members.length, absent, formatTime);
-  if (findings.length === 0)
-    return members.length === 1 ? 'The only node reports.' : `All ${formatCount(members.length)} nodes report.`;
-  const ofNetwork = findings.filter(({ node }) => node === '');
-  const ofNodes = findings.filter(({ node }) => node !== '');
-  const named = nodesOf(ofNodes);
-  const stopped = absent.filter(({ id, state }) => state === 'left' && !named.has(id));
-  return [
-    ...(ofNetwork.length === 0 ? [] : [networkSentence(ofNetwork, formatTime)]),
-    ...(ofNodes.length === 0 ? [] : [nodesSentence(members, ofNodes, formatTime)]),
-    ...absenceClause(stopped, 'shut down', formatTime).map((clause) => `${clause}.`),
-  ].join(' ');
+  const incidents = groupByIncident(findings);
+  const alarms = incidents.filter(({ isQuiet }) => !isQuiet);
+  if (alarms.length > 0) {
+    const named = nodesOf(findings);
+    const stopped = absent.filter(({ id, state }) => state === 'left' && !named.has(id));
+    const clauses = [
+      ...worstClauses(alarms, 'problem', formatTime),
+      ...absenceClause(stopped, 'shut down', formatTime),
+    ];
+    return `${clauses.join('; ')}.`;
+  }
+  const everybody =
+    members.length === 1 ? 'The only node reports.' : `All ${formatCount(members.length)} nodes report.`;
+  const presence = absent.length > 0 ? absenceSentence(members.length, absent, formatTime) : everybody;
+  const absentIds = new Set(absent.map(({ id }) => id));
+  const notes = incidents.filter(({ cause, affected }) => affected.length > 0 || !absentIds.has(cause.node));
+  return notes.length === 0 ? presence : `${presence} Note: ${worstClauses(notes, 'note', formatTime).join('; ')}.`;
+}
+
+/** Describes the first incident together with the incidents that are like it, and counts the others under the noun. */
+function worstClauses(incidents: readonly FindingGroup[], noun: string, formatTime: (iso: string) => string): string[] {
+  const [worst] = incidents;
+  if (worst === undefined) return [];
+  const { cause, subject, phrase, pluralPhrase } = worst.cause;
+  const isAlike = ({ cause: other }: FindingGroup): boolean =>
+    other.cause === cause && other.pluralPhrase === pluralPhrase && other.subject.type === subject.type;
+  // The name of a pair already contains "and", so several pairs would read as one list of nodes.
+  const alike = subject.type === 'pair' ? [worst] : incidents.filter(isAlike);
+  const names = [...new Set(alike.map((incident) => incident.cause.name))];
+  const who = names.length > maxNames && subject.type === 'node' ? `${formatCount(names.length)} nodes` : listOf(names);
+  const start = startOf(alike.map((incident) => incident.cause));
+  const [victim, ...moreVictims] = namesOfAffected(alike.flatMap(({ affected }) => affected));
+  const others = incidents.length - alike.length;
+  const parts = [
+    `${who} ${names.length === 1 ? phrase : pluralPhrase}`,
+    start === null ? '' : ` (since ${formatTime(start)})`,
+    victim === undefined ? '' : `, which affects ${victim}`,
+    moreVictims.length === 0 ? '' : ` and ${formatCount(moreVictims.length)} more`,
+  ];
+  return [parts.join(''), ...(others === 0 ? [] : [`${formatCount(others)} other ${noun}${others === 1 ? '' : 's'}`])];
 }
 
 /** A node is expected until it is retired, also while it is shut down. */
@@ -80,77 +111,6 @@ function absenceClause(nodes: readonly DescribedNode[], verb: string, formatTime
   const names = listOf(nodes.map(({ id, name = id }) => printable(name)));
   const since = nodes.length === 1 ? (first.leftSince ?? first.missingSince) : undefined;
   return [`${names} ${verb}${since === undefined ? '' : ` at ${formatTime(since)}`}`];
-}
-
-/** The findings are about pairs of nodes, zones or the whole network. */
-function networkSentence(findings: readonly Finding[], formatTime: (iso: string) => string): string {
-  // Findings about checks are no faults of the network between the machines.
-  const checks = new Set(findings.map(({ evidence }) => evidence['check']));
-  const subject = checks.has(undefined) ? 'The network needs' : checks.size === 1 ? 'A service needs' : 'Services need';
-  return `${subject} attention${sinceText(findings, formatTime)}: ${sentenceList(groupByCause(findings).map(titleOf))}.`;
-}
-
-function sinceText(findings: readonly Finding[], formatTime: (iso: string) => string): string {
-  const start = startOf(findings);
-  return start === null ? '' : ` (since ${formatTime(start)})`;
-}
-
-function nodesSentence(
-  members: readonly DescribedNode[],
-  findings: readonly Finding[],
-  formatTime: (iso: string) => string,
-): string {
-  const needy = nodesOf(findings);
-  const groups = groupByCause(worstOfEachNode(findings));
-  const since = sinceText(findings, formatTime);
-  const subject = [
-    needy.size > 1 && needy.size === members.length ? 'All ' : `${formatCount(needy.size)} of `,
-    `${formatCount(members.length)} ${members.length === 1 ? 'node' : 'nodes'}`,
-  ].join('');
-  const traits = traitsOf(members, needy);
-  const common = traits.length === 0 ? '' : ` All ${traits.map(traitPhrase).join(' and ')}.`;
-  const [first, ...others] = groups;
-  if (first !== undefined && others.length === 0 && needy.size >= maxNames)
-    return `${subject} ${first[0].pluralPhrase}${since}: ${namesOf(first)}.${common}`;
-  const clauses = sentenceList(clausesOf(groups, findings));
-  return `${subject} ${needy.size === 1 ? 'needs' : 'need'} attention${since}: ${clauses}.${common}`;
-}
-
-/** Returns the first finding of each node. The findings are sorted, so that is the worst finding. */
-function worstOfEachNode(findings: readonly Finding[]): Finding[] {
-  const worst = new Map<string, Finding>();
-  for (const finding of findings) if (!worst.has(finding.node)) worst.set(finding.node, finding);
-  return [...worst.values()];
-}
-
-/** Names the nodes of the worst causes, and counts the other nodes. Each group has one finding for each of its nodes. */
-function clausesOf(groups: readonly (readonly [Finding, ...Finding[]])[], all: readonly Finding[]): string[] {
-  let nodesSoFar = 0;
-  const clauses = groups.slice(0, maxNames).map((group, i) => {
-    const [{ node, phrase, pluralPhrase }] = group;
-    nodesSoFar += group.length;
-    const isNamed = i === 0 || nodesSoFar <= maxNames;
-    if (!isNamed) return `${formatCount(group.length)} ${group.length === 1 ? phrase : pluralPhrase}`;
-    if (group.length > 1) return `${namesOf(group)} ${pluralPhrase}`;
-    const more = all.filter((finding) => finding.node === node).length - 1;
-    return `${namesOf(group)} ${phrase}${more === 0 ? '' : ` (and ${more} more ${more === 1 ? 'problem' : 'problems'})`}`;
-  });
-  const rest = groups.slice(maxNames).flat().length;
-  if (rest > 0) clauses.push(rest === 1 ? '1 has another problem' : `${formatCount(rest)} have other problems`);
-  return clauses;
-}
-
-function namesOf(findings: readonly Finding[]): string {
-  const names = findings.map(({ name }) => name);
-  return names.length <= maxNames ? sentenceList(names) : listOf(names);
-}
-
-/** `zone eu-1` becomes `are in zone eu-1`, and `zone zone-b` becomes `are in zone-b`. */
-function traitPhrase(trait: string): string {
-  const [label = '', value = ''] = trait.split(' ');
-  const text = value.startsWith(label) ? trait.slice(label.length + 1) : trait;
-  if (['zone', 'region', 'rack', 'site', 'pool'].includes(label)) return `are in ${text}`;
-  return ['version', 'kernel'].includes(label) ? `run ${text}` : `have ${trait}`;
 }
 
 /**
@@ -185,9 +145,4 @@ export function startOf(findings: readonly Finding[]): string | null {
 
 function nodesOf(findings: readonly Pick<Finding, 'node'>[]): Set<string> {
   return new Set(findings.map(({ node }) => node));
-}
-
-/** `a, b and c` */
-function sentenceList(parts: readonly string[]): string {
-  return parts.length < 2 ? parts.join('') : `${parts.slice(0, -1).join(', ')} and ${parts.at(-1) ?? ''}`;
 }

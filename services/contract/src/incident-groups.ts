@@ -16,8 +16,8 @@ export interface FindingGroup {
 const maxAffectedNames = 8;
 
 /**
- * Returns the incidents of sorted findings: alerting incidents first, then critical incidents, then those with victims.
- * A victim whose cause is not among the findings stands alone.
+ * Returns the incidents of sorted findings, worst first: by whether they alert, by severity, and by how far they reach. A
+ * victim whose cause is not among the findings stands alone.
  */
 export function groupByIncident(findings: readonly Finding[]): FindingGroup[] {
   const victimsOf = new Map<string | undefined, Finding[]>();
@@ -29,14 +29,24 @@ export function groupByIncident(findings: readonly Finding[]): FindingGroup[] {
     const isCritical = (alerting.length > 0 ? alerting : [cause]).some(({ severity }) => severity === 'critical');
     return { cause, affected, severity: isCritical ? 'critical' : 'warning', isQuiet: alerting.length === 0 };
   });
-  const rankOf = ({ isQuiet, severity, affected }: FindingGroup): number =>
-    4 * Number(isQuiet) + 2 * Number(severity === 'warning') + Number(affected.length === 0);
+  const narrownessOf = ({ cause, affected }: FindingGroup): number =>
+    affected.length > 0 ? 0 : cause.node === '' ? 1 : 2;
+  const rankOf = (group: FindingGroup): number =>
+    8 * Number(group.isQuiet) + 4 * Number(group.severity === 'warning') + narrownessOf(group);
   return groups.sort((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Returns a line such as `Affected: checkout, shop, app on 2 machines, the job orders`, or '' without victims. */
 export function describeAffected(affected: readonly Finding[]): string {
   if (affected.length === 0) return '';
+  const names = namesOfAffected(affected);
+  const more = names.length > maxAffectedNames ? ` and ${formatCount(names.length - maxAffectedNames)} more` : '';
+  const isProbable = affected.every(({ certainty = 'certain' }) => certainty !== 'certain');
+  return `${isProbable ? 'Probably affected' : 'Affected'}: ${names.slice(0, maxAffectedNames).join(', ')}${more}`;
+}
+
+/** Names each affected service once. Services of the whole network come first. */
+export function namesOfAffected(affected: readonly Finding[]): string[] {
   const machinesByLabel = new Map<string, Set<string>>();
   for (const finding of [...affected].sort(
     (a, b) => Number(a.node !== '') - Number(b.node !== '') || compareNames(a, b),
@@ -45,13 +55,10 @@ export function describeAffected(affected: readonly Finding[]): string {
     const machines = machinesByLabel.get(label) ?? new Set();
     machinesByLabel.set(label, finding.node === '' || label === finding.name ? machines : machines.add(finding.name));
   }
-  const names = [...machinesByLabel].map(([label, machines]) => {
+  return [...machinesByLabel].map(([label, machines]) => {
     if (machines.size === 0) return label;
     return `${label} on ${machines.size === 1 ? [...machines].join('') : `${formatCount(machines.size)} machines`}`;
   });
-  const more = names.length > maxAffectedNames ? ` and ${formatCount(names.length - maxAffectedNames)} more` : '';
-  const isProbable = affected.every(({ certainty = 'certain' }) => certainty !== 'certain');
-  return `${isProbable ? 'Probably affected' : 'Affected'}: ${names.slice(0, maxAffectedNames).join(', ')}${more}`;
 }
 
 function labelOf({ about = '', node, name }: Finding): string {

@@ -17,6 +17,7 @@ const waiting = {
     },
   ],
 } as const;
+const throttled = { conditions: [{ ...waiting.conditions[0], id: 'cpu-throttled' }] };
 
 function view(nodes: readonly object[]) {
   const common = { version: '1', labels: {}, state: 'alive', ageSeconds: 1 };
@@ -31,54 +32,22 @@ it.each([
   ['No node is known yet.', []],
   ['The only node reports.', [{}]],
   ['All 1,200 nodes report.', repeat(1_200, {})],
-  ['1 of 3 nodes needs attention (since 14:22): node-1 is missing.', [{}, failed, {}]],
-  [
-    '2 of 3 nodes need attention (since 14:22): node-1 is missing and node-2 waits for its disks.',
-    [{}, failed, waiting],
-  ],
-  ['All 2 nodes need attention (since 14:25): node-0 and node-1 wait for their disks.', [waiting, waiting]],
-  [
-    '9 of 29 nodes need attention (since 14:22): node-0, node-1, node-2 and node-3 are missing and 5 wait for their disks. All are in zone b and run version 2.',
-    [
-      ...repeat(4, { ...failed, ...inZone('b', '2') }),
-      ...repeat(5, { ...waiting, ...inZone('b', '2') }),
-      ...repeat(5, inZone('b', '1')),
-      ...repeat(6, inZone('a', '2')),
-      ...repeat(9, inZone('a', '1')),
-    ],
-  ],
-  ['4 of 5 nodes wait for their disks (since 14:25): node-1, node-2, node-3 and node-4.', [{}, ...repeat(4, waiting)]],
-  ['All 9 nodes wait for their disks (since 14:25): node-0, node-1, node-2 and 6 more.', repeat(9, waiting)],
-  [
-    '1 of 1 node needs attention: node-0 reports queue-long.',
-    [{ conditions: [{ ...waiting.conditions[0], id: 'queue-long', since: '?' }] }],
-  ],
+  ['node-1 is missing (since 14:22).', [{}, failed, {}]],
+  ['node-1 is missing (since 14:22); 1 other problem.', [{}, failed, waiting]],
+  ['node-0 and node-1 wait for their disks (since 14:25).', [waiting, waiting]],
+  ['4 nodes are missing (since 14:22); 5 other problems.', [...repeat(4, failed), ...repeat(5, waiting)]],
+  ['node-0 reports queue-long.', [{ conditions: [{ ...waiting.conditions[0], id: 'queue-long', since: '?' }] }]],
+  ['1 of 2 nodes reports; node-1 stopped reporting.', [{}, { state: 'suspect' }]],
+  ['All 2 nodes report. Note: node-1 is throttled by its hypervisor (since 14:25).', [{}, throttled]],
+  ['node-0 waits for its disks (since 14:25).', [waiting, throttled]],
 ])('answers: %s', (sentence, nodes) => {
   const shown = view([...nodes, { state: 'left' }]);
   expect(headlineOf(shown.nodes, findingsOf(shown), (iso) => iso.slice(11, 16))).toBe(sentence);
 });
 
-it('names the worst hosts, each once with its worst problem', () => {
-  const having = (severity: string, ...ids: string[]) => ids.map((id) => ({ ...waiting.conditions[0], id, severity }));
-  const hosts = [
-    { conditions: having('warning', 'memory-used') },
-    { conditions: [...having('warning', 'io-pressure', 'cpu-busy'), ...having('critical', 'raid-degraded')] },
-    { conditions: having('critical', 'temperature') },
-    { conditions: having('warning', 'cpu-busy') },
-  ];
-  const headline = (nodes: readonly object[]) => headlineOf(view(nodes).nodes, findingsOf(view(nodes)), () => 'noon');
-  const named = 'node-1 has a failed disk (and 2 more problems), node-2 is too hot, node-0 is short of memory';
-  expect(headline([...hosts, {}])).toBe(`4 of 5 nodes need attention (since noon): ${named} and node-3 has busy CPUs.`);
-  expect(headline([...hosts, waiting, waiting])).toBe(
-    `All 6 nodes need attention (since noon): ${named}, node-3 has busy CPUs and 2 have other problems.`,
-  );
-});
-
 it('omits the time of findings that have nothing to do with each other', () => {
   const shown = view([{}, failed, { ...failed, missingSince: '2026-12-17T14:22:00Z' }]);
-  expect(headlineOf(shown.nodes, findingsOf(shown), (iso) => iso)).toBe(
-    '2 of 3 nodes need attention: node-2 and node-1 are missing.',
-  );
+  expect(headlineOf(shown.nodes, findingsOf(shown), (iso) => iso)).toBe('node-2 and node-1 are missing.');
 });
 
 it('names a cause by its node, or by the number of its nodes', () => {
@@ -101,7 +70,7 @@ it('counts a node that shut down, but not one that is retired', () => {
 it('names a node that shut down beside the findings of others', () => {
   const network = view([{}, failed, { state: 'left', stopReason: 'shut-down', leftSince: '2026-12-18T14:59:00Z' }]);
   expect(headlineOf(network.nodes, findingsOf(network), (iso) => iso.slice(11, 16))).toMatch(
-    /node-1 is missing\. node-2 shut down at 14:59\.$/,
+    /^node-1 is missing \(since 14:22\); node-2 shut down at 14:59\.$/,
   );
 });
 

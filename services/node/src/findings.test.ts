@@ -96,14 +96,12 @@ const lossyZone: Finder = () => [
   },
 ];
 
-it('the headline names a finding about a zone before those about nodes', () => {
+it('the headline names the worst finding, whether it is about a zone or a node', () => {
   findings.add({ findings: lossyZone });
   report([]);
-  expect(headline()).toBe('The network needs attention: zone-b loses packets.');
+  expect(headline()).toBe('zone-b loses packets.');
   report([full]);
-  expect(headline()).toBe(
-    'The network needs attention: zone-b loses packets. 1 of 1 node needs attention (since 2026-01-01): plover has a full disk.',
-  );
+  expect(headline()).toBe('plover has a full disk (since 2026-01-01); 1 other problem.');
 });
 
 it('a feature can replace the findings of others', () => {

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What needs attention: the findings of each machine together, and one row for a cause that many machines share. */
+/** What needs attention: one row for an incident or for a cause that many machines share, and each machine's findings. */
 import { ref } from 'vue';
 import type { Finding } from '@starling/contract';
 import type { AttentionItem } from '../domain/attention.js';
@@ -57,6 +57,7 @@ function open(item: AttentionItem) {
           <span class="what">
             <span class="visually-hidden">{{ item.severity }}: </span><strong class="title">{{ item.title }}</strong
             ><span :class="{ secondary: item.nodes.length > 1 || item.findings === undefined }">{{ item.text }}</span>
+            <span v-if="item.affected !== undefined" class="affected" data-testid="affected">{{ item.affected }}</span>
             <SilenceNote :findings="item.findings ?? []" />
             <ChangesBefore :findings="item.findings ?? []" />
           </span>
@@ -112,6 +113,9 @@ button.item:hover {
   overflow-wrap: anywhere;
 }
 
+.affected {
+  display: block;
+}
 .title {
   margin-right: 8px;
 }

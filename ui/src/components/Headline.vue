@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /** Is the network whole? The answer in one sentence, with its age. */
-import { headlineOf } from '@starling/contract';
+import { groupByIncident, headlineOf } from '@starling/contract';
 import { computed } from 'vue';
 import { formatSince, formatSpan, formatTimeOfDay } from '../domain/format.js';
 import { summarizeAges } from '../domain/network-view.js';
@@ -20,9 +20,11 @@ const sentence = computed(() => {
   const nodes = [...view.nodes.values()].map(({ node }) => node);
   return headlineOf(nodes, network.findings.value, (iso) => formatSince(Date.parse(iso), network.shownMs.value));
 });
-/** The verdict, and the causes from the colon on. */
-const parts = computed(() => sentence.value.split(/(: .*)/s));
-const severity = computed(() => network.findings.value[0]?.severity ?? 'good');
+/** The worst cause, and the rest of the sentence. */
+const parts = computed(() => sentence.value.split(/((?: \(since |, which |; \d+ other | Note: ).*)/s));
+const severity = computed(
+  () => groupByIncident(network.findings.value).find(({ isQuiet }) => !isQuiet)?.severity ?? 'good',
+);
 const age = computed(() => {
   const { value: view } = network.view;
   const ages = view === null ? null : summarizeAges(view, network.shownMs.value);
@@ -76,7 +78,7 @@ h1.good {
 .outdated .causes {
   color: var(--text-muted);
 }
-/* On a phone the causes would take many lines, and the list below the headline repeats them. */
+/* On a phone the rest would take many lines, and the list below the headline repeats it. */
 @media (max-width: 760px) {
   .headline:has(+ .attention) .causes {
     position: absolute;

@@ -27,6 +27,24 @@ it('is empty for a healthy network', () => {
   expect(itemsOf([nodeOf(0), nodeOf(1, { state: 'left', ageSeconds: 500 })])).toEqual([]);
 });
 
+it('lists an incident once under its cause, with the severity of its victims', () => {
+  const view = viewOfSnapshot(
+    snapshotOf([
+      nodeOf(0, { conditions: [condition('unit-failed', 'warning'), condition('port-closed', 'critical')] }),
+    ]),
+    nowMs,
+  );
+  const findings = findingsOf({ asOf: view.asOf, nodes: [...view.nodes.values()].map(({ node }) => node) }).map(
+    (finding) =>
+      finding.cause === 'unit-failed'
+        ? finding
+        : { ...finding, about: 'port/0/80', causeKey: `${idOf(0)}/unit-failed` },
+  );
+  expect(attentionOf(view, findings)).toMatchObject([
+    { text: 'unit-failed', severity: 'critical', affected: expect.stringMatching(/^Affected: port 80 on /) as string },
+  ]);
+});
+
 it('has one item for a shared cause, critical ones first, with its nodes, its start, and what they have in common', () => {
   const full = condition('filesystem-full:/data', 'critical', '/data is 98.0 % full');
   const waiting = condition('io-pressure', 'warning', 'Waits for disks 60 % of the time');

@@ -1,5 +1,13 @@
 /** The list "Needs attention": the findings by machine or by shared cause, then hints. */
-import { compareNames, type Finding, startOf, titleOf, traitsOf } from '@starling/contract';
+import {
+  compareNames,
+  describeAffected,
+  type Finding,
+  groupByIncident,
+  startOf,
+  titleOf,
+  traitsOf,
+} from '@starling/contract';
 import { rejectionAdvice } from '@starling/features';
 import { type FindingRow, findingRowsOf } from './finding-rows.js';
 import { formatCount, formatMetric, formatSpan } from './format.js';
@@ -22,6 +30,8 @@ export interface AttentionItem {
   readonly nodes: readonly { readonly id: string; readonly name: string }[];
   /** The findings that the item stands for; absent for a hint. */
   readonly findings?: readonly Finding[];
+  /** Such as `Affected: checkout, shop`; absent unless the item is the cause of an incident. */
+  readonly affected?: string;
   /** Whether the item above is about the same machine, so that the title need not be repeated. */
   readonly isContinued?: boolean;
 }
@@ -39,7 +49,8 @@ const minTimesUsual = 8;
 export function attentionOf(view: NetworkView, findings: readonly Finding[]): AttentionItem[] {
   const nodes = [...view.nodes.values()].map(({ node }) => node);
   const rows = findingRowsOf(findings).map((row): AttentionItem => {
-    const [{ key, cause, severity, subject, evidence }] = row.findings;
+    const [{ key, cause, subject, evidence }] = row.findings;
+    const [worst] = groupByIncident([...row.findings, ...(row.affected ?? [])]);
     const named = new Map(
       row.findings.flatMap((finding) => finding.subject.nodes.map((id) => [id, nameOf(view, id)] as const)),
     );
@@ -47,8 +58,8 @@ export function attentionOf(view: NetworkView, findings: readonly Finding[]): At
     const traits = subject.type === 'zone' || isHostedCheck ? [] : traitsOf(nodes, new Set(named.keys()));
     const { title, text } = wordsOf(row);
     return {
-      key: row.type === 'cause' ? cause : key,
-      severity,
+      key: row.type === 'cause' ? `${cause}${worst?.isQuiet === true ? ' note' : ''}` : key,
+      severity: worst?.isQuiet === false ? worst.severity : 'info',
       title: isHostedCheck && row.findings.length === 1 ? `${title} on ${[...named.values()].join()}` : title,
       text,
       traits,
@@ -56,6 +67,7 @@ export function attentionOf(view: NetworkView, findings: readonly Finding[]): At
       nodes: [...named].map(([id, shown]) => ({ id, name: shown })).sort(compareNames),
       findings: row.findings,
       isContinued: row.isContinued,
+      ...(row.affected !== undefined && { affected: describeAffected(row.affected) }),
     };
   });
   return [...rows, ...rejectionItems(view, findings), ...outlierItems(view, new Set(findings.map(({ node }) => node)))];

@@ -2,7 +2,7 @@
  * Arranges findings in the rows of the list "Needs attention". The findings of one machine stand together, and a cause that
  * many machines share has a single row.
  */
-import { type Finding, groupByCause } from '@starling/contract';
+import { type Finding, groupByCause, groupByIncident } from '@starling/contract';
 
 export interface FindingRow {
   /** `machine`: the findings belong to one machine. `cause`: the findings are all the findings of their cause. */
@@ -10,6 +10,8 @@ export interface FindingRow {
   readonly findings: readonly [Finding, ...Finding[]];
   /** Whether the row above is about the same machine. */
   readonly isContinued: boolean;
+  /** The victims, if the row is the cause of an incident. */
+  readonly affected?: readonly Finding[];
 }
 
 /** From this number of machines on, a cause is more likely one fault than a fault of each machine. */
@@ -17,8 +19,22 @@ const minSharedNodes = 3;
 /** A machine may have hundreds of full volumes. Beyond this number of rows, the last row stands for the rest. */
 const maxRowsOfCause = 3;
 
-/** The findings come worst first, and so do the machines and causes of the result. */
+/** The findings come worst first. The result has a row for each incident with victims, then lone alarms, then notes. */
 export function findingRowsOf(findings: readonly Finding[]): FindingRow[] {
+  const incidents = groupByIncident(findings);
+  return [false, true].flatMap((isQuiet) => {
+    const part = incidents.filter((incident) => incident.isQuiet === isQuiet);
+    const withVictims = part
+      .filter(({ affected }) => affected.length > 0)
+      .map(({ cause, affected }): FindingRow => ({ type: 'machine', findings: [cause], isContinued: false, affected }));
+    return [
+      ...withVictims,
+      ...rowsOfLoneFindings(part.flatMap(({ cause, affected }) => (affected.length > 0 ? [] : cause))),
+    ];
+  });
+}
+
+function rowsOfLoneFindings(findings: readonly Finding[]): FindingRow[] {
   const sharedCauses = new Map(
     groupByCause(findings)
       .filter(

@@ -67,8 +67,8 @@ it('says that a missing zone is cut off while the gateway sees one of its nodes 
     rig.receive(JSON.stringify({ type: 'disagreement', disagreement }));
     return headlineOf(nodes, rig.network.findings.value, String);
   };
-  expect(headlineIfRunning(9)).toBe('The network needs attention: b is cut off or down.');
-  expect(headlineIfRunning(2)).toBe('The network needs attention: b is cut off.');
+  expect(headlineIfRunning(9)).toBe('b is cut off or down.');
+  expect(headlineIfRunning(2)).toBe('b is cut off.');
   expect(rig.network.attention.value).toMatchObject([
     { text: '', title: 'b is cut off: node-2 is running, but out of reach of node-0; no side reaches node-1' },
   ]);

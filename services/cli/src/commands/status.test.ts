@@ -1,5 +1,5 @@
 import type { NodeSummary, NodesResponse, Peer } from '@starling/contract';
-import { findingsOf } from '@starling/features';
+import { completeFinding, type FindingDraft, findingsOf, Graph, groupFindings } from '@starling/features';
 import { expect, it } from 'vitest';
 import { formatStatus, formatTcpPeers } from './status.js';
 
@@ -48,7 +48,7 @@ it('answers in one sentence, then names what needs attention, then lists the nod
   const seen = { ...answer('node-10'), nodes };
   expect(formatStatus(seen, findingsOf(seen), 2)).toBe(
     [
-      'All 3 nodes need attention (since 2026-11-29 23:50 UTC): node-2 is missing and node-3 and node-10 have full disks.',
+      'node-2 is missing (since 2026-11-29 23:50 UTC); 2 other problems.',
       '',
       '  critical  node-2: missing, since 2026-11-29 23:50 UTC',
       '  critical  node-3: /data is 98.0 % full, since 2026-11-29 23:50 UTC; also node-10',
@@ -62,6 +62,37 @@ it('answers in one sentence, then names what needs attention, then lists the nod
       '',
     ].join('\n'),
   );
+});
+
+it('lists an incident once with its cause first, and a finding without a notification as a note', () => {
+  const check = (name: string): FindingDraft => ({
+    subject: { type: 'network', nodes: [], name },
+    id: name,
+    about: `check//${name}`,
+    cause: 'check-down',
+    severity: 'critical',
+    text: 'down',
+  });
+  const drafts: FindingDraft[] = [
+    { subject: id, cause: 'cpu-throttled', severity: 'warning', text: 'is throttled', isQuiet: true },
+    check('shop'),
+    check('checkout'),
+    { subject: id, cause: 'unit-failed', severity: 'warning', text: 'Failed systemd unit: redis.service' },
+  ];
+  const graph = new Graph({ nodes: [] }, [
+    { needsOf: ({ node }) => (node === '' ? [{ subject: `unit/${id}/` }] : []) },
+  ]);
+  const { findings } = groupFindings(
+    drafts.map((draft) => completeFinding(draft, { nameOf: () => 'db-1' })),
+    graph,
+  );
+  expect(formatStatus(answer('db-1'), findings, 0).split('\n').slice(0, 5)).toEqual([
+    'db-1 has a failed systemd unit, which affects checkout and 1 more.',
+    '',
+    '  critical  db-1: Failed systemd unit: redis.service',
+    '            Affected: checkout, shop',
+    '  note      db-1: is throttled',
+  ]);
 });
 
 it('replaces control characters in names', () => {

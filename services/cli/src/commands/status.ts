@@ -2,15 +2,17 @@
 import {
   apiRoutes,
   compareNames,
+  describeAffected,
   describeGroup,
   type Disagreement,
   disagreementText,
   describeMixedVersions,
   fallbackText,
   type Finding,
+  type FindingGroup,
   formatSpan,
   type GatewayStatus,
-  groupByCause,
+  groupByIncident,
   groupByVersion,
   headlineOf,
   listOf,
@@ -36,6 +38,7 @@ import { commandExitCodes } from '../usage.js';
 /** Rows of the table without `--all`. */
 const maxRows = 30;
 const maxLinesOfCause = 5;
+const indent = ' '.repeat(12);
 
 export const status = defineCommand({
   name: 'status',
@@ -64,7 +67,7 @@ export const status = defineCommand({
     else {
       const peers = await fetchFrom<PeersResponse>(gateway, `${paths.peers}${query}`, schemas.peersResponse);
       const rows = all ? answer.nodes.length : maxRows;
-      const scope = findings.length === 0 ? await fetchScope(gateway, query) : null;
+      const scope = findings.every(({ isQuiet }) => isQuiet === true) ? await fetchScope(gateway, query) : null;
       process.stdout.write(`${formatStatus(answer, findings, rows, disagreement, scope)}${formatTcpPeers(peers)}`);
     }
     return findings.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
@@ -116,10 +119,7 @@ export function formatStatus(
     disagreement === null
       ? `${agreeing} agree`
       : `${agreeing} on its side agree\n${disagreementText(disagreement, (iso) => timeOf(iso, asOf.time))}`;
-  const attention = groupByCause(findings).flatMap((group) => [
-    ...linesOfCause(group, asOf.time),
-    silenceLines(group, asOf.time),
-  ]);
+  const attention = attentionLines(findings, asOf.time);
   const sorted = [...nodes].sort(compareNames);
   const omitted = Math.max(0, nodes.length - rows);
   const versions = describeMixedVersions(groupByVersion(nodes));
@@ -134,22 +134,40 @@ export function formatStatus(
   ].join('');
 }
 
+/** Lists each incident once, with its cause first. Lone findings of one kind stand together. */
+function attentionLines(findings: readonly Finding[], now: string): string[] {
+  const blocks = new Map<string, FindingGroup[]>();
+  for (const incident of groupByIncident(findings)) {
+    const key = `${incident.isQuiet} ${incident.cause.cause}`;
+    if (blocks.get(key)?.push(incident) === undefined) blocks.set(key, [incident]);
+  }
+  return [...blocks.values()].flatMap((incidents) => [
+    ...linesOfCause(incidents, now),
+    silenceLines(
+      incidents.flatMap(({ cause, affected }) => [cause, ...affected]),
+      now,
+    ),
+  ]);
+}
+
 /** A line for each different text, so that two full disks of one machine are both named. */
-function linesOfCause(findings: readonly Finding[], now: string): string[] {
-  const byText = new Map<string, [Finding, ...Finding[]]>();
-  for (const finding of findings) {
-    const alike = byText.get(finding.text);
-    if (alike === undefined) byText.set(finding.text, [finding]);
-    else alike.push(finding);
+function linesOfCause(incidents: readonly FindingGroup[], now: string): string[] {
+  const byText = new Map<string, [FindingGroup, ...FindingGroup[]]>();
+  for (const incident of incidents) {
+    const key = incident.affected.length > 0 ? incident.cause.key : incident.cause.text;
+    if (byText.get(key)?.push(incident) === undefined) byText.set(key, [incident]);
   }
   const groups = [...byText.values()];
-  const lines = groups
-    .slice(0, maxLinesOfCause)
-    .map((group) => `  ${group[0].severity.padEnd(8)}  ${describeGroup(group, now)}\n`);
+  const lines = groups.slice(0, maxLinesOfCause).map(([{ cause, affected, severity, isQuiet }, ...alike]) => {
+    const sentence = describeGroup([cause, ...alike.map((incident) => incident.cause)], now);
+    const details = [
+      describeAffected(affected),
+      affected.length > 0 && cause.awaitsCause === true ? 'No fault was found in what it needs.' : '',
+    ].flatMap((line) => (line === '' ? [] : `${indent}${printable(line)}\n`));
+    return `  ${(isQuiet ? 'note' : severity).padEnd(8)}  ${sentence}\n${details.join('')}`;
+  });
   const omitted = groups.slice(maxLinesOfCause).flat().length;
-  return omitted === 0
-    ? lines
-    : [...lines, `${' '.repeat(12)}... and ${omitted} more like these (--json lists them)\n`];
+  return omitted === 0 ? lines : [...lines, `${indent}... and ${omitted} more like these (--json lists them)\n`];
 }
 
 /** A line for each silence that mutes findings of the group. */
@@ -161,7 +179,7 @@ function silenceLines(group: readonly Finding[], now: string): string {
       `${listOf([...names])}: silenced until ${timeOf(until, now)}${reason === '' ? '' : ` (${reason})`}`,
     );
   });
-  return lines.map((line) => `${' '.repeat(12)}${line}\n`).join('');
+  return lines.map((line) => `${indent}${line}\n`).join('');
 }
 
 /** A line for each connection of the answering node that uses TCP instead of QUIC. */

@@ -144,9 +144,7 @@ describe('a zone without any node that reports', () => {
   it('is one finding, in the headline, as soon as its first node is missing', () => {
     const findings = review({ 4: 'failed', 5: 'suspect', 6: 'suspect' });
     expect(findings).toMatchObject([{ key: 'zone/zone-unreachable:zone-b', severity: 'critical' }]);
-    expect(headlineOf(statusesOf(), findings, () => 'noon')).toBe(
-      'The network needs attention (since noon): zone-b is cut off or down.',
-    );
+    expect(headlineOf(statusesOf(), findings, () => 'noon')).toBe('zone-b is cut off or down (since noon).');
   });
 
   it('is none while one of its nodes reports', () => {

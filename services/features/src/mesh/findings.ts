@@ -1,5 +1,6 @@
 /** Words the located network faults as findings, and merges the missing nodes of a whole zone into one finding. */
-import { compareNames, type Finding, listOf, type NodeStatus } from '@starling/contract';
+import { compareNames, type Finding, listOf, type NodeStatus, zoneOf } from '@starling/contract';
+import { subjectId } from '../base/graph/subject.js';
 import { completeFinding, type FinderView, type FindingDraft, type Phrases } from '../finder.js';
 import type { Testimony } from './blame.js';
 import { type Fault, shortZoneOf } from './record.js';
@@ -62,6 +63,7 @@ export function meshFindings(verdicts: readonly SettledVerdict[], { nodes, nameO
       ...words,
       subject: one.node ?? { type, nodes: [...ids], name: one.name },
       cause: `network-${fault}`,
+      about: type === 'pair' ? subjectId('path', '', ids.join(' ')) : undefined,
       id: one.node === null ? id : `network-${fault}`,
       severity: fault === 'cut' && type !== 'pair' ? 'critical' : 'warning',
       since: new Date(sinceMs).toISOString(),
@@ -191,6 +193,7 @@ function zoneDraft(
   return {
     subject: { type: 'zone', nodes: nodes.map(({ id }) => id), name: zone },
     cause: 'zone-unreachable',
+    about: subjectId('zone', '', zoneOf(nodes[0]?.labels ?? {}) ?? zone),
     id: `zone-unreachable:${zone}`,
     severity: 'critical',
     text: `${zone} is cut off or down: ${names} are missing, as seen from ${nameOf(asOf.node)}`,

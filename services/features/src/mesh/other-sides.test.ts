@@ -43,8 +43,7 @@ it('a gateway that reaches both sides of a partition shows the death and the ful
     'zone-b is cut off: host-4 and host-6 are running, but out of reach of host-1; no side reaches host-5',
   ]);
   expect(headlineOf(viewOf(1, true).nodes, findings, () => 'noon')).toBe(
-    'The network needs attention (since noon): zone-b is cut off. ' +
-      '2 of 6 nodes need attention (since noon): host-6 has a full disk and host-5 is missing.',
+    'zone-b is cut off (since noon); 2 other problems.',
   );
 });
 
