@@ -6,9 +6,9 @@
  * changes such as a nightly restart (journal.ts). It sends the journal to all other nodes, so the journal is still
  * available if the machine dies. Users can add their own notes with `starling mark`.
  *
- * A finding then mentions up to two changes from the 15 minutes before it began (preceding.ts):
+ * A finding then mentions up to two changes that can concern it, from the 15 minutes before it began (preceding.ts):
  *
- *     db-1: missing because it stopped answering, since 06:12 UTC; 4 min before: postgresql-16 was upgraded
+ *     db-1: port 5432 (postgres) has stopped listening, since 06:12 UTC; 4 min before: postgresql-16 was upgraded
  *
  * If several machines have the same fault, the finding also says what sets them apart from the healthy machines, such
  * as their kernel version (shared-facts.ts).
@@ -24,6 +24,7 @@ import { changeHandlers } from './handlers.js';
 import { JournalPublisher } from './journal-publisher.js';
 import { readSystemFacts } from './machine-facts.js';
 import { emptyObserverState, type Lists, MachineObserver } from './observer.js';
+import { watchPolicyChanges } from './policy-changes.js';
 import { withPrecedingChanges } from './preceding.js';
 import { RunningWorkloads } from './running-workloads.js';
 import { journalFile } from './stored-journal.js';
@@ -120,8 +121,9 @@ export const changesFeature: Feature<typeof settings> = {
      */
     const explainedAtMs = new Map<string, number>();
     let scannedAtMs = Number.NEGATIVE_INFINITY;
+    const policyChanges = watchPolicyChanges(context.policy);
     return {
-      review: withPrecedingChanges,
+      review: (findings, view, graph) => withPrecedingChanges(findings, view, graph, policyChanges.has),
       reviewStage: 'annotate',
       handlers: changeHandlers(context, async (mark) => {
         observer.journal.add(mark);
@@ -144,6 +146,7 @@ export const changesFeature: Feature<typeof settings> = {
         return undefined;
       },
       onReadings: (_readings, isComplete) => {
+        policyChanges.update();
         if (isComplete) void update(false);
       },
     };

@@ -1,7 +1,10 @@
 import { describeGroup, type Finding, type NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
+import { graphOf } from '../base/graph/graph.fixture.js';
+import { readPolicy, type PolicyInForce } from '../base/policy/policy.js';
 import { completeFinding, type FindingDraft, finderViewOf } from '../finder.js';
 import { JournalPublisher } from './journal-publisher.js';
+import { watchPolicyChanges } from './policy-changes.js';
 import { withPrecedingChanges } from './preceding.js';
 import { type JournalEntry, type ChangeType, type JournalRecord, journalKind, makeChange } from './record.js';
 
@@ -16,6 +19,8 @@ interface Machine extends Partial<JournalRecord> {
   readonly fault?: string;
   readonly status?: Partial<NodeStatus>;
 }
+
+const graph = graphOf({ 'check//database': ['port/db-1/5432'], 'port/db-1/5432': ['unit/db-1/postgresql.service'] });
 
 /** Returns the text of each finding, keyed by the name of the machine or service. Each test node's id is its name. */
 function sentencesOf(
@@ -38,7 +43,7 @@ function sentencesOf(
   const describeOne = (finding: Finding): string =>
     describeGroup([finding], now).replace(/^.*, since 06:12 UTC(?:; )?/, '');
   return Object.fromEntries(
-    withPrecedingChanges(findings, view).map((finding) => [finding.name, describeOne(finding)]),
+    withPrecedingChanges(findings, view, graph).map((finding) => [finding.name, describeOne(finding)]),
   );
 }
 
@@ -58,39 +63,49 @@ describe('a finding of one machine', () => {
     });
   });
 
-  it('names the changes of its own machine from the 15 minutes before it began', () => {
-    const changes = [
-      before(16, 'upgraded', 'old'),
-      before(4, 'upgraded', 'postgresql-16'),
-      before(-0.5, 'restarted', 'late.service'),
-    ];
-    expect(
-      sentencesOf({
-        a: { fault: 'missing', changes, status: { state: 'failed' } },
-        b: { changes: [before(1, 'boot')] },
-      }),
-    ).toEqual({ a: '4 min before: postgresql-16 was upgraded' });
-  });
+  const noise = [
+    before(9, 'upgraded', 'openssl, time, most, systemd'),
+    before(8, 'installed', 'starling'),
+    before(7, 'version', '0.3.0', '0.2.0'),
+    before(3, 'restarted', 'cron.service'),
+    before(2, 'policy', '4348f084'),
+    before(1, 'mounted', '/mnt'),
+  ];
 
-  it('names at most two changes, and prefers the named consumer and then a change of software', () => {
-    const changes = [
-      before(12, 'started', 'worker.service'),
-      before(9, 'upgraded', 'openssl'),
-      before(2, 'restarted', 'nginx.service'),
-      before(1, 'mounted', '/mnt'),
-    ];
-    expect(
-      sentencesOf({ a: { fault: '96 % of the memory is in use; most: worker.service, 11 GiB', changes } }),
-    ).toEqual({
-      a: '9 min before: openssl was upgraded; 12 min before: worker.service was started',
+  it.each<[string, Partial<FindingDraft>, JournalEntry, string]>([
+    ['port 5432 (postgres) is closed', {}, before(4, 'upgraded', 'postgresql-16'), 'postgresql-16 was upgraded'],
+    [
+      'memory is in use; most: worker.service, 1 GiB',
+      {},
+      before(4, 'started', 'worker.service'),
+      'worker.service was started',
+    ],
+    ['Failed systemd unit: nginx.service', {}, before(4, 'boot'), 'the machine was rebooted'],
+    ['/data is full', { about: 'disk/a//data' }, before(4, 'mounted', '/data'), '/data was mounted'],
+    ['missing', { cause: 'missing' }, before(4, 'upgraded', 'ufw'), 'ufw was upgraded'],
+    ['its clock is wrong', { cause: 'clock' }, before(4, 'clock-step', '1 h back'), 'the clock was set 1 h back'],
+  ])('"%s" names only the change that can concern it', (text, fields, change, named) => {
+    const draft = { ...draftOf('a', text), ...fields };
+    expect(sentencesOf({ a: { changes: noise } }, [draft])).toEqual({ a: '' });
+    expect(sentencesOf({ a: { changes: [...noise, change] }, b: { changes: [before(1, 'boot')] } }, [draft])).toEqual({
+      a: `4 min before: ${named}`,
     });
   });
 
-  it('does not name the closing of a port before the finding about that port', () => {
-    const changes = [before(0.4, 'port-closed', '5432', 'postgres'), before(0.4, 'stopped', 'postgresql.service')];
-    expect(sentencesOf({ a: { fault: 'port 5432 (postgres) has stopped listening', changes } })).toEqual({
-      a: 'just before: postgresql.service stopped',
+  it('names a new release of Starling only if the finding is about Starling', () => {
+    expect(sentencesOf({ a: { changes: noise } }, [{ ...draftOf('a', 'x'), cause: 'crash-loop' }])).toEqual({
+      a: '7 min before: Starling 0.3.0 replaced 0.2.0; 8 min before: starling was installed',
     });
+  });
+
+  it('names neither older nor later changes, nor the end of the service itself', () => {
+    const changes = [
+      before(16, 'upgraded', 'postgresql-16'),
+      before(0.4, 'port-closed', '5432', 'postgres'),
+      before(-0.5, 'restarted', 'postgresql.service'),
+    ];
+    const draft = { ...draftOf('a', 'port 5432 (postgres) has stopped listening'), about: 'port/a/5432' };
+    expect(sentencesOf({ a: { changes } }, [draft])).toEqual({ a: '' });
   });
 
   it('corrects the times of a machine whose clock is wrong', () => {
@@ -109,17 +124,21 @@ describe('a finding of one machine', () => {
   });
 
   it('calls the first pod of a Deployment a rollout if an older version stopped elsewhere', () => {
-    const a = { fault: 'x', changes: [before(3, 'started', 'shop/web', 'new')] };
+    const a = { fault: 'shop/web crashes', changes: [before(3, 'started', 'shop/web', 'new')] };
     const stopOf = (revision: string): Machine => ({ changes: [before(2, 'stopped', 'shop/web', revision)] });
     expect(sentencesOf({ a, b: stopOf('old') })).toEqual({ a: '3 min before: shop/web was rolled out' });
     expect(sentencesOf({ a, b: stopOf('new') })).toEqual({ a: '3 min before: shop/web was started' });
   });
 });
 
-it('a finding about a service names the changes of the machines and workloads that it mentions, and no others', () => {
-  const about = (name: string, text: string): FindingDraft => draftOf({ type: 'network', nodes: [], name }, text);
+it('a finding about a service names the changes of the units and workloads that it needs, and no others', () => {
+  const about = (name: string, text: string): FindingDraft => ({
+    ...draftOf({ type: 'network', nodes: [], name }, text),
+    about: `${name.includes('/') ? 'workload' : 'check'}//${name}`,
+  });
   const machines = {
-    'db-1': { changes: [before(4, 'upgraded', 'postgresql-16')] },
+    'db-1': { changes: [before(4, 'upgraded', 'postgresql-16'), before(3, 'upgraded', 'vim')] },
+    'db-2': { changes: [before(3, 'upgraded', 'postgresql-16')] },
     'db-10': { changes: [before(2, 'rollout', 'shop/web'), before(1, 'rollout', 'shop/web-admin')] },
   };
   expect(
@@ -128,6 +147,21 @@ it('a finding about a service names the changes of the machines and workloads th
     database: '4 min before, on db-1: postgresql-16 was upgraded',
     'shop/web': '2 min before, on db-10: shop/web was rolled out',
   });
+});
+
+it('a policy concerns only the rules and checks that it has changed', async () => {
+  const policies = await Promise.all(
+    [
+      'rules: { cpu-busy: { above: 0.5 }, inodes-used: { above: 0.5 } }\nchecks: { a: "tcp://a:1", b: "tcp://b:1" }',
+      'checks: { a: "tcp://a:1", b: "tcp://b:2" }\nrules: { cpu-busy: { above: 0.5 }, inodes-used: { above: 0.6 } }',
+    ].map(async (text) => ((await readPolicy(text)) as { value: PolicyInForce }).value),
+  );
+  const changes = watchPolicyChanges(() => policies[0] ?? null);
+  policies.shift();
+  const concerns = (cause: string, check = ''): boolean =>
+    changes.has(policies[0]?.version ?? '', { cause, evidence: { check } } as unknown as Finding);
+  expect([concerns('cpu-busy'), concerns('check-down', 'a')]).toEqual([false, false]);
+  expect([concerns('inodes-used'), concerns('check-down', 'b')]).toEqual([true, true]);
 });
 
 describe('machines with the same fault', () => {
@@ -142,7 +176,9 @@ describe('machines with the same fault', () => {
 
   it('name a shared change once, and one further change', () => {
     const changes = [before(9, 'boot'), before(5, 'upgraded', 'openssl', '3.1'), before(2, 'mounted', '/mnt')];
-    expect(sentencesOf({ a: { fault: 'x', changes }, b: { fault: 'x', changes }, c: {} })['a']).toBe(
+    expect(
+      sentencesOf({ a: { fault: 'x (openssl)', changes }, b: { fault: 'x (openssl)', changes }, c: {} })['a'],
+    ).toBe(
       'both, and no other machine, had this change today: openssl was upgraded; 9 min before: the machine was rebooted',
     );
   });
@@ -150,10 +186,17 @@ describe('machines with the same fault', () => {
   it.each([{ ...before(30, 'upgraded', 'nginx, curl', '1.2'), others: 5 }, before(30, 'packages')])(
     'name no package that a healthy machine may have got in a run of the type $type',
     (run) => {
-      const upgraded = { fault: 'x', changes: [before(30, 'upgraded', 'openssl', '3.1')] };
+      const upgraded = { fault: 'x (openssl)', changes: [before(30, 'upgraded', 'openssl', '3.1')] };
       expect(sentencesOf({ ...three(upgraded), d: { changes: [run] } })['a']).toBe('');
     },
   );
+
+  it('name no rollout that reached a healthy machine as its first pod', () => {
+    const crashing = { fault: 'shop/web crashes', changes: [before(30, 'rollout', 'shop/web', 'new')] };
+    const healthy = { changes: [before(30, 'started', 'shop/web', 'new')] };
+    expect(sentencesOf({ ...three(crashing), d: {} })['a']).toContain('all 3, and no other machine');
+    expect(sentencesOf({ ...three(crashing), d: healthy })['a']).toBe('');
+  });
 
   it('name a trait that only they have', () => {
     expect(sentencesOf({ ...three({ fault: 'x', system: 'Ubuntu 24.04' }), d: {} })['a']).toBe(

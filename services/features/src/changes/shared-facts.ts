@@ -25,6 +25,8 @@ interface Comparison {
   readonly startsMs: ReadonlyMap<NodeId, number>;
   readonly affected: readonly NodeStatus[];
   readonly others: readonly NodeStatus[];
+  /** Returns true if the change can concern the fault of its machine. */
+  readonly concerns: (change: PlacedChange) => boolean;
 }
 
 /**
@@ -35,6 +37,7 @@ export function findSharedFact(
   findings: readonly Finding[],
   changesByNode: NetworkChanges,
   view: FinderView,
+  concerns: Comparison['concerns'],
 ): SharedFact | null {
   const startsMs = new Map(findings.map(({ node, since }) => [node, Date.parse(since ?? '')]));
   if (startsMs.size < minMachines.change) return null;
@@ -43,12 +46,12 @@ export function findSharedFact(
   // Affected and healthy machines can be compared only if every machine has published its list of changes.
   const isKnown = ({ id }: NodeStatus): boolean => observedJournalOf(view, id) !== undefined;
   if (others.length === 0 || !affected.every(isKnown) || !others.every(isKnown)) return null;
-  const comparison = { startsMs, affected, others };
+  const comparison = { startsMs, affected, others, concerns };
   return findSharedChange(comparison, changesByNode, view) ?? findSharedTrait(comparison, view);
 }
 
 function findSharedChange(
-  { startsMs, affected, others }: Comparison,
+  { startsMs, affected, others, concerns }: Comparison,
   changesByNode: NetworkChanges,
   view: FinderView,
 ): SharedFact | null {
@@ -67,7 +70,7 @@ function findSharedChange(
     return changes?.some((other) => overlaps(other, change)) === true;
   };
   const change = (preceding[0] ?? [])
-    .filter(({ type }) => typeDefinitions[type].weight > 1)
+    .filter((candidate) => typeDefinitions[candidate.type].weight > 1 && concerns(candidate))
     .sort((a, b) => typeDefinitions[b.type].weight - typeDefinitions[a.type].weight || b.atMs - a.atMs)
     .find(
       (candidate) =>
@@ -101,7 +104,9 @@ function isSameChange(a: Identity, b: Identity): boolean {
  * common.
  */
 function overlaps(a: Identity, b: Identity): boolean {
-  if (a.type !== b.type) return a.type === 'kernel' && b.type === 'boot';
+  // A machine that gets its first pod of a workload during a rollout records a start.
+  const isSameType = a.type === b.type || (a.type === 'started' && b.type === 'rollout');
+  if (!isSameType) return a.type === 'kernel' && b.type === 'boot';
   return a.subject === '' || a.subject.split(', ').some((name) => b.subject.split(', ').includes(name));
 }
 
