@@ -1,6 +1,6 @@
 /** docs/reference/findings.md, from the table of causes. Alerts link to its headings. */
 import { type Cause, type CauseClass, causes } from '@starling/features';
-import { code, page } from './markdown.js';
+import { page } from './markdown.js';
 
 const classTitles: Readonly<Record<CauseClass, string>> = {
   absence: 'Absent nodes',
@@ -21,13 +21,12 @@ in Alertmanager routes (label \`cause\`). A rule of your own is a cause with the
   return page('Findings', [introduction, ...sections].join('\n\n'));
 }
 
-function entryOf(name: string, { phrases, meaning, advice, rule, replaces = [] }: Cause): string {
-  const links = replaces.map((replaced) => `[${code(replaced)}](#${replaced})`);
+function entryOf(name: string, { phrases, meaning, advice, rule, isDiagnosis }: Cause): string {
   const facts = [
     meaning,
     `The headline says "${phrases[0]}".`,
     ...(rule === undefined ? [] : ['A [default rule](rules.md) of the same name reports it.']),
-    ...(links.length === 0 ? [] : [`It replaces ${links.join(', ')} on the same nodes.`]),
+    ...(isDiagnosis ? ['It replaces the other findings about the same subject.'] : []),
   ];
   return `### ${name}\n\n${facts.join(' ')}\n\n**What to do:** ${advice}`;
 }

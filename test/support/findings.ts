@@ -1,9 +1,15 @@
 import type { Finding } from '@starling/contract';
-import { completeFinding, type FindingDraft, phrasesOfCause } from '@starling/features';
+import { completeFinding, type FindingDraft, Graph, groupFindings, phrasesOfCause } from '@starling/features';
 
 /** A finding about one node. Its cause is the start of its id, as for a condition. */
 export function findingOf(node: string, id: string, fields: Partial<FindingDraft> & { name?: string } = {}): Finding {
   const cause = id.split(':')[0] ?? id;
   const draft = { subject: node, id, cause, severity: 'critical', text: id, phrases: phrasesOfCause(cause) } as const;
   return completeFinding({ ...draft, ...fields }, { nameOf: () => fields.name ?? node });
+}
+
+/** Drops the findings that a diagnosis among them inhibits, as the node does. */
+export function withoutInhibited(findings: readonly Finding[]): readonly Finding[] {
+  const { inhibited } = groupFindings(findings, new Graph({ nodes: [] }, []));
+  return findings.filter(({ key }) => !inhibited.some((finding) => finding.key === key));
 }

@@ -70,7 +70,8 @@ export function describeGroup([first, ...others]: readonly [Finding, ...Finding[
   const since = first.since === null ? '' : `, since ${timeOf(first.since, now)}`;
   const names = [...new Set(others.map(({ name }) => name))].filter((name) => name !== first.name);
   const also = names.length === 0 ? [] : [`also ${listOf(names)}`];
-  return [`${first.sentence}${since}`, ...also, ...describeChangesBefore([first, ...others])].join('; ');
+  const last = first.lastKnown === undefined ? [] : [`it last reported: ${first.lastKnown.join(', ')}`];
+  return [`${first.sentence}${since}`, ...last, ...also, ...describeChangesBefore([first, ...others])].join('; ');
 }
 
 /** `node-2` comes before `node-10`. */

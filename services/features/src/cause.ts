@@ -44,8 +44,6 @@ export interface Cause {
   readonly everywhere?: { readonly name: string; readonly verb: string };
   /** True if the rule's metric exists only during a fault. A rule about such a metric does not report missing data. */
   readonly isFaultMetric?: true;
-  /** Inhibition: a finding of this kind hides findings of the listed kinds on the same nodes. */
-  readonly replaces?: readonly string[];
   /**
    * The key of the main measured value in the finding's `evidence` object. The default key is `value`. An incident
    * records the worst value that was seen under this key.

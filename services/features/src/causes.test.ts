@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { withoutInhibited } from '../../../test/support/findings.js';
 import * as causeLists from './cause-lists.js';
-import { causes, withoutReplaced } from './causes.js';
+import { causes } from './causes.js';
 import { completeFinding, type FindingDraft } from './finder.js';
 
 const findingOf = (subject: FindingDraft['subject'], cause: string, isQuiet = false) =>
@@ -10,11 +11,10 @@ it('no two features declare the same cause', () => {
   expect(Object.values(causeLists).flatMap((list) => Object.keys(list))).toEqual([...causes.keys()]);
 });
 
-it.each([...causes])('the cause %s is explained in full sentences, and replaces only known causes', (name, cause) => {
+it.each([...causes])('the cause %s is explained in full sentences', (name, cause) => {
   expect(name).toMatch(/^[a-z][a-z0-9-]*$/);
   expect(cause.meaning).toMatch(/^[A-Z`].*\.$/);
   expect(cause.advice).toMatch(/^[A-Z`].*\.$/);
-  expect((cause.replaces ?? []).filter((replaced) => replaced === name || !causes.has(replaced))).toEqual([]);
 });
 
 it('a finding takes its phrases from the table, and a rule of a user gets general phrases', () => {
@@ -22,12 +22,12 @@ it('a finding takes its phrases from the table, and a rule of a user gets genera
   expect(findingOf('a', 'constructor').phrase).toBe('reports constructor');
 });
 
-it('a finding replaces the listed causes only on the nodes of its subject', () => {
+it('a diagnosis inhibits only the other findings about its subject', () => {
   const kept = [findingOf('a', 'crash-loop'), findingOf('a', 'clock'), findingOf('b', 'missing')];
-  expect(withoutReplaced([findingOf('a', 'missing'), ...kept])).toEqual(kept);
+  expect(withoutInhibited([findingOf('a', 'missing'), ...kept])).toEqual(kept);
 });
 
 it('a non-alerting finding hides no alerting finding', () => {
   const kept = [findingOf('a', 'crash-loop', true), findingOf('a', 'missing')];
-  expect(withoutReplaced([...kept, findingOf('a', 'silent', true)])).toEqual(kept);
+  expect(withoutInhibited([...kept, findingOf('a', 'silent', true)])).toEqual(kept);
 });

@@ -28,22 +28,3 @@ export function causeOf(name: string): Cause {
 export function isAbsence({ cause }: Pick<Finding, 'cause'>): boolean {
   return causes.get(cause)?.class === 'absence';
 }
-
-/**
- * Applies inhibition: drops each finding that another finding makes redundant. A non-alerting finding never hides an
- * alerting finding.
- */
-export function withoutReplaced(findings: readonly Finding[]): readonly Finding[] {
-  const isReplacerAlerting = new Map<string, boolean>();
-  for (const { cause, subject, isQuiet } of findings)
-    for (const replaced of causes.get(cause)?.replaces ?? [])
-      for (const node of subject.nodes) {
-        const key = `${node}/${replaced}`;
-        isReplacerAlerting.set(key, isReplacerAlerting.get(key) === true || isQuiet !== true);
-      }
-  if (isReplacerAlerting.size === 0) return findings;
-  return findings.filter(({ node, cause, isQuiet }) => {
-    const isAlerting = isReplacerAlerting.get(`${node}/${cause}`);
-    return isAlerting === undefined || (!isAlerting && isQuiet !== true);
-  });
-}

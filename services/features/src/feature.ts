@@ -10,6 +10,7 @@ import type { ApiServerProbe } from './shared/kubernetes/api-server.js';
 import type { Rule } from './base/conditions/rules.js';
 import type { Graph } from './base/graph/graph.js';
 import type { GraphSource, Subject } from './base/graph/subject.js';
+import type { Problems } from './base/incidents/problem.js';
 import type { Finder, FinderView } from './finder.js';
 import type { Recap } from './history/record.js';
 import type { LongRecap, LongSpan } from './history/long/record.js';
@@ -58,10 +59,10 @@ export interface FeatureContext<Settings = unknown> {
   readonly findings: () => readonly Finding[];
   /** Returns the current graph of what needs what. Do not call this from a `findings`, `graph` or `review` hook. */
   readonly graph: () => Graph;
-  /**
-   * Applies the current silences to findings that have already ended, so that their "resolved" messages are muted too.
-   */
-  readonly withSilences: (findings: readonly Finding[]) => readonly Finding[];
+  /** The life of each finding, as the tracker has decided it. Do not call this from a `findings` or `review` hook. */
+  readonly problems: Problems;
+  /** Lets all features add to a resolved finding what they have learned since, such as why a machine was missing. */
+  readonly explainEnd: (finding: Finding) => Finding;
   /**
    * Publishes a value to all nodes, replacing this node's previous record of the same kind. The value is sent with the
    * node's next measurement, or at once if it is urgent.
@@ -215,13 +216,12 @@ export interface Reading {
 /**
  * Features post-process the list of findings in these stages, in this order. Hooks of one stage must be independent.
  * 1. `filter` drops findings that are expected or cannot be trusted.
- * 2. `merge` replaces several findings by their common cause. The node then applies the inhibition rules (`replaces`),
- * and sets each finding's start to the start of its incident.
+ * 2. `merge` replaces several findings by their common cause. The node then sets each finding's start to the start of its
+ * entry in the incident log, and groups the findings under their causes.
  * 3. `annotate` adds facts to the remaining findings.
- * 4. `policy` changes the severity of findings, or makes them non-alerting.
- * 5. `silence` marks the silenced findings.
+ * 4. `silence` marks the silenced findings.
  */
-export const reviewStages = ['filter', 'merge', 'annotate', 'policy', 'silence'] as const;
+export const reviewStages = ['filter', 'merge', 'annotate', 'silence'] as const;
 
 export type ReviewStage = (typeof reviewStages)[number];
 
@@ -273,11 +273,8 @@ export interface RunningFeature {
    * `context.policy`.
    */
   readonly policy?: FeatureContext['policy'];
-  /**
-   * Marks silenced findings. The one feature that owns silences provides this hook, and others call it as
-   * `context.withSilences`.
-   */
-  readonly withSilences?: FeatureContext['withSilences'];
+  /** Returns a resolved finding with this feature's explanation added to its text, or unchanged. */
+  readonly explainEnd?: FeatureContext['explainEnd'];
   /**
    * Called for every event of the gossip engine, after the event was applied to this node's view of the network.
    */

@@ -1,25 +1,33 @@
 /**
  * The one place in which a node decides what is wrong: it runs the finders of all features over its view.
- * Each new list of findings also goes to the incident log.
+ * Each new list of findings goes to the tracker, and the tracker's problems go to the incident log.
  */
 import { type Finding, isExpected, sortFindings } from '@starling/contract';
 import {
   CauseSearch,
   conditionFindings,
-  FindingLog,
+  type FinderView,
   finderViewOf,
   Graph,
   groupFindings,
-  isOfRemovedCheck,
+  IncidentLog,
+  isAbsence,
   type LoggedIncident,
+  type Problems,
+  ProblemTracker,
   runFinders,
-  withoutReplaced,
 } from '@starling/features';
-import { reviewStages, type RunningFeature } from '@starling/features/node';
+import type { ReviewStage, RunningFeature } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from './network-reader.js';
 
-type FindingSource = Pick<RunningFeature, 'findings' | 'graph' | 'lookForCause' | 'review' | 'reviewStage' | 'policy'>;
+type FindingSource = Pick<
+  RunningFeature,
+  'findings' | 'graph' | 'lookForCause' | 'review' | 'reviewStage' | 'policy' | 'rule'
+>;
+
+/** The finding about a missing machine names at most this many of the problems that the machine had last. */
+const maxLastKnown = 3;
 
 type FindingsView = Pick<NetworkReader, 'asOf' | 'statuses' | 'record' | 'subscribe'> & {
   now(): Now;
@@ -27,12 +35,22 @@ type FindingsView = Pick<NetworkReader, 'asOf' | 'statuses' | 'record' | 'subscr
 };
 
 export class Findings implements FindingsReader {
-  readonly log: FindingLog;
+  readonly log: IncidentLog;
+  readonly problems: Problems = {
+    open: () => {
+      // A message that waits for its cause must not miss a record that has just arrived.
+      if (this.#hasNewRecord) this.invalidate();
+      this.current();
+      return this.#tracker.open();
+    },
+    resume: (saved, cause) => this.#tracker.resume(saved, cause),
+  };
   /** When the findings were last computed, on the monotonic clock. */
   computedAtMs = Number.NEGATIVE_INFINITY;
   /** Whether the state or the conditions of a node have changed since then. */
   hasStateChanged = false;
   readonly #view: FindingsView;
+  readonly #tracker: ProblemTracker;
   readonly #features: FindingSource[] = [];
   /** Null until somebody asks after a change, so that a node that nobody reads computes nothing. */
   #current: readonly Finding[] | null = null;
@@ -40,13 +58,19 @@ export class Findings implements FindingsReader {
   readonly #causeSearch = new CauseSearch((subjects) => {
     for (const feature of this.#features) feature.lookForCause?.(subjects);
   });
+  #hasNewRecord = false;
+  #lastKnown: readonly Finding[] = [];
 
   constructor(view: FindingsView) {
     this.#view = view;
-    this.log = new FindingLog(view.now(), (node, id) => view.conditionStartMs(node, id));
+    this.#tracker = new ProblemTracker(
+      view.now(),
+      (name) => 1_000 * (this.#features.find(({ rule }) => rule)?.rule?.(name)?.overSeconds ?? 0),
+    );
+    this.log = new IncidentLog(view.now(), (node, id) => view.conditionStartMs(node, id));
     view.subscribe({
       // Other records count from the next comparison of views on, which comes with each measurement.
-      onNodeChanged: (_id, change) => (change === 'record' ? undefined : this.#onStateChanged()),
+      onNodeChanged: (_id, change) => (change === 'record' ? void (this.#hasNewRecord = true) : this.#onStateChanged()),
       onStatisticsChanged: ({ refused }) => (refused ? undefined : this.invalidate()),
       onNodeForgotten: () => this.#onStateChanged(),
       onPeersChanged: () => undefined,
@@ -56,8 +80,6 @@ export class Findings implements FindingsReader {
 
   add(feature: FindingSource): void {
     this.#features.push(feature);
-    const { policy } = feature;
-    if (policy !== undefined) this.log.isWithdrawn = (finding) => isOfRemovedCheck(finding, policy());
     this.invalidate();
   }
 
@@ -70,22 +92,10 @@ export class Findings implements FindingsReader {
     return (this.#current ??= this.#compute());
   }
 
-  /**
-   * Returns the conditions that absent nodes had last, with their silences. These are no findings, since nobody knows whether
-   * they still hold, but their alerts must not resolve.
-   */
+  /** Returns the problems that absent nodes had last. Nobody knows whether they last, so their alerts must not resolve. */
   lastKnown(): readonly Finding[] {
-    const asOf = this.#view.asOf();
-    const nodes = this.#view.statuses();
-    const absent = nodes.filter((node) => node.state !== 'alive' && node.conditions !== undefined && isExpected(node));
-    if (absent.length === 0 || asOf.catchingUpSince !== undefined) return [];
-    const view = finderViewOf({ asOf, nodes, record: (kind, node) => this.#view.record(kind, node) });
-    const asIfAlive = absent.map((node) => ({ ...node, state: 'alive' as const }));
-    let findings = withoutReplaced(runFinders([conditionFindings], { ...view, nodes: asIfAlive }));
-    for (const stage of ['policy', 'silence'])
-      for (const { review, reviewStage } of this.#features)
-        if (reviewStage === stage) findings = review?.(findings, view) ?? findings;
-    return findings.filter(({ isCondition }) => isCondition);
+    this.current();
+    return this.#lastKnown;
   }
 
   graph(): Graph {
@@ -107,6 +117,7 @@ export class Findings implements FindingsReader {
     const now = this.#view.now();
     this.computedAtMs = now.monotonicMs;
     this.hasStateChanged = false;
+    this.#hasNewRecord = false;
     const network = this.#view;
     const view = finderViewOf({
       asOf: network.asOf(),
@@ -121,16 +132,61 @@ export class Findings implements FindingsReader {
       view,
       this.#features.flatMap((feature) => feature.graph?.(view) ?? []),
     );
-    let findings: readonly Finding[] = found;
-    for (const stage of reviewStages) {
-      for (const { review, reviewStage = 'merge' } of this.#features)
-        if (reviewStage === stage) findings = review?.(findings, view, graph) ?? findings;
-      if (stage === 'merge')
-        findings = groupFindings(this.log.withFixedStarts(withoutReplaced(findings), now), graph).findings;
-    }
+    const review = (stage: ReviewStage, given: readonly Finding[]): readonly Finding[] =>
+      this.#features.reduce(
+        (findings, { review, reviewStage = 'merge' }) =>
+          reviewStage === stage && review ? review(findings, view, graph) : findings,
+        given,
+      );
+    const grouping = groupFindings(this.log.withFixedStarts(review('merge', review('filter', found)), now), graph);
+    const findings = this.#withLastKnown(review('silence', review('annotate', grouping.findings)), view);
+    const listed = new Set(findings.map(({ key }) => key));
+    // A planned stop that has lost its victims is over, whereas other findings that were set aside may return.
+    const setAside = found.filter(({ key, suspicion }) => !listed.has(key) && suspicion !== 'planned');
+    const problems = this.#tracker.update(
+      {
+        ...view,
+        findings,
+        inhibited: [...setAside, ...grouping.inhibited],
+        ofAbsentNodes: conditionsOfAbsentNodes(view),
+        policy: this.#features.find(({ policy }) => policy)?.policy?.(),
+        withSilences: (hidden) => review('silence', hidden),
+      },
+      now,
+    );
+    this.log.update(problems, now);
     this.#graph = graph;
     this.#causeSearch.update(findings, graph, view.asOf.node);
-    this.log.update(findings, view, now);
-    return sortFindings(findings);
+    this.#lastKnown = this.#lastProblems(view, 'unknown');
+    return sortFindings(findings.map((finding) => this.#tracker.annotate(finding)));
   }
+
+  /** Adds to the finding about a missing machine the problems that the machine had last, which often tell why it is gone. */
+  #withLastKnown(findings: readonly Finding[], view: FinderView): readonly Finding[] {
+    if (!findings.some(isAbsence)) return findings;
+    const textsByNode = new Map<string, string[]>();
+    for (const { node, text, isQuiet } of sortFindings(this.#lastProblems(view, 'firing', 'unknown')))
+      if (isQuiet !== true) textsByNode.set(node, [...(textsByNode.get(node) ?? []), text].slice(0, maxLastKnown));
+    return findings.map((finding) => {
+      const lastKnown = isAbsence(finding) ? textsByNode.get(finding.node) : undefined;
+      return lastKnown === undefined ? finding : { ...finding, lastKnown };
+    });
+  }
+
+  #lastProblems({ nodes, asOf }: FinderView, ...states: readonly string[]): Finding[] {
+    const problems = [...this.#tracker.open()].filter(
+      ({ state, finding }) => states.includes(state) && !isAbsence(finding),
+    );
+    if (problems.length === 0 || asOf.catchingUpSince !== undefined) return [];
+    const absent = new Set(nodes.filter(({ state }) => state !== 'alive').map(({ id }) => id));
+    return problems.map(({ finding }) => finding).filter(({ node }) => absent.has(node));
+  }
+}
+
+function conditionsOfAbsentNodes(view: FinderView): Finding[] {
+  const absent = view.nodes.filter(
+    (node) => node.state !== 'alive' && node.conditions !== undefined && isExpected(node),
+  );
+  const asIfAlive = absent.map((node) => ({ ...node, state: 'alive' as const }));
+  return runFinders([conditionFindings], { ...view, nodes: asIfAlive });
 }

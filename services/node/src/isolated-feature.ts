@@ -80,6 +80,7 @@ export async function startIsolated(
     ...feature,
     findings: (view) => [...(attempt(() => feature.findings?.(view)) ?? []), ...failureFindings()],
     review: (findings, view, graph) => attempt(() => feature.review?.(findings, view, graph)) ?? findings,
+    explainEnd: (finding) => attempt(() => feature.explainEnd?.(finding)) ?? finding,
     graph: (view) => {
       const part = attempt(() => feature.graph?.(view));
       if (part === undefined) return {};

@@ -89,7 +89,7 @@ export interface NetworkReader {
 export interface FindingsReader {
   /** Critical findings first, then the oldest. The same array is returned until the view changes. */
   current(): readonly Finding[];
-  /** The conditions that absent nodes had last. They are not among the current findings. */
+  /** The problems that absent nodes had last. They are not among the current findings. */
   lastKnown(): readonly Finding[];
   /** The incidents that this node has seen, including the incidents that are still open. */
   incidents(): readonly LoggedIncident[];

@@ -45,6 +45,16 @@ export const finding = object(
       type: 'string',
       description: 'The subject in the graph of what needs what, as `TYPE/NODE/NAME`; absent if the finding has none',
     },
+    incident: {
+      type: 'string',
+      description:
+        'The id of an incident that has or had several findings. The id survives the arrival of a deeper cause',
+    },
+    lastKnown: {
+      type: 'array',
+      items: { type: 'string' },
+      description: 'For a machine that does not report, the texts of up to three problems that it had last',
+    },
     role: {
       type: 'string',
       enum: ['cause', 'affected'],
@@ -101,6 +111,8 @@ export const finding = object(
   [
     'isQuiet',
     'about',
+    'incident',
+    'lastKnown',
     'role',
     'causeKey',
     'certainty',

@@ -11,7 +11,7 @@ import {
   type RouteHandlers,
 } from '@starling/contract';
 import type { FeatureContext } from '../feature.js';
-import { notificationsKind } from '../notifications/record.js';
+import { notificationsKind } from '../shared/notification-records.js';
 import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.js';
 import { type RetireRequests, retireSubject } from './retire-requests.js';
 import { describeScope } from './scope.js';

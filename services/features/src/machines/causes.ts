@@ -42,7 +42,6 @@ export const kubernetesMachineCauses: Causes = {
     meaning:
       'A file system that holds pods or images stays above 87 %, although the kubelet deletes unused images from 85 % on.',
     advice: 'Free space or enlarge the disk. If your kubelet has other thresholds, change the rule.',
-    replaces: ['kubelet-disk'],
     rule: {
       metric: 'starling.kubernetes.disk.utilization',
       // Use a 15-minute mean, so that a large image pull does not fire the rule before the kubelet's next cleanup

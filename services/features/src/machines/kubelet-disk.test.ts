@@ -3,7 +3,7 @@
  * produces.
  */
 import { expect, it } from 'vitest';
-import { withoutReplaced } from '../causes.js';
+import { withoutInhibited } from '../../../../test/support/findings.js';
 import { ConditionMonitor } from '../base/conditions/condition-monitor.js';
 import { ruleOf } from '../base/conditions/overflow.js';
 import { defaultRules, type Rule } from '../base/conditions/rules.js';
@@ -33,7 +33,7 @@ function causesOf(shareAt: (minute: number) => number, change: Partial<Rule> = {
       findings.push(completeFinding(draft, { nameOf: (node) => node }));
     }
   }
-  return withoutReplaced(quietImageCache(findings)).map(({ cause, isQuiet }) => (isQuiet ? `(${cause})` : cause));
+  return withoutInhibited(quietImageCache(findings)).map(({ cause, isQuiet }) => (isQuiet ? `(${cause})` : cause));
 }
 
 it('an image cache that the kubelet trims is shown without a notification, also after a large pull', () => {

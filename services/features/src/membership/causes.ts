@@ -57,7 +57,6 @@ export const membershipCauses: Causes = {
       'A node that keeps running has lost all its peers at least twice within minutes. The finding resolves after five minutes without an outage.',
     advice:
       'Check whether another device uses the IP address of the machine (`arping -D`). Then check its cable, switch port or wireless link.',
-    replaces: ['missing', 'silent', 'cut-off', 'network-cut', 'network-loss', 'network-delay', 'network-mtu'],
   },
   'name-shared': {
     class: 'monitoring',

@@ -4,7 +4,6 @@
  * about the flapping replaces the repeated "missing" findings.
  */
 import { type Finding, listOf, type NodeStatus } from '@starling/contract';
-import { causeOf } from '../causes.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { RecordKind } from '../record-kind.js';
 import { codecOf, field } from '../shared/fields.js';
@@ -27,6 +26,16 @@ export const flappingLimits = {
   stableMs: 300_000,
   minOutages: 2,
 } as const;
+
+const flappingSymptoms = [
+  'missing',
+  'silent',
+  'cut-off',
+  'network-cut',
+  'network-loss',
+  'network-delay',
+  'network-mtu',
+];
 
 export const outagesKind: RecordKind<Outages> = {
   name: 'outages',
@@ -92,9 +101,8 @@ export function withoutFlappingSymptoms(findings: readonly Finding[]): readonly 
     findings.flatMap(({ cause, subject }) => (cause === 'connection-flapping' ? subject.nodes : [])),
   );
   if (flapping.size === 0) return findings;
-  const { replaces = [] } = causeOf('connection-flapping');
   return findings.filter(
-    ({ cause, subject }) => !replaces.includes(cause) || !subject.nodes.some((node) => flapping.has(node)),
+    ({ cause, subject }) => !flappingSymptoms.includes(cause) || !subject.nodes.some((node) => flapping.has(node)),
   );
 }
 

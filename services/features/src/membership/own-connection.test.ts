@@ -1,7 +1,7 @@
 import type { Finding, NodeStatus } from '@starling/contract';
 import type { EngineEvent } from '@starling/gossip';
 import { describe, expect, it } from 'vitest';
-import { withoutReplaced } from '../causes.js';
+import { withoutInhibited } from '../../../../test/support/findings.js';
 import type { RunningFeature } from '../feature.js';
 import { finderViewOf, runFinders } from '../finder.js';
 import { flappingFindings, noOutages, type Outages } from './flapping.js';
@@ -45,7 +45,7 @@ function startHost() {
       nodes: nodes(host),
       record: <Value>(_kind: unknown, node: string) => (node === 'host' ? (state.outages as Value) : undefined),
     });
-    return withoutReplaced(feature.review(runFinders([feature.findings], view), view));
+    return withoutInhibited(feature.review(runFinders([feature.findings], view), view));
   };
   const causesAtPeer = (host?: Partial<NodeStatus>) => findings({}, host).map(({ cause }) => cause);
   const whileCutOff = () => findings({ node: 'host', cutOffSince: new Date(state.nowMs - 10_000).toISOString() });

@@ -47,6 +47,5 @@ export const meshCauses: Causes = {
     phrases: ['is cut off or down', 'are cut off or down'],
     meaning: 'No node of a zone reports. The zone is down, or cut off from the answering node.',
     advice: 'Check the power and the uplink of the zone.',
-    replaces: ['missing', 'silent'],
   },
 };

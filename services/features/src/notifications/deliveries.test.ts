@@ -3,7 +3,7 @@ import { fromHex } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
 import { Deliveries } from './deliveries.js';
-import type { Notified } from './record.js';
+import type { Notified } from '../shared/notification-records.js';
 import { keysOf } from './told-counts.js';
 
 const full = findingOf('db', 'filesystem-full');

@@ -2,8 +2,8 @@
 import { type Finding, printable } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
 import type { FinderView } from '../finder.js';
-import type { Notified } from './record.js';
-import { keysOf, maxProblems } from './told-counts.js';
+import type { Notified } from '../shared/notification-records.js';
+import { keyOf, maxProblems } from './told-counts.js';
 
 /** Maximum number of notification destinations that are listed on one finding. */
 const maxReceivers = 8;
@@ -38,7 +38,7 @@ export class Deliveries {
     if (this.#newest.size === 0) return findings;
     const bySender = new Map<NodeId, NonNullable<Finding['notified']>>();
     return findings.map((finding) => {
-      const newest = this.#newest.get(keysOf(finding).begun);
+      const newest = this.#newest.get(keyOf(finding));
       if (newest === undefined || newest.count % 2 === 0) return finding;
       const { sender } = newest;
       const notified = bySender.get(sender) ?? {

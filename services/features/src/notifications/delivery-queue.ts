@@ -2,10 +2,10 @@
  * The queue of notifications for one destination, with rate limiting and retries. The caller does the actual sending.
  */
 import { compareFindings } from '@starling/contract';
-import type { Notification, MessageItem } from './message.js';
+import { isVictim, type Notification, type MessageItem, severityOf } from './message.js';
 import type { Announcement } from './notification-plan.js';
 import type { Receiver } from './receiver.js';
-import { keysOf, problemIdOf } from './told-counts.js';
+import { keyOf, problemIdOf } from './told-counts.js';
 
 export class DeliveryError extends Error {
   override readonly name = 'DeliveryError';
@@ -209,9 +209,10 @@ export class DeliveryQueue {
   #deliveryOf(ready: readonly QueuedItem[]): Delivery | null {
     const [first, ...others] = [...ready].sort(compareItems);
     if (first === undefined) return null;
-    const { status, finding } = first.announcement;
+    const { status } = first.announcement;
+    const kindOf = ({ incident, finding }: Announcement): string => incident?.kind ?? finding.cause;
     const isAlike = ({ announcement }: QueuedItem): boolean =>
-      announcement.status === status && announcement.finding.cause === finding.cause;
+      announcement.status === status && kindOf(announcement) === kindOf(first.announcement);
     const fitsSummary = ({ announcement, isMissed }: QueuedItem): boolean =>
       this.#receiver.hasOneStatus !== true || announcement.status === status || isMissed;
     const rest =
@@ -230,17 +231,19 @@ export class DeliveryQueue {
 }
 
 function isFirstNews({ status, note }: Announcement): boolean {
-  return status === 'begun' && note !== 'silence-ended';
+  return status === 'begun' && note !== 'silence-ended' && note !== 'lasting';
 }
 
 function compareItems({ announcement: a }: QueuedItem, { announcement: b }: QueuedItem): number {
-  return Number(a.status === 'ended') - Number(b.status === 'ended') || compareFindings(a.finding, b.finding);
+  const rankOf = (item: Announcement): number =>
+    4 * Number(item.status === 'ended') + 2 * Number(isVictim(item)) + Number(severityOf(item) === 'warning');
+  return rankOf(a) - rankOf(b) || compareFindings(a.finding, b.finding);
 }
 
 function messageItemOf({ announcement, isMissed }: QueuedItem): MessageItem {
   const { counts, ...item } = announcement;
   // Compute how many times this problem has fired. That is half the number of its messages, because each occurrence
   // causes a "firing" and a "resolved" message.
-  const occurrence = Math.ceil((counts[keysOf(item.finding).begun] ?? 0) / 2);
+  const occurrence = Math.ceil((counts[keyOf(item.finding)] ?? 0) / 2);
   return { ...item, occurrence, note: isMissed ? 'missed' : item.note };
 }

@@ -1,6 +1,6 @@
 import { listOf } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
-import { notificationsKind } from './record.js';
+import { notificationsKind } from '../shared/notification-records.js';
 
 /** Reports that all nodes which send notifications are down. A network that never had such a node is not reported. */
 export function senderFindings({ nodes, record, nameOf }: FinderView): FindingDraft[] {

@@ -1,6 +1,17 @@
 /** The content of a notification, and the wording that all notification services share. */
 import { describeGroup, type Finding, formatSpan, incidentIdOf, resolvedText, timeOf } from '@starling/contract';
-import { type WithdrawalReason, withdrawalTexts } from '../base/conditions/withdrawals.js';
+import { withdrawalTexts } from '../base/conditions/withdrawals.js';
+
+export interface IncidentSummary {
+  readonly id: string;
+  /** The `key` and the `cause` of the finding that is the incident's cause. */
+  readonly causeKey: string;
+  readonly kind: string;
+  /** The worst severity of the cause and its victims. */
+  readonly severity: Finding['severity'];
+  /** The line that lists the victims. Only the item of a cause with victims has this field. */
+  readonly affected?: string;
+}
 
 export interface MessageItem {
   readonly finding: Finding;
@@ -11,8 +22,9 @@ export interface MessageItem {
    * An optional remark that qualifies the notification. For example, `missed` means that the problem was over before
    * its alert could be delivered.
    */
-  readonly note?:
-    'flapping' | 'silence-ended' | 'silenced' | 'removed' | 'missed' | 'test' | WithdrawalReason | undefined;
+  readonly note?: keyof typeof endings | keyof typeof beginnings | 'superseded' | 'test' | undefined;
+  /** The incident of which the problem is the cause or a victim. Items that release 0.2.0 has saved lack this field. */
+  readonly incident?: IncidentSummary | undefined;
   /** Which occurrence of this problem the message is about, counted from 1. All nodes agree on the number. */
   readonly occurrence?: number | undefined;
   /** True if an earlier message has already announced the problem, as when a warning becomes critical. */
@@ -48,6 +60,8 @@ export interface MessageContext {
    * that the old release sets, or they would appear twice (PROTOCOL 4.10).
    */
   readonly hasOldSenders: boolean;
+  /** True if all senders know incidents, so that alerts for Alertmanager can have the labels `incident` and `role`. */
+  readonly groupsIncidents?: boolean;
   readonly now: Date;
 }
 
@@ -68,16 +82,29 @@ const maxLineLength = 400;
 /** Bytes reserved for a message's final line, "and N more". */
 const restBytes = 40;
 
-const endings: Readonly<Record<string, string>> = {
-  flapping: '. It comes and goes: no further message until it has stayed away for 10 minutes',
-  'silence-ended': '. Its silence has ended',
-};
-const beginnings: Readonly<Record<string, string>> = {
+const endings = {
+  flapping: 'It comes and goes: no further message until it lasts, or has stayed away for 10 minutes',
+  lasting: 'It came and went, and now it lasts',
+  'silence-ended': 'Its silence has ended',
+  'new-cause': 'This is the cause of an earlier message',
+  outlasted: 'It has not recovered with its cause',
+} as const;
+const beginnings = {
   ...withdrawalTexts,
   removed: 'No longer watched, because the node shut down or was forgotten',
   silenced: 'Silenced',
   missed: 'Began and ended',
-};
+  harmless: 'Nothing is affected any more',
+} as const;
+
+export function isVictim({ finding, incident }: MessageItem): boolean {
+  return incident !== undefined && incident.causeKey !== finding.key;
+}
+
+/** Returns the severity for people, to whom a warning that takes a critical service down is critical. */
+export function severityOf({ finding, incident }: MessageItem): Finding['severity'] {
+  return incident?.causeKey === finding.key ? incident.severity : finding.severity;
+}
 
 /** Returns the sentence for one problem, such as `node-4: /data is 97.1 % full, since 14:20 UTC (zone b)`. */
 export function sentenceOf(item: MessageItem, now: Date): string {
@@ -85,9 +112,10 @@ export function sentenceOf(item: MessageItem, now: Date): string {
   const place =
     zone === undefined || finding.subject.type === 'zone' ? '' : ` (${/^zone\b/i.test(zone) ? zone : `zone ${zone}`})`;
   const sentence = `${describeGroup([finding], now.toISOString())}${place}`;
-  if (status === 'begun') return `${sentence}${endings[note ?? ''] ?? ''}`;
-  const beginning = beginnings[note ?? ''];
-  if (beginning !== undefined) return `${beginning}: ${sentence}`;
+  const texts: Readonly<Partial<Record<string, string>>> = status === 'begun' ? endings : beginnings;
+  const remark = texts[note ?? ''];
+  if (status === 'begun') return remark === undefined ? sentence : `${sentence}. ${remark}`;
+  if (remark !== undefined) return `${remark}: ${sentence}`;
   const problem = describeGroup([{ ...finding, sentence: finding.text }], now.toISOString());
   return [
     resolvedText(`${finding.name}${place}`, problem),
@@ -96,21 +124,40 @@ export function sentenceOf(item: MessageItem, now: Date): string {
   ].join('. ');
 }
 
-/** Returns the lines of a notification: one escaped line for each problem that fits, followed by "and N more". */
+/** Returns the items that get a line of their own. A victim is listed under its cause if the message has that cause. */
+export function leadingItemsOf(items: readonly MessageItem[]): MessageItem[] {
+  const keys = new Set(items.map(({ finding }) => finding.key));
+  return items.filter((item) => !isVictim(item) || !keys.has(item.incident?.causeKey ?? ''));
+}
+
+/** Returns the line that lists an item's victims, or no line. */
+export function affectedLinesOf({ status, incident }: MessageItem): string[] {
+  const line = incident?.affected;
+  if (line === undefined) return [];
+  return [status === 'begun' ? line : line.replace(':', ' until then:')];
+}
+
+/** Returns the escaped lines of a notification: each incident that fits with its victims, followed by "and N more". */
 export function linesOf({ items, missedSince }: Notification, now: Date, format: TextFormat): string[] {
   const { maxBytes, maxCharacters = maxBytes, escape = (line: string): string => line, omitsSeverity = false } = format;
   const lines =
     missedSince === undefined ? [] : [`Messages have not arrived since ${timeOf(missedSince, now.toISOString())}:`];
+  const add = (line: string): boolean => {
+    const escaped = escape(shorten(line));
+    const text = [...lines, escaped].join('\n');
+    const fits = Buffer.byteLength(text) + restBytes <= maxBytes && text.length + restBytes <= maxCharacters;
+    if (fits) lines.push(escaped);
+    return fits;
+  };
+  const leading = leadingItemsOf(items);
   let named = 0;
-  for (const item of items.slice(0, maxNamedProblems)) {
-    const severity = omitsSeverity || item.status === 'ended' ? '' : `${severityWords[item.finding.severity]}: `;
-    const line = escape(shorten(`${severity}${sentenceOf(item, now)}`));
-    const text = [...lines, line].join('\n');
-    if (Buffer.byteLength(text) + restBytes > maxBytes || text.length + restBytes > maxCharacters) break;
-    lines.push(line);
+  for (const item of leading.slice(0, maxNamedProblems)) {
+    const severity = omitsSeverity || item.status === 'ended' ? '' : `${severityWords[severityOf(item)]}: `;
+    if (!add(`${severity}${sentenceOf(item, now)}`)) break;
     named++;
+    if (!affectedLinesOf(item).every(add)) break;
   }
-  return named === items.length ? lines : [...lines, `and ${items.length - named} more`];
+  return named === leading.length ? lines : [...lines, `and ${leading.length - named} more`];
 }
 
 /** Returns the full text of a chat message: the problems, followed by the network's name and a link to the web UI. */
@@ -128,17 +175,21 @@ export function chatTextOf(message: Notification, context: MessageContext, forma
 export function linkOf({ items }: Pick<Notification, 'items'>, { pageUrl, now }: MessageContext): string | null {
   if (pageUrl === null) return null;
   const url = new URL(pageUrl);
+  const leading = leadingItemsOf(items);
   const { node, key, since } = items[0].finding;
-  if (node !== '' && items.every(({ finding, note }) => finding.node === node && note !== 'removed'))
+  if (node !== '' && leading.every(({ finding, note }) => finding.node === node && note !== 'removed'))
     url.searchParams.set('node', node);
-  if (items.length === 1 && items[0].note !== 'test')
-    url.searchParams.set('incident', incidentIdOf(key, since === null ? now.getTime() : Date.parse(since)));
+  if (leading.length === 1 && items[0].note !== 'test')
+    url.searchParams.set(
+      'incident',
+      items[0].incident?.id ?? incidentIdOf(key, since === null ? now.getTime() : Date.parse(since)),
+    );
   return url.href;
 }
 
 /** Returns the worst severity of the ongoing problems, or `resolved` if all problems have ended. */
 export function levelOf({ items: [first] }: Notification): Finding['severity'] | 'resolved' {
-  return first.status === 'ended' ? 'resolved' : first.finding.severity;
+  return first.status === 'ended' ? 'resolved' : severityOf(first);
 }
 
 /** Escapes `&`, `<` and `>`, because Slack and similar chats read mentions and links between `<` and `>`. */

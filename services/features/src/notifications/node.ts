@@ -1,10 +1,10 @@
 /**
- * Sends notifications, and deduplicates them without a central server: several nodes can send, but each problem causes
+ * Sends notifications, and deduplicates them without a central server: several nodes can send, but each incident causes
  * one message.
  *
  * Every node with `STARLING_NOTIFY` can send. These nodes all see the same findings, and take turns in an agreed order
  * (turns.ts). A node that has delivered a message tells the others, so that they do not repeat it (told-counts.ts).
- * notification-plan.ts decides when a problem fires or resolves. Each destination has its own queue with retries
+ * notification-plan.ts decides when the tracker's problems are announced. Each destination has its own queue with retries
  * (delivery-queue.ts).
  *
  * For example, db-1 goes missing, and the node whose turn is first is down too. The second node posts "db-1: missing" 5
@@ -19,7 +19,7 @@ import { Deliveries } from './deliveries.js';
 import { senderFindings } from './findings.js';
 import { Heartbeat } from './heartbeat.js';
 import { Notifier, type SinkStatus } from './notifier.js';
-import { notificationsKind } from './record.js';
+import { notificationsKind } from '../shared/notification-records.js';
 import { emptyState, notificationState } from './stored-state.js';
 
 const path = readText(/^[^\0]+$/, 'a path');
@@ -92,7 +92,6 @@ async function startSender(context: Context): Promise<RunningFeature> {
   const state = await context.state(notificationState);
   const notifier = new Notifier({
     ...{ ...context, sinks, heartbeat, pageUrl },
-    ruleWindowMs: (rule) => (context.rule(rule)?.overSeconds ?? 0) * 1_000,
     send: (sink, message, messageContext) =>
       client.send(sink, sink.receiver.request(message, messageContext, sink.url())),
     stored: state.loaded ?? emptyState,
@@ -130,7 +129,10 @@ async function startSender(context: Context): Promise<RunningFeature> {
     handlers: {
       testNotifications: async () => {
         const results = await notifier.test();
-        const sinks = results.map(({ name, error }) => ({ name, error: error ?? client.partialFailure?.(name) ?? null }));
+        const sinks = results.map(({ name, error }) => ({
+          name,
+          error: error ?? client.partialFailure?.(name) ?? null,
+        }));
         return { asOf: network.asOf(), sinks };
       },
     },

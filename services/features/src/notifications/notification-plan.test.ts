@@ -3,7 +3,7 @@ import type { Finding, NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
 import { SenderNetwork } from './notifier.fixture.js';
-import { notificationsKind } from './record.js';
+import { notificationsKind } from '../shared/notification-records.js';
 
 const missing = (node: string) => findingOf(node, 'missing');
 const silent = (node: string) => findingOf(node, 'silent', { isQuiet: true });

@@ -1,40 +1,28 @@
 /**
- * Decides when this node sends a notification about a problem. Several nodes do this without a coordinator, and each
- * problem is still announced once (PROTOCOL 8.11).
+ * Decides when this node sends a notification. The tracker says what fires and what has ended, and the message counters
+ * say what people have been told by any node. This file turns the difference into announcements, and delays them so that
+ * an incident causes one message and the nodes take turns (PROTOCOL 8.11).
  */
-import { type Finding, printable } from '@starling/contract';
-import type { MemberState, NodeId } from '@starling/gossip';
-import { causeOf, isAbsence } from '../causes.js';
-import { measuredValueOf, withWorstOf } from '../base/incidents/incident.js';
-import type { MessageItem } from './message.js';
-import {
-  type CountsByKey,
-  keysOf,
-  maxProblems,
-  problemIdOf,
-  type ProblemKeys,
-  type ToldCounts,
-} from './told-counts.js';
-import { turnCauseOf, turnMs } from './turns.js';
+import { describeAffected, type Finding, printable } from '@starling/contract';
+import type { NodeId } from '@starling/gossip';
+import { causeWaitMs } from '../base/graph/grouping.js';
+import { measuredValueOf } from '../base/incidents/incident.js';
+import { type Problem, type Problems, rootOf, type SavedProblem } from '../base/incidents/problem.js';
+import { problemLimits } from '../base/incidents/tracker.js';
+import { isAbsence } from '../causes.js';
+import type { IncidentSummary, MessageItem } from './message.js';
+import { ProblemNews } from './problem-news.js';
+import { type CountsByKey, maxProblems, type ToldCounts } from './told-counts.js';
+import { turnMs } from './turns.js';
 
-export interface SubjectNode {
-  readonly state: MemberState;
-  readonly incarnation: number;
-  readonly zone?: string | undefined;
-}
-
-export interface NetworkProblems {
-  readonly findings: readonly Finding[];
-  /** The present Unix time. */
-  readonly wallMs: number;
-  /** Looks up a node. Returns undefined for an unknown node. */
-  readonly nodeOf: (node: NodeId) => SubjectNode | undefined;
-  /** Applies the current silences to findings that were seen earlier and are no longer listed. */
-  readonly withSilences: (findings: readonly Finding[]) => readonly Finding[];
-  /** Notifying nodes take turns. Returns how many nodes come before this node for the given kind of finding. */
-  readonly rankOf: (cause: string) => number;
-  /** Returns the evaluation window of the named rule: how long the rule must collect values before it can fire. */
-  readonly ruleWindowMs: (rule: string) => number;
+export interface Senders {
+  /** False while a sender of a release without incidents is known. Each problem is then announced by itself. */
+  readonly groupsIncidents: boolean;
+  readonly zoneOf: (node: NodeId) => string | undefined;
+  /** Senders take turns. Returns how many senders come before this node for the given finding. */
+  readonly rankOf: (finding: Finding) => number;
+  /** Returns false for a finding that none of this node's receivers may get. */
+  readonly accepts: (finding: Finding) => boolean;
 }
 
 /** The news that one problem has fired or ended, ready to be queued for delivery. */
@@ -46,43 +34,13 @@ export interface Announcement extends MessageItem {
   readonly counts: CountsByKey;
 }
 
-/** What a notifying node saves about a problem, so that it can still send the "resolved" message after a restart. */
-export interface KnownProblem {
-  /** The finding that describes this problem, as it was last seen. */
-  readonly finding: Finding;
-  /** The finding as it was when its measured value was worst. Absent if the current value is the worst so far. */
-  readonly worst?: Finding | undefined;
+/** What a sender saves about an announced problem, so that it can still send the "resolved" message after a restart. */
+export interface KnownProblem extends SavedProblem {
   readonly zone?: string | undefined;
-  /**
-   * The affected node's incarnation (a counter of its starts) when the finding was last seen. If the incarnation
-   * changes, the node has restarted.
-   */
-  readonly incarnation?: number | undefined;
-  /** True if a silence covered the problem while its finding was not listed, for example while its node was down. */
+  /** The key of the problem's cause, if the problem is a victim. */
+  readonly causeKey?: string | undefined;
+  /** True if a silence has covered the problem, and people have not been told of the silence's end. */
   readonly wasSilenced?: boolean;
-}
-
-interface Problem {
-  readonly keys: ProblemKeys;
-  known: KnownProblem;
-  /**
-   * Whether the problem still exists. The state is `unknown` if the problem's finding has become non-alerting, is
-   * hidden by another finding, or belongs to a node that is down.
-   */
-  state: 'active' | 'unknown' | 'over';
-  changedAtMs: number;
-  /**
-   * The events that need a notification, each with the time at which it happened. There are three such events: the
-   * problem fired, the problem became critical, and the problem's silence ended.
-   */
-  readonly wanted: Map<string, number>;
-  /** The recent times at which this problem was announced as firing, for flap detection. */
-  toldAtMs: readonly number[];
-  wasTold: boolean;
-  /**
-   * True if this process has observed the problem. A problem that was only loaded from disk may have ended long ago.
-   */
-  wasSeen?: true;
 }
 
 export const notificationTimes = {
@@ -101,294 +59,211 @@ export const notificationTimes = {
    * time. Nodes that failed together can then be named in one message.
    */
   maxSuspectWaitMs: 10_000,
-  /**
-   * After a node restarts, its alerts are called resolved only after this time plus the rule's window, since they may
-   * fire again.
-   */
-  restartMs: 15_000,
-  maxRuleWindowMs: 600_000,
-  /** A problem counts as flapping if it fires for the third time within this period. */
-  flapWindowMs: 1_800_000,
-  /** A flapping problem is announced as resolved only after it has stayed away for this long. */
-  stableMs: 600_000,
-  /**
-   * Another node may see a problem, and notify about it, earlier than this node. This is the largest lead that is
-   * expected.
-   */
-  maxLagMs: 300_000,
+  /** The longest wait for evidence of a deeper cause. One second of the promised limit is left for the timer. */
+  maxCauseWaitMs: causeWaitMs - 1_000,
+  /** The end of a victim waits this long for the end of its cause, so that programs get both in one request. */
+  victimEndMs: 30_000,
 } as const;
-const flapCount = 3;
+
+/** A cause with its victims, or a problem that stands alone. */
+interface Incident {
+  readonly cause: ProblemNews;
+  readonly victims: ProblemNews[];
+}
+
+interface Waiting {
+  readonly incident: Incident;
+  /** When the announcements of the incident may be sent at the earliest, on the monotonic clock. */
+  readonly readyMs: number;
+}
 
 export class NotificationPlan {
   readonly #counts: ToldCounts;
+  readonly #problems: Problems;
   readonly #startedAtMs: number;
-  /** The problems that are being tracked for notifications, by problem id. */
-  readonly #problems = new Map<string, Problem>();
-  /** The last time at which any node was overdue with its reports, but did not yet count as missing. */
-  #lastSuspectAtMs = Number.NEGATIVE_INFINITY;
+  /** What people know about each problem, by the key of its finding. */
+  readonly #news = new Map<string, ProblemNews>();
   /** When the next notification is due if nothing changes, on the monotonic clock. */
   nextDueMs = Number.POSITIVE_INFINITY;
 
   /** `stored` lists the problems for which a "firing" notification was sent before this node restarted. */
-  constructor(counts: ToldCounts, nowMs: number, stored: readonly KnownProblem[] = []) {
+  constructor(counts: ToldCounts, problems: Problems, nowMs: number, stored: readonly KnownProblem[] = []) {
     this.#counts = counts;
+    this.#problems = problems;
     this.#startedAtMs = nowMs;
-    for (const known of stored) this.#add(known, nowMs);
+    const causesFirst = [...stored].sort((a, b) => Number(a.causeKey !== undefined) - Number(b.causeKey !== undefined));
+    for (const known of causesFirst) {
+      const problem = problems.resume(known, this.#news.get(known.causeKey ?? '')?.problem);
+      this.#news.set(known.finding.key, new ProblemNews(problem, counts, nowMs, known));
+    }
   }
 
   /** The problems that have been notified as firing, and not yet as resolved. */
   get announced(): KnownProblem[] {
-    return [...this.#problems.values()].filter(({ keys }) => this.#counts.isTold(keys.begun)).map(({ known }) => known);
+    return [...this.#news.values()].flatMap(({ problem, zone, wasSilenced, isTold }) => {
+      const { finding, worst, incarnation, cause } = problem;
+      const causeKey = cause === null ? undefined : rootOf(cause).finding.key;
+      return isTold ? { finding, worst, zone, incarnation, causeKey, wasSilenced } : [];
+    });
   }
 
-  isSilenced(finding: Finding): boolean {
-    return this.#problems.get(problemIdOf(finding))?.known.finding.silence !== undefined;
+  /** The announced problems as they are now, for receivers that need repetitions. */
+  firingItems(groupsIncidents: boolean): MessageItem[] {
+    return [...this.#incidents(groupsIncidents)].flatMap((incident) => {
+      const told = [incident.cause, ...incident.victims].filter(({ isTold }) => isTold);
+      const summaryOf = summariesIn(incident);
+      return told.map((news) => ({ ...itemOf(news, 'begun', undefined), incident: summaryOf(news) }));
+    });
   }
 
-  /**
-   * Compares the current findings with the tracked problems, and returns the notifications that this node must send
-   * now. No notification is returned twice.
-   */
-  update(network: NetworkProblems, nowMs: number): Announcement[] {
-    if (network.findings.some(({ cause }) => cause === 'silent')) this.#lastSuspectAtMs = nowMs;
-    const findings = new Map(network.findings.map((finding) => [problemIdOf(finding), finding]));
-    for (const finding of findings.values()) if (finding.isQuiet !== true) this.#onFinding(finding, network, nowMs);
-    const replaced = replacedCausesOf(network.findings);
-    const waiting: { readonly problem: Problem; readonly group: string; readonly dueMs: number }[] = [];
-    for (const [id, problem] of this.#problems) {
-      const finding = findings.get(id);
-      if (finding?.isQuiet === true) this.#setState(problem, 'unknown', nowMs);
-      if (finding === undefined) {
-        const isHidden = isCovered(problem.known.finding, findings, replaced) || isUnknown(problem.known, network);
-        this.#setState(problem, isHidden ? 'unknown' : 'over', nowMs);
-      }
-      this.#noteTold(problem, nowMs);
-      const readyMs = this.#readyAt(problem, network, nowMs);
-      const cause = turnCauseOf(problem.known.finding);
-      if (readyMs !== null && readyMs <= Math.max(nowMs, problem.changedAtMs + notificationTimes.maxSuspectWaitMs)) {
-        const learnMs = readyMs < this.#startedAtMs + notificationTimes.startMs ? notificationTimes.startMs : 0;
-        const dueMs = readyMs + notificationTimes.settleMs + network.rankOf(cause) * turnMs + learnMs;
-        waiting.push({ problem, group: `${cause} ${problem.state}`, dueMs });
-      } else if (isObsolete(problem, nowMs)) this.#problems.delete(id);
+  isSilenced({ key }: Finding): boolean {
+    return this.#news.get(key)?.isSilenced === true;
+  }
+
+  /** Returns the notifications that this node must send now. No notification is returned twice. */
+  update(senders: Senders, nowMs: number): Announcement[] {
+    const open = [...this.#problems.open()];
+    this.#follow(open, senders, nowMs);
+    const hasSuspects = open.some(({ state, finding }) => state === 'firing' && finding.cause === 'silent');
+    const waiting: Waiting[] = [];
+    for (const incident of this.#incidents(senders.groupsIncidents)) {
+      const { cause, victims } = incident;
+      cause.planAsCause(victims, senders.groupsIncidents, nowMs);
+      for (const victim of victims) victim.planAsVictim(cause, nowMs);
+      const awaitsCause = senders.groupsIncidents && cause.finding.awaitsCause === true;
+      if (awaitsCause || (hasSuspects && isAbsence(cause.finding))) cause.heldAtMs = nowMs;
+      const readyMs = readyAt(incident);
+      if (Number.isFinite(readyMs)) waiting.push({ incident, readyMs });
     }
-    this.#updateSilences(network, nowMs);
-    // When the notification for one problem is due, include all waiting problems of the same kind in that message.
-    const dueGroups = new Set(waiting.filter(({ dueMs }) => dueMs <= nowMs).map(({ group }) => group));
-    const later = waiting.filter(({ group }) => !dueGroups.has(group));
-    this.nextDueMs = later.reduce((soonest, { dueMs }) => Math.min(soonest, dueMs), Number.POSITIVE_INFINITY);
-    return waiting
-      .filter(({ group }) => dueGroups.has(group))
-      .map(({ problem }) => this.#announce(problem, network, nowMs));
+    for (const [key, news] of this.#news) if (news.isObsolete(nowMs)) this.#news.delete(key);
+
+    // When the notification for one incident is due, include all waiting incidents of the same kind in that message.
+    const kindOf = ({ incident: { cause } }: Waiting): string => `${cause.finding.cause} ${cause.pending?.status}`;
+    const dueKinds = new Set(waiting.filter((item) => this.#dueAt(item, senders) <= nowMs).map(kindOf));
+    const isDue = (item: Waiting): boolean =>
+      dueKinds.has(kindOf(item)) && item.readyMs <= nowMs + notificationTimes.settleMs;
+    this.nextDueMs = waiting
+      .filter((item) => !isDue(item))
+      .reduce((soonest, item) => Math.min(soonest, this.#dueAt(item, senders)), Number.POSITIVE_INFINITY);
+    return waiting.filter(isDue).flatMap(({ incident }) => this.#announce(incident, nowMs));
   }
 
-  #add(known: KnownProblem, nowMs: number): Problem {
-    const keys = keysOf(known.finding);
-    const problem: Problem = {
-      ...{ keys, known, changedAtMs: nowMs, wanted: new Map(), toldAtMs: [], wasTold: false },
-      state: 'unknown',
-    };
-    this.#problems.set(problemIdOf(known.finding), problem);
-    return problem;
-  }
-
-  #onFinding(finding: Finding, network: NetworkProblems, nowMs: number): void {
-    const existing = this.#problems.get(problemIdOf(finding));
-    if (existing === undefined && this.#problems.size >= maxProblems) return;
-    const known = { finding, zone: zoneOf(finding, network), incarnation: network.nodeOf(finding.node)?.incarnation };
-    const problem = existing ?? this.#add(known, nowMs);
-    const { keys, wanted } = problem;
-    // If no node was running when this problem last ended, the problem is still marked as "already notified". Clear
-    // that mark, or the new occurrence would never cause a notification.
-    if (existing === undefined)
-      for (const key of [keys.begun, keys.critical]) this.#counts.reset(key, nowMs, nowMs - notificationTimes.maxLagMs);
-    const before = existing?.known.finding;
-    const wasSilenced = before?.silence !== undefined || existing?.known.wasSilenced === true;
-    const want = (key: string): void => void wanted.set(key, wanted.get(key) ?? nowMs);
-    const isNewOccurrence = problem.state === 'over' && !problem.wasTold;
-    const worst = isNewOccurrence ? finding : withWorstOf(problem.known.worst ?? problem.known.finding, finding);
-    problem.known = worst === finding ? known : { ...known, worst };
-    problem.wasSeen = true;
-    this.#setState(problem, 'active', nowMs);
-    if (finding.silence !== undefined) {
-      if (before?.silence === undefined) this.#counts.reset(keys.unsilenced, nowMs);
-      return wanted.clear();
+  /** Follows the alerting problems, and the non-alerting problems that are the cause of an alerting problem. */
+  #follow(open: readonly Problem[], { accepts, zoneOf }: Senders, nowMs: number): void {
+    const alerting = open.filter(({ state, finding }) => state === 'firing' && finding.isQuiet !== true);
+    const followed = new Set([...alerting, ...alerting.map((problem) => rootOf(problem))]);
+    for (const problem of open) {
+      const { key, subject } = problem.finding;
+      const isNew = !this.#news.has(key);
+      if (isNew && (!followed.has(problem) || !accepts(problem.finding) || this.#news.size >= maxProblems)) continue;
+      const news = this.#news.get(key) ?? new ProblemNews(problem, this.#counts, nowMs);
+      this.#news.set(key, news);
+      if (problem.state !== 'firing') continue;
+      news.problem = problem;
+      const [zone, ...others] = new Set(subject.nodes.map(zoneOf));
+      news.zone = zone === undefined || others.length > 0 ? undefined : printable(zone);
     }
-    want(keys.begun);
-    if (wasSilenced) want(keys.unsilenced);
-    // Notify again when a warning becomes critical. For an alert from a threshold rule, always do so. For any other
-    // finding, do so only if the warning was notified, as earlier releases do.
-    const hasWorsened = finding.isCondition || (before?.severity === 'warning' && problem.wasTold);
-    if (finding.severity === 'critical' && hasWorsened) want(keys.critical);
+    for (const news of this.#news.values()) news.observe(nowMs);
   }
 
-  /**
-   * Applies the current silences to problems whose state is unknown. For example, a host's alerts are no longer listed
-   * once the host is down, but a silence that is added then must still cover them.
-   */
-  #updateSilences({ withSilences }: NetworkProblems, nowMs: number): void {
-    const hidden = [...this.#problems.values()].filter(({ state }) => state === 'unknown');
-    if (hidden.length === 0) return;
-    const findings = withSilences(
-      hidden.map(
-        ({
-          known: {
-            finding: { silence: _, ...finding },
-          },
-        }) => finding,
-      ),
-    );
-    for (const [i, problem] of hidden.entries()) {
-      const { keys, known } = problem;
-      const finding = findings[i] ?? known.finding;
-      if (finding.silence !== undefined && known.finding.silence === undefined)
-        this.#counts.reset(keys.unsilenced, nowMs);
-      problem.known = { ...known, finding, ...(known.finding.silence !== undefined && { wasSilenced: true }) };
+  #incidents(groupsIncidents: boolean): Iterable<Incident> {
+    const incidents = new Map<ProblemNews, Incident>();
+    for (const news of this.#news.values()) {
+      const direct = groupsIncidents ? this.#causeOf(news) : news;
+      const cause = direct !== news && this.#causeOf(direct) === direct ? direct : news;
+      const incident = incidents.get(cause) ?? { cause, victims: [] };
+      incidents.set(cause, incident);
+      if (cause !== news) incident.victims.push(news);
     }
+    return incidents.values();
   }
 
-  #setState(problem: Problem, state: Problem['state'], nowMs: number): void {
-    if (problem.state === state) return;
-    problem.state = state;
-    problem.changedAtMs = nowMs;
-    problem.wanted.clear();
+  /** Returns the problem whose message speaks for the given problem. A cause that people do not hear of mutes nothing. */
+  #causeOf(news: ProblemNews): ProblemNews {
+    if (news.problem.cause === null) return news;
+    const root = this.#news.get(rootOf(news.problem).finding.key);
+    if (news.problem.state === 'ended') return news.isListed || !news.isTold ? (root ?? news) : news;
+    const speaks = (cause: ProblemNews | undefined): boolean =>
+      cause !== undefined &&
+      (cause.problem.state === 'firing' || cause.isTold) &&
+      (!cause.isSilenced || news.isSilenced);
+    return [root, this.#news.get(news.finding.causeKey ?? '')].find(speaks) ?? news;
   }
 
-  /**
-   * Records each time that the problem was announced as firing, by any node, so that all nodes agree on whether it
-   * flaps.
-   */
-  #noteTold(problem: Problem, nowMs: number): void {
-    const isTold = this.#counts.isTold(problem.keys.begun);
-    if (isTold && !problem.wasTold) problem.toldAtMs = [...problem.toldAtMs, nowMs];
-    // Flapping is detected from the times at which the problem fired. Drop old times only after the "resolved" message
-    // was sent, so that the problem counts as flapping until then.
-    if (!isTold)
-      problem.toldAtMs = isFlapping(problem)
-        ? []
-        : problem.toldAtMs.filter((atMs) => nowMs - atMs < notificationTimes.flapWindowMs);
-    problem.wasTold = isTold;
+  #dueAt({ incident, readyMs }: Waiting, { rankOf }: Senders): number {
+    const learnMs = readyMs < this.#startedAtMs + notificationTimes.startMs ? notificationTimes.startMs : 0;
+    return readyMs + notificationTimes.settleMs + rankOf(incident.cause.finding) * turnMs + learnMs;
   }
 
-  /** Returns the time from which a notification about this problem may be sent, or null if none is pending. */
-  #readyAt(problem: Problem, network: NetworkProblems, nowMs: number): number | null {
-    const { state, changedAtMs, known } = problem;
-    if (state === 'over') return problem.wasTold ? changedAtMs + endDelayMs(problem, network) : null;
-    const untold = [...problem.wanted].filter(([key]) => !this.#counts.isTold(key));
-    if (untold.length === 0) return null;
-    const sinceMs = Math.min(nowMs, ...untold.map(([, atMs]) => atMs));
-    if (!isAbsence(known.finding)) return sinceMs;
-    return Math.min(Math.max(sinceMs, this.#lastSuspectAtMs), sinceMs + notificationTimes.maxSuspectWaitMs);
-  }
-
-  #announce(problem: Problem, network: NetworkProblems, nowMs: number): Announcement {
-    const { keys, wanted, known } = problem;
-    const { finding, zone } = known;
-    if (problem.state === 'over') {
-      const told = [keys.begun, keys.critical].filter((key) => this.#counts.isTold(key));
-      const note = isRemoved(known, network) ? 'removed' : undefined;
-      const summary = note === undefined ? summaryOf(problem, network.wallMs - (nowMs - problem.changedAtMs)) : {};
-      return { finding, zone, note, status: 'ended', counts: this.#counts.queue(told, 'ended'), ...summary };
-    }
-    const isUnsilenced = wanted.has(keys.unsilenced) && !this.#counts.isTold(keys.unsilenced);
-    const flaps = !problem.wasTold && problem.toldAtMs.length === flapCount - 1;
-    const note = isUnsilenced ? 'silence-ended' : flaps ? 'flapping' : undefined;
-    const counts = this.#counts.queue([...wanted.keys()], 'begun');
-    return { finding, zone, note, status: 'begun', counts, ...(problem.wasTold && { isUpdate: true }) };
+  #announce(incident: Incident, nowMs: number): Announcement[] {
+    const { cause, victims } = incident;
+    const summaryOf = summariesIn(incident);
+    const isCauseDue = causeReadyAt(incident) <= nowMs + notificationTimes.settleMs;
+    return (isCauseDue ? [cause, ...victims] : victims).flatMap((news): Announcement | [] => {
+      if (news.pending === null) return [];
+      const { status, keys, note, isUpdate } = news.pending;
+      news.pending = null;
+      return {
+        ...itemOf(news, status, note),
+        counts: this.#counts.queue(keys),
+        incident: summaryOf(news),
+        ...(isUpdate && { isUpdate }),
+      };
+    });
   }
 }
 
-/** Returns the worst value and the duration of a problem that ended at this Unix time. */
-function summaryOf({ known: { finding, worst = finding }, wasSeen }: Problem, endMs: number): Partial<MessageItem> {
-  const durationMs = endMs - Date.parse(finding.since ?? '');
+/** Returns a function that describes the incident for one of its problems. */
+function summariesIn({ cause, victims }: Incident): (news: ProblemNews) => IncidentSummary {
+  const { key: causeKey, cause: kind } = cause.finding;
+  const summary = { id: rootOf(cause.problem).incidentId, causeKey, kind, severity: cause.severity };
+  const listed = victims.filter((victim) => (cause.pending?.status === 'ended' ? victim.wasListed : victim.isAlerting));
+  const affected = describeAffected(listed.map(({ finding }) => finding));
+  return (news) => (news === cause && affected !== '' ? { ...summary, affected } : summary);
+}
+
+/** Returns the time from which some announcement of the incident may be sent; infinity if none is pending. */
+function readyAt(incident: Incident): number {
+  const { cause, victims } = incident;
+  // Nobody hears of a victim before its cause.
+  if (cause.pending?.status === 'begun') return causeReadyAt(incident);
+  let readyMs = causeReadyAt(incident);
+  for (const victim of victims) {
+    if (victim.pending === null) continue;
+    const { status, sinceMs } = victim.pending;
+    const delayMs = status === 'ended' ? Math.max(notificationTimes.victimEndMs, victim.endDelayMs) : 0;
+    readyMs = Math.min(readyMs, sinceMs + delayMs);
+  }
+  return readyMs;
+}
+
+function causeReadyAt({ cause, victims }: Incident): number {
+  if (cause.pending === null) return Number.POSITIVE_INFINITY;
+  const { status, sinceMs, note } = cause.pending;
+  if (status === 'ended') return sinceMs + cause.endDelayMs;
+  // Another sender may see a cause that this node does not see yet, so a former victim gets its time to recover.
+  if (note === 'outlasted' && !cause.problem.hasOutlastedCause) return sinceMs + problemLimits.recoveryMs;
+  if (cause.isTold) return sinceMs;
+  // The hold counts from the first victim, so that a chain of ever deeper causes cannot prolong it.
+  const firstMs = victims.reduce((first, { pending }) => Math.min(first, pending?.sinceMs ?? first), sinceMs);
+  const waitsForSuspects = isAbsence(cause.finding) && victims.length === 0;
+  const maxWaitMs = waitsForSuspects ? notificationTimes.maxSuspectWaitMs : notificationTimes.maxCauseWaitMs;
+  return Math.min(Math.max(sinceMs, cause.heldAtMs), firstMs + maxWaitMs);
+}
+
+function itemOf({ problem, zone }: ProblemNews, status: MessageItem['status'], note: MessageItem['note']): MessageItem {
+  const { finding, worst, end, startMs, wasSeen } = problem;
+  if (status === 'begun' || end === null) return { finding, zone, status, note };
+  if (end.outcome === 'removed') return { finding, zone, status, note: 'removed' };
   // The "resolved" message shows the text and values from the problem's worst moment. The severity, however, stays the
-  // most recent severity, because notification services use it to find the alert to resolve.
+  // most recent severity, because receivers use it to find the alert to resolve.
   const { text, sentence, evidence } = worst;
-  const isPeak = measuredValueOf(worst) !== measuredValueOf(finding);
   return {
-    ...(isPeak && { finding: { ...finding, text, sentence, evidence }, isPeak }),
-    ...(wasSeen && durationMs >= 0 && { durationSeconds: Math.round(durationMs / 1_000) }),
+    finding: { ...finding, text, sentence, evidence },
+    zone,
+    status,
+    note: end.withdrawal,
+    ...(measuredValueOf(worst) !== measuredValueOf(finding) && { isPeak: true }),
+    ...(wasSeen && end.atMs >= startMs && { durationSeconds: Math.round((end.atMs - startMs) / 1_000) }),
   };
-}
-
-/**
- * Returns the states of the nodes that a problem affects. Returns an empty list for a problem of a whole zone or the
- * whole network, because such a problem does not depend on the state of any single node.
- */
-function nodesOf({ finding: { subject } }: KnownProblem, { nodeOf }: NetworkProblems): (SubjectNode | undefined)[] {
-  return subject.type === 'node' || subject.type === 'pair' ? subject.nodes.map(nodeOf) : [];
-}
-
-/** Returns true if nobody can tell whether a problem persists, because the affected node is down or restarting. */
-function isUnknown(known: KnownProblem, network: NetworkProblems): boolean {
-  const isAbsent = (node: SubjectNode | undefined): boolean => node !== undefined && node.state !== 'alive';
-  return !isRemoved(known, network) && nodesOf(known, network).some(isAbsent);
-}
-
-/**
- * Stands for "all nodes" in place of a node id. Used when one network-wide finding replaces the separate findings of
- * all nodes.
- */
-const everyNode = '*';
-
-/**
- * Returns the ids of the problems that the current findings inhibit, such as "missing" for the nodes of an unreachable
- * zone.
- */
-function replacedCausesOf(findings: readonly Finding[]): ReadonlySet<string> {
-  return new Set(
-    findings.flatMap(({ cause, subject }) => [
-      ...(causeOf(cause).replaces ?? []).flatMap((id) => subject.nodes.map((node) => problemIdOf({ node, id }))),
-      ...(subject.type === 'network' ? [problemIdOf({ node: everyNode, id: cause })] : []),
-    ]),
-  );
-}
-
-/**
- * Returns true if a finding has vanished only because another finding hides it, so that it must not be announced as
- * resolved.
- */
-function isCovered(finding: Finding, present: ReadonlyMap<string, Finding>, replaced: ReadonlySet<string>): boolean {
-  if (finding.isCondition && present.has(problemIdOf({ node: finding.node, id: 'more-conditions' }))) return true;
-  const nodes = finding.subject.type === 'pair' ? finding.subject.nodes : [finding.node];
-  if (finding.subject.type !== 'network' && replaced.has(problemIdOf({ node: everyNode, id: finding.cause })))
-    return true;
-  return nodes.some((node) => replaced.has(problemIdOf({ node, id: finding.cause })));
-}
-
-function isRemoved(known: KnownProblem, network: NetworkProblems): boolean {
-  const isMissing = known.finding.id === 'missing';
-  return nodesOf(known, network).some((node) => node === undefined || (isMissing && node.state === 'left'));
-}
-
-function isFlapping({ toldAtMs }: Problem): boolean {
-  return toldAtMs.length >= flapCount;
-}
-
-function endDelayMs(problem: Problem, network: NetworkProblems): number {
-  const { finding, incarnation } = problem.known;
-  if (isRemoved(problem.known, network)) return 0;
-  const hasRestarted = finding.isCondition && network.nodeOf(finding.node)?.incarnation !== incarnation;
-  // After a node restarts, its alerts vanish until their rules have collected enough values. So normally wait for the
-  // rule's window before sending "resolved". Do not wait for a very long window: such a rule reports a past event, and
-  // will not fire again.
-  const ruleMs = network.ruleWindowMs(finding.cause);
-  const windowMs = ruleMs <= notificationTimes.maxRuleWindowMs ? ruleMs : 0;
-  return Math.max(
-    isFlapping(problem) ? notificationTimes.stableMs : 0,
-    hasRestarted ? notificationTimes.restartMs + windowMs : 0,
-  );
-}
-
-/**
- * Returns true if an ended problem can be forgotten. The problem is kept for a few minutes, because a slower node may
- * still send "firing" for it. This node may then have to send "resolved".
- */
-function isObsolete({ state, wasTold, toldAtMs, changedAtMs }: Problem, nowMs: number): boolean {
-  return state !== 'active' && !wasTold && toldAtMs.length === 0 && nowMs - changedAtMs > notificationTimes.maxLagMs;
-}
-
-/** Returns the zone of the nodes that a finding is about, or undefined unless they are all in one zone. */
-function zoneOf({ subject }: Finding, { nodeOf }: NetworkProblems): string | undefined {
-  const [zone, ...others] = new Set(subject.nodes.map((node) => nodeOf(node)?.zone));
-  return zone === undefined || others.length > 0 ? undefined : printable(zone);
 }

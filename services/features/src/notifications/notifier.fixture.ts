@@ -2,7 +2,11 @@
  * Simulates several notifying nodes in virtual time. They see the same findings, and their records reach each other
  * with a delay.
  */
-import type { Finding, NodeStatus } from '@starling/contract';
+import type { AsOf, Finding, NodeStatus } from '@starling/contract';
+import type { Now } from '@starling/gossip';
+import type { Observation } from '../base/incidents/outcome.js';
+import type { Problem } from '../base/incidents/problem.js';
+import { ProblemTracker } from '../base/incidents/tracker.js';
 import type { RecordKind } from '../record-kind.js';
 import { parseState } from '../shared/state.js';
 import { readSinks } from './addresses.js';
@@ -39,6 +43,7 @@ export class SenderNetwork {
   /** The silence that applies to findings which are no longer listed. */
   silence: Finding['silence'];
   isCatchingUp = false;
+  policy: Observation['policy'];
   /** How long a published record takes to reach the other notifying nodes. */
   recordDelayMs = stepMs;
   /** The notifying nodes that do not see the findings yet. */
@@ -84,26 +89,45 @@ export class SenderNetwork {
     const sinks = readSinks(this.#addresses);
     const file = this.#files.get(id);
     this.set(id, { state: 'alive' });
+    const now = (): Now => ({ monotonicMs: this.nowMs, wallMs: Date.UTC(2026, 11, 23) + this.nowMs });
+    const asOf = (): AsOf => ({ node: id, name: id, time: '', ...(this.isCatchingUp && { catchingUpSince: '' }) });
+    const statuses = (): NodeStatus[] => [...this.nodes.values()] as NodeStatus[];
+    const tracker = new ProblemTracker(now(), (rule) => (rule === 'cpu-busy' ? 600_000 : 0));
+    const withSilences = (findings: readonly Finding[]): Finding[] =>
+      findings.map((finding) => ({ ...finding, ...(this.silence && { silence: this.silence }) }));
+    const open = (): Iterable<Problem> => {
+      const findings = this.lagging.has(id) ? [] : this.findings;
+      tracker.update(
+        {
+          asOf: asOf(),
+          nodes: statuses(),
+          findings,
+          withSilences,
+          record: (kind, node) => this.recordOf(node, kind),
+          policy: this.policy,
+        },
+        now(),
+      );
+      return tracker.open();
+    };
     const notifier: Notifier = new Notifier({
       self: { id, name: id, cluster: 'starling' },
-      clock: { now: () => ({ monotonicMs: this.nowMs, wallMs: Date.UTC(2026, 11, 23) + this.nowMs }) },
+      clock: { now },
       network: {
-        asOf: () => ({ node: id, name: id, time: '', ...(this.isCatchingUp && { catchingUpSince: '' }) }),
-        statuses: () => [...this.nodes.values()] as NodeStatus[],
+        asOf,
+        statuses,
         record: (kind, node) => this.recordOf(node, kind),
         onRecord: (kind, call) => void this.#listeners.set(id, { kind: kind.number, call }),
       },
-      findings: () => (this.lagging.has(id) ? [] : this.findings),
-      withSilences: (findings) => findings.map((one) => ({ ...one, ...(this.silence && { silence: this.silence }) })),
+      problems: { open, resume: (saved, cause) => tracker.resume(saved, cause) },
+      explainEnd: (finding) => finding,
       publish: (kind, value) =>
         this.#after(this.recordDelayMs, () => this.senders.get(id) === notifier && this.publish(id, kind, value)),
       guard: (work) => void work(),
-      policy: () => null,
       log: { info: () => undefined, warn: () => undefined },
       sinks: sinks.ok ? sinks.value : [],
       heartbeat: new Heartbeat(id, () => this.#request(id, this.receivers.heartbeat), this.nowMs),
       pageUrl: null,
-      ruleWindowMs: (rule) => (rule === 'cpu-busy' ? 600_000 : 0),
       send: (sink, message) => this.#request(id, this.receivers[sink.url().host as 'chat'], message),
       stored: file === undefined ? emptyState : parseState(notificationState, file),
       store: (state) => void this.#files.set(id, JSON.stringify(state)),

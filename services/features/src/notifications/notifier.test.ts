@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
 import { DeliveryError } from './delivery-queue.js';
 import { type FakeReceiver, SenderNetwork } from './notifier.fixture.js';
-import { notificationsKind } from './record.js';
+import { notificationsKind } from '../shared/notification-records.js';
 import { turnMs } from './turns.js';
 
 const both = 'http://chat,http://other';

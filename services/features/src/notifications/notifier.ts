@@ -1,18 +1,14 @@
 /** Delivers due notifications through one queue for each destination, and tells the other nodes what was delivered. */
 import type { Finding } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
-import { isOfRemovedCheck } from '../base/policy/removed-check.js';
-import { withdrawalOf, withdrawalsKind } from '../base/conditions/withdrawals.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../feature.js';
 import { completeFinding } from '../finder.js';
-import { withReasonOfReturn } from '../restarts/findings.js';
-import { restartsKind } from '../restarts/record.js';
 import type { Sink } from './addresses.js';
 import { type Delivery, DeliveryError, DeliveryQueue, type QueuedItem } from './delivery-queue.js';
 import type { Heartbeat } from './heartbeat.js';
-import { linesOf, type Notification, type MessageContext } from './message.js';
+import { isVictim, linesOf, type Notification, type MessageContext } from './message.js';
 import { type Announcement, NotificationPlan, notificationTimes } from './notification-plan.js';
-import { notificationsKind, senderKind, type SenderState } from './record.js';
+import { notificationsKind, receiversKind, senderKind, type SenderState } from '../shared/notification-records.js';
 import { Reminders } from './reminders.js';
 import { SenderDelay } from './sender-delay.js';
 import { type SenderView, senderViewOf } from './sender-view.js';
@@ -23,7 +19,7 @@ import { WakeUp } from './wake-up.js';
 
 export interface NotifierOptions extends Pick<
   FeatureContext,
-  'findings' | 'withSilences' | 'publish' | 'guard' | 'clock' | 'policy'
+  'problems' | 'explainEnd' | 'publish' | 'guard' | 'clock'
 > {
   readonly self: Pick<OwnNode, 'id' | 'name' | 'cluster'>;
   readonly network: Pick<KnownNetwork, 'asOf' | 'statuses' | 'record' | 'onRecord'>;
@@ -31,7 +27,6 @@ export interface NotifierOptions extends Pick<
   readonly sinks: readonly Sink[];
   readonly heartbeat: Heartbeat | null;
   readonly pageUrl: string | null;
-  readonly ruleWindowMs: (rule: string) => number;
   /**
    * Delivers one message to one destination.
    * @throws DeliveryError
@@ -77,11 +72,14 @@ export class Notifier {
    * only this node can deliver them to its remaining destinations.
    */
   readonly #delivered = new WeakSet<Announcement>();
+  /** When each notification was queued, on the monotonic clock. */
+  readonly #queuedAtMs = new WeakMap<Announcement, number>();
   readonly #wakeUp: WakeUp;
   readonly #senderDelay = new SenderDelay();
   #otherSenders: ReadonlySet<NodeId> = new Set();
   #sendsFromMs: number;
   #hasOldSenders = false;
+  #groupsIncidents = true;
   #published: SenderState | null = null;
   /**
    * A fingerprint of the notification state that was last saved. The file is written again only if this value changes.
@@ -93,7 +91,7 @@ export class Notifier {
     const { self, sinks, stored, network } = options;
     this.#options = options;
     this.#counts.onDelivered(stored.counts, this.#nowMs);
-    this.#plan = new NotificationPlan(this.#counts, this.#nowMs, stored.announced);
+    this.#plan = new NotificationPlan(this.#counts, options.problems, this.#nowMs, stored.announced);
     this.#turns = new Turns(self.id);
     this.#wakeUp = new WakeUp(options.clock.now());
     this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
@@ -104,7 +102,9 @@ export class Notifier {
     });
     network.onRecord(notificationsKind, (_node, notified) => this.#counts.learn(notified, this.#nowMs));
     this.#publishState();
-    if (sinks.length > 0) options.publish(notificationsKind, this.#counts.notified);
+    if (sinks.length === 0) return;
+    options.publish(receiversKind, []);
+    options.publish(notificationsKind, this.#counts.notified);
   }
 
   /**
@@ -147,6 +147,7 @@ export class Notifier {
     const { self, network, heartbeat } = this.#options;
     const view = senderViewOf(self.id, network);
     this.#hasOldSenders = view.hasOldSenders;
+    this.#groupsIncidents = view.groupsIncidents;
     this.#otherSenders = view.senders;
     this.#senderDelay.keepOnly(view.senders);
     this.onTick();
@@ -193,7 +194,18 @@ export class Notifier {
   get #context(): MessageContext {
     const { self, pageUrl, clock } = this.#options;
     const now = new Date(clock.now().wallMs);
-    return { cluster: self.cluster, sender: self.name, pageUrl, hasOldSenders: this.#hasOldSenders, now };
+    return {
+      cluster: self.cluster,
+      sender: self.name,
+      pageUrl,
+      hasOldSenders: this.#hasOldSenders,
+      groupsIncidents: this.#groupsIncidents,
+      now,
+    };
+  }
+
+  #turnOf(finding: Finding): string {
+    return turnCauseOf(finding, this.#groupsIncidents);
   }
 
   /**
@@ -210,33 +222,36 @@ export class Notifier {
     return { ...item, announcement };
   }
 
-  #enqueue({ nodeOf }: SenderView): void {
-    const { findings, withSilences, ruleWindowMs, clock } = this.#options;
+  #enqueue({ zoneOf, groupsIncidents }: SenderView): void {
+    const { explainEnd, clock } = this.#options;
     const { wallMs } = clock.now();
-    const problems = {
-      findings: findings().filter((finding) => this.#outlets.some(({ sink }) => isFor(sink, finding))),
-      wallMs,
-      rankOf: (cause: string) => this.#turns.rank(cause),
-      ...{ nodeOf, withSilences, ruleWindowMs },
+    const senders = {
+      zoneOf,
+      groupsIncidents,
+      rankOf: (finding: Finding) => this.#turns.rank(this.#turnOf(finding)),
+      accepts: (finding: Finding) => this.#outlets.some(({ sink }) => accepts(sink, finding)),
     };
     for (const { queue } of this.#outlets) queue.remove((announcement) => this.#isOvertaken(announcement), wallMs);
-    for (const announcement of this.#plan.update(problems, this.#nowMs).map((one) => this.#explain(one, nodeOf)))
-      for (const { sink, queue } of this.#outlets)
-        if (isFor(sink, announcement.finding)) queue.add(announcement, wallMs);
+    const unwanted: Announcement[] = [];
+    for (const planned of this.#plan.update(senders, this.#nowMs)) {
+      const isResolved = planned.status === 'ended' && planned.note === undefined;
+      const announcement = isResolved ? { ...planned, finding: explainEnd(planned.finding) } : planned;
+      const outlets = this.#outlets.filter(({ sink }) => isFor(sink, announcement));
+      for (const { queue } of outlets) queue.add(announcement, wallMs);
+      this.#queuedAtMs.set(announcement, this.#nowMs);
+      if (outlets.length === 0) unwanted.push(announcement);
+    }
+    // The message about a cause speaks for its victims, so no other sender may announce these victims.
+    this.#onDelivered(unwanted);
   }
 
-  /**
-   * Adds details to the message that a problem has ended: whether a missing machine was rebooted, or that the alert
-   * ended without a recovery, as when its rule was edited.
-   */
-  #explain(announcement: Announcement, nodeOf: SenderView['nodeOf']): Announcement {
-    const { finding, status, note } = announcement;
-    if (status !== 'ended' || note !== undefined) return announcement;
-    if (isOfRemovedCheck(finding, this.#options.policy())) return { ...announcement, note: 'check-removed' };
-    const withdrawal = withdrawalOf(finding.id, this.#options.network.record(withdrawalsKind, finding.node));
-    if (withdrawal !== undefined) return { ...announcement, note: withdrawal };
-    const restarts = this.#options.network.record(restartsKind, finding.node);
-    return { ...announcement, finding: withReasonOfReturn(finding, nodeOf(finding.node), restarts) };
+  #onDelivered(announcements: readonly Announcement[]): void {
+    const fresh = announcements.filter((announcement) => !this.#delivered.has(announcement));
+    for (const announcement of fresh) {
+      this.#delivered.add(announcement);
+      this.#counts.onDelivered(announcement.counts, this.#nowMs);
+    }
+    if (fresh.length > 0) this.#options.publish(notificationsKind, this.#counts.notified, { isUrgent: true });
   }
 
   /**
@@ -251,17 +266,23 @@ export class Notifier {
 
   #remind(): void {
     const reminded = this.#outlets.filter(({ sink }) => sink.receiver.needsReminders === true);
-    if (reminded.length === 0 || !this.#reminders.update(this.#plan.announced, this.#context, this.#nowMs)) return;
+    if (reminded.length === 0) return;
+    if (!this.#reminders.update(this.#plan.firingItems(this.#groupsIncidents), this.#context, this.#nowMs)) return;
     for (const { sink, queue } of reminded)
       queue.remind(
-        this.#reminders.message((one) => isFor(sink, one) && this.#turns.rank(turnCauseOf(one)) < activeSenders),
+        this.#reminders.message(
+          (finding) => accepts(sink, finding) && this.#turns.rank(this.#turnOf(finding)) < activeSenders,
+        ),
       );
   }
 
   #isReady(announcement: Announcement): boolean {
     const { finding, status } = announcement;
     if (status === 'begun' && this.#plan.isSilenced(finding)) return false;
-    return this.#isOwn(announcement) || !this.#turns.isWaiting(turnCauseOf(finding), this.#nowMs);
+    return (
+      this.#isOwn(announcement) ||
+      !this.#turns.isWaiting(this.#turnOf(finding), this.#nowMs, this.#queuedAtMs.get(announcement))
+    );
   }
 
   /**
@@ -269,7 +290,7 @@ export class Notifier {
    * delivered it to one destination, or has told the other nodes that it will send it.
    */
   #isOwn(announcement: Announcement): boolean {
-    return this.#delivered.has(announcement) || this.#turns.holdsClaim(turnCauseOf(announcement.finding));
+    return this.#delivered.has(announcement) || this.#turns.holdsClaim(this.#turnOf(announcement.finding));
   }
 
   /**
@@ -279,12 +300,12 @@ export class Notifier {
   #waitsForClaim({ queue }: Outlet, announcement: Announcement): boolean {
     const needsClaim = queue.isProgressing && !this.#delivered.has(announcement);
     const delayMs = this.#senderDelay.delayMs(this.#nowMs);
-    return needsClaim && this.#turns.isClaimPending(turnCauseOf(announcement.finding), this.#nowMs, delayMs);
+    return needsClaim && this.#turns.isClaimPending(this.#turnOf(announcement.finding), this.#nowMs, delayMs);
   }
 
   #retryDelayMs(announcement: Announcement): number {
     if (this.#isOwn(announcement)) return 0;
-    return this.#turns.retryDelayMs(turnCauseOf(announcement.finding), this.#options.clock.now().wallMs);
+    return this.#turns.retryDelayMs(this.#turnOf(announcement.finding), this.#options.clock.now().wallMs);
   }
 
   #sendNext(outlet: Outlet): void {
@@ -298,7 +319,7 @@ export class Notifier {
   }
 
   async #deliver(outlet: Outlet, { message, announcements }: Delivery): Promise<void> {
-    const { log, publish } = this.#options;
+    const { log } = this.#options;
     const { sink, queue } = outlet;
     const error = await this.#attempt(outlet, message);
     if (error === null) {
@@ -312,12 +333,7 @@ export class Notifier {
     }
     // Tell the other nodes as soon as the first destination has accepted the message. If this node waited for all
     // destinations and one of them hung, another node would send the message again.
-    const fresh = error === null ? announcements.filter((announcement) => !this.#delivered.has(announcement)) : [];
-    for (const announcement of fresh) {
-      this.#delivered.add(announcement);
-      this.#counts.onDelivered(announcement.counts, this.#nowMs);
-    }
-    if (fresh.length > 0) publish(notificationsKind, this.#counts.notified, { isUrgent: true });
+    if (error === null) this.#onDelivered(announcements);
     this.#store();
     this.#publishState();
   }
@@ -343,8 +359,8 @@ export class Notifier {
       .filter(({ queue }) => this.#turns.hasOtherSenders && queue.isProgressing)
       .flatMap(({ queue }) => queue.items)
       .filter(({ announcement }) => !this.#delivered.has(announcement) && this.#isReady(announcement))
-      .map(({ announcement }) => turnCauseOf(announcement.finding));
-    const state = { heartbeat: heartbeat?.state ?? 'none', sending: [...new Set(causes)].sort() };
+      .map(({ announcement }) => this.#turnOf(announcement.finding));
+    const state: SenderState = { heartbeat: heartbeat?.state ?? 'none', sending: [...new Set(causes)].sort() };
     if (JSON.stringify(state) === JSON.stringify(this.#published)) return;
     publish(senderKind, state, { isUrgent: this.#published !== null });
     this.#published = state;
@@ -362,7 +378,12 @@ export class Notifier {
     });
     // Write the file only if a message count, a queue's length or a problem's state has changed. Changes of measured
     // values do not count, because they happen all the time.
-    const states = announced.map(({ finding, incarnation }) => [finding.severity, finding.silence?.id, incarnation]);
+    const states = announced.map(({ finding, incarnation, causeKey }) => [
+      finding.severity,
+      finding.silence?.id,
+      incarnation,
+      causeKey,
+    ]);
     const summary = JSON.stringify([this.#counts.version, states, queues.map(([, items]) => items.length)]);
     if (summary === this.#storedSummary) return;
     this.#storedSummary = summary;
@@ -375,8 +396,15 @@ export class Notifier {
  * Returns true if the finding should be sent to this destination. A finding that deliveries to a destination fail is
  * not sent to that same destination, where it could arrive only after the failure is over.
  */
-function isFor({ name }: Sink, { id }: Finding): boolean {
+function accepts({ name }: Sink, { id }: Finding): boolean {
   return id !== `${failureRule}:${name}`;
+}
+
+/** Returns true if the receiver gets the announcement. A receiver for people hears of a victim only through its cause. */
+function isFor(sink: Sink, announcement: Announcement): boolean {
+  const { getsEveryFinding = false, hasOneProblem = false } = sink.receiver;
+  if (!accepts(sink, announcement.finding)) return false;
+  return announcement.note === 'superseded' ? hasOneProblem : getsEveryFinding || !isVictim(announcement);
 }
 
 function testMessage({ id, name }: { readonly id: NodeId; readonly name: string }): Notification {

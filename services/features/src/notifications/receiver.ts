@@ -19,8 +19,10 @@ export interface Receiver {
   readonly needsReminders?: boolean;
   /** Whether firing and resolved problems must be sent in separate messages. */
   readonly hasOneStatus?: boolean;
-  /** Whether a message can hold only one problem. */
+  /** Whether a message can hold only one problem. Such a service keeps an alert for each problem that it was sent. */
   readonly hasOneProblem?: boolean;
+  /** Whether the service is a program that gets every finding. People get only the cause, with a list of its victims. */
+  readonly getsEveryFinding?: boolean;
   /**
    * True if the service may confirm a message with an HTML page. Otherwise such a page is taken for a proxy's login.
    */

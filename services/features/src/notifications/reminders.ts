@@ -4,7 +4,6 @@
  */
 import type { Finding } from '@starling/contract';
 import type { Notification, MessageContext, MessageItem } from './message.js';
-import type { KnownProblem } from './notification-plan.js';
 import { labelsOf } from './receivers/alertmanager.js';
 
 const intervalMs = 60_000;
@@ -23,14 +22,14 @@ export class Reminders {
    * it.
    */
   update(
-    announced: readonly KnownProblem[],
-    context: Pick<MessageContext, 'cluster' | 'hasOldSenders'>,
+    announced: readonly MessageItem[],
+    context: Pick<MessageContext, 'cluster' | 'hasOldSenders' | 'groupsIncidents'>,
     nowMs: number,
   ): boolean {
     const [firing, silenced] = [new Map<string, MessageItem>(), new Set<string>()];
-    for (const { finding, zone } of announced) {
-      const labels = labelsOf({ finding, zone, status: 'begun' }, context);
-      if (finding.silence === undefined) firing.set(JSON.stringify(labels), { finding, zone, labels, status: 'begun' });
+    for (const item of announced) {
+      const labels = labelsOf(item, context);
+      if (item.finding.silence === undefined) firing.set(JSON.stringify(labels), { ...item, labels });
       else silenced.add(JSON.stringify(labels));
     }
     const gone = [...this.#firing].filter(([key]) => !firing.has(key));

@@ -2,11 +2,10 @@
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { KnownNetwork } from '../feature.js';
-import type { SubjectNode } from './notification-plan.js';
-import { notificationsKind, senderKind, type SenderState } from './record.js';
+import { notificationsKind, receiversKind, senderKind, type SenderState } from '../shared/notification-records.js';
 
 export interface SenderView {
-  readonly nodeOf: (node: NodeId) => SubjectNode | undefined;
+  readonly zoneOf: (node: NodeId) => string | undefined;
   /** The other nodes that are configured to send notifications, whether alive or not. */
   readonly senders: ReadonlySet<NodeId>;
   /** The other live nodes that are configured to send notifications. */
@@ -17,6 +16,8 @@ export interface SenderView {
    */
   readonly states: ReadonlyMap<NodeId, SenderState>;
   readonly hasOldSenders: boolean;
+  /** False while a sender that knows no incidents runs or is expected back. */
+  readonly groupsIncidents: boolean;
 }
 
 export function senderViewOf(self: NodeId, network: Pick<KnownNetwork, 'statuses' | 'record'>): SenderView {
@@ -30,19 +31,13 @@ export function senderViewOf(self: NodeId, network: Pick<KnownNetwork, 'statuses
   }
   let byId: ReadonlyMap<NodeId, NodeStatus> | undefined;
   return {
-    nodeOf: (id) => {
-      const node = (byId ??= new Map(nodes.map((one) => [one.id, one]))).get(id);
-      return node && subjectNodeOf(node);
-    },
+    zoneOf: (id) => zoneOf((byId ??= new Map(nodes.map((node) => [node.id, node]))).get(id)?.labels ?? {}) ?? undefined,
     senders: new Set(senders.map(({ id }) => id)),
     otherSenders: senders.filter(({ state }) => state === 'alive').map(({ id }) => id),
     states,
     hasOldSenders: senders.some(({ id }) => network.record(senderKind, id) === undefined),
+    groupsIncidents: senders.every(
+      ({ id, stopReason }) => stopReason === 'retired' || network.record(receiversKind, id) !== undefined,
+    ),
   };
-}
-
-/** Treats a node whose alerts cannot be decoded as not reporting, so that its alerts are not announced as resolved. */
-function subjectNodeOf({ state, unreadable, incarnation, labels }: NodeStatus): SubjectNode {
-  const isUnreadable = state === 'alive' && unreadable?.includes('conditions') === true;
-  return { state: isUnreadable ? 'suspect' : state, incarnation, zone: zoneOf(labels) ?? undefined };
 }

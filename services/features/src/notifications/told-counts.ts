@@ -5,20 +5,27 @@
 import { createHash } from 'node:crypto';
 import type { Finding } from '@starling/contract';
 import { fromHex, limits, toHex } from '@starling/gossip';
-import type { Notified } from './record.js';
+import type { Notified } from '../shared/notification-records.js';
 
 /** The number of messages sent about each problem, keyed by the problem's hash in hexadecimal. */
 export type CountsByKey = Readonly<Record<string, number>>;
 
-/**
- * Each problem has three message counters, so that each of three events is notified only once: the problem fires, the
- * problem becomes critical, and its silence ends. These are the keys of the counters.
- */
+/** Each problem has a message counter for each event that must be notified only once. These are the counters' keys. */
 export interface ProblemKeys {
   readonly begun: string;
+  /** The problem or one of its victims has become critical. */
   readonly critical: string;
   readonly unsilenced: string;
+  /** People know the problem only as a victim of another problem. */
+  readonly affected: string;
+  /** The flapping problem has stopped flapping, and lasts. */
+  readonly lasting: string;
+  /** Counts the messages about the problem that change none of its other counters. */
+  readonly repeated: string;
 }
+
+/** What a message does to a counter: it makes the counter odd or even if it is not yet, or adds two. */
+export type KeyChange = readonly [key: string, change: 'odd' | 'even' | 'next'];
 
 /**
  * Maximum number of problems that are tracked for notifications. At this limit, new problems are ignored, and the
@@ -31,13 +38,21 @@ export function problemIdOf({ node, id }: Pick<Finding, 'node' | 'id'>): string 
   return `${node}\0${id}`;
 }
 
+/** Returns the key of one of a problem's counters. Without an event, it is the counter of "firing" and "resolved". */
+export function keyOf(finding: Finding, event?: string): string {
+  const text = event === undefined ? problemIdOf(finding) : `${problemIdOf(finding)}\0${event}`;
+  return createHash('sha256').update(text).digest('hex').slice(0, 16);
+}
+
 export function keysOf(finding: Finding): ProblemKeys {
-  const keyOf = (suffix: string): string =>
-    createHash('sha256')
-      .update(`${problemIdOf(finding)}${suffix}`)
-      .digest('hex')
-      .slice(0, 16);
-  return { begun: keyOf(''), critical: keyOf('\0critical'), unsilenced: keyOf('\0unsilenced') };
+  return {
+    begun: keyOf(finding),
+    critical: keyOf(finding, 'critical'),
+    unsilenced: keyOf(finding, 'unsilenced'),
+    affected: keyOf(finding, 'affected'),
+    lasting: keyOf(finding, 'lasting'),
+    repeated: keyOf(finding, 'repeated'),
+  };
 }
 
 export class ToldCounts {
@@ -71,17 +86,15 @@ export class ToldCounts {
     return this.#count(key) % 2 === 1;
   }
 
-  /**
-   * Records that a "firing" or "resolved" message was queued. Returns what the problem's counts of sent messages will
-   * be once the message is delivered.
-   */
-  queue(keys: readonly string[], status: 'begun' | 'ended'): CountsByKey {
-    const counts = keys.map(
-      (key) => [key, this.#count(key) + Number(this.isTold(key) !== (status === 'begun'))] as const,
-    );
-    const byKey = Object.fromEntries(counts);
-    this.onQueued(byKey);
-    return byKey;
+  /** Records that a message was queued. Returns what the counters will be once the message is delivered. */
+  queue(changes: readonly KeyChange[]): CountsByKey {
+    const counts: Record<string, number> = {};
+    for (const [key, change] of changes) {
+      const step = change === 'next' ? 2 : Number(this.isTold(key) !== (change === 'odd'));
+      if (step > 0 || change === 'odd') counts[key] = this.#count(key) + step;
+    }
+    this.onQueued(counts);
+    return counts;
   }
 
   onQueued(counts: CountsByKey): void {

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
-import type { SenderState } from './record.js';
+import type { SenderState } from '../shared/notification-records.js';
 
 /** The time that a node gets to send a notification, before the next node in line sends it instead. */
 export const turnMs = 5_000;
@@ -36,10 +36,12 @@ const retryStepMs = 60_000;
 const retrySlots = { count: 4, lengthMs: 3_000, openMs: 2_000 } as const;
 
 /**
- * Nodes take turns to send a notification, in an order that is derived from a key. Returns that key, which is normally
- * the kind of finding. All findings about absent nodes share the key `missing`, as in older releases.
+ * Nodes take turns to send a notification, in an order that is derived from a key. Returns that key. If all senders know
+ * incidents, there is one order for all findings, because two senders may see different causes for a moment. Otherwise
+ * the key is the kind of finding, and all findings about absent nodes share the key `missing`, as in older releases.
  */
-export function turnCauseOf({ id, cause }: Finding): string {
+export function turnCauseOf({ id, cause }: Finding, groupsIncidents: boolean): string {
+  if (groupsIncidents && !isLocal(cause)) return 'incident';
   return id === 'missing' ? id : cause;
 }
 
@@ -143,11 +145,12 @@ export class Turns {
 
   /**
    * Returns true if this node must wait, because another node is sending the notifications for this kind of finding. If
-   * that node gives up, the following nodes in the sending order take over one by one.
+   * that node gives up, the following nodes in the sending order take over one by one. A claim that ended
+   * well before the notification was queued concerned another notification.
    */
-  isWaiting(cause: string, nowMs: number): boolean {
+  isWaiting(cause: string, nowMs: number, queuedAtMs = Number.NEGATIVE_INFINITY): boolean {
     const claim = this.#claims.get(cause);
-    if (claim === undefined) return false;
+    if (claim === undefined || queuedAtMs > claim.lastMs + turnMs) return false;
     const count = this.#others.length + 1;
     const turns = (this.rank(cause) - this.rank(cause, claim.sender) + count) % count;
     return nowMs <= claim.lastMs + Math.max(0, turns - 0.5) * turnMs;

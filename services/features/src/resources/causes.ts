@@ -77,7 +77,6 @@ export const resourceCauses: Causes = {
     meaning: 'The virtual machine was ready to run, but its hypervisor gave the CPUs to other machines.',
     advice:
       'Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.',
-    replaces: ['cpu-busy', 'cpu-throttled'],
     rule: {
       metric: 'starling.cpu.steal_ratio',
       except: { burstable: ['true'] },

@@ -11,7 +11,6 @@ export const restartCauses: Causes = {
     meaning: 'The Starling process or its machine has crashed several times within minutes.',
     advice:
       'Read the end of the log before the last crash. Check the memory limit of the process, and the power of the machine.',
-    replaces: ['missing', 'silent', 'shut-down', 'certificate-expired'],
     valueName: 'restarts',
   },
 };

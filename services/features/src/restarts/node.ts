@@ -8,13 +8,14 @@
  * For example, three crashes within 15 minutes become one `crash-loop` finding, which replaces the findings about each
  * absence. A resolved absence gets a reason such as "the machine rebooted without a shutdown" (findings.ts).
  */
+import { isAbsence } from '../causes.js';
 import type { Feature } from '../feature.js';
-import { crashLoopFindings } from './findings.js';
+import { crashLoopFindings, withReasonOfReturn } from './findings.js';
 import { restartsKind } from './record.js';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';
 
 export const restartsFeature: Feature = {
-  start: async ({ state, publish, clock, machine }) => {
+  start: async ({ state, publish, clock, machine, network }) => {
     const saved = await state(runLogFile);
     const readBoot = (): Boot => ({ id: machine.bootId, atMs: Math.round(clock.now().wallMs - machine.uptimeMs()) });
     let run = beginRun(saved.loaded, readBoot(), clock.now().wallMs);
@@ -23,6 +24,10 @@ export const restartsFeature: Feature = {
     publish(restartsKind, run.restarts);
     return {
       findings: crashLoopFindings,
+      explainEnd: (finding) => {
+        const node = isAbsence(finding) ? network.statuses().find(({ id }) => id === finding.node) : undefined;
+        return withReasonOfReturn(finding, node, network.record(restartsKind, finding.node));
+      },
       onReadings: (_readings, isComplete) => {
         if (!isComplete || run.hasStopped) return;
         // Save the boot time again if the system clock has jumped. Otherwise the next start would mistake the shift for

@@ -1,7 +1,7 @@
 import type { NodeStatus } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
-import { withoutReplaced } from '../causes.js';
+import { withoutInhibited } from '../../../../test/support/findings.js';
 import { finderViewOf, runFinders } from '../finder.js';
 import { membershipFindings } from '../membership/findings.js';
 import { parseState } from '../shared/state.js';
@@ -20,7 +20,7 @@ function sentences(restarts: Restart[], nowSeconds: number, fields: Partial<Node
     record: () => restarts as never,
   });
   const findings = runFinders([membershipFindings, crashLoopFindings], view);
-  return withoutReplaced(findings).map(({ sentence }) => sentence);
+  return withoutInhibited(findings).map(({ sentence }) => sentence);
 }
 
 describe('a crash loop', () => {

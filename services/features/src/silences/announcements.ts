@@ -26,7 +26,10 @@ export class SilenceAnnouncements {
   }
 
   findings(silences: readonly Silence[], monotonicMs: number, now: string): FindingDraft[] {
-    const wide = silences.filter(({ node, label }) => node === null && label === null);
+    // A silence for one check is as narrow as a silence for one node.
+    const wide = silences.filter(
+      ({ node, label, rule }) => node === null && label === null && !rule?.startsWith('check:'),
+    );
     this.#seenAtMs = new Map(wide.map(keyOf).map((key) => [key, this.#seenAtMs.get(key) ?? monotonicMs]));
     return wide.map((silence) => {
       const { id, rule, by, requestedBy = by, reason, since, until } = silence;

@@ -34,7 +34,7 @@ export function silencesOf(entries: readonly ReplicatedEntry[], isRevoked: (keyI
     .sort((a, b) => b.until.localeCompare(a.until));
 }
 
-/** Adds to each finding the first silence that matches it. */
+/** Adds to each finding the first silence that matches it or its cause. A merely possible cause mutes no victim. */
 export function attachSilences(
   findings: readonly Finding[],
   silences: readonly Silence[],
@@ -42,9 +42,13 @@ export function attachSilences(
 ): readonly Finding[] {
   if (silences.length === 0 || findings.length === 0) return findings;
   const byId = new Map(nodes.map((node) => [node.id, node]));
+  const byKey = new Map(findings.map((finding) => [finding.key, finding]));
+  const silenceOf = (finding: Finding): Silence | undefined =>
+    silences.find((silence) => mutes(silence, finding, byId)) ?? jointSilenceOf(finding, silences, byId);
   return findings.map((finding) => {
     if (finding.cause === announcementCause) return finding;
-    const silence = silences.find((one) => mutes(one, finding, byId)) ?? jointSilenceOf(finding, silences, byId);
+    const cause = finding.certainty === 'possible' ? undefined : byKey.get(finding.causeKey ?? '');
+    const silence = silenceOf(finding) ?? (cause && silenceOf(cause));
     if (silence === undefined) return finding;
     const { id, until, reason, by } = silence;
     return { ...finding, silence: { id, until, reason, by } };
@@ -82,10 +86,17 @@ function jointSilenceOf(
  * Returns true if a silence applies to a finding. For a finding about two nodes, one silenced node is enough, since
  * work on a machine disturbs its links. For a zone or the network, all nodes must be silenced.
  */
-function mutes(selector: Selector, { cause, id, subject }: Finding, nodes: ReadonlyMap<string, NamedNode>): boolean {
+function mutes(
+  selector: Selector,
+  { cause, id, subject, evidence }: Finding,
+  nodes: ReadonlyMap<string, NamedNode>,
+): boolean {
   // A silence for the finding `missing` also covers other kinds of absence, such as `shut-down`, since the user cannot
   // know in advance which will occur. It does not cover crash loops.
   const rules = isAbsence({ cause }) && cause !== 'crash-loop' ? [cause, id, 'missing'] : [cause, id];
+  // `check:NAME` covers whatever is found about that check, except for the warning that its certificate expires.
+  if (evidence['check'] !== undefined && cause !== 'check-certificate-expiring')
+    rules.push(`check:${evidence['check']}`);
   if (selector.rule !== null && !rules.includes(selector.rule)) return false;
   if (selector.node === null && selector.label === null) return true;
   const isSelected = (nodeId: string): boolean => {

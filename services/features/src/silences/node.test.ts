@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { findingOf } from '../../../../test/support/findings.js';
 import type { FeatureContext } from '../feature.js';
 import { finderViewOf } from '../finder.js';
-import { notificationsKind } from '../notifications/record.js';
+import { notificationsKind } from '../shared/notification-records.js';
 import type { ReplicatedEntry } from '../shared/replicated/entries.js';
 import { createSigner, hourMs } from '../shared/replicated/replicated.fixture.js';
 import { MemoryDirectory, VirtualTime } from '../shared/virtual-time.fixture.js';
@@ -56,6 +56,7 @@ async function start(files = new Map<string, string>()) {
         kind === notificationsKind ? (id === 'db' ? [] : undefined) : members.get(id),
       onRecord: (_: unknown, listener: typeof onRecord) => (onRecord = listener),
     },
+    policy: () => ({ checks: [{ name: 'blog' }] }),
   } as unknown as FeatureContext<never>);
   onTestFinished(() => feature.stop?.());
   const handlers = feature.handlers as RouteHandlers;
@@ -143,6 +144,33 @@ it('a silence of a rule that no node has yet is accepted with a doubt', async ()
   const node = await start();
   expect((await node.add({ rule: 'orders-stuck' })).doubt).toContain('No rule or cause is named "orders-stuck"');
   expect((await node.add({ rule: 'cpu-busy' })).doubt).toBeUndefined();
+});
+
+it('a silence of a check covers its findings, is not announced, and rejects a mistyped name', async () => {
+  const node = await start();
+  expect((await node.add({ rule: 'check:blog' })).doubt).toBeUndefined();
+  expect(node.announced()).toEqual([]);
+  expect(
+    node.review([findingOf('web', 'check-slow:blog', { evidence: { check: 'blog' } })])?.[0]?.silence,
+  ).toBeDefined();
+  await expect(node.add({ rule: 'check:blogg' })).rejects.toThrow(/did you mean check:blog/);
+});
+
+it('a silence of a cause covers its victims, unless the link is only possible', async () => {
+  const node = await start();
+  await node.add({ node: 'db-1' });
+  const cause = findingOf('db', 'missing');
+  const victims = (['certain', 'probable', 'possible'] as const).map((certainty) => ({
+    ...findingOf('web', certainty),
+    causeKey: cause.key,
+    certainty,
+  }));
+  expect(node.review([cause, ...victims])?.map(({ silence }) => silence !== undefined)).toEqual([
+    true,
+    true,
+    true,
+    false,
+  ]);
 });
 
 it('a silence of all nodes alerts for two minutes, and a silence of one node is not announced', async () => {

@@ -16,7 +16,7 @@ import { causes } from '../causes.js';
 import { rulesKind } from '../base/conditions/rules-record.js';
 import type { Feature, FeatureContext } from '../feature.js';
 import { finderViewOf } from '../finder.js';
-import { notificationsKind } from '../notifications/record.js';
+import { notificationsKind } from '../shared/notification-records.js';
 import type { EntryDraft } from '../shared/replicated/entries.js';
 import { type Replica, replicate } from '../shared/replicated/node.js';
 import { SilenceAnnouncements } from './announcements.js';
@@ -45,7 +45,6 @@ export const silencesFeature: Feature<typeof settings> = {
       findings: ({ asOf }) => announcements?.findings(current(), context.clock.now().monotonicMs, asOf.time) ?? [],
       review: (findings, { nodes }) => attachSilences(findings, current(), nodes),
       reviewStage: 'silence',
-      withSilences: (findings) => attachSilences(findings, current(), context.network.statuses()),
       handlers: silenceHandlers(context, replica),
     };
   },
@@ -131,11 +130,12 @@ function silenceHandlers(context: FeatureContext, replica: Replica): Partial<Rou
   };
 }
 
-function knownRuleNames({ network, findings }: FeatureContext): Set<string> {
+function knownRuleNames({ network, findings, policy }: FeatureContext): Set<string> {
   const rules = network.statuses().flatMap(({ id }) => network.record(rulesKind, id)?.rules ?? []);
   return new Set([
     ...causes.keys(),
     ...rules.map(({ name }) => name),
+    ...(policy()?.checks ?? []).map(({ name }) => `check:${name}`),
     ...findings().flatMap(({ cause, id }) => [cause, id]),
   ]);
 }

@@ -11,6 +11,12 @@ export function checkRuleName(rule: string, knownNames: ReadonlySet<string>): st
   // The user may give a finding id such as `filesystem-full:/data`, whose first part is the rule name.
   const [name = ''] = rule.split(':');
   if (rule === '' || knownNames.has(rule) || knownNames.has(name)) return null;
+  if (name === 'check' && rule !== name) {
+    const unknown = `No check is named "${rule.slice('check:'.length)}"`;
+    const similar = suggestName(rule, knownNames);
+    if (similar !== '') throw new ProblemError('malformed-request', `${unknown}${similar}`);
+    return `${unknown}, so this silence mutes nothing yet. "starling checks" lists the checks.`;
+  }
   const problem = `No rule or cause is named "${name}"`;
   if (/[,|*]/.test(name))
     throw new ProblemError('malformed-request', `${problem}. A silence takes one name: add a silence for each rule.`);

@@ -190,7 +190,7 @@ function* expose(
     yield '';
   }
   const conditionFamily = families.find(({ name }) => name === conditionFamilyName);
-  for (const { node, name, id, severity } of options.lastKnown ?? [])
+  for (const { node, name, id, severity } of options.lastKnown?.filter(({ isCondition }) => isCondition) ?? [])
     conditionFamily?.add(
       formatLabels({ node: options.nameOf?.(node) ?? name, id: node }),
       formatLabels({ condition: id, severity }),

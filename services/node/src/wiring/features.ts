@@ -100,7 +100,8 @@ function featureContext(
     isQuiet: () => engine.isQuiet(),
     findings: () => findings.current(),
     graph: () => findings.graph(),
-    withSilences: (given) => running.reduce((result, feature) => feature.withSilences?.(result) ?? result, given),
+    problems: findings.problems,
+    explainEnd: (finding) => running.reduce((result, feature) => feature.explainEnd?.(result) ?? result, finding),
     publish: (kind, value, options) =>
       driver.feed({
         type: 'records-submitted',

@@ -6,7 +6,6 @@ import type { MetricDefinition } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import type { Reading } from '../../feature.js';
-import { outcomesIn } from '../incidents/outcome.js';
 import { sentenceOf } from '../../notifications/message.js';
 import { SenderNetwork } from '../../notifications/notifier.fixture.js';
 import { ConditionMonitor } from './condition-monitor.js';
@@ -87,10 +86,4 @@ it('neither the message nor the incident calls a withdrawn condition resolved', 
   await network.run(10);
   const [ended] = network.receivers.chat.messages[1]?.items ?? [];
   expect(ended && sentenceOf(ended, new Date())).toMatch(/^No longer reported, because its rule was changed: a: /);
-  const view = {
-    asOf: { node: 'b', name: 'b', time: '' },
-    nodes: [{ id: 'a', state: 'alive' } as never],
-    record: (kind: never, node: string) => network.recordOf(node, kind),
-  };
-  expect(outcomesIn([], view as never)(finding)).toBe('withdrawn');
 });

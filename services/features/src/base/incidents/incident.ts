@@ -1,12 +1,11 @@
 /**
- * An incident is the record of one finding from its start to its end. Features only report what is wrong now. The node
- * therefore compares each list of findings with the previous list: a new finding opens an incident, and a finding that
- * has vanished closes its incident (finding-log.ts).
+ * An entry of the incident log records one problem from its start to its end (incident-log.ts). The entries of a cause
+ * and its victims share the field `finding.incident`, and people see them as one incident.
  *
  * For example, `host-2: /srv is 91 % full` appears at 14:20, rises to 98 %, and vanishes at 14:50. The log then has one
- * incident from 14:20 to 14:50 with the worst value 0.98. `/v1/incidents`, `/v1/events` and `/v1/nodes?at=` all read
- * the log. Incidents from a time when this node was not running are taken from the other nodes' histories
- * (recorded.ts).
+ * entry from 14:20 to 14:50 with the worst value 0.98. `/v1/incidents`, `/v1/events` and `/v1/nodes?at=` all read
+ * the log. Entries from a time when this node was not running are taken from the other nodes' histories
+ * (recorded-incidents.ts).
  */
 import { type Finding, type IncidentInfo, parseIncidentId } from '@starling/contract';
 import { causeOf } from '../../causes.js';
@@ -44,24 +43,29 @@ export function measuredValueOf({ cause, evidence }: Finding): number | null {
   return typeof value === 'number' ? value : null;
 }
 
-/**
- * Merges two versions of a finding. The severity, text and values come from the worse version, and all other fields
- * come from the newer version.
- */
-export function withWorstOf(older: Finding, newer: Finding): Finding {
-  if (!isWorse(older, newer)) return newer;
-  const { severity, text, sentence, phrase, pluralPhrase, evidence } = older;
-  return { ...newer, severity, text, sentence, phrase, pluralPhrase, evidence };
+/** Returns the finding with the severity, text and values of its worst version. */
+export function withTextOf(finding: Finding, worst: Finding): Finding {
+  const { cause, severity, text, sentence, phrase, pluralPhrase, evidence } = worst;
+  return { ...finding, cause, severity, text, sentence, phrase, pluralPhrase, evidence };
 }
 
-function isWorse(finding: Finding, other: Finding): boolean {
-  if (finding.severity !== other.severity) return finding.severity === 'critical';
-  const value = measuredValueOf(finding);
-  const otherValue = measuredValueOf(other);
-  if (value === null || otherValue === null) return value !== null;
-  const { threshold } = finding.evidence;
-  const isLowBad = value < (typeof threshold === 'number' ? threshold : 0);
-  return isLowBad ? value < otherValue : value > otherValue;
+/**
+ * Returns a positive number if the first version of a finding is worse, a negative number if the second is worse, and
+ * otherwise 0. A transient version, such as a check without a result in the middle of an outage, is never the worse.
+ */
+export function compareBadness(a: Finding, b: Finding): number {
+  const rankOf = ({ cause, severity }: Finding): number =>
+    2 * Number(causeOf(cause).isTransient !== true) + Number(severity === 'critical');
+  return rankOf(a) - rankOf(b) || compareValues(a, b) || a.subject.nodes.length - b.subject.nodes.length;
+}
+
+function compareValues(a: Finding, b: Finding): number {
+  const value = measuredValueOf(a);
+  const otherValue = measuredValueOf(b);
+  if (value === null || otherValue === null) return Number(value !== null) - Number(otherValue !== null);
+  const { threshold } = b.evidence;
+  const isLowBad = otherValue < (typeof threshold === 'number' ? threshold : 0);
+  return isLowBad ? otherValue - value : value - otherValue;
 }
 
 /** Returns the incident as the API shows it. */

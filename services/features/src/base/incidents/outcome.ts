@@ -1,46 +1,86 @@
 /** Works out why a finding has vanished. Only some of the reasons mean that the problem is over. */
-import type { Finding, IncidentInfo, NodeStatus } from '@starling/contract';
+import type { Finding, NodeStatus } from '@starling/contract';
 import { causeOf, isAbsence } from '../../causes.js';
-import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';
 import type { NetworkSnapshot } from '../../finder.js';
+import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';
+import { isOfRemovedCheck } from '../policy/removed-check.js';
+import type { ProblemEnd } from './problem.js';
 
-/**
- * Returns a function that classifies a vanished finding: resolved, replaced by another finding, no longer monitored, or
- * still open because it cannot be observed.
- */
-export function outcomesIn(
-  present: readonly Finding[],
-  { asOf, nodes, record }: NetworkSnapshot,
-): (vanished: Finding) => IncidentInfo['outcome'] {
-  const nodesById = new Map(nodes.map((node) => [node.id, node]));
+/** The result of one computation of the findings. */
+export interface Observation extends NetworkSnapshot {
+  readonly findings: readonly Finding[];
+  /** The findings that a review or the grouping has set aside. `causeKey` names the inhibiting finding, if it is known. */
+  readonly inhibited?: readonly Finding[];
+  /** The conditions that absent nodes have published last. */
+  readonly ofAbsentNodes?: readonly Finding[];
+  readonly policy?: Parameters<typeof isOfRemovedCheck>[1] | undefined;
+  /** Applies the present silences to findings that are no longer listed. */
+  readonly withSilences?: (findings: readonly Finding[]) => readonly Finding[];
+}
+
+export type Verdict =
+  | { readonly state: 'inhibited'; readonly byKey: string | undefined }
+  | { readonly state: 'unknown' }
+  | ({ readonly state: 'ended' } & Omit<ProblemEnd, 'atMs'>);
+
+/** Returns a function that says what has become of a finding that the observation lacks. */
+export function verdictsIn(
+  { findings, inhibited = [], asOf, record, policy }: Observation,
+  nodeOf: (id: string) => NodeStatus | undefined,
+): (vanished: Finding) => Verdict {
+  const inhibitedByKey = new Map(inhibited.map((finding) => [finding.key, finding]));
   const presentByNode = new Map<string, Finding[]>();
-  for (const finding of present)
-    for (const node of finding.subject.nodes) presentByNode.set(node, [...(presentByNode.get(node) ?? []), finding]);
-  const causesOfNetwork = new Set(present.flatMap(({ cause, subject }) => (subject.type === 'network' ? cause : [])));
-  const isViewIncomplete = asOf.cutOffSince !== undefined || asOf.catchingUpSince !== undefined;
+  for (const finding of findings)
+    for (const node of finding.subject.nodes) {
+      const ofNode = presentByNode.get(node) ?? [];
+      presentByNode.set(node, ofNode);
+      ofNode.push(finding);
+    }
+  const commonFaults = new Map(
+    findings.filter(({ subject }) => subject.type === 'network').map((finding) => [faultOf(finding), finding]),
+  );
 
   return (vanished) => {
-    const others = presentByNode.get(vanished.node) ?? [];
-    if (others.some(({ cause }) => causeOf(cause).replaces?.includes(vanished.cause))) return 'replaced';
-    // If a network-wide finding of the same kind exists, the vanished finding was merged into it and is not resolved.
-    // Findings about service checks are exempt, because they are never merged.
-    const canBeMerged = vanished.subject.type !== 'network' && vanished.evidence['check'] === undefined;
-    if (canBeMerged && causesOfNetwork.has(vanished.cause)) return 'replaced';
-    const subjects = vanished.subject.nodes.map((id) => nodesById.get(id));
-    const isAboutSingleNodes = vanished.subject.type === 'node' || vanished.subject.type === 'pair';
-    if (subjects.length > 0 && (isAboutSingleNodes ? subjects.some(isRemoved) : subjects.every(isRemoved)))
-      return 'removed';
-    if (isViewIncomplete && vanished.node !== asOf.node) return 'open';
-    // If the finding is about a node that is not alive, keep its incident open. That node cannot report whether the
-    // problem persists.
-    if (isAboutSingleNodes && subjects.some((node) => node?.state !== 'alive')) {
-      if (!isAbsence(vanished)) return 'open';
-      return others.some(isAbsence) ? 'replaced' : 'removed';
+    const { key, id, node, subject, evidence, isCondition } = vanished;
+    if (asOf.catchingUpSince !== undefined) return { state: 'unknown' };
+    if (policy !== undefined && isOfRemovedCheck(vanished, policy))
+      return { state: 'ended', outcome: 'withdrawn', withdrawal: 'check-removed' };
+    const isOfSingleNodes = subject.type === 'node' || subject.type === 'pair';
+    const others = isOfSingleNodes ? subject.nodes.flatMap((id) => presentByNode.get(id) ?? []) : [];
+    const successor =
+      others.find((other) => succeeds(other, vanished)) ??
+      (subject.type === 'network' ? undefined : commonFaults.get(faultOf(vanished)));
+    if (successor !== undefined) return { state: 'inhibited', byKey: successor.key };
+    const nodes = subject.nodes.map(nodeOf);
+    if (nodes.length > 0 && (isOfSingleNodes ? nodes.some(isRemoved) : nodes.every(isRemoved)))
+      return { state: 'ended', outcome: 'removed' };
+    // A node that is cut off still probes the checks itself, but knows nothing else about the other machines.
+    if (asOf.cutOffSince !== undefined && node !== asOf.node && evidence['check'] === undefined)
+      return { state: 'unknown' };
+    if (isOfSingleNodes && nodes.some((status) => status?.state !== 'alive')) {
+      const isExpectedAbsence = isAbsence(vanished) && nodes[0]?.state !== 'suspect';
+      return isExpectedAbsence ? { state: 'ended', outcome: 'removed' } : { state: 'unknown' };
     }
-    const hidesConditions = others.some(({ cause }) => cause === 'more-conditions' || cause === 'unreadable');
-    if (vanished.isCondition && hidesConditions) return 'open';
-    return withdrawalOf(vanished.id, record?.(withdrawalsKind, vanished.node)) === undefined ? 'resolved' : 'withdrawn';
+    if (inhibitedByKey.has(key)) return { state: 'inhibited', byKey: inhibitedByKey.get(key)?.causeKey };
+    const isOverflowing = others.some(({ cause }) => cause === 'more-conditions');
+    if (isCondition && (isOverflowing || nodes[0]?.unreadable?.includes('conditions'))) return { state: 'unknown' };
+    const withdrawal = withdrawalOf(id, record?.(withdrawalsKind, node));
+    return withdrawal ? { state: 'ended', outcome: 'withdrawn', withdrawal } : { state: 'ended', outcome: 'resolved' };
   };
+}
+
+/** Findings of single machines can merge into one finding of the network only if this text is equal. */
+function faultOf({ cause, evidence }: Finding): string {
+  return `${cause} ${evidence['check'] ?? ''}`;
+}
+
+/** Returns true if a present finding about the same node continues the vanished finding under another name. */
+function succeeds(present: Finding, vanished: Finding): boolean {
+  const { isDiagnosis = false, isTransient = false, about } = causeOf(present.cause);
+  if (isAbsence(present) && isAbsence(vanished)) return !isTransient;
+  if (!isDiagnosis) return false;
+  if (about?.[0] === 'machine') return ['absence', 'network'].includes(causeOf(vanished.cause).class);
+  return present.about !== undefined && present.about === vanished.about;
 }
 
 function isRemoved(node: NodeStatus | undefined): boolean {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { type FindingDraft, completeFinding } from '../../finder.js';
-import { FindingLog } from '../incidents/finding-log.js';
+import { IncidentLog } from '../incidents/incident-log.js';
+import { ProblemTracker } from '../incidents/tracker.js';
 import { sentenceOf } from '../../notifications/message.js';
 import { SenderNetwork } from '../../notifications/notifier.fixture.js';
-import { isOfRemovedCheck } from './removed-check.js';
 
 const findingOf = (changes: Partial<FindingDraft> = {}) =>
   completeFinding(
@@ -22,6 +22,7 @@ const unknown = findingOf({ cause: 'check-unknown', severity: 'warning', text: '
 
 it('an outage does not resolve while votes are missing, nor when its check is removed', async () => {
   const network = await SenderNetwork.start(1);
+  network.policy = null;
   for (const findings of [[findingOf()], [unknown], [findingOf()], []]) {
     network.findings = findings;
     await network.run(30);
@@ -39,10 +40,11 @@ it.each([
   'with the checks %j in the policy, an outage that ends without votes stays an outage, and is %s',
   (names, outcome) => {
     const now = { monotonicMs: 0, wallMs: 1_000_000 };
-    const log = new FindingLog(now, () => undefined);
-    log.isWithdrawn = (finding) => isOfRemovedCheck(finding, { checks: names.map((name) => ({ name })) });
-    const view = { asOf: { node: 'a', name: 'a', time: '' }, nodes: [] };
-    for (const findings of [[findingOf()], [unknown], []]) log.update(findings, view, now);
+    const log = new IncidentLog(now, () => undefined);
+    const tracker = new ProblemTracker(now, () => 0);
+    const policy = { checks: names.map((name) => ({ name })) };
+    const view = { asOf: { node: 'a', name: 'a', time: '' }, nodes: [], policy };
+    for (const findings of [[findingOf()], [unknown], []]) log.update(tracker.update({ ...view, findings }, now), now);
     expect(log.incidents).toMatchObject([{ outcome, finding: { cause: 'check-down' } }]);
   },
 );

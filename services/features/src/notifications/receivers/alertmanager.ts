@@ -1,6 +1,7 @@
 /** Sends alerts to Alertmanager's API v2. Labels identify an alert there, so all nodes must set the same labels. */
 import { alertNameOf } from '../../alert-name.js';
-import { linkOf, type MessageContext, type MessageItem, sentenceOf } from '../message.js';
+import { incidentLabelOf } from '../../base/incidents/problem.js';
+import { affectedLinesOf, linkOf, type MessageContext, type MessageItem, sentenceOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
 const alertsPath = '/api/v2/alerts';
@@ -16,6 +17,7 @@ export const alertmanager: Receiver = {
   type: 'alertmanager',
   paceMs: 0,
   needsReminders: true,
+  getsEveryFinding: true,
   completeUrl: (url) => {
     url.pathname = url.pathname.replace(/(\/api\/v2(\/alerts)?)?\/?$/, alertsPath);
   },
@@ -27,16 +29,20 @@ export const alertmanager: Receiver = {
 
 /**
  * Returns an alert's labels for Alertmanager. `id`, `subject` and `zone` are left out while a notifying node runs an
- * old release without these labels, since one problem would otherwise become two alerts.
+ * old release without these labels, since one problem would otherwise become two alerts. The same holds for `incident`
+ * and `role`.
  */
 export function labelsOf(
-  { finding, zone }: MessageItem,
-  { cluster, hasOldSenders }: Pick<MessageContext, 'cluster' | 'hasOldSenders'>,
+  { finding, zone, incident }: MessageItem,
+  { cluster, hasOldSenders, groupsIncidents }: Pick<MessageContext, 'cluster' | 'hasOldSenders' | 'groupsIncidents'>,
 ): Record<string, string> {
   const { cause, id: problem, severity, node, name, subject } = finding;
   const labels = { alertname: 'StarlingFinding', cluster, cause, problem, severity, node, name };
   const added = hasOldSenders ? {} : { id: node, subject: subject.type, zone: zone ?? '' };
-  return Object.fromEntries(Object.entries({ ...labels, ...added }).filter(([, value]) => value !== ''));
+  const causeKey = incident?.causeKey ?? finding.key;
+  const role = causeKey === finding.key ? 'cause' : 'affected';
+  const grouping = groupsIncidents === true ? { incident: incidentLabelOf(causeKey), role } : {};
+  return Object.fromEntries(Object.entries({ ...labels, ...added, ...grouping }).filter(([, value]) => value !== ''));
 }
 
 function alertOf(item: MessageItem, context: MessageContext, isNamedByCause: boolean): object {
@@ -49,7 +55,11 @@ function alertOf(item: MessageItem, context: MessageContext, isNamedByCause: boo
       ...(item.labels ?? labelsOf(item, context)),
       ...(isNamedByCause && { alertname: alertNameOf(finding.cause) }),
     },
-    annotations: { summary: finding.sentence, description: sentenceOf(item, now) },
+    annotations: {
+      summary: finding.sentence,
+      description: [sentenceOf(item, now), ...affectedLinesOf(item)].join('\n'),
+      incident_id: item.incident?.id,
+    },
     ...(finding.since !== null && Date.parse(finding.since) <= now.getTime() && { startsAt: finding.since }),
     endsAt: new Date(now.getTime() + (status === 'begun' ? lifetimeMs : 0)).toISOString(),
     ...(link !== null && { generatorURL: link }),

@@ -1,10 +1,11 @@
 /**
  * Sends alerts to PagerDuty's Events API v2, one event for each alert. PagerDuty does not page again when an open
- * alert's severity rises, so a warning that becomes critical is replaced by a new alert.
+ * alert's severity rises, so a warning that becomes critical is replaced by a new alert. An incident has one alert, that of
+ * its cause.
  */
-import { linkOf, type MessageContext, type MessageItem, sentenceOf } from '../message.js';
+import { affectedLinesOf, linkOf, type MessageContext, type MessageItem, sentenceOf, severityOf } from '../message.js';
 import { jsonRequest, type Receiver, type ReceiverRequest } from '../receiver.js';
-import { keysOf } from '../told-counts.js';
+import { keyOf } from '../told-counts.js';
 
 const maxSummaryCharacters = 1_024;
 
@@ -23,18 +24,19 @@ export const pagerDuty: Receiver = {
       : 'PagerDuty needs an address of the form events.pagerduty.com/v2/enqueue?routing_key=KEY, with a key of 32 characters',
   request: ({ items: [item] }, context, url) => {
     const { finding, status, note, isUpdate = false } = item;
+    const level = severityOf(item);
     const eventOf = (action: 'trigger' | 'resolve', severity: string, fields: object = {}): ReceiverRequest =>
       jsonRequest({
         routing_key: url?.searchParams.get('routing_key'),
         event_action: action,
-        dedup_key: `starling/${context.cluster}/${keysOf(finding).begun}/${severity}`,
+        dedup_key: `starling/${context.cluster}/${keyOf(finding)}/${severity}`,
         ...fields,
       });
     // A problem may have two PagerDuty alerts, a warning and a critical alert, so resolve both. PagerDuty ignores the
     // event for an alert that is not open.
-    const resolveOther = eventOf('resolve', finding.severity === 'critical' ? 'warning' : 'critical');
-    if (status === 'ended') return { ...eventOf('resolve', finding.severity), next: resolveOther };
-    const key = note === 'test' ? `test-${context.now.getTime()}` : finding.severity;
+    const resolveOther = eventOf('resolve', level === 'critical' ? 'warning' : 'critical');
+    if (status === 'ended' || note === 'superseded') return { ...eventOf('resolve', level), next: resolveOther };
+    const key = note === 'test' ? `test-${context.now.getTime()}` : level;
     return { ...eventOf('trigger', key, alertOf(item, context)), ...(isUpdate && { next: resolveOther }) };
   },
 };
@@ -44,13 +46,15 @@ function alertOf(item: MessageItem, context: MessageContext): object {
   const link = linkOf({ items: [item] }, context);
   return {
     payload: {
-      summary: Array.from(sentenceOf(item, context.now)).slice(0, maxSummaryCharacters).join(''),
+      summary: Array.from([sentenceOf(item, context.now), ...affectedLinesOf(item)].join('. '))
+        .slice(0, maxSummaryCharacters)
+        .join(''),
       source: finding.name,
-      severity: finding.severity,
+      severity: severityOf(item),
       class: finding.cause,
       group: context.cluster,
       ...(finding.since !== null && { timestamp: finding.since }),
-      custom_details: { ...finding.evidence, problem: finding.id, zone },
+      custom_details: { ...finding.evidence, problem: finding.id, zone, incident: item.incident?.id },
     },
     client: 'Starling',
     ...(link !== null && { client_url: link, links: [{ href: link, text: 'Open in Starling' }] }),

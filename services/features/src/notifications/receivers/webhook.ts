@@ -2,7 +2,7 @@
  * Sends notifications to a generic JSON webhook. The field `text` is escaped, because many chats interpret it as Slack
  * does.
  */
-import { escapeEntities, linesOf, linkOf, type MessageItem } from '../message.js';
+import { escapeEntities, isVictim, linesOf, linkOf, type MessageItem, severityOf } from '../message.js';
 import { jsonRequest, type Receiver } from '../receiver.js';
 
 const maxFindings = 100;
@@ -11,23 +11,21 @@ export const webhook: Receiver = {
   type: 'webhook',
   paceMs: 1_000,
   hasOneStatus: true,
+  getsEveryFinding: true,
   mayAnswerWithPage: true,
   request: (message, context) => {
     const { items } = message;
-    const [{ status, finding: first }] = items;
+    const [{ status }] = items;
     const link = linkOf(message, context);
     const lines = linesOf(message, context.now, { maxBytes: 3_500, escape, omitsSeverity: true });
     const listed = items.slice(0, maxFindings);
-    const findingsOf = (isSelected: (item: MessageItem) => boolean): object[] =>
-      listed
-        .filter(isSelected)
-        .map(({ finding, zone, note, durationSeconds }) => ({ ...finding, zone, note, durationSeconds }));
+    const findingsOf = (isSelected: (item: MessageItem) => boolean): object[] => listed.filter(isSelected).map(entryOf);
     return jsonRequest({
       text: [...lines, ...(link === null ? [] : [link])].join('\n'),
       status,
       cluster: context.cluster,
       sender: context.sender,
-      severity: first.severity,
+      severity: severityOf(items[0]),
       link,
       findings: findingsOf((item) => item.status === status),
       missed: findingsOf((item) => item.status !== status),
@@ -35,6 +33,14 @@ export const webhook: Receiver = {
     });
   },
 };
+
+function entryOf(item: MessageItem): object {
+  const { finding, zone, note, durationSeconds, incident } = item;
+  const role = isVictim(item)
+    ? { role: 'affected', causeKey: incident?.causeKey }
+    : { role: 'cause', causeKey: undefined };
+  return { ...finding, zone, note, durationSeconds, incident: incident?.id, ...role };
+}
 
 /** Escapes a line for chats, and breaks up mentions such as `@channel` with a zero-width space. */
 function escape(line: string): string {

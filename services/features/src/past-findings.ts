@@ -1,10 +1,10 @@
 /** Reconstructs the findings of a past moment from the incident log. */
 import { type Finding, sortFindings } from '@starling/contract';
-import { finderViewOf, type NetworkSnapshot, withText } from '../../finder.js';
-import { mergeMissingZones } from '../../mesh/findings.js';
-import { findingsOf } from '../../status-findings.js';
-import { endOf, type LoggedIncident } from './incident.js';
-import { isSameProblem } from './recorded.js';
+import { finderViewOf, type NetworkSnapshot, withText } from './finder.js';
+import { mergeMissingZones } from './mesh/findings.js';
+import { findingsOf } from './status-findings.js';
+import { endOf, type LoggedIncident } from './base/incidents/incident.js';
+import { isSameProblem } from './recorded-incidents.js';
 
 /**
  * Returns the findings that were active at a past moment: from this node's incident log, and from the other nodes'

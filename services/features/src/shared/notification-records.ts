@@ -4,6 +4,7 @@
  */
 import { compareBytes, encodeUtf8, kinds, limits, Reader, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
+import { codecOf, field } from './fields.js';
 
 export interface Notified {
   /** An 8-byte hash of the problem's id, which includes the id of the affected node. */
@@ -93,4 +94,18 @@ export const senderKind: RecordKind<SenderState> = {
     const sending = Array.from({ length: reader.varintUpTo(maxCauses) }, () => reader.text(maxCauseBytes));
     return reader.failed ? null : { heartbeat, sending };
   },
+};
+
+export const maxReceiverNameBytes = 24;
+
+/**
+ * The names by which the routes of the policy address a sender's receivers. Senders of 0.2.0 do not publish this record,
+ * so its presence also says that the sender announces victims together with their cause.
+ */
+export const receiversKind: RecordKind<readonly string[]> = {
+  name: 'receivers',
+  number: 24,
+  summary: 'The names of the receivers of a sender of notifications.',
+  examples: [[], ['chat', 'pager']],
+  ...codecOf(field.list(field.text(maxReceiverNameBytes), 8)),
 };

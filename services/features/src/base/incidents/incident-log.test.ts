@@ -3,11 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { hashOfId } from '../conditions/withdrawals.js';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { eventsOfIncident } from './events.js';
-import { FindingLog, incidentLimits } from './finding-log.js';
+import { IncidentLog, incidentLimits } from './incident-log.js';
 import { describeIncident, findIncident } from './incident.js';
-import { pastFindings } from './past-findings.js';
-import { recordedIncidents } from './recorded.js';
+import { pastFindings } from '../../past-findings.js';
+import { recordedIncidents } from '../../recorded-incidents.js';
 import { formatIncidents, parseIncidents } from './stored-incidents.js';
+import { problemLimits, ProblemTracker } from './tracker.js';
 
 const epochMs = Date.UTC(2026, 11, 1);
 const msAt = (minute: number): number => epochMs + minute * 60_000;
@@ -16,14 +17,15 @@ const minuteOf = (time: string | null): number | null => (time === null ? null :
 
 /** A test rig for the incident log of the node `a`, in a network with one other node, `b`. */
 class Rig {
-  log: FindingLog;
+  log: IncidentLog;
+  readonly tracker = new ProblemTracker({ wallMs: 0, monotonicMs: 0 }, () => 0);
   b: Partial<NodeStatus> | null = {};
   asOf: Partial<AsOf> = {};
   clockErrorMs = 0;
   conditionStartMs: number | undefined;
 
   constructor(startMinute = -10) {
-    this.log = new FindingLog(
+    this.log = new IncidentLog(
       { wallMs: msAt(startMinute), monotonicMs: msAt(startMinute) },
       () => this.conditionStartMs,
     );
@@ -34,7 +36,8 @@ class Rig {
     const now = { wallMs: msAt(minute) + this.clockErrorMs, monotonicMs: msAt(minute) };
     const nodes = [{ id: 'a', state: 'alive' }, ...(this.b === null ? [] : [{ id: 'b', state: 'alive', ...this.b }])];
     const findings = this.log.withFixedStarts(given, now);
-    this.log.update(findings, { asOf: { node: 'a', ...this.asOf } as AsOf, nodes: nodes as NodeStatus[] }, now);
+    const asOf = { node: 'a', ...this.asOf } as AsOf;
+    this.log.update(this.tracker.update({ findings, asOf, nodes: nodes as NodeStatus[] }, now), now);
     return findings;
   }
 
@@ -169,6 +172,52 @@ describe('the end of an incident', () => {
   });
 });
 
+it('a cut between two nodes that a flapping connection explains is replaced, not resolved', () => {
+  const rig = new Rig();
+  rig.see(2, cut(1));
+  rig.see(3, findingOf('b', 'connection-flapping'));
+  expect(rig.summary[0]).toEqual(['network-cut', 1, 3, 'replaced']);
+});
+
+describe('an incident with a victim', () => {
+  const shop = findingOf('a', 'shop', { since: timeAt(1) });
+  const victimOf = ({ key }: Finding): Finding => ({ ...shop, role: 'affected', causeKey: key });
+  const rolesOf = ({ log }: Rig) => log.incidents.map(({ finding }) => [finding.cause, finding.role, finding.incident]);
+
+  it('keeps its id when deeper causes arrive, and over a restart', () => {
+    const rig = new Rig();
+    rig.see(1, shop);
+    const id = rig.log.incidents[0]?.id;
+    rig.see(2, disk(99), victimOf(disk(99)));
+    rig.b = { state: 'failed' };
+    rig.see(3, missing(3), victimOf(missing(3)));
+    rig.see(3.1, missing(3), victimOf(missing(3)));
+    const expected = [
+      ['shop', 'affected', id],
+      ['filesystem-full', 'affected', id],
+      ['missing', 'cause', id],
+    ];
+    expect(rolesOf(rig)).toEqual(expected);
+    const later = rig.restarted(4);
+    later.see(5, missing(3), victimOf(missing(3)));
+    expect(rolesOf(later)).toEqual(expected);
+  });
+
+  it('loses a victim that outlasts its cause to an incident with another id', () => {
+    const rig = new Rig();
+    rig.see(1, shop);
+    const id = rig.log.incidents[0]?.id;
+    rig.see(2, disk(99), victimOf(disk(99)));
+    rig.see(3, shop);
+    expect(rolesOf(rig)[0]).toEqual(['shop', 'affected', id]);
+    rig.see(5, shop);
+    expect(rolesOf(rig)).toEqual([
+      ['shop', undefined, expect.not.stringMatching(id ?? '')],
+      ['filesystem-full', 'cause', id],
+    ]);
+  });
+});
+
 describe('after a restart of the node', () => {
   it('a finding that has lasted continues its incident', () => {
     const before = new Rig();
@@ -256,9 +305,9 @@ it('a noisy node does not push the incidents of other nodes out of a full log', 
 it('a node with ever new conditions behind more-conditions keeps a limited number of incidents open', () => {
   const rig = new Rig();
   const overflow = findingOf('b', 'more-conditions', { isCondition: true });
-  for (let i = 0; i < 3 * incidentLimits.maxHiddenPerNode; i++)
+  for (let i = 0; i < 3 * problemLimits.maxHiddenPerNode; i++)
     rig.see(1 + i, overflow, findingOf('b', `job-failed:${i}`, { isCondition: true }));
-  expect(rig.log.openCount).toBe(incidentLimits.maxHiddenPerNode + 2);
+  expect(rig.log.openCount).toBe(problemLimits.maxHiddenPerNode + 2);
   expect(new Set(rig.log.incidents.map(({ outcome }) => outcome))).toEqual(new Set(['open', 'unknown']));
 });
 

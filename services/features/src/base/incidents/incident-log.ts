@@ -1,13 +1,10 @@
-/**
- * The incident log, which opens an incident when a finding appears and closes the incident when the finding vanishes.
- */
+/** The incident log, which keeps an entry for each problem that the tracker has seen fire. */
 import { type Finding, incidentIdOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { causeOf, isAbsence } from '../../causes.js';
 import { ClockSteps } from '../../shared/clock-steps.js';
-import type { FinderView } from '../../finder.js';
-import { type IncidentStep, type LoggedIncident, withWorstOf } from './incident.js';
-import { outcomesIn } from './outcome.js';
+import { compareBadness, type IncidentStep, type LoggedIncident, withTextOf } from './incident.js';
+import { type Problem, rootOf } from './problem.js';
 
 export const incidentLimits = {
   /**
@@ -20,11 +17,6 @@ export const incidentLimits = {
    * noisy node thus cannot push the incidents of other nodes out of the log.
    */
   closedSharePerNode: 200,
-  /**
-   * An incident stays open if it is unknown whether its alert still fires. Each node may have at most this many such
-   * incidents; the rest are closed with the outcome `unknown`.
-   */
-  maxHiddenPerNode: 100,
   /** Maximum number of open incidents. Further findings get an incident only after other incidents have closed. */
   maxOpen: 5_000,
   maxSteps: 12,
@@ -59,13 +51,9 @@ const startupMs = 30_000;
  */
 export type ConditionStart = (node: string, id: string) => number | undefined;
 
-export class FindingLog {
+export class IncidentLog {
   /** Called when an incident has opened or closed. */
   onChange: (incident: LoggedIncident) => void = () => undefined;
-  /**
-   * Returns true if a finding has vanished only because its subject is no longer monitored, as with a removed check.
-   */
-  isWithdrawn: (vanished: Finding) => boolean = () => false;
   readonly #conditionStartMs: ConditionStart;
   readonly #clockSteps: ClockSteps;
   /** Unix time at which this process started. */
@@ -110,56 +98,46 @@ export class FindingLog {
   }
 
   /**
-   * Sets each finding's start time to the start of its incident, so that the time does not move when a clock is set.
+   * Sets each finding's start time to the start of its entry, so that the time does not move when a clock is set. The
+   * cause of an incident from before a restart also gets the id of that incident back.
    */
   withFixedStarts(findings: readonly Finding[], now: Now): readonly Finding[] {
     this.#followClock(now);
     return findings.map((finding) => {
       if (finding.since === null) return finding;
       const startMs = this.#startOf(finding, now.wallMs);
-      const since = new Date(this.#continued(finding, startMs)?.startMs ?? startMs).toISOString();
-      return since === finding.since ? finding : { ...finding, since };
+      const known = this.#continued(finding, startMs);
+      const since = new Date(known?.startMs ?? startMs).toISOString();
+      const incident = known?.outcome === 'unknown' && known.finding.role === 'cause' && known.finding.incident;
+      return since === finding.since && !incident ? finding : { ...finding, since, ...(incident && { incident }) };
     });
   }
 
-  /**
-   * Opens, updates and closes incidents. Call this method with each new list of findings, after `withFixedStarts` has
-   * run.
-   */
-  update(findings: readonly Finding[], view: Pick<FinderView, 'asOf' | 'nodes'>, { wallMs: nowMs }: Now): void {
-    const vanishedIds = new Set(this.#openIds);
+  /** Opens, updates and closes entries. Call this method with each result of the tracker's `update`. */
+  update(problems: readonly Problem[], { wallMs: nowMs }: Now): void {
     const isStarting = nowMs - this.#runStartMs < startupMs;
-    for (const finding of findings) {
-      if (isStarting && finding.cause === 'silent') continue;
-      const startMs = finding.since === null ? Math.floor(nowMs / 1_000) * 1_000 : Date.parse(finding.since);
-      const known = this.#continued(finding, startMs);
-      if (known === undefined) this.#open(finding, startMs, nowMs);
-      else {
-        vanishedIds.delete(known.id);
-        this.#continue(known, finding, nowMs);
-      }
-    }
-    if (vanishedIds.size === 0) return;
-    const outcomeOf = outcomesIn(findings, view);
-    const hiddenByNode = new Map<string, number>();
-    for (const id of vanishedIds) {
-      const incident = this.#byId.get(id);
-      if (incident === undefined) continue;
-      // If a newer incident exists for the same finding, close this older incident. The problem must have ended and
-      // returned without this node seeing the end.
-      if (this.#newestIds.get(incident.finding.key) !== id) this.#change({ ...incident, outcome: 'unknown' });
-      else {
-        const outcome = this.isWithdrawn(incident.finding) ? 'withdrawn' : outcomeOf(incident.finding);
-        if (outcome !== 'open') this.#change({ ...incident, outcome, lastMs: Math.max(incident.startMs, nowMs) });
-        // A node publishes only some of its alerts if too many fire. An alert that vanishes from such a list may still
-        // be firing, so its incident stays open. Limit these incidents, so that one node cannot fill the log.
-        else if (incident.finding.isCondition) {
-          const hidden = countUp(hiddenByNode, incident.finding.node);
-          if (hidden > incidentLimits.maxHiddenPerNode) this.#change({ ...incident, outcome: 'unknown' });
-        }
+    for (const problem of problems) {
+      const { state, finding, startMs, wasSeen } = problem;
+      const newest = this.#byId.get(this.#newestIds.get(finding.key) ?? '');
+      if (state !== 'firing') {
+        if (wasSeen && newest !== undefined) this.#onVanished(newest, problem, nowMs);
+      } else if (!isStarting || finding.cause !== 'silent') {
+        const known = this.#continued(finding, startMs);
+        // If the finding began later than its open entry, the problem has ended and returned unseen.
+        if (known === undefined && newest?.outcome === 'open') this.#change({ ...newest, outcome: 'unknown' });
+        if (known === undefined) this.#open(problem, nowMs);
+        else this.#continue(known, problem, nowMs);
       }
     }
     this.#dropOldest();
+  }
+
+  #onVanished(entry: LoggedIncident, problem: Problem, nowMs: number): void {
+    const finding = withRoleOf(problem, entry.finding);
+    if (entry.outcome === 'open' && problem.state !== 'unknown') {
+      const { outcome = 'replaced', atMs = nowMs } = problem.end ?? {};
+      this.#change({ ...entry, finding, outcome, lastMs: Math.max(entry.startMs, atMs) });
+    } else if (finding.causeKey !== entry.finding.causeKey) this.#put({ ...entry, finding });
   }
 
   /**
@@ -201,7 +179,9 @@ export class FindingLog {
     return mayHaveLasted && startMs <= newest.lastMs + newOccurrenceMs ? newest : undefined;
   }
 
-  #open(finding: Finding, startMs: number, nowMs: number): void {
+  #open(problem: Problem, nowMs: number): void {
+    const { startMs } = problem;
+    const finding = withRoleOf(problem, problem.finding);
     if (this.#openIds.size >= incidentLimits.maxOpen) return;
     let id = incidentIdOf(finding.key, startMs);
     // An incident's id contains its start time in seconds, so the id may already exist if the clock was set back. In
@@ -212,20 +192,19 @@ export class FindingLog {
     this.#change({ id, startMs, lastMs: nowMs, outcome: 'open', source: 'observed', finding, steps });
   }
 
-  #continue(known: LoggedIncident, finding: Finding, nowMs: number): void {
-    // Carry over fields that only the incident's earlier finding has, such as the list of preceding changes. Do not
-    // carry over `silence` and `isQuiet`: only the current finding decides whether notifications are muted.
-    const { silence: _silence, isQuiet: _isQuiet, ...kept } = known.finding;
+  #continue(known: LoggedIncident, problem: Problem, nowMs: number): void {
+    const { finding } = problem;
+    // Carry over fields that only the entry's earlier finding has, such as the list of preceding changes. Do not carry
+    // over the fields that describe the present moment.
+    const { silence: _silence, isQuiet: _isQuiet, suspicion: _suspicion, ...kept } = known.finding;
+    // An entry from before a restart may have a worse text than the tracker knows.
+    const worst = compareBadness(known.finding, problem.worst) > 0 ? known.finding : problem.worst;
+    const latest = isTransient(finding) && !isTransient(worst) ? known.finding : { ...kept, ...finding };
     const incident: LoggedIncident = {
       ...known,
       outcome: 'open',
       lastMs: Math.max(known.startMs, nowMs),
-      // Do not let a transient finding replace a lasting finding as the incident's description. For example, a service
-      // check may briefly have no result in the middle of an outage.
-      finding:
-        isTransient(finding) && !isTransient(known.finding)
-          ? known.finding
-          : withWorstOf(known.finding, { ...kept, ...finding }),
+      finding: withRoleOf(problem, withTextOf(latest, worst)),
       steps: withStep(known.steps, stepOf(finding, nowMs - known.startMs)),
     };
     if (!this.#datedHere.has(known.id)) this.#datedHere.set(known.id, 'last');
@@ -264,6 +243,17 @@ export class FindingLog {
       if (this.#newestIds.get(finding.key) === id) this.#newestIds.delete(finding.key);
     }
   }
+}
+
+/** Sets the role and the incident that the tracker remembers, which outlast the link between a victim and its cause. */
+function withRoleOf(problem: Problem, finding: Finding): Finding {
+  const { role: _role, causeKey: _key, incident: _id, awaitsCause: _awaits, certainty, ...rest } = finding;
+  const root = rootOf(problem);
+  const incident = root.incidentId;
+  if (root !== problem)
+    return { ...rest, role: 'affected', causeKey: root.finding.key, incident, ...(certainty && { certainty }) };
+  if (problem.hasVictims) return { ...rest, role: 'cause', incident };
+  return problem.hasOutlastedCause ? { ...rest, incident } : rest;
 }
 
 function countUp(counts: Map<string, number>, node: string): number {

@@ -1,0 +1,254 @@
+/**
+ * The tracker owns the life of every problem. Features only report what is wrong now, so the tracker compares each list
+ * of findings with the problems that it knows. It decides whether a vanished finding is over (outcome.ts), keeps the
+ * worst text, and remembers which incident a problem belongs to. The incident log, the notifier, the events and
+ * Prometheus all read these decisions, and make none of their own.
+ *
+ * For example, `shop` goes down, and a few seconds later the closed port of its database is found. The port becomes the
+ * cause, and takes over the id of the shop's incident. When the port is open again, the shop stays its victim for two
+ * more minutes. If the shop is still down then, it becomes an incident of its own.
+ */
+import { type Finding, incidentIdOf, type NodeStatus } from '@starling/contract';
+import type { Now } from '@starling/gossip';
+import { isAbsence } from '../../causes.js';
+import { compareBadness } from './incident.js';
+import { type Observation, type Verdict, verdictsIn } from './outcome.js';
+import { type Problem, type Problems, rootOf, type SavedProblem } from './problem.js';
+
+export const problemLimits = {
+  /** A victim gets this long to recover after its cause, since a check must probe again and a machine must boot. */
+  recoveryMs: 120_000,
+  /** After a node restarts, its problems are unknown for this time plus the rule's window, since they may fire again. */
+  restartMs: 15_000,
+  /** A rule with a longer window reports a past event, and will not fire again after a restart. */
+  maxRuleWindowMs: 600_000,
+  /** Maximum number of one node's problems that are inhibited or unknown. Further problems end as `unknown`. */
+  maxHiddenPerNode: 100,
+  maxHiddenOfNetwork: 5_000,
+} as const;
+
+type Writable<Value> = { -readonly [Field in keyof Value]: Value[Field] };
+
+/** The times in the added fields are on the monotonic clock. */
+interface Tracked extends Writable<Problem> {
+  cause: Tracked | null;
+  /** When this node first saw the problem, or the oldest problem whose incident this problem has taken over. */
+  openedAtMs: number;
+  /** When the problem last had a reason to be a victim of `cause`. */
+  linkedAtMs: number;
+  /** Since when the finding has had its present text, and for how long it had the text of `worst`. */
+  textSinceMs: number;
+  worstForMs: number;
+  /** Since when the finding has been gone although its node could report it; otherwise null. */
+  goodSinceMs: number | null;
+}
+
+export class ProblemTracker implements Problems {
+  /** The problems that have not ended, by the key of their finding. */
+  readonly #open = new Map<string, Tracked>();
+  readonly #ruleWindowMs: (rule: string) => number;
+  #now: Now;
+
+  /** @param ruleWindowMs returns how long a rule must collect values before it can fire */
+  constructor(start: Now, ruleWindowMs: (rule: string) => number) {
+    this.#now = start;
+    this.#ruleWindowMs = ruleWindowMs;
+  }
+
+  open(): Iterable<Problem> {
+    return this.#open.values();
+  }
+
+  resume({ finding, worst = finding, incarnation }: SavedProblem, cause?: Problem): Problem {
+    const problem = this.#open.get(finding.key) ?? this.#add(finding, 'unknown');
+    if (problem.state === 'firing') return problem;
+    const root = cause === undefined ? undefined : this.#open.get(rootOf(cause).finding.key);
+    if (root !== undefined && root !== problem) this.#link(problem, root);
+    return Object.assign(problem, { worst, incarnation });
+  }
+
+  /** Applies a new list of findings. Returns the open problems, and the problems that have just ended. */
+  update(observation: Observation, now: Now): readonly Problem[] {
+    const { findings, inhibited = [], ofAbsentNodes = [], nodes } = observation;
+    this.#now = now;
+    let nodesById: ReadonlyMap<string, NodeStatus> | undefined;
+    const nodeOf = (id: string): NodeStatus | undefined =>
+      (nodesById ??= new Map(nodes.map((node) => [node.id, node]))).get(id);
+    const firing = new Set(findings.map((finding) => this.#onFinding(finding, nodeOf(finding.node))));
+    // A node that has joined late knows these conditions although it has never seen them fire.
+    for (const finding of inhibited)
+      if (finding.isCondition && !this.#open.has(finding.key)) this.#add(finding, 'inhibited');
+    for (const finding of ofAbsentNodes) if (!this.#open.has(finding.key)) this.#add(finding, 'unknown');
+    const problems = [...this.#open.values()];
+    const vanished = problems.filter((problem) => !firing.has(problem));
+    if (vanished.length > 0) this.#onVanished(vanished, observation, nodeOf);
+    this.#groupUnderCauses(problems);
+    return problems;
+  }
+
+  /** Adds to a firing finding what only its history tells: the id of its incident, and a mute that outlasts its cause. */
+  annotate(finding: Finding): Finding {
+    const problem = this.#open.get(finding.key);
+    if (problem === undefined || (problem.cause === null && !problem.hasVictims && !problem.hasOutlastedCause))
+      return finding;
+    return { ...problem.finding, incident: rootOf(problem).incidentId };
+  }
+
+  #add(finding: Finding, state: Problem['state']): Tracked {
+    const { wallMs, monotonicMs } = this.#now;
+    const startMs = finding.since === null ? Math.floor(wallMs / 1_000) * 1_000 : Date.parse(finding.since);
+    const problem: Tracked = {
+      state,
+      finding,
+      worst: finding,
+      startMs,
+      end: null,
+      wasSeen: false,
+      cause: null,
+      hasVictims: false,
+      hasOutlastedCause: false,
+      incidentId: incidentIdOf(finding.key, startMs),
+      openedAtMs: monotonicMs,
+      linkedAtMs: monotonicMs,
+      textSinceMs: monotonicMs,
+      worstForMs: 0,
+      goodSinceMs: null,
+    };
+    this.#open.set(finding.key, problem);
+    return problem;
+  }
+
+  #onFinding(finding: Finding, node: NodeStatus | undefined): Tracked {
+    const nowMs = this.#now.monotonicMs;
+    const problem = this.#open.get(finding.key) ?? this.#add(finding, 'firing');
+    if (problem.state !== 'firing' || finding.text !== problem.finding.text) problem.textSinceMs = nowMs;
+    // Of two texts that are equally bad by their values, the text that stood longer describes the problem. The other
+    // text is usually from the seconds in which the problem began or recovered.
+    const textForMs = nowMs - problem.textSinceMs;
+    if ((compareBadness(finding, problem.worst) || textForMs - problem.worstForMs) >= 0) {
+      problem.worst = finding;
+      problem.worstForMs = textForMs;
+    }
+    problem.finding = this.#withMuteOfCause(problem, finding);
+    if (finding.since !== null) problem.startMs = Date.parse(finding.since);
+    // The incident log knows the id under which this problem was a cause before a restart.
+    if (!problem.wasSeen && finding.incident !== undefined) {
+      problem.incidentId = finding.incident;
+      problem.hasVictims = true;
+    }
+    problem.state = 'firing';
+    problem.wasSeen = true;
+    problem.incarnation = node?.incarnation;
+    problem.goodSinceMs = null;
+    return problem;
+  }
+
+  /** A victim that was muted through its cause stays muted while it recovers from that cause. */
+  #withMuteOfCause({ cause, finding: before }: Tracked, finding: Finding): Finding {
+    if (cause === null || finding.causeKey === cause.finding.key) return finding;
+    const { silence, suspicion } = cause.finding;
+    return {
+      ...(silence !== undefined && before.silence !== undefined && { silence: before.silence }),
+      ...finding,
+      ...(suspicion === 'planned' && before.isQuiet === true && { isQuiet: true }),
+    };
+  }
+
+  #onVanished(vanished: Tracked[], observation: Observation, nodeOf: (id: string) => NodeStatus | undefined): void {
+    const { wallMs, monotonicMs } = this.#now;
+    const verdictOf = verdictsIn(observation, nodeOf);
+    const hiddenByNode = new Map<string, number>();
+    for (const problem of vanished) {
+      const { key, node } = problem.finding;
+      let verdict = this.#afterRestart(problem, verdictOf(problem.finding), nodeOf(node));
+      if (verdict.state !== 'ended') {
+        const hidden = (hiddenByNode.get(node) ?? 0) + 1;
+        hiddenByNode.set(node, hidden);
+        if (hidden > (node === '' ? problemLimits.maxHiddenOfNetwork : problemLimits.maxHiddenPerNode))
+          verdict = { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' };
+      }
+      // An inhibited problem does not become visible because its machine has gone missing.
+      if (verdict.state !== 'unknown' || problem.state !== 'inhibited') problem.state = verdict.state;
+      if (verdict.state === 'inhibited') this.#succeed(problem, this.#open.get(verdict.byKey ?? ''));
+      if (verdict.state !== 'ended') continue;
+      const { state: _, ...end } = verdict;
+      problem.end = { ...end, atMs: wallMs - (monotonicMs - (problem.goodSinceMs ?? monotonicMs)) };
+      this.#open.delete(key);
+    }
+    const hidden = vanished.filter(({ state }) => state !== 'ended');
+    const silenced = observation.withSilences?.(hidden.map(({ finding: { silence: _, ...finding } }) => finding));
+    for (const [i, problem] of hidden.entries()) problem.finding = silenced?.[i] ?? problem.finding;
+  }
+
+  /** After a restart of this node or of the finding's node, a missing finding is no good value yet. */
+  #afterRestart(problem: Tracked, verdict: Verdict, node: NodeStatus | undefined): Verdict {
+    const { finding, wasSeen, incarnation } = problem;
+    const nowMs = this.#now.monotonicMs;
+    const isGood = verdict.state === 'ended' && verdict.outcome === 'resolved';
+    problem.goodSinceMs = isGood ? (problem.goodSinceMs ?? nowMs) : null;
+    // Right after its start, this node does not know the other nodes yet, and must not take them for forgotten.
+    if (!wasSeen && nowMs - problem.openedAtMs < problemLimits.restartMs) return { state: 'unknown' };
+    if (problem.goodSinceMs === null || node === undefined || node.incarnation === incarnation || isAbsence(finding))
+      return verdict;
+    const ruleMs = finding.isCondition ? this.#ruleWindowMs(finding.cause) : 0;
+    const waitMs = problemLimits.restartMs + (ruleMs <= problemLimits.maxRuleWindowMs ? ruleMs : 0);
+    return nowMs - problem.goodSinceMs < waitMs ? { state: 'unknown' } : verdict;
+  }
+
+  /** An inhibited problem joins the incident of the finding that inhibits it. */
+  #succeed(problem: Tracked, successor: Tracked | undefined): void {
+    if (successor === undefined || !problem.wasSeen || problem.cause !== null) return;
+    if (rootOf(successor) !== problem) this.#absorb(problem, rootOf(successor));
+  }
+
+  #groupUnderCauses(problems: readonly Tracked[]): void {
+    const nowMs = this.#now.monotonicMs;
+    const causeOf = ({ state, finding }: Tracked): Tracked | undefined =>
+      state === 'firing' ? this.#open.get(finding.causeKey ?? '') : undefined;
+    const formerRoots = new Set<Tracked>();
+    for (const problem of problems) {
+      if (problem.cause === null || problem.state === 'ended') continue;
+      const root = rootOf(problem);
+      const isLinked = problem.state === 'firing' ? causeOf(problem) !== undefined : root.state !== 'ended';
+      if (isLinked) problem.linkedAtMs = nowMs;
+      else if (nowMs - problem.linkedAtMs >= problemLimits.recoveryMs) formerRoots.add(this.#release(problem));
+    }
+    for (const victim of problems) {
+      const cause = causeOf(victim);
+      if (cause === undefined || cause === victim) continue;
+      // In a cycle of services, the cause and its victim can change places.
+      if (cause.cause !== null && rootOf(cause) === victim) this.#release(cause);
+      const root = rootOf(cause);
+      const before = rootOf(victim);
+      const isHidden = before.state === 'inhibited' || before.state === 'unknown';
+      if (before !== root && (before === victim || (isHidden && !formerRoots.has(before)))) this.#absorb(before, root);
+      this.#link(victim, root);
+    }
+  }
+
+  /** Makes one incident part of another. The id of the older incident survives, because people already have that id. */
+  #absorb(former: Tracked, root: Tracked): void {
+    const wasIncident = former.hasVictims || former.finding.isQuiet !== true;
+    if (wasIncident && former.openedAtMs < root.openedAtMs) {
+      root.incidentId = former.incidentId;
+      root.openedAtMs = former.openedAtMs;
+    }
+    this.#link(former, root);
+  }
+
+  #link(victim: Tracked, root: Tracked): void {
+    victim.cause = root;
+    victim.linkedAtMs = this.#now.monotonicMs;
+    victim.hasOutlastedCause = false;
+    root.hasVictims = true;
+  }
+
+  /** Makes a victim an incident of its own, and returns its former root. */
+  #release(victim: Tracked): Tracked {
+    const root = rootOf(victim);
+    victim.cause = null;
+    victim.hasOutlastedCause = true;
+    if (victim.incidentId === root.incidentId) victim.incidentId = incidentIdOf(victim.finding.key, this.#now.wallMs);
+    return root;
+  }
+}

@@ -1,0 +1,204 @@
+/** These tests check that a cause and its victims are one message for people, and stay single findings for programs. */
+import type { Finding } from '@starling/contract';
+import { describe, expect, it } from 'vitest';
+import { findingOf } from '../../../../test/support/findings.js';
+import { notificationsKind, senderKind } from '../shared/notification-records.js';
+import { linesOf } from './message.js';
+import { type FakeReceiver, SenderNetwork } from './notifier.fixture.js';
+
+const chatAndWebhook = 'slack:http://chat,http://other';
+const port = findingOf('a', 'port-closed:6379', { severity: 'warning', text: 'port 6379 is closed' });
+const service = (name: string, fields: Partial<Finding> = {}): Finding => ({
+  ...findingOf('', `down:${name}`, {
+    subject: { type: 'network', nodes: [], name },
+    text: 'down',
+    evidence: { check: name },
+  }),
+  ...fields,
+});
+const victim = (name: string, cause = port, fields: Partial<Finding> = {}): Finding =>
+  service(name, { role: 'affected', causeKey: cause.key, certainty: 'certain', ...fields });
+const textsOf = ({ messages }: FakeReceiver): string[] =>
+  messages.map((message) =>
+    linesOf(message, new Date(), { maxBytes: 4_000 })
+      .join(' | ')
+      .replace(/\. The problem lasted [^|]*[^| ]/g, ''),
+  );
+
+async function pass(network: SenderNetwork, seconds: number, ...findings: Finding[]): Promise<void> {
+  network.findings = findings;
+  await network.run(seconds);
+}
+
+const begun = 'Critical: a: port 6379 is closed | Affected: shop';
+const resolved = 'Resolved: a. The problem was: port 6379 is closed';
+
+describe('an incident', () => {
+  it('is one message at each end for people, while a webhook gets every finding', async () => {
+    const network = await SenderNetwork.start(3, chatAndWebhook);
+    await pass(network, 10, service('shop', { awaitsCause: true }));
+    await pass(network, 60, port, victim('shop'));
+    await pass(network, 60, port, victim('shop'), victim('blog'));
+    await pass(network, 40, service('blog'));
+    await pass(network, 300);
+    expect(textsOf(network.receivers.chat)).toEqual([begun, `${resolved} | Affected until then: blog, shop`]);
+    expect(network.receivers.other.told).toEqual([
+      'begun a port-closed:6379, down:shop',
+      'begun down:blog',
+      'ended down:shop',
+      'ended a port-closed:6379, down:blog',
+    ]);
+  });
+
+  it('waits at most 15 s longer for a cause that never comes', async () => {
+    const secondsUntilSent = async (finding: Finding): Promise<number> => {
+      const network = await SenderNetwork.start(3, chatAndWebhook);
+      await pass(network, 60, finding);
+      return network.receivers.chat.requests[0]?.second ?? Number.NaN;
+    };
+    const heldFor =
+      (await secondsUntilSent(service('shop', { awaitsCause: true }))) - (await secondsUntilSent(service('shop')));
+    expect(heldFor).toBeGreaterThan(10);
+    expect(heldFor).toBeLessThanOrEqual(15);
+  });
+
+  it('gets an update with the same id for a late cause, and another for a higher severity', async () => {
+    const network = await SenderNetwork.start(
+      3,
+      `slack:http://chat,pagerduty:http://other?routing_key=${'k'.repeat(32)}`,
+    );
+    const warning = { severity: 'warning' } as const;
+    await pass(network, 60, service('shop', warning));
+    await pass(network, 60, port, victim('shop', port, warning));
+    await pass(network, 60, port, victim('shop'));
+    await pass(network, 300);
+    expect(textsOf(network.receivers.chat)).toEqual([
+      'Warning: shop: down',
+      'Warning: a: port 6379 is closed. This is the cause of an earlier message | Affected: shop',
+      begun,
+      `${resolved} | Affected until then: shop`,
+    ]);
+    expect(new Set(network.receivers.chat.messages.map(({ items }) => items[0].incident?.id)).size).toBe(1);
+    expect(network.receivers.other.told).toEqual([
+      'begun down:shop',
+      'begun a port-closed:6379 (new-cause)',
+      'begun down:shop (superseded)',
+      'begun a port-closed:6379',
+      'ended a port-closed:6379',
+    ]);
+  });
+
+  it('gives a victim that outlasts the cause a message and an end of its own', async () => {
+    const network = await SenderNetwork.start(3, chatAndWebhook);
+    await pass(network, 60, port, victim('shop'));
+    await pass(network, 150, service('shop'));
+    await pass(network, 30);
+    expect(textsOf(network.receivers.chat)).toEqual([
+      begun,
+      'Critical: shop: down. It has not recovered with its cause',
+      resolved,
+      'Resolved: shop. The problem was: down',
+    ]);
+  });
+
+  it('does not delay a victim for a cause that vanished before anybody heard of it', async () => {
+    const network = await SenderNetwork.start(1, chatAndWebhook);
+    await pass(network, 2, port, victim('shop'));
+    await pass(network, 5, service('shop'));
+    expect(textsOf(network.receivers.chat)).toEqual(['Critical: shop: down']);
+  });
+
+  it('under a non-alerting cause lasts as long as its victims', async () => {
+    const network = await SenderNetwork.start(2, chatAndWebhook);
+    const quiet = { ...port, isQuiet: true };
+    await pass(network, 60, quiet, victim('shop'));
+    await pass(network, 600, quiet);
+    expect(textsOf(network.receivers.chat)).toEqual([
+      begun,
+      'Nothing is affected any more: a: port 6379 is closed | Affected until then: shop',
+    ]);
+  });
+
+  it('gets an update for a late victim whose link to the cause is only possible', async () => {
+    const network = await SenderNetwork.start(3, chatAndWebhook);
+    await pass(network, 60, port, victim('shop'));
+    await pass(network, 300, port, victim('shop'), victim('blog', port, { certainty: 'possible' }));
+    expect(textsOf(network.receivers.chat)).toEqual([begun, 'Critical: a: port 6379 is closed | Affected: blog, shop']);
+  });
+
+  it('ends in one message after all senders have restarted', async () => {
+    const network = await SenderNetwork.start(2, chatAndWebhook);
+    await pass(network, 60, port, victim('shop'));
+    network.loseRecords();
+    for (const id of network.senders.keys()) network.start(id);
+    await pass(network, 300);
+    expect(textsOf(network.receivers.chat)).toEqual([begun, `${resolved} | Affected until then: shop`]);
+  });
+
+  it('sends nothing while its cause is silenced, nor while its victims recover', async () => {
+    const network = await SenderNetwork.start(2, chatAndWebhook);
+    const silence = { id: '1', until: '', reason: '', by: '' };
+    await pass(network, 60, { ...port, silence }, victim('shop', port, { silence }), victim('blog', port, { silence }));
+    await pass(network, 100, service('shop'), service('blog'));
+    expect(network.told).toEqual([]);
+    await pass(network, 60, service('blog'));
+    expect(textsOf(network.receivers.chat)).toEqual(['Critical: blog: down. Its silence has ended']);
+  });
+
+  it('is sent finding by finding while a sender of an earlier release is known', async () => {
+    const network = await SenderNetwork.start(1, chatAndWebhook);
+    network.publish('b', notificationsKind, []);
+    network.publish('b', senderKind, { heartbeat: 'none', sending: [] });
+    await pass(network, 60, port, victim('shop'));
+    expect(textsOf(network.receivers.chat).sort()).toEqual(['Critical: shop: down', 'Warning: a: port 6379 is closed']);
+  });
+
+  it('has one label at Alertmanager, which tells the cause from its victims', async () => {
+    const network = await SenderNetwork.start(1, 'alertmanager:http://chat');
+    await pass(network, 90, port, victim('shop'));
+    const labels = network.receivers.chat.messages.at(-1)?.items.map((item) => item.labels);
+    const incident = labels?.[0]?.['incident'];
+    expect(incident).toMatch(/^[0-9a-f]{8}$/);
+    expect(labels).toMatchObject([
+      { incident, role: 'cause', severity: 'warning' },
+      { incident, role: 'affected', severity: 'critical' },
+    ]);
+  });
+});
+
+describe('the end of a problem', () => {
+  it('is sent for a check of each machine while an ordinary check still fails', async () => {
+    const network = await SenderNetwork.start(1);
+    await pass(network, 30, findingOf('a', 'down:app', { evidence: { check: 'app' } }), service('shop'));
+    await pass(network, 10, service('shop'));
+    expect(network.told.at(-1)).toBe('ended a down:app');
+    expect(network.receivers.chat.messages.at(-1)?.items[0].durationSeconds).toBe(30);
+  });
+
+  it('is sent when its machine retires', async () => {
+    const network = await SenderNetwork.start(1);
+    await pass(network, 30, port);
+    network.set('a', { state: 'left', stopReason: 'retired' });
+    await pass(network, 10);
+    expect(network.told.at(-1)).toBe('ended a port-closed:6379 (removed)');
+  });
+
+  it('has the text that stood longest, not the text of its last seconds', async () => {
+    const network = await SenderNetwork.start(1);
+    await pass(network, 60, service('shop', { text: 'down from 3 of 3 places' }));
+    await pass(network, 5, service('shop', { text: 'down from 2 of 3 places' }));
+    await pass(network, 10);
+    expect(textsOf(network.receivers.chat).at(-1)).toBe('Resolved: shop. The problem was: down from 3 of 3 places');
+  });
+});
+
+it('damping announces a flapping outage again once it lasts for 90 s', async () => {
+  const network = await SenderNetwork.start(3);
+  for (let i = 0; i < 8; i++) await pass(network, 30, ...(i % 2 === 0 ? [service('shop')] : []));
+  expect(network.told.at(-1)).toBe('begun down:shop (flapping)');
+  await pass(network, 100, service('shop'));
+  expect(network.told.slice(5)).toEqual(['begun down:shop (lasting)']);
+  await network.run(600);
+  await pass(network, 10);
+  expect(network.told.slice(6)).toEqual(['ended down:shop']);
+});

@@ -1,0 +1,228 @@
+/**
+ * Compares one problem with what people have been told about it, and works out the pending announcement. The message
+ * counters hold what people know, so every sender comes to the same result.
+ */
+import type { Finding } from '@starling/contract';
+import { type Problem, rootOf } from '../base/incidents/problem.js';
+import type { MessageItem } from './message.js';
+import { type KeyChange, keysOf, type ProblemKeys, type ToldCounts } from './told-counts.js';
+
+export const flappingLimits = {
+  /** A problem counts as flapping if it fires this often within `windowMs`. */
+  count: 3,
+  windowMs: 1_800_000,
+  /** A flapping problem is announced as resolved only after it has stayed away for this long. */
+  stableMs: 600_000,
+  /** A flapping problem is announced again once it has lasted this long without a break. */
+  lastingMs: { critical: 90_000, warning: 600_000 },
+} as const;
+
+/** Another node may see a problem, and notify about it, earlier than this node. This is the largest expected lead. */
+const maxLagMs = 300_000;
+
+export interface Pending extends Pick<MessageItem, 'status' | 'note'> {
+  /** The message counters that the announcement changes. */
+  readonly keys: readonly KeyChange[];
+  readonly isUpdate: boolean;
+  /** Since when an announcement with this status has been pending. */
+  readonly sinceMs: number;
+}
+
+/** All times are on the monotonic clock. */
+export class ProblemNews {
+  /** The latest occurrence of the problem. */
+  problem: Problem;
+  zone: string | undefined;
+  pending: Pending | null = null;
+  /** The worst severity of the problem and its victims. After the end, the last such severity. */
+  severity: Finding['severity'];
+  /** True if a silence has covered the problem, and people have not been told of the silence's end. */
+  wasSilenced: boolean;
+  /** True if people have heard of the problem as a victim of its present incident. */
+  wasListed = false;
+  /** The last time at which the first message had a reason to wait. */
+  heldAtMs = Number.NEGATIVE_INFINITY;
+  readonly keys: ProblemKeys;
+  readonly #counts: ToldCounts;
+  #observed: Pick<Problem, 'state' | 'finding'> & { readonly isTold: boolean };
+  #changedAtMs: number;
+  /** How long the latest occurrence fired without a break. */
+  #firedForMs = 0;
+  /** The recent times at which any node announced the problem as firing, for flap detection. */
+  #toldAtMs: readonly number[] = [];
+  #hasWorsened = false;
+  /** True if the finding itself does not alert, so that people hear of it only while it has victims. */
+  #isOnlyCause: boolean;
+  /** False once the problem was seen to stand alone. Senders that disagree about its role then do not argue for ever. */
+  #mayBeFormerVictim = true;
+
+  /** `saved` is given for a problem that was announced before a restart. */
+  constructor(
+    problem: Problem,
+    counts: ToldCounts,
+    nowMs: number,
+    saved?: { readonly zone?: string | undefined; readonly wasSilenced?: boolean },
+  ) {
+    const { state, finding } = problem;
+    this.problem = problem;
+    this.zone = saved?.zone;
+    this.severity = finding.severity;
+    this.wasSilenced = saved?.wasSilenced === true;
+    this.keys = keysOf(finding);
+    this.#counts = counts;
+    this.#observed = { state, finding, isTold: false };
+    this.#changedAtMs = nowMs;
+    this.#isOnlyCause = finding.isQuiet === true && finding.role === 'cause';
+    if (saved !== undefined) return;
+    // If no node was running when this problem last ended, the problem is still marked as "already notified". Clear
+    // that mark, or the new occurrence would never cause a notification.
+    for (const key of [this.keys.begun, this.keys.critical]) counts.reset(key, nowMs, nowMs - maxLagMs);
+    if (this.isSilenced) counts.reset(this.keys.unsilenced, nowMs);
+  }
+
+  get finding(): Finding {
+    return this.problem.finding;
+  }
+
+  /** True if the last message about the problem said "firing". */
+  get isTold(): boolean {
+    return this.#counts.isTold(this.keys.begun);
+  }
+
+  /** True if people know the problem only as a victim in the message about its cause. */
+  get isListed(): boolean {
+    return this.isTold && this.#counts.isTold(this.keys.affected);
+  }
+
+  get isSilenced(): boolean {
+    return this.finding.silence !== undefined;
+  }
+
+  get isAlerting(): boolean {
+    return this.problem.state === 'firing' && this.finding.isQuiet !== true && !this.isSilenced;
+  }
+
+  /** How long the "resolved" message waits. An outage that has lasted is no flap, so its end is sent at once. */
+  get endDelayMs(): number {
+    const isDamped = this.#isFlapping && this.#firedForMs < flappingLimits.stableMs;
+    return isDamped && this.problem.end?.outcome === 'resolved' ? flappingLimits.stableMs : 0;
+  }
+
+  get #isFlapping(): boolean {
+    return this.#toldAtMs.length >= flappingLimits.count;
+  }
+
+  /**
+   * Returns true if the problem can be forgotten. The problem is kept for a few minutes, because a slower node may
+   * still send "firing" for it. A victim is kept until the message about the end of its incident has listed it.
+   */
+  isObsolete(nowMs: number): boolean {
+    const isAwaited = this.wasListed && rootOf(this.problem).state !== 'ended';
+    const isIdle = this.problem.state !== 'firing' && !this.isTold && this.#toldAtMs.length === 0;
+    return isIdle && !isAwaited && nowMs - this.#changedAtMs > maxLagMs;
+  }
+
+  /** Notes the changes of the problem and of its message counters. Call this method before planning. */
+  observe(nowMs: number): void {
+    const { state, finding } = this.problem;
+    const before = this.#observed;
+    const { isTold, keys } = this;
+    this.#observed = { state, finding, isTold };
+    if (state !== before.state) {
+      this.#changedAtMs = nowMs;
+      this.#counts.reset(keys.lasting, nowMs);
+    }
+    if (state === 'firing') this.#firedForMs = nowMs - this.#changedAtMs;
+    if (state === 'firing') this.#isOnlyCause = finding.isQuiet === true && (this.#isOnlyCause || !isTold);
+    if (state === 'ended' && !isTold) this.#hasWorsened = false;
+    if (this.isSilenced && before.finding.silence === undefined) this.#counts.reset(keys.unsilenced, nowMs);
+    this.wasSilenced =
+      state !== 'ended' && (this.isSilenced || (this.wasSilenced && !this.#counts.isTold(keys.unsilenced)));
+    this.wasListed = this.problem.cause !== null && (this.wasListed || (this.isListed && state !== 'inhibited'));
+    if (isTold && !before.isTold) this.#toldAtMs = [...this.#toldAtMs, nowMs];
+    // Drop old times only after the "resolved" message was sent, so that the problem counts as flapping until then.
+    if (!isTold)
+      this.#toldAtMs = this.#isFlapping ? [] : this.#toldAtMs.filter((atMs) => nowMs - atMs < flappingLimits.windowMs);
+  }
+
+  /** Plans the message for people about an incident that has this problem as its cause, with or without victims. */
+  planAsCause(victims: readonly ProblemNews[], groupsIncidents: boolean, nowMs: number): void {
+    const { problem, keys, isTold } = this;
+    const alerting = [this, ...victims].filter(({ isAlerting }) => isAlerting);
+    if (problem.state === 'ended' || (this.#isOnlyCause && alerting.length === 0)) {
+      const isRecovering = victims.some((victim) => victim.isListed && victim.problem.state !== 'ended');
+      // Another sender may see the finding alert, so only the end of its victims ends a non-alerting finding's incident.
+      const isOver = !isRecovering && (problem.end !== null || victims.length > 0);
+      return this.#planEnd(isOver, problem.end === null ? 'harmless' : undefined, nowMs);
+    }
+    if (problem.state !== 'firing' || this.isSilenced || alerting.length === 0) return void (this.pending = null);
+    const isCritical = alerting.some(({ finding }) => finding.severity === 'critical');
+    const wanted = this.#wantedKeys(isCritical ? 'critical' : 'warning');
+    this.#mayBeFormerVictim &&= this.isListed || problem.cause !== null;
+    // The problem needs a message of its own if people know it only as a victim.
+    const isPromoted = this.isListed && this.#mayBeFormerVictim && (groupsIncidents || problem.cause === null);
+    const isLasting = this.#isFlapping && this.#firedForMs >= flappingLimits.lastingMs[this.severity];
+    if (isLasting) wanted.push(keys.lasting);
+    // A weak or claimed link must not mute a victim, so people get an update for such a victim.
+    const doubtful = victims.filter((victim) => victim.isAlerting && victim.finding.certainty === 'possible');
+    const untold = wanted.filter((key) => !this.#counts.isTold(key));
+    if (untold.length === 0 && !isPromoted && doubtful.every((victim) => victim.isTold))
+      return void (this.pending = null);
+    const changes = wanted.map((key): KeyChange => [key, 'odd']);
+    if (!isTold || isPromoted) changes.push([keys.affected, 'even']);
+    if (untold.length === 0) changes.push([keys.repeated, 'next']);
+    const isNewCause = !isTold && victims.some((victim) => victim.isTold && victim.problem.state === 'firing');
+    const note = this.#noteOf(untold, isPromoted) ?? (isNewCause ? 'new-cause' : undefined);
+    this.#plan({ status: 'begun', keys: changes, note, isUpdate: isTold && !isPromoted }, nowMs);
+  }
+
+  /** Plans the announcement of a victim. Only programs get it, since the message about the cause lists the victim. */
+  planAsVictim(cause: ProblemNews, nowMs: number): void {
+    const { problem, keys, isTold } = this;
+    this.#mayBeFormerVictim = true;
+    if (problem.state === 'ended') return this.#planEnd(true, undefined, nowMs);
+    const isCauseKnown = cause.isTold || cause.pending?.status === 'begun';
+    if (isTold && !this.isListed && isCauseKnown && cause.problem.state === 'firing') {
+      const isLinked = problem.state !== 'firing' || this.finding.causeKey !== undefined;
+      if (isLinked)
+        return this.#plan(
+          { status: 'begun', keys: [[keys.affected, 'odd']], note: 'superseded', isUpdate: true },
+          nowMs,
+        );
+    }
+    const wanted = this.isAlerting && isCauseKnown ? this.#wantedKeys(this.finding.severity) : [];
+    if (wanted.every((key) => this.#counts.isTold(key))) return void (this.pending = null);
+    // The key `affected` comes first, because a record that is full drops the oldest counters.
+    const changes = [...(isTold ? [] : [keys.affected]), ...wanted].map((key): KeyChange => [key, 'odd']);
+    this.#plan({ status: 'begun', keys: changes, isUpdate: isTold }, nowMs);
+  }
+
+  /** Returns the counters that are odd once people know all about the firing problem. */
+  #wantedKeys(severity: Finding['severity']): string[] {
+    const { keys, finding } = this;
+    // Notify again when a warning becomes critical. As in earlier releases, a finding that is no condition and is
+    // critical from its start does not use the counter `critical`.
+    const isRaised =
+      finding.isCondition || finding.severity === 'warning' || (this.severity === 'warning' && this.isTold);
+    this.#hasWorsened = severity === 'critical' && (this.#hasWorsened || isRaised);
+    this.severity = severity;
+    return [keys.begun, ...(this.#hasWorsened ? [keys.critical] : []), ...(this.wasSilenced ? [keys.unsilenced] : [])];
+  }
+
+  #noteOf(untold: readonly string[], isPromoted: boolean): MessageItem['note'] {
+    if (untold.includes(this.keys.unsilenced)) return 'silence-ended';
+    if (isPromoted) return 'outlasted';
+    if (untold.includes(this.keys.lasting)) return 'lasting';
+    return !this.isTold && this.#toldAtMs.length === flappingLimits.count - 1 ? 'flapping' : undefined;
+  }
+
+  #planEnd(isOver: boolean, note: MessageItem['note'], nowMs: number): void {
+    if (!this.isTold || !isOver) return void (this.pending = null);
+    const keys = [this.keys.begun, this.keys.critical].map((key): KeyChange => [key, 'even']);
+    this.#plan({ status: 'ended', keys, note, isUpdate: false }, nowMs);
+  }
+
+  #plan(next: Omit<Pending, 'sinceMs'>, nowMs: number): void {
+    this.pending = { ...next, sinceMs: this.pending?.status === next.status ? this.pending.sinceMs : nowMs };
+  }
+}
