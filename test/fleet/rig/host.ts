@@ -1,5 +1,6 @@
 /** The system calls through which a node observes its made-up machine. */
 import type { Host, SpaceAnswer } from '@starling/features/node';
+import { openText } from '../../../services/features/src/shared/machine/memory-host.fixture.js';
 import { systemError } from './file-tree.js';
 import type { Machine, Mount } from './machine.js';
 import type { VirtualProcess } from './time.js';
@@ -16,6 +17,8 @@ export function hostOf(machine: Machine, process: VirtualProcess): Host {
     read: (path, options) => files.read(path).slice(options?.start ?? 0),
     readAsync: async (path) => files.read(path),
     list: (path) => files.list(path),
+    listAsync: async (path) => files.list(path),
+    openFile: async (path) => openText(files.read(path), files.stat(path)),
     listDirectories: (path) => files.listDirectories(path),
     readLink: (path) => files.readLink(path),
     stat: (path) => files.stat(path),
