@@ -137,11 +137,23 @@ rules:
     resources: [endpointslices]
     resourceNames: [kubernetes]
     verbs: [get]
-  # Whether the kubelet of a silent machine still runs.
+  # Whether the kubelet of a silent machine still runs, and whether the control plane writes and schedules.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get]
-  # Evicted pods. A role cannot be restricted to one reason of events.
+  # The statuses of workloads.
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, daemonsets]
+    verbs: [list, watch]
+  # The machine and the last exit code of a pod that an event names.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get]
+  # The workload behind a Service that a check probes.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+  # Evicted pods, and why pods do not start. A role cannot be restricted to one reason of events.
   - apiGroups: [""]
     resources: [events]
     verbs: [list, watch]
@@ -519,6 +531,14 @@ spec:
               value: show
             - name: STARLING_KUBERNETES_DOMAIN
               value: cluster.local
+            - name: STARLING_KUBERNETES_HOST_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.hostIP
+            - name: STARLING_KUBERNETES_PARTIAL_FAULTS
+              value: notify
+            - name: STARLING_WORKLOADS
+              value: notify
             - name: STARLING_DAEMON_SET
               value: starling/starling
             - name: STARLING_MACHINE

@@ -19,6 +19,9 @@ jobs:
     permissions:
       contents: write
       packages: write
+      # Sigstore issues its short-lived certificates for the identity of this workflow.
+      id-token: write
+      attestations: write
     steps:
       - uses: actions/checkout@v5
         with:
@@ -26,24 +29,55 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      - uses: docker/setup-qemu-action@v3
-      - uses: docker/setup-buildx-action@v3
+      - uses: docker/setup-qemu-action@v4
+      - uses: docker/setup-buildx-action@v4
+      - uses: sigstore/cosign-installer@v3
       # The name of an image must be in lower case, and the name of an owner need not be.
       - name: Choose the registry
         run: echo "REGISTRY=ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" >> "$GITHUB_ENV"
       - name: Build
         run: npm run release -- --registry "$REGISTRY" --platforms linux/amd64,linux/arm64 --tag "$GITHUB_REF_NAME"
-      - name: Publish the images and the chart
+      - name: Publish and sign the images and the chart
+        id: publish
         env:
           GH_TOKEN: ${{ github.token }}
         run: |
           version=${GITHUB_REF_NAME#v}
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           for image in starling-node starling-ui; do
             skopeo copy --all "oci-archive:release/$image-$version.oci.tar" "docker://$REGISTRY/$image:$version"
           done
           helm push "release/starling-$version.tgz" "oci://$REGISTRY/charts"
+          for name in starling-node starling-ui charts/starling; do
+            skopeo inspect --raw "docker://$REGISTRY/$name:$version" > "$RUNNER_TEMP/manifest"
+            digest=$(skopeo manifest-digest "$RUNNER_TEMP/manifest")
+            cosign sign --yes "$REGISTRY/$name@$digest"
+            echo "${name##*/}=$digest" >> "$GITHUB_OUTPUT"
+          done
+      - name: Attest the provenance of the node image
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ env.REGISTRY }}/starling-node
+          subject-digest: ${{ steps.publish.outputs.starling-node }}
+          push-to-registry: true
+      - name: Attest the provenance of the web UI image
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ env.REGISTRY }}/starling-ui
+          subject-digest: ${{ steps.publish.outputs.starling-ui }}
+          push-to-registry: true
+      - name: Attest the provenance of the chart
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-name: ${{ env.REGISTRY }}/charts/starling
+          subject-digest: ${{ steps.publish.outputs.starling }}
+          push-to-registry: true
+      - name: Attest the provenance of the packages and archives
+        uses: actions/attest-build-provenance@v3
+        with:
+          subject-path: release/*
       - name: Publish the packages, archives and checksums
         env:
           GH_TOKEN: ${{ github.token }}

@@ -260,3 +260,12 @@ policy-invalid:
 silenced-everywhere:
   alert: StarlingSilencedEverywhere
   advice: If nobody intended that, run `starling silence cancel` with the id, and check the member that asked for it.
+workload-down:
+  alert: StarlingWorkloadDown
+  advice: Read the events of its pods with `kubectl describe pod`. After a rollout, `kubectl rollout undo` goes back.
+rollout-stuck:
+  alert: StarlingRolloutStuck
+  advice: Read the events of the new pods with `kubectl describe pod`, or go back with `kubectl rollout undo`.
+pods-cannot-start:
+  alert: StarlingPodsCannotStart
+  advice: "`kubectl get events --all-namespaces --field-selector type=Warning` has the details. Cordon a machine that cannot start pods."

@@ -8,16 +8,20 @@ node:
     # During renewal, a second process of 110 MiB runs for some seconds.
     limits: { memory: 384Mi }
 ui:
+  podDisruptionBudget:
+    enabled: true
   resources:
     requests: { cpu: 50m, memory: 100Mi }
     limits: { memory: 256Mi }
 monitoring:
   podMonitor:
     enabled: true
+    deduplicate: true
   networkMonitor:
     enabled: true
   rules:
     enabled: true
+    alertNames: cause
   dashboard:
     enabled: true
 networkPolicy:

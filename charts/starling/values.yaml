@@ -10,6 +10,8 @@ namespaceOverride: ""
 disableSidecarInjection: false
 # -- Labels for every object. They override those of the chart, except in selectors
 commonLabels: {}
+# -- Annotations for every object. Pods get `podAnnotations` instead
+commonAnnotations: {}
 
 # -- Name of the network, and trust domain of its certificates. Releases with the same name and authority form one network
 networkName: starling
@@ -72,7 +74,13 @@ node:
   consumers: true
   # -- With `consumers`: containers that crash in a loop or are throttled, and evicted pods. `show`, `notify` (also send notifications) or `off`
   containers: show
-  # -- Every node probes DNS, Service addresses and the API server (docs/kubernetes-health.md). `false` turns off all requests that nobody configured
+  # -- With `watchMachines` and `consumers`: workloads without a ready pod, and pods that cannot start. `show`, `notify` (also send notifications) or `off`. Needs the right to read workloads and single pods of all namespaces. Empty: `notify` for a new installation; an upgrade keeps the installed choice, or else takes `show`
+  workloads: ""
+  # -- The namespaces whose workloads are watched, such as `[shop, team-*, "!team-test"]`. Empty: all
+  workloadNamespaces: []
+  # -- Slow or lossy DNS and API server, dead upstream DNS, a hanging kube-proxy, and a control plane that cannot write or schedule. `show` or `notify`. Empty: as for `workloads`
+  partialFaults: ""
+  # -- Every node probes DNS, Service addresses, kube-proxy and the API server (docs/kubernetes-health.md). `false` turns off all requests that nobody configured
   probes: true
   # -- With `hostAccess`: the user of the node container, unless a security context names another user than 1000. No other program should have it, because the node can reach that program's files through `/proc`. A DaemonSet that runs as 1000 changes only to a number other than this default. null: the user of the pod
   runAsUser: 64740
@@ -227,6 +235,10 @@ serviceAccount:
   # -- Its annotations
   annotations: {}
 
+rbac:
+  # -- Create the roles and their bindings. With `false`, grant the rights in docs/reference/kubernetes-rights.md yourself
+  create: true
+
 discovery:
   endpointSlices:
     # -- Find the pods of this release through the Kubernetes API as well as DNS. Gives the nodes a token and a read-only role
@@ -285,6 +297,11 @@ ui:
   extraVolumeMounts: []
   # -- Number of old revisions to keep
   revisionHistoryLimit: 5
+  podDisruptionBudget:
+    # -- Limit how many visualizer pods a drain may evict at once
+    enabled: false
+    # -- Number or percentage of pods, above 0
+    maxUnavailable: 1
   service:
     # -- `ClusterIP`, `NodePort` or `LoadBalancer`. Set `ui.token` before you expose it
     type: ClusterIP
@@ -390,6 +407,8 @@ monitoring:
     relabelings: []
     # -- Rules that change or drop metrics
     metricRelabelings: []
+    # -- With `networkMonitor`: store the metrics of each machine once, from the scrape of the network, as `monitoring.enabled` does
+    deduplicate: false
   serviceMonitor:
     # -- Create a ServiceMonitor of the nodes, for a Prometheus that reads no PodMonitors. It uses the other values of `podMonitor`
     enabled: false

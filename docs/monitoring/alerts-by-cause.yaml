@@ -12,7 +12,7 @@ groups:
       - alert: StarlingFinding
         expr: |-
           max by (node, cause, problem, severity, summary) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|link-slowed|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|job-interrupted|job-hanging|policy-invalid|silenced-everywhere"}
+            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|link-slowed|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|job-interrupted|job-hanging|policy-invalid|silenced-everywhere|workload-down|rollout-stuck|pods-cannot-start"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
               starling:target_node:timestamp{job=~"starling|starling-network"}
@@ -1330,3 +1330,45 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: If nobody intended that, run `starling silence cancel` with the id, and check the member that asked for it.
+      - alert: StarlingWorkloadDown
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="workload-down"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the events of its pods with `kubectl describe pod`. After a rollout, `kubectl rollout undo` goes back.
+      - alert: StarlingRolloutStuck
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="rollout-stuck"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the events of the new pods with `kubectl describe pod`, or go back with `kubectl rollout undo`.
+      - alert: StarlingPodsCannotStart
+        expr: |-
+          max by (node, cause, problem, severity, summary) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="pods-cannot-start"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`kubectl get events --all-namespaces --field-selector type=Warning` has the details. Cordon a machine that cannot start pods."

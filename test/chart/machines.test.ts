@@ -23,6 +23,9 @@ describe.skipIf(!has('helm'))(`the DaemonSet${helmSkipReason}`, () => {
       'nodes: get,list,watch',
       'endpointslices: get',
       'leases: get',
+      'deployments,statefulsets,daemonsets: list,watch',
+      'pods: get',
+      'endpointslices: list',
       'events: list,watch',
       'persistentvolumes: get',
       'daemonsets: get,list,watch',
@@ -65,7 +68,7 @@ describe.skipIf(!has('helm'))(`the DaemonSet${helmSkipReason}`, () => {
 
   it.each([
     ['', ['STARLING_CONTAINERS', 'STARLING_KUBERNETES_DOMAIN', 'endpointslices', 'events']],
-    ['node.probes=false,node.containers=off', ['STARLING_PROBES']],
+    ['node.probes=false,node.containers=off,node.workloads=off', ['STARLING_PROBES']],
     ['node.dnsPolicy=Default,node.consumers=false', ['endpointslices']],
   ])('has, with "%s", these settings and rights for probes and containers: %j', (values, expected) => {
     const text = JSON.stringify(rendered(values));

@@ -27,6 +27,7 @@ function rightsPage(): string {
   const includes = (rows: readonly string[][], row: readonly string[]) => rows.some((other) => `${other}` === `${row}`);
   const defaults = rightsWith();
   const switches = [
+    'node.workloads=off',
     'node.watchMachines=false',
     'node.probes=false',
     'node.machineLabels=false',

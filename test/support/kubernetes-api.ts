@@ -26,7 +26,9 @@ interface Change {
 const kinds: Readonly<Record<string, string>> = {
   certificaterequests: 'CertificateRequest',
   daemonsets: 'DaemonSet',
+  deployments: 'Deployment',
   endpointslices: 'EndpointSlice',
+  events: 'Event',
   nodes: 'Node',
   persistentvolumes: 'PersistentVolume',
   pods: 'Pod',

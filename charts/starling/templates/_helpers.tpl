@@ -54,13 +54,49 @@ then maps that override commonLabels, the last one first.
 {{- toYaml $annotations -}}
 {{- end -}}
 
+{{/* The field `annotations` of an object, or nothing. Takes a list: the root context, and annotations that override commonAnnotations. */}}
+{{- define "starling.annotations" -}}
+{{- with mergeOverwrite (deepCopy (default dict (index . 0).Values.commonAnnotations)) (deepCopy (default dict (index . 1))) -}}
+{{- dict "annotations" . | toYaml -}}
+{{- end -}}
+{{- end -}}
+
 {{/* name, namespace and labels of an object. Takes a list: the root context, the component, the suffix of the name, and labels of its own. */}}
-{{- define "starling.metadata" -}}
+{{- define "starling.nameAndLabels" -}}
 {{- $root := index . 0 -}}
 name: "{{ include "starling.fullname" $root }}{{ index . 2 }}"
 namespace: {{ include "starling.namespace" $root | quote }}
 labels:
   {{- include "starling.labels" (concat (list $root (index . 1)) (slice . 3)) | nindent 2 }}
+{{- end -}}
+
+{{/* The metadata of an object that has no annotations of its own. Takes the same list as "starling.nameAndLabels". */}}
+{{- define "starling.metadata" -}}
+{{- include "starling.nameAndLabels" . }}
+{{- with include "starling.annotations" (list (index . 0) dict) }}{{ nindent 0 . }}{{ end }}
+{{- end -}}
+
+{{/* The metadata of an object of the whole cluster. Takes a list: the root context, the component, the name. */}}
+{{- define "starling.clusterMetadata" -}}
+name: {{ index . 2 | quote }}
+labels:
+  {{- include "starling.labels" (slice . 0 2) | nindent 2 }}
+{{- with include "starling.annotations" (list (index . 0) dict) }}{{ nindent 0 . }}{{ end }}
+{{- end -}}
+
+{{/* Takes a list: the root context, the component, the suffix of the name, the values of the budget. */}}
+{{- define "starling.disruptionBudget" -}}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  {{- include "starling.metadata" (slice . 0 3) | nindent 2 }}
+spec:
+  maxUnavailable: {{ (index . 3).maxUnavailable }}
+  # A pod that is not ready must not block the drain of a machine.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels:
+      {{- include "starling.selector" (slice . 0 2) | nindent 6 }}
 {{- end -}}
 
 {{- define "starling.serviceAccountName" -}}

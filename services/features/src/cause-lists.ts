@@ -17,3 +17,4 @@ export { checkCauses } from './checks/causes.js';
 export { jobCauses } from './jobs/causes.js';
 export { policyCauses } from './base/policy/causes.js';
 export { silenceCauses } from './silences/causes.js';
+export { workloadCauses } from './workloads/causes.js';

@@ -19,3 +19,4 @@ export { longHistoryFeature } from './history/long/node.js';
 export { checksFeature } from './checks/node.js';
 export { policyFeature } from './base/policy/node.js';
 export { graphFeature } from './base/graph/node.js';
+export { workloadsFeature } from './workloads/node.js';

@@ -20,3 +20,4 @@ export { policyKind, policyStatusKind } from './base/policy/record.js';
 export { journalKind } from './changes/record.js';
 export { recapDetailKind } from './history/recap-detail.js';
 export { monthKind, yearKind } from './history/long/record.js';
+export { workloadsKind } from './shared/kubernetes/workloads-record.js';

@@ -8,9 +8,7 @@ when an upgrade adds a root, the old policy is still in place. */ -}}
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
-  name: {{ $policy | quote }}
-  labels:
-    {{- include "starling.labels" (list . "certificates") | nindent 4 }}
+  {{- include "starling.clusterMetadata" (list . "certificates" $policy) | nindent 2 }}
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -69,9 +67,7 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: {{ $policy | quote }}
-  labels:
-    {{- include "starling.labels" (list . "certificates") | nindent 4 }}
+  {{- include "starling.clusterMetadata" (list . "certificates" $policy) | nindent 2 }}
 spec:
   policyName: {{ $policy | quote }}
   validationActions: [Deny]

@@ -6,14 +6,11 @@ metadata:
   namespace: {{ include "starling.namespace" . | quote }}
   labels:
     {{- include "starling.labels" (list . "node") | nindent 4 }}
-  {{- with .Values.serviceAccount.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- with include "starling.annotations" (list . .Values.serviceAccount.annotations) }}{{ nindent 2 . }}{{ end }}
 # Only the container that needs the token mounts it.
 automountServiceAccountToken: false
 {{- end }}
-{{- if eq .Values.certificates.mode "request" }}
+{{- if and .Values.rbac.create (eq .Values.certificates.mode "request") }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

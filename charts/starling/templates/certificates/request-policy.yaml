@@ -25,9 +25,7 @@
 apiVersion: policy.cert-manager.io/v1alpha1
 kind: CertificateRequestPolicy
 metadata:
-  name: {{ $name | quote }}
-  labels:
-    {{- include "starling.labels" (list $ "certificates") | nindent 4 }}
+  {{- include "starling.clusterMetadata" (list $ "certificates" $name) | nindent 2 }}
 spec:
   allowed:
     {{- toYaml $policy.allowed | nindent 4 }}
@@ -38,6 +36,7 @@ spec:
       {{- toYaml $policy.issuer | nindent 6 }}
     namespace:
       matchNames: [{{ include "starling.namespace" $ | quote }}]
+{{- if $.Values.rbac.create }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -63,5 +62,6 @@ subjects:
     name: {{ . | quote }}
     apiGroup: rbac.authorization.k8s.io
   {{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

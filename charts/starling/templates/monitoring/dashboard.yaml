@@ -4,11 +4,8 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "starling.metadata" (list . "monitoring" "-dashboard" .Values.monitoring.dashboard.labels) | nindent 2 }}
-  {{- with .Values.monitoring.dashboard.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "starling.nameAndLabels" (list . "monitoring" "-dashboard" .Values.monitoring.dashboard.labels) | nindent 2 }}
+  {{- with include "starling.annotations" (list . .Values.monitoring.dashboard.annotations) }}{{ nindent 2 . }}{{ end }}
 data:
   {{- range $suffix := list "" "-internals" }}
   {{- $dashboard := $.Files.Get (printf "dashboards/starling%s.json" $suffix) | fromJson }}

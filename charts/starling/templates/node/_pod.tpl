@@ -29,6 +29,24 @@
 {{- if and (include "starling.hostAccess" .) .Values.node.consumers (has .Values.node.containers (list "show" "notify")) }}true{{ end -}}
 {{- end -}}
 
+{{/* "true" if a few nodes watch the workloads of the cluster. */}}
+{{- define "starling.watchesWorkloads" -}}
+{{- if and (include "starling.watchesMachines" .) .Values.node.consumers (not (has (toString .Values.node.workloads) (list "off" "false"))) }}true{{ end -}}
+{{- end -}}
+
+{{/*
+`show` or `notify`. Without a choice of the user, only a new installation notifies, so that an upgrade begins to send no new kind of message. Takes a list: the root
+context, the user's choice, and the variable in which the installed pods have the earlier choice.
+*/}}
+{{- define "starling.notifying" -}}
+{{- $root := index . 0 -}}
+{{- $variable := index . 2 -}}
+{{- $choice := $root.Release.IsInstall | ternary "notify" "show" -}}
+{{- $installed := lookup "apps/v1" $root.Values.node.kind (include "starling.namespace" $root) (include "starling.fullname" $root) -}}
+{{- range ((($installed.spec).template).spec).containers }}{{ range .env }}{{ if and (eq .name $variable) (eq (toString .value) "notify") }}{{ $choice = "notify" }}{{ end }}{{ end }}{{ end -}}
+{{- default $choice (index . 1) -}}
+{{- end -}}
+
 {{/* "true" if a second container measures the file systems of the machine. */}}
 {{- define "starling.hasMountHelper" -}}
 {{- if and .Values.node.mountHelper.enabled (include "starling.hostAccess" .) }}true{{ end -}}
@@ -134,6 +152,18 @@ of the security context. An installed DaemonSet without such a user stays so, be
 {{- else if $hasClusterDns }}
 - name: STARLING_KUBERNETES_DOMAIN
   value: {{ .Values.clusterDomain | quote }}
+- name: STARLING_KUBERNETES_HOST_IP
+  valueFrom: {fieldRef: {fieldPath: status.hostIP}}
+- name: STARLING_KUBERNETES_PARTIAL_FAULTS
+  value: {{ include "starling.notifying" (list . .Values.node.partialFaults "STARLING_KUBERNETES_PARTIAL_FAULTS") | quote }}
+{{- end }}
+{{- if include "starling.watchesWorkloads" . }}
+- name: STARLING_WORKLOADS
+  value: {{ include "starling.notifying" (list . .Values.node.workloads "STARLING_WORKLOADS") | quote }}
+{{- with .Values.node.workloadNamespaces }}
+- name: STARLING_WORKLOAD_NAMESPACES
+  value: {{ join "," . | quote }}
+{{- end }}
 {{- end }}
 {{- if include "starling.watchesMachines" . }}
 - name: STARLING_DAEMON_SET

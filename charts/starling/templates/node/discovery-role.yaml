@@ -1,5 +1,5 @@
 {{- $slices := .Values.discovery.endpointSlices }}
-{{- if $slices.enabled }}
+{{- if and .Values.rbac.create $slices.enabled }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

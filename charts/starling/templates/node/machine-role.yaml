@@ -1,12 +1,10 @@
-{{- if include "starling.readsMachine" . }}
+{{- if and .Values.rbac.create (include "starling.readsMachine" .) }}
 {{- /* Nodes are objects of the cluster. The dot separates release a-b in namespace c from a in b-c: names of namespaces have no dots. */ -}}
 {{- $name := printf "%s.%s-machines" (include "starling.namespace" .) (include "starling.fullname" .) }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: {{ $name | quote }}
-  labels:
-    {{- include "starling.labels" (list . "node") | nindent 4 }}
+  {{- include "starling.clusterMetadata" (list . "node" $name) | nindent 2 }}
 rules:
   # Zone and pool of the own machine. Three nodes also watch which machines exist, are being removed or are not ready.
   - apiGroups: [""]
@@ -20,12 +18,26 @@ rules:
     verbs: [get]
   {{- end }}
   {{- if include "starling.watchesMachines" . }}
-  # Whether the kubelet of a silent machine still runs.
+  # Whether the kubelet of a silent machine still runs, and whether the control plane writes and schedules.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [get]
-  {{- if include "starling.reportsContainers" . }}
-  # Evicted pods. A role cannot be restricted to one reason of events.
+  {{- if include "starling.watchesWorkloads" . }}
+  # The statuses of workloads.
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, daemonsets]
+    verbs: [list, watch]
+  # The machine and the last exit code of a pod that an event names.
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get]
+  # The workload behind a Service that a check probes.
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+  {{- end }}
+  {{- if or (include "starling.reportsContainers" .) (include "starling.watchesWorkloads" .) }}
+  # Evicted pods, and why pods do not start. A role cannot be restricted to one reason of events.
   - apiGroups: [""]
     resources: [events]
     verbs: [list, watch]
@@ -41,9 +53,7 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: {{ $name | quote }}
-  labels:
-    {{- include "starling.labels" (list . "node") | nindent 4 }}
+  {{- include "starling.clusterMetadata" (list . "node" $name) | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -53,7 +63,7 @@ subjects:
     name: {{ include "starling.serviceAccountName" . | quote }}
     namespace: {{ include "starling.namespace" . | quote }}
 {{- end }}
-{{- if include "starling.watchesMachines" . }}
+{{- if and .Values.rbac.create (include "starling.watchesMachines" .) }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -70,6 +70,11 @@ spec:
         - {port: {{ . }}, protocol: TCP}
         {{- end }}
     {{- end }}
+    {{- if .Values.node.probes }}
+    # The health port of kube-proxy. No selector matches the machine of a pod.
+    - ports:
+        - {port: 10256, protocol: TCP}
+    {{- end }}
     {{- if include "starling.asksApiServer" . }}
     {{- with $policy.apiServerPorts }}
     # No selector matches the API server.

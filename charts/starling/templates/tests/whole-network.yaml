@@ -3,9 +3,9 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- include "starling.metadata" (list . "test" "-test" (include "starling.podLabels" (list . "test") | fromYaml)) | nindent 2 }}
-  annotations:
-    {{- include "starling.podAnnotations" (list . (dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded")) | nindent 4 }}
+  {{- include "starling.nameAndLabels" (list . "test" "-test" (include "starling.podLabels" (list . "test") | fromYaml)) | nindent 2 }}
+  {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+  {{- include "starling.annotations" (list . (include "starling.podAnnotations" (list . $hook) | fromYaml)) | nindent 2 }}
 spec:
   restartPolicy: Never
   activeDeadlineSeconds: 150

@@ -3,11 +3,8 @@
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata:
-  {{- include "starling.metadata" (list . "ui" "-ui") | nindent 2 }}
-  {{- with $route.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "starling.nameAndLabels" (list . "ui" "-ui") | nindent 2 }}
+  {{- with include "starling.annotations" (list . $route.annotations) }}{{ nindent 2 . }}{{ end }}
 spec:
   parentRefs:
     {{- toYaml $route.parentRefs | nindent 4 }}

@@ -3,11 +3,8 @@
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  {{- include "starling.metadata" (list . "ui" "-ui") | nindent 2 }}
-  {{- with $ingress.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "starling.nameAndLabels" (list . "ui" "-ui") | nindent 2 }}
+  {{- with include "starling.annotations" (list . $ingress.annotations) }}{{ nindent 2 . }}{{ end }}
 spec:
   {{- with $ingress.className }}
   ingressClassName: {{ . | quote }}

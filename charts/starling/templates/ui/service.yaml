@@ -2,11 +2,8 @@
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "starling.metadata" (list . "ui" "-ui") | nindent 2 }}
-  {{- with .Values.ui.service.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "starling.nameAndLabels" (list . "ui" "-ui") | nindent 2 }}
+  {{- with include "starling.annotations" (list . .Values.ui.service.annotations) }}{{ nindent 2 . }}{{ end }}
 spec:
   type: {{ .Values.ui.service.type }}
   {{- include "starling.reachableFamilies" . | nindent 2 }}

@@ -57,6 +57,8 @@ export const typeDefinitions: Readonly<Record<ChangeType, TypeDefinition>> = {
   'clock-step': { weight: 2, describe: ({ subject }) => `the clock was set ${subject}` },
   policy: { weight: 2, describe: ({ subject }) => `policy ${subject} was applied` },
   version: { weight: 3, describe: ({ subject, detail }) => `Starling ${subject} replaced ${detail}` },
+  cordoned: { weight: 2, describe: ({ subject }) => `${subject} was cordoned or drained` },
+  uncordoned: { weight: 1, describe: ({ subject }) => `${subject} was uncordoned` },
 };
 
 /** A journal entry together with the machine that changed. Its time is converted to this node's clock. */

@@ -7,12 +7,11 @@ import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import { groupBy } from '../shared/statistics.js';
 import type { PlacedChange } from './change-types.js';
+import { type ClusterChanges, clusterChanges } from './cluster-changes.js';
 import { type JournalEntry, type JournalRecord, journalKind } from './record.js';
 
-export type JournalView = Pick<FinderView, 'nodes' | 'record'>;
-
 /** Returns the changes of all machines, including users' notes, between two Unix times and in no particular order. */
-export function changesBetween(view: JournalView, fromMs: number, toMs: number): PlacedChange[] {
+export function changesBetween(view: FinderView, fromMs: number, toMs: number): PlacedChange[] {
   return new NetworkChanges(view, fromMs, toMs).between(fromMs, toMs);
 }
 
@@ -20,25 +19,30 @@ export function changesBetween(view: JournalView, fromMs: number, toMs: number):
  * Pod starts and stops on different machines are taken for one Kubernetes rollout if they are at most this far apart.
  */
 const rolloutMs = 15 * 60_000;
+/** A machine may date its first new pod this long before the watchers date the rollout. */
+const watcherLagMs = 60_000;
 
 /**
  * Looks up the changes, such as upgrades, of all machines between two Unix times. A large network has 100,000 changes,
  * and only a few are relevant to findings. This class therefore copies only the changes that a caller asks for.
  */
 export class NetworkChanges {
-  readonly #view: JournalView;
+  readonly #view: FinderView;
   readonly #fromMs: number;
   readonly #toMs: number;
+  readonly #ofClusters: ClusterChanges;
   readonly #byNode = new Map<NodeId | null, readonly PlacedChange[]>();
   #statuses: ReadonlyMap<NodeId | null, NodeStatus> | undefined;
   #marks: ReadonlyMap<NodeId | null, readonly PlacedChange[]> | undefined;
   /** The changes that can reveal a Kubernetes rollout (changes of type `rollout` and pod stops), by workload name. */
   #rolloutEvidence: ReadonlyMap<string, readonly PlacedChange[]> | undefined;
 
-  constructor(view: JournalView, fromMs: number, toMs: number) {
+  constructor(view: FinderView, fromMs: number, toMs: number) {
     this.#view = view;
     this.#fromMs = fromMs;
     this.#toMs = toMs;
+    const { changes, watchedNodes } = clusterChanges(view);
+    this.#ofClusters = { changes: changes.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs), watchedNodes };
   }
 
   /** Returns the changes of one machine. With null, returns the users' notes for the whole network. */
@@ -50,7 +54,12 @@ export class NetworkChanges {
     this.#marks ??= groupBy(this.#select(nodes, isMark), (mark) => mark.node);
     const status = this.#statuses.get(node);
     const own = status === undefined ? [] : this.#select([status], (change) => !isMark(change));
-    const changes = [...own.map((change) => this.#withRollout(change)), ...(this.#marks.get(node) ?? [])];
+    const ofClusters = this.#ofClusters.changes.filter((change) => change.node === node);
+    const changes = [
+      ...own.flatMap((change) => this.#withRollout(change) ?? []),
+      ...ofClusters,
+      ...(this.#marks.get(node) ?? []),
+    ];
     this.#byNode.set(node, changes);
     return changes;
   }
@@ -60,7 +69,8 @@ export class NetworkChanges {
    */
   between(fromMs: number, toMs: number): PlacedChange[] {
     const changes = this.#select(this.#view.nodes, (_change, atMs) => atMs >= fromMs && atMs <= toMs);
-    return changes.map((change) => this.#withRollout(change));
+    const ofClusters = this.#ofClusters.changes.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
+    return [...changes.flatMap((change) => this.#withRollout(change) ?? []), ...ofClusters];
   }
 
   /**
@@ -86,8 +96,15 @@ export class NetworkChanges {
    * Changes the type of a pod start to `rollout` if the start is part of a Kubernetes Deployment's rollout. The pod's
    * own machine cannot always tell, so the changes of all machines at about that time are searched. The evidence is a
    * rollout of the same version, or a stopped pod of another version.
+   *
+   * Where watchers report the rollouts of the cluster, nothing is guessed, and a machine's share of a rollout yields null.
    */
-  #withRollout(change: PlacedChange): PlacedChange {
+  #withRollout(change: PlacedChange): PlacedChange | null {
+    if (this.#ofClusters.watchedNodes.has(change.signer)) {
+      const covers = ({ type, subject, atMs }: PlacedChange): boolean =>
+        type === 'rollout' && subject === change.subject && change.atMs >= atMs - watcherLagMs;
+      return change.type === 'rollout' && this.#ofClusters.changes.some(covers) ? null : change;
+    }
     if (change.type !== 'started') return change;
     this.#rolloutEvidence ??= groupBy(this.#select(this.#view.nodes, isRolloutEvidence), ({ subject }) => subject);
     const showsRollout = ({ type, detail, atMs }: PlacedChange): boolean =>
@@ -114,7 +131,7 @@ function machinesOfMark(target: string, nodes: readonly NodeStatus[]): (NodeId |
 }
 
 /** Returns a node's change journal, or undefined if the node has none or has switched change tracking off. */
-export function observedJournalOf({ record }: JournalView, node: NodeId): JournalRecord | undefined {
+export function observedJournalOf({ record }: FinderView, node: NodeId): JournalRecord | undefined {
   const journal = record(journalKind, node);
   return journal?.isObserving === true ? journal : undefined;
 }

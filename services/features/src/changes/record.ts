@@ -27,6 +27,8 @@ export const changeTypes = [
   'clock-step',
   'policy',
   'version',
+  'cordoned',
+  'uncordoned',
 ] as const;
 export type ChangeType = (typeof changeTypes)[number];
 

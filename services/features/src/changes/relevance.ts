@@ -56,20 +56,23 @@ export class Relevance {
       const isRecent = Date.parse(since ?? '') - change.atMs <= policyWindowMs;
       return isRecent && (cause === 'policy-invalid' || this.#hasPolicyChanged(subject, this.#finding));
     }
+    // A drain can leave a workload without room, whichever machine it ran on.
+    if (type === 'cordoned' && this.#type === 'workload') return this.#finding.text.includes('no machine can take');
     if (node !== null && !this.machines.has(node)) return this.isNamed(change);
     if (type === 'mark' || type === 'kernel') return true;
     if (type === 'boot') return !resourceTypes.has(this.#type);
     if (type === 'version' || stemOf(subject) === 'starling') return isAboutStarling;
     if (type === 'address-added' || type === 'address-removed') return isAboutNetwork || this.#type === 'check';
     if (type === 'clock-step') return /clock|certificate|overdue/.test(cause);
+    if (type === 'cordoned' || type === 'uncordoned') return type === 'cordoned' && this.#type === 'machine';
     if (type === 'renamed') return cause === 'name-shared';
     return this.isNamed(change) || (isAboutNetwork && subject.split(', ').some((name) => networkSoftware.test(name)));
   }
 
   /** Returns true if the changed package, unit, workload, port or mount is one that the finding names or needs. */
   isNamed({ type, subject, node }: PlacedChange): boolean {
-    if (type === 'mark' || node === null) return false;
-    const own = this.machines.get(node);
+    if (type === 'mark') return false;
+    const own = this.machines.get(node ?? '');
     // Without a known machine, the name of a check is the only hint where its service runs.
     const isAnywhere = own !== undefined || this.machines.size === 0;
     return subject

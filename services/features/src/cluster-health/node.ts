@@ -9,7 +9,7 @@
  *     node-2: pods cannot resolve names; the other machines can
  *     cluster DNS fails on all machines
  */
-import { readDuration, readText, setting } from '@starling/runtime';
+import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import type { Feature } from '../feature.js';
 import { probeSettings } from '../shared/probes/settings.js';
 import { clusterHealthFindings, explainNotReady } from './findings.js';
@@ -30,6 +30,18 @@ const settings = {
     '1m',
     readDuration(6_000, 3_600_000),
     'With `KUBERNETES_DOMAIN`: how long the probes must fail before that is a finding. A node probes twice in this time, and six times while a probe fails.',
+  ),
+  kubernetesHostIp: setting(
+    'KUBERNETES_HOST_IP',
+    null,
+    readText(/^[\d.:a-f]{2,45}$/, 'an IP address'),
+    'With `KUBERNETES_DOMAIN`: the address of the machine of this pod. The node probes kube-proxy there, at port 10256.',
+  ),
+  kubernetesPartialFaults: setting(
+    'KUBERNETES_PARTIAL_FAULTS',
+    'show',
+    readOneOf('show', 'notify'),
+    'With `KUBERNETES_DOMAIN`: whether slow or lossy parts of the cluster, upstream DNS, kube-proxy and the control plane cause notifications.',
   ),
 } as const;
 

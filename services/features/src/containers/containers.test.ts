@@ -15,8 +15,7 @@ const uid = '0a1b2c3d-0000-4000-8000-000000000001';
 async function startMachine(version: 1 | 2, containers: 'show' | 'notify' = 'show', restartsBefore = 0) {
   const tree = new MachineTree(version);
   onTestFinished(() => tree.remove());
-  const time = new VirtualTime();
-  let nowMs = 0;
+  const time = new VirtualTime(0);
   let record: ContainersRecord | null = null;
   const setRestarts = (count: number): void => {
     mkdirSync(`${tree.root}/var/log/containers`, { recursive: true });
@@ -31,18 +30,17 @@ async function startMachine(version: 1 | 2, containers: 'show' | 'notify' = 'sho
   const context = {
     settings: { containers },
     machine: tree.open(time),
-    clock: { now: () => ({ monotonicMs: nowMs, wallMs: nowMs }) },
+    clock: time,
+    scheduler: time.scheduler,
     publish: (_kind: unknown, value: ContainersRecord) =>
       (record = containersKind.decode(containersKind.encode(value))),
   };
-  const feature = await containersFeature.start(context as unknown as FeatureContext<{ containers: 'show' }>);
+  await containersFeature.start(context as unknown as FeatureContext<{ containers: 'show' }>);
   /** Lets time pass, and returns the findings. A non-alerting finding is in parentheses. */
   const scanAfter = (seconds: number): string[] => {
-    nowMs += seconds * 1_000;
-    time.monotonicMs = nowMs;
-    feature.onReadings?.([], true);
+    time.advanceSync(seconds * 1_000);
     const view = finderViewOf({
-      asOf: { node: 'n1', name: 'n1', time: new Date(nowMs).toISOString() },
+      asOf: { node: 'n1', name: 'n1', time: new Date(time.now().wallMs).toISOString() },
       nodes: [{ id: 'n1', name: 'n1', state: 'alive' } as NodeStatus],
       record: (kind) => (kind.name === containersKind.name ? record : undefined) as never,
     });
@@ -59,7 +57,7 @@ it('a crash loop is shown from the third restart, through the longest back-off, 
   expect(scanAfter(30)).toEqual([]);
   for (const count of [3, 4, 5, 6]) {
     setRestarts(count);
-    expect([scanAfter(30), scanAfter(290)]).toEqual([looping, looping]);
+    expect([scanAfter(30), scanAfter(300)]).toEqual([looping, looping]);
   }
   expect(scanAfter(150)).toEqual([]);
 });

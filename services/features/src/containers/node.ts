@@ -1,7 +1,7 @@
 /**
  * Reports crashing, CPU-throttled and evicted pods on a Kubernetes machine (docs/kubernetes-health.md).
  *
- * Starling has no permission to read pods from the Kubernetes API, because pod specifications can contain secrets. The
+ * Listing all pods from the Kubernetes API would be expensive. The
  * node therefore inspects its own machine twice a minute. The names of the kubelet's log files show how often each
  * container has restarted, and cgroups show CPU throttling. Evictions come from Kubernetes events.
  *
@@ -12,7 +12,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Feature } from '../feature.js';
-import { containerFindings } from './findings.js';
+import { containerFindings, reviewLimitKills } from './findings.js';
 import { type ContainerProblem, containersKind, maxContainerProblems } from './record.js';
 import { RestartTracker } from './restarts.js';
 import { containerSettings } from '../shared/kubernetes/settings.js';
@@ -23,36 +23,34 @@ const scanIntervalMs = 30_000;
 
 export const containersFeature: Feature<typeof containerSettings> = {
   settings: containerSettings,
-  start: ({ settings: { containers }, machine, clock, publish }) => {
-    if (containers === 'off') return { findings: containerFindings };
+  start: ({ settings: { containers }, machine, clock, publish, scheduler }) => {
+    const presenting = { findings: containerFindings, review: reviewLimitKills };
+    if (containers === 'off') return presenting;
     const restarts = new RestartTracker(machine);
     const throttling = new ThrottlingTracker(machine);
     let published: readonly ContainerProblem[] | null = null;
-    let scannedAtMs = Number.NEGATIVE_INFINITY;
-    return {
-      findings: containerFindings,
-      onReadings: () => {
-        const { monotonicMs, wallMs } = clock.now();
-        if (monotonicMs - scannedAtMs < scanIntervalMs) return;
-        scannedAtMs = monotonicMs;
-        const problemsOf = (fault: ContainerProblem['fault'], names: readonly string[]): ContainerProblem[] =>
-          [...new Set(names)]
-            .map((name) => {
-              const known = published?.find((problem) => problem.fault === fault && problem.name === name);
-              return known ?? { fault, name, sinceMs: Math.round(wallMs) };
-            })
-            .sort((a, b) => a.sinceMs - b.sinceMs || (a.name < b.name ? -1 : 1))
-            .slice(0, maxContainerProblems / 2);
-        const workloads = machine.inventory().workloads();
-        if (workloads === null) return;
-        const problems = orUnknown(() => [
-          ...problemsOf('crash-loop', restarts.scan(monotonicMs)),
-          ...problemsOf('throttled', throttling.scan(workloads, monotonicMs)),
-        ]);
-        if (problems === null || isDeepStrictEqual(problems, published)) return;
-        published = problems;
-        publish(containersKind, { isNotifying: containers === 'notify', problems });
-      },
+    const scan = (): void => {
+      const { monotonicMs, wallMs } = clock.now();
+      const problemsOf = (fault: ContainerProblem['fault'], names: readonly string[]): ContainerProblem[] =>
+        [...new Set(names)]
+          .map((name) => {
+            const known = published?.find((problem) => problem.fault === fault && problem.name === name);
+            return known ?? { fault, name, sinceMs: Math.round(wallMs) };
+          })
+          .sort((a, b) => a.sinceMs - b.sinceMs || (a.name < b.name ? -1 : 1))
+          .slice(0, maxContainerProblems / 2);
+      const workloads = machine.inventory().workloads();
+      if (workloads === null) return;
+      const problems = orUnknown(() => [
+        ...problemsOf('crash-loop', restarts.scan(monotonicMs)),
+        ...problemsOf('throttled', throttling.scan(workloads, monotonicMs)),
+      ]);
+      if (problems === null || isDeepStrictEqual(problems, published)) return;
+      published = problems;
+      publish(containersKind, { isNotifying: containers === 'notify', problems });
     };
+    scheduler.after(0, scan);
+    scheduler.every(scanIntervalMs, scan);
+    return presenting;
   },
 };

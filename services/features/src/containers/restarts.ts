@@ -3,6 +3,7 @@
  * read.
  */
 import type { Machine } from '../shared/machine/machine.js';
+import { findRestartLoop } from '../shared/restart-loop.js';
 
 interface History {
   readonly restarts: number;
@@ -14,14 +15,8 @@ const containerLogs = '/var/log/containers';
 /** Matches the target of a container's log symlink: `<namespace>_<pod>_<uid>/<container>/<number of restarts>.log`. */
 const logPattern =
   /\/(?<namespace>[^/_]+)_(?<pod>[^/_]+)_(?<uid>[0-9a-f-]+)\/(?<container>[^/]+)\/(?<restarts>\d+)\.log$/;
-const loopRestarts = 3;
-/**
- * A container that restarts three times within this time is in a crash loop. The time is long because the kubelet waits
- * up to 5 minutes before each restart.
- */
-const loopWindowMs = 16 * 60_000;
-/** A container that has not been restarted for this time has recovered. */
-const recoveryMs = 7 * 60_000;
+/** The times of a crash loop are long because the kubelet waits up to 5 minutes before each restart. */
+const loop = { count: 3, windowMs: 16 * 60_000, holdMs: 7 * 60_000 } as const;
 
 export class RestartTracker {
   readonly #files: Machine;
@@ -39,11 +34,10 @@ export class RestartTracker {
     for (const [key, { name, restarts }] of this.#readContainers()) {
       // Ignore the restarts that the first scan finds, because they may be months old.
       const before = this.#histories?.get(key) ?? { restarts: this.#histories ? 0 : restarts, restartedAtMs: [] };
-      const added = Math.max(0, Math.min(loopRestarts, restarts - before.restarts));
-      const restartedAtMs = [...before.restartedAtMs, ...Array<number>(added).fill(nowMs)].slice(-loopRestarts);
+      const added = Math.max(0, Math.min(loop.count, restarts - before.restarts));
+      const restartedAtMs = [...before.restartedAtMs, ...Array<number>(added).fill(nowMs)].slice(-loop.count);
       histories.set(key, { restarts: Math.max(restarts, before.restarts), restartedAtMs });
-      const [firstMs = 0, , lastMs] = restartedAtMs;
-      if (lastMs !== undefined && lastMs - firstMs < loopWindowMs && nowMs - lastMs < recoveryMs) looping.push(name);
+      if (findRestartLoop(restartedAtMs, nowMs, loop) !== null) looping.push(name);
     }
     this.#histories = histories;
     return looping;

@@ -2,24 +2,19 @@
 import { fieldOf } from '../shared/machine/files.js';
 import type { Machine } from '../shared/machine/machine.js';
 import { hierarchyOf, type Workload } from '../shared/machine/workloads.js';
+import { SustainedSet } from '../shared/sustained.js';
 
-interface Throttling {
-  /**
-   * How many scheduling periods were CPU-throttled so far, for the pod's cgroup and each of its containers, by path.
-   */
-  readonly periods: ReadonlyMap<string, number>;
-  readonly wasThrottled: boolean;
-  readonly isReported: boolean;
-}
-
+/** A pod is added or removed only after two scans in a row agree. */
+const delays = { forMs: 15_000, keepMs: 15_000 } as const;
 /** The kubelet's default for the period of a CPU quota. */
 const periodMs = 100;
 
 export class ThrottlingTracker {
   readonly #files: Machine;
   readonly #hierarchy: string;
-  /** The throttling state by pod uid. */
-  #pods: ReadonlyMap<string, Throttling> = new Map();
+  readonly #throttled = new SustainedSet<string>();
+  /** How many scheduling periods were throttled so far, by the path of the cgroup of a pod or container. */
+  #periods: ReadonlyMap<string, number> = new Map();
   #scannedAtMs = 0;
 
   constructor(files: Machine) {
@@ -27,7 +22,7 @@ export class ThrottlingTracker {
     this.#hierarchy = hierarchyOf(files, 'cpu');
   }
 
-  /** Returns the names of the CPU-throttled pods. A pod is added or removed only after two scans in a row agree. */
+  /** Returns the names of the CPU-throttled pods. */
   scan(workloads: readonly Workload[], nowMs: number): string[] {
     const names = new Map(
       workloads.flatMap(({ podUid, name, pathName }) => (podUid && name !== pathName ? [[podUid, name]] : [])),
@@ -35,20 +30,18 @@ export class ThrottlingTracker {
     // Measure throttling as a share of all elapsed time. The kernel's own ratio ignores idle time, so a mostly idle pod
     // with short bursts would look heavily throttled.
     const halfOfPeriods = (nowMs - this.#scannedAtMs) / periodMs / 2;
-    const pods = new Map<string, Throttling>();
+    const periods = new Map<string, number>();
+    const throttled: string[] = [];
     for (const { path, podUid = '' } of workloads) {
       if (!names.has(podUid)) continue;
-      const before = this.#pods.get(podUid);
-      const periods = this.#readPeriods(this.#hierarchy + path);
-      const isThrottled = [...periods].some(
-        ([group, count]) => count - (before?.periods.get(group) ?? count) > halfOfPeriods,
-      );
-      const isReported = isThrottled === before?.wasThrottled ? isThrottled : (before?.isReported ?? false);
-      pods.set(podUid, { periods, wasThrottled: isThrottled, isReported });
+      for (const [group, count] of this.#readPeriods(this.#hierarchy + path)) {
+        periods.set(group, count);
+        if (count - (this.#periods.get(group) ?? count) > halfOfPeriods) throttled.push(podUid);
+      }
     }
-    this.#pods = pods;
+    this.#periods = periods;
     this.#scannedAtMs = nowMs;
-    return [...pods].flatMap(([uid, { isReported }]) => (isReported ? (names.get(uid) ?? []) : []));
+    return this.#throttled.update(throttled, nowMs, delays).flatMap((uid) => names.get(uid) ?? []);
   }
 
   #readPeriods(pod: string): ReadonlyMap<string, number> {

@@ -14,6 +14,8 @@ import type { FeatureContext } from '../feature.js';
 import { notificationsKind } from '../shared/notification-records.js';
 import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.js';
 import { type RetireRequests, retireSubject } from './retire-requests.js';
+import type { FinderView } from '../finder.js';
+import { workloadCoverage } from '../shared/kubernetes/workloads-record.js';
 import { describeScope } from './scope.js';
 
 export function expectationHandlers(context: FeatureContext, requests: RetireRequests): Partial<RouteHandlers> {
@@ -45,7 +47,9 @@ export function expectationHandlers(context: FeatureContext, requests: RetireReq
     },
     getScope: () => {
       const alive = network.statuses().filter(({ state }) => state === 'alive');
+      const record: FinderView['record'] = (kind, id) => network.record(kind, id);
       const scope = describeScope({
+        workloads: workloadCoverage({ asOf: network.asOf(), nodes: alive, record }),
         lists: alive.map(({ id }) => network.record(expectationsKind, id)),
         checks: context.policy()?.checks.length ?? 0,
         senders: alive.filter(({ id }) => network.record(notificationsKind, id) !== undefined).length,

@@ -1,5 +1,6 @@
 /** Writes the sentence that says what is monitored and what is not, so that a green status gives no false comfort. */
 import { formatCount, type ScopeResponse } from '@starling/contract';
+import type { WorkloadCoverage } from '../shared/kubernetes/workloads-record.js';
 import type { ExpectationKind, ExpectationList } from './record.js';
 
 export interface ScopeFacts {
@@ -7,9 +8,11 @@ export interface ScopeFacts {
   readonly lists: readonly (ExpectationList | undefined)[];
   readonly checks: number;
   readonly senders: number;
+  /** For each Kubernetes cluster in the network, whether its workloads are watched. */
+  readonly workloads?: readonly WorkloadCoverage[];
 }
 
-export function describeScope({ lists, checks, senders }: ScopeFacts): Omit<ScopeResponse, 'asOf'> {
+export function describeScope({ lists, checks, senders, workloads = [] }: ScopeFacts): Omit<ScopeResponse, 'asOf'> {
   const expected = lists
     .flatMap((list) => list?.expectations ?? [])
     .filter(({ state }) => ['working', 'missing', 'failing'].includes(state));
@@ -27,10 +30,14 @@ export function describeScope({ lists, checks, senders }: ScopeFacts): Omit<Scop
     ...(omitted === 0 ? [] : [`${formatCount(omitted)} more ports or mounts`]),
     ...onNodes('DNS', countOf('dns')),
     ...some(checks, 'check'),
+    ...(workloads.includes('watched') ? ['Kubernetes workloads'] : []),
   ];
   const unwatched = [
     ...onNodes('ports', nodesWithout('port')),
     ...onNodes('mounts', nodesWithout('mount')),
+    ...[...new Set(workloads)].flatMap((coverage) =>
+      coverage === 'watched' ? [] : `Kubernetes workloads (${coverage})`,
+    ),
     checks === 0 ? 'what services answer (no checks)' : 'what services without a check answer',
   ];
   const notice = senders === 0 ? ' No node sends notifications.' : '';

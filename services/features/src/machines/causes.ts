@@ -10,12 +10,14 @@ export const imageCacheShare = 0.82;
 export const kubernetesMachineCauses: Causes = {
   'machine-not-ready': {
     class: 'machine',
+    effect: 'stops',
     phrases: ['runs, but Kubernetes reports NotReady', 'run, but Kubernetes reports NotReady'],
     meaning: 'The machine runs, but Kubernetes reports it as NotReady and schedules no pods on it.',
     advice: 'Read `kubectl describe node <machine>`, and check the kubelet and the container runtime.',
   },
   'machine-condition': {
     class: 'machine',
+    effect: 'impairs-if-critical',
     phrases: ['has a bad Node condition', 'have bad Node conditions'],
     meaning:
       'The Node object has had a bad condition for a minute, such as `DiskPressure` or a condition of node-problem-detector.',

@@ -1,6 +1,8 @@
 /** Findings about machines that run, but that Kubernetes reports as NotReady or with another bad condition. */
+import { subjectId } from '../base/graph/subject.js';
 import type { FindingDraft } from '../finder.js';
 import { conditionEffects, isCertainFault } from './node-conditions.js';
+import { type CommonFault, findCommonFault, type MachineFault } from '../shared/common-fault.js';
 import { append } from '../shared/kubernetes/agreement.js';
 import type { ReportedMachine } from '../shared/kubernetes/reported-machines.js';
 
@@ -19,18 +21,21 @@ export function nodeConditionFindings(machines: readonly ReportedMachine[]): Fin
     if (machine.state === 'not-ready' || machine.state === 'condition')
       append(byFault, `${machine.scope} ${machine.state} ${typeOf(machine)}`, machine);
   return [...byFault.values()].flatMap((group): FindingDraft[] => {
-    const isCommon = (count: number): boolean =>
-      count >= manyMachines || (count >= 2 && count > (group[0]?.scopeSize ?? 0) / 2);
     const overdue = group.filter(({ isOverdue }) => isOverdue).sort((a, b) => a.sinceMs - b.sinceMs);
     const [first] = overdue;
-    if (first !== undefined && isCommon(overdue.length)) return [commonFinding(first, group.length)];
+    const faults = group.map(({ isOverdue, sinceMs }): MachineFault => ({
+      phase: isOverdue ? 'confirmed' : 'suspected',
+      sinceMs,
+    }));
+    const common = findCommonFault(faults, first?.scopeSize ?? 0, manyMachines);
+    if (first !== undefined && common?.isConfirmed === true) return [commonFinding(first, common)];
     return overdue.flatMap((machine) => {
       const alive = machine.nodes.find(({ state }) => state === 'alive');
       if (alive === undefined) return [];
       const finding = machineFinding(machine, alive.id);
       // If the same fault has just appeared on most Kubernetes machines, do not notify about each machine separately.
       // One notification for the whole cluster will follow.
-      return isCommon(group.length) ? { ...finding, isQuiet: true } : finding;
+      return common === null ? finding : { ...finding, isQuiet: true };
     });
   });
 }
@@ -41,7 +46,8 @@ function typeOf({ state, reason }: ReportedMachine): string {
 
 function machineFinding(machine: ReportedMachine, subject: string): FindingDraft {
   const { name, state, reason, sinceMs } = machine;
-  const common = { subject, since: new Date(sinceMs).toISOString(), evidence: { machine: name } };
+  const about = subjectId('cluster', subject, 'kubelet');
+  const common = { subject, about, since: new Date(sinceMs).toISOString(), evidence: { machine: name } };
   if (state === 'not-ready') {
     const text = `runs, but Kubernetes reports NotReady${reason && `: ${reason}`}`;
     return { ...common, cause: 'machine-not-ready', severity: 'critical', text };
@@ -57,14 +63,13 @@ function machineFinding(machine: ReportedMachine, subject: string): FindingDraft
   };
 }
 
-function commonFinding(first: ReportedMachine, count: number): FindingDraft {
-  const { cause, severity, since, isQuiet = false } = machineFinding(first, '');
+function commonFinding(first: ReportedMachine, { affected, machines }: CommonFault): FindingDraft {
+  const { cause, about, severity, since, isQuiet = false } = machineFinding(first, '');
   const type = typeOf(first);
-  const isListComplete = count < manyMachines;
-  const share = count >= first.scopeSize ? 'all' : `${isListComplete ? '' : 'at least '}${count} of ${first.scopeSize}`;
-  const phrase = `reports ${type} on ${share} machines`;
+  const phrase = `reports ${type} on ${machines}`;
   return {
     subject: { type: 'network', nodes: [], name: 'Kubernetes' },
+    about,
     cause,
     id: `${cause}:${type}:${first.scope}`,
     severity,
@@ -72,6 +77,6 @@ function commonFinding(first: ReportedMachine, count: number): FindingDraft {
     phrases: [phrase, phrase],
     since,
     isQuiet,
-    evidence: { condition: type, affected: count, machines: first.scopeSize },
+    evidence: { condition: type, affected, machines: first.scopeSize },
   };
 }

@@ -2,6 +2,7 @@
  * Turns Kubernetes reports about machines into findings. Planned removals raise no finding, and faults get a reason.
  */
 import { type Finding, type NodeStatus, printable } from '@starling/contract';
+import { type GraphPart, subjectId } from '../base/graph/subject.js';
 import { isAbsence } from '../causes.js';
 import { type FinderView, type FindingDraft, withText } from '../finder.js';
 import { nodeConditionFindings } from './condition-findings.js';
@@ -18,6 +19,16 @@ const maxRemovalSeconds = 1_800;
  * renews its lease within this time, which tells a broken pod network from a loss of power.
  */
 const diagnosisMs = 15_000;
+
+/** Pods start only where the kubelet works, and a kubelet that cannot reach the API server becomes NotReady. */
+export const kubeletGraph: GraphPart = {
+  needsOf: ({ type, node, name }) => {
+    if (type !== 'cluster' || (name !== 'pods' && name !== 'kubelet')) return [];
+    const ofCluster = node === '' ? [] : [subjectId('cluster', '', 'kubelet')];
+    const needed = [subjectId('cluster', node, name === 'pods' ? 'kubelet' : 'api-server'), ...ofCluster];
+    return needed.map((subject) => ({ subject }));
+  },
+};
 
 export function machineFindings(view: FinderView): FindingDraft[] {
   const machines = reportedMachines(view);

@@ -76,7 +76,7 @@ function addNodes(names: readonly string[], { scope = 'a', isIsolated = false } 
       random: () => 0.5,
       log: { info: () => undefined, warn: () => undefined },
     };
-    const open = async () => ({ desiredPods: machines.size, watch });
+    const open = async () => ({ desiredPods: machines.size, watch, watchWorkloads: () => expect.unreachable() });
     const cluster = {
       scope,
       open,

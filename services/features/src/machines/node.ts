@@ -9,21 +9,16 @@
  *     node-4: not monitored: its pod gets no certificate from cert-manager
  *     node-3: Kubernetes reports DiskPressure: the kubelet evicts pods to free disk space
  */
-import { readDuration, readText, setting } from '@starling/runtime';
-import { containerSettings } from '../shared/kubernetes/settings.js';
+import { readDuration, setting } from '@starling/runtime';
+import { containerSettings, daemonSetSettings } from '../shared/kubernetes/settings.js';
 import { type Feature, FeatureStartError, type Reading, type RunningFeature } from '../feature.js';
-import { machineFindings, reviewAbsences } from './findings.js';
+import { kubeletGraph, machineFindings, reviewAbsences } from './findings.js';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
 import { watchMachines } from './watcher.js';
 
 const settings = {
   ...containerSettings,
-  daemonSet: setting(
-    'DAEMON_SET',
-    null,
-    readText(/^[a-z0-9-]{1,63}\/[a-z0-9.-]{1,253}$/, 'of the form namespace/name'),
-    'With `MACHINE`: the DaemonSet of this pod, `namespace/name`. Three of its nodes then watch which machines should exist. Needs a role for the Kubernetes API.',
-  ),
+  ...daemonSetSettings,
   machineGrace: setting(
     'MACHINE_GRACE',
     '5m',
@@ -43,6 +38,7 @@ export const machinesFeature: Feature<typeof settings> = {
     let kubeletDisks: readonly Reading[] = [];
     return {
       findings: machineFindings,
+      graph: () => kubeletGraph,
       review: (findings, view) => quietImageCache(reviewAbsences(findings, view, machineGrace)),
       reviewStage: 'filter',
       onReadings: (readings, isComplete) => {

@@ -26,7 +26,7 @@ export interface ReportInput {
   readonly graceMs: number;
 }
 
-type Problem = Pick<MachineReport, 'name' | 'state' | 'reason'>;
+type Problem = Pick<MachineReport, 'name' | 'state' | 'reason'> & { readonly sinceMs?: number | undefined };
 
 /**
  * A machine without a Starling node is reported only after a grace period, in which it can boot and pull the image.
@@ -36,6 +36,8 @@ type Problem = Pick<MachineReport, 'name' | 'state' | 'reason'>;
 const runningShare = 0.2;
 /** How long an eviction is shown. Kubernetes keeps events for the same time. */
 const evictionMs = 3_600_000;
+/** How long the end of a cordon is listed as a change. */
+const uncordonMs = 86_400_000;
 export const unreachablePods = 'up according to Kubernetes, but its pods are unreachable';
 const noCertificate = 'its pod gets no certificate from cert-manager';
 const readyPod = 'Kubernetes reports its pod as ready';
@@ -47,7 +49,7 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   const running = machinesWithNode(nodes);
   const wasOverdue = new Set(previous.filter(({ isOverdue }) => isOverdue).map(keyOf));
   const isLate = (problem: Problem, sinceMs: number): boolean => {
-    if (['removed', 'evicted', 'cordoned'].includes(problem.state)) return false;
+    if (['removed', 'evicted', 'cordoned', 'uncordoned'].includes(problem.state)) return false;
     if (wasOverdue.has(keyOf(problem))) return true;
     if (problem.state !== 'no-node') return nowMs - sinceMs >= graceMs * runningShare;
     const diagnosis = diagnoses.get(problem.name);
@@ -60,12 +62,10 @@ export function reportMachines(input: ReportInput): MachineReport[] {
     ...[...deleted].map((name): Problem => ({ name, state: 'removed', reason: '' })),
     ...problemsOf(input, running),
     ...evictionsOf(input, running),
-    ...input.cluster.machines.flatMap(({ name, isCordoned, isBeingRemoved }): Problem | [] =>
-      isCordoned === true && !isBeingRemoved ? { name, state: 'cordoned', reason: '' } : [],
-    ),
+    ...cordonsOf(input),
   ];
   const reports = problems.map((problem) => {
-    const sinceMs = began.get(keyOf(problem)) ?? Math.round(nowMs);
+    const sinceMs = began.get(keyOf(problem)) ?? problem.sinceMs ?? Math.round(nowMs);
     const isOverdue = isLate(problem, sinceMs);
     // Kubernetes needs most of a minute to notice a dead machine. Until the grace period is over, do not tell the user
     // that Kubernetes reports the machine's pod as ready.
@@ -74,7 +74,7 @@ export function reportMachines(input: ReportInput): MachineReport[] {
   const rankOf = ({ name, state, isOverdue }: MachineReport): number => {
     if (state === 'removed') return running.has(name) ? 2 : 0;
     if (state === 'cordoned') return running.has(name) ? 4 : 2;
-    if (state === 'evicted') return 5;
+    if (state === 'evicted' || state === 'uncordoned') return 5;
     if (!isOverdue) return 4;
     return state === 'condition' ? 3 : 1;
   };
@@ -150,5 +150,18 @@ function evictionsOf({ cluster: { evictions = [] }, nowMs }: ReportInput, runnin
   return [...podsByMachine].map(([name, pods]) => {
     const [last = ''] = pods;
     return { name, state: 'evicted', reason: pods.size === 1 ? last : `${last} and ${pods.size - 1} more` };
+  });
+}
+
+function cordonsOf({ cluster, previous, nowMs }: ReportInput): Problem[] {
+  const wasCordoned = new Set(
+    previous.flatMap(({ name, state, sinceMs }) =>
+      state === 'cordoned' || (state === 'uncordoned' && nowMs - sinceMs < uncordonMs) ? name : [],
+    ),
+  );
+  return cluster.machines.flatMap(({ name, isCordoned, cordonedAtMs, isBeingRemoved }): Problem | [] => {
+    if (isBeingRemoved) return [];
+    if (isCordoned === true) return { name, state: 'cordoned', reason: '', sinceMs: cordonedAtMs };
+    return wasCordoned.has(name) ? { name, state: 'uncordoned', reason: '' } : [];
   });
 }

@@ -67,7 +67,7 @@ class MachineReporter implements Reporter<MachineState> {
       cluster,
       nodes,
       deleted: this.#deleted,
-      previous: [...previous, ...agreed.filter(({ isOverdue, state }) => isOverdue || state === 'cordoned')],
+      previous: [...previous, ...agreed.filter(({ isOverdue, state }) => isOverdue || state.endsWith('cordoned'))],
       diagnoses: this.#inquiries.update(silent, monotonicMs),
       nowMs,
       monotonicMs,

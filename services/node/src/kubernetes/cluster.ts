@@ -7,6 +7,7 @@ import type { ApiServerError } from '../errors.js';
 import { awaitsCertManager } from './cert-manager-check.js';
 import { type KubernetesClient, throwApiServerError } from './client.js';
 import { Informer, type InformerOptions } from './informer.js';
+import { watchWorkloads } from './workloads.js';
 
 export interface DaemonSetOptions extends Pick<InformerOptions<V1Node, unknown>, 'nowMs' | 'random' | 'limits'> {
   readonly namespace: string;
@@ -41,6 +42,7 @@ export function openCluster(client: KubernetesClient, options: DaemonSetOptions)
       return {
         desiredPods: desiredPodsOf(set),
         watch: (wanted) => watchCluster(client, options, labels.join(','), wanted?.evictions === true),
+        watchWorkloads: () => watchWorkloads(client, options),
       };
     },
     hasMachine: (machine) =>
@@ -51,8 +53,8 @@ export function openCluster(client: KubernetesClient, options: DaemonSetOptions)
           () => true,
           (error: ApiServerError) => (error.status === 404 ? false : Promise.reject(error)),
         ),
-    leaseRenewal: async (machine) => {
-      const metadata = { namespace: 'kube-node-lease', name: machine };
+    leaseRenewal: async (leaseName, leaseNamespace = 'kube-node-lease') => {
+      const metadata = { namespace: leaseNamespace, name: leaseName };
       const lease: V1Lease = await client.objects
         .read({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata })
         .catch(throwApiServerError);
@@ -103,6 +105,7 @@ function watchCluster(
         kind: 'Event',
         fieldSelector: 'reason=Evicted,involvedObject.kind=Pod',
         read: evictionOf,
+        retains: () => true,
       })
     : null;
   return {
@@ -125,11 +128,13 @@ function desiredPodsOf({ status }: V1DaemonSet): number {
 
 export function machineOf({ metadata, spec, status }: V1Node): ClusterMachine {
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+  const cordonedAt = spec?.taints?.find(({ key }) => key === 'node.kubernetes.io/unschedulable')?.timeAdded;
   const isTainted = spec?.taints?.some(({ key }) => removalTaints.has(key)) ?? false;
   return {
     name: metadata?.name ?? '',
     isBeingRemoved: isTainted || Boolean(metadata?.deletionTimestamp),
     ...(spec?.unschedulable === true && { isCordoned: true }),
+    ...(cordonedAt !== undefined && { cordonedAtMs: new Date(cordonedAt).getTime() }),
     notReady: ready?.status === 'True' ? null : (ready?.message ?? ''),
     conditions: (status?.conditions ?? [])
       .filter((condition) => condition !== ready && condition.status !== 'Unknown')

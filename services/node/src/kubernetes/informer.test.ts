@@ -30,7 +30,7 @@ const pod = (name: string, text = name): ApiObject => ({
   metadata: { uid: `uid-${name}`, name, annotations: { text } },
 });
 
-function start(limits: Partial<InformerLimits> = {}): Informer<V1Pod, string> {
+function start(limits: Partial<InformerLimits> = {}, retains?: (text: string) => boolean): Informer<V1Pod, string> {
   informer = new Informer<V1Pod, string>({
     client: openClient(api.config),
     apiVersion: 'v1',
@@ -38,6 +38,7 @@ function start(limits: Partial<InformerLimits> = {}): Informer<V1Pod, string> {
     namespace: 'demo',
     labelSelector: 'a=b',
     read: ({ metadata }) => metadata?.annotations?.['text'] ?? '',
+    ...(retains && { retains }),
     onChanged: (uid, text) => changes.push(`${uid} ${text}`),
     onDeleted: (uid, text) => changes.push(`${uid} deleted, was ${text}`),
     onErrorChanged: (error) => errors.push(error),
@@ -117,6 +118,30 @@ describe('Informer', () => {
       expect(changes).toContain('uid-a deleted, was a');
     },
   );
+});
+
+describe('Informer, for events', () => {
+  it('asks only for the present version when its own has expired, and keeps what it has', async () => {
+    api.put(path, pod('a'));
+    start({}, () => true);
+    await watched();
+    api.breakWatches();
+    api.compact();
+    await eventually(
+      'it watches from the new version',
+      () => watches().at(-1)?.query.get('resourceVersion') === api.version,
+    );
+    expect(lists().map(({ query }) => query.toString())).toEqual(['labelSelector=a%3Db&limit=250', 'limit=1']);
+    expect(informer?.values).toEqual(['a']);
+  });
+
+  it('keeps only the wanted events, and no more than its limit', async () => {
+    for (const name of ['noise', 'a']) api.put(path, pod(name));
+    start({ maxObjects: 2 }, (text) => text !== 'noise');
+    await watched();
+    for (const event of [pod('n', 'noise'), pod('b'), pod('c'), pod('a', 'z')]) api.put(path, event);
+    await copied('b', 'z');
+  });
 });
 
 describe('Informer, when the API server fails', () => {

@@ -3,7 +3,13 @@
  * error: this one starts it again, with exponential back-off. Meanwhile the copy stays as it was.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type KubernetesObject, ListWatch, type V1Status, type Watch } from '@kubernetes/client-node';
+import {
+  type KubernetesListObject,
+  type KubernetesObject,
+  ListWatch,
+  type V1Status,
+  type Watch,
+} from '@kubernetes/client-node';
 import type { Random } from '@starling/gossip';
 import { ApiServerError } from '../errors.js';
 import { type KubernetesClient, toApiServerError } from './client.js';
@@ -19,6 +25,12 @@ export interface InformerOptions<Source extends KubernetesObject, T> {
   readonly fieldSelector?: string;
   /** Extracts what is kept of an object; a whole pod has 10 kB. */
   readonly read: (object: Source) => T;
+  /**
+   * Set for Events, and true for the events that are worth keeping. Events have no watch cache and no bookmarks, so the version
+   * of a quiet watch expires every few minutes, and a list with a selector makes etcd read all events. The informer therefore
+   * lists events only once, and later only asks for the present version. Events from a gap between two watches are lost.
+   */
+  readonly retains?: (value: T) => boolean;
   readonly onChanged?: (uid: string, value: T) => void;
   /** Called with the last known state. */
   readonly onDeleted?: (uid: string, value: T) => void;
@@ -63,6 +75,7 @@ export class Informer<Source extends KubernetesObject, T> {
   readonly #stopping = new AbortController();
   readonly #listWatch: ListWatch<Kept<T>>;
   #failures = 0;
+  #lastStatus = 0;
   #reported: string | null = null;
   #isListed = false;
 
@@ -97,6 +110,16 @@ export class Informer<Source extends KubernetesObject, T> {
     return this.#isListed && this.#reported === null;
   }
 
+  /** Whether the first list has either succeeded or failed for good. */
+  get hasSettled(): boolean {
+    return this.#isListed || this.#reported !== null;
+  }
+
+  /** Whether the API server has rejected the last request because the role lacks a right. */
+  get isForbidden(): boolean {
+    return this.#reported !== null && this.#lastStatus === 403;
+  }
+
   stop(): void {
     this.#stopping.abort();
     void this.#listWatch.stop();
@@ -104,19 +127,29 @@ export class Informer<Source extends KubernetesObject, T> {
 
   async #list() {
     const { client, apiVersion, kind, namespace, fieldSelector, labelSelector } = this.#options;
+    const { retains } = this.#options;
     const { maxObjects, pageObjects } = this.#limits;
+    if (retains !== undefined && this.#isListed) return this.#resume(retains);
     const [pretty, exact, exported] = [undefined, undefined, undefined];
     const selection = [apiVersion, kind, namespace, pretty, exact, exported, fieldSelector, labelSelector] as const;
     const items: Kept<T>[] = [];
     // A page may be short or empty, although more follow.
     for (let next: string | undefined; ;) {
       const { items: page, metadata = {} } = await client.objects.list<Source>(...selection, pageObjects, next);
-      items.push(...page.map((item) => this.#keep(item)));
+      items.push(...page.map((item) => this.#keep(item)).filter(({ value }) => retains?.(value) ?? true));
+      if (retains !== undefined) items.splice(maxObjects);
       // An incomplete copy would look complete.
       if (items.length > maxObjects) throw new ApiServerError(0, `there are more than ${maxObjects} objects`);
       next = metadata._continue;
       if (!next) return { apiVersion, kind: `${kind}List`, items, metadata };
     }
+  }
+
+  async #resume(retains: (value: T) => boolean): Promise<KubernetesListObject<Kept<T>>> {
+    const { client, apiVersion, kind, namespace } = this.#options;
+    const unset = [undefined, undefined, undefined, undefined, undefined] as const;
+    const { metadata = {} } = await client.objects.list<Source>(apiVersion, kind, namespace, ...unset, 1);
+    return { metadata, items: this.#listWatch.list().filter(({ value }) => retains(value)) };
   }
 
   /** A watch with bookmarks, so that the version of a quiet collection does not expire. */
@@ -133,7 +166,9 @@ export class Informer<Source extends KubernetesObject, T> {
       const onObject = (type: string, object: unknown) => {
         if (type !== 'ERROR') {
           this.#onSuccess();
-          return onEvent(type, this.#keep(object as Source));
+          const kept = this.#keep(object as Source);
+          // An event that is not kept still advances the version, as a deletion does.
+          return onEvent(type === 'BOOKMARK' || this.#hasRoomFor(kept) ? type : 'DELETED', kept);
         }
         const { code = 0, message = '', details } = object as V1Status;
         expireVersion();
@@ -168,6 +203,13 @@ export class Informer<Source extends KubernetesObject, T> {
     return { metadata: { name: uid, resourceVersion }, value: this.#options.read(object) };
   }
 
+  #hasRoomFor({ metadata, value }: Kept<T>): boolean {
+    const { retains } = this.#options;
+    if (retains === undefined) return true;
+    const isKnown = this.#listWatch.get(metadata.name) !== undefined;
+    return retains(value) && (isKnown || this.#listWatch.list().length < this.#limits.maxObjects);
+  }
+
   #onSuccess(): void {
     this.#failures = 0;
     if (this.#reported !== null) this.#options.onErrorChanged(null);
@@ -179,6 +221,7 @@ export class Informer<Source extends KubernetesObject, T> {
     if (signal.aborted) return;
     const { status, message, retryAfterMs } = toApiServerError(cause);
     this.#failures += 1;
+    this.#lastStatus = status;
     // A single broken connection or expired version is normal; a refusal is not.
     if ((this.#failures > 1 || (status >= 400 && status !== 410)) && message !== this.#reported) {
       this.#reported = message;

@@ -6,7 +6,7 @@ others see the result.
 missing. Add its default to "starling.addedValues" unless the templates work without it. test/chart/upgrade.test.ts checks this.
 */ -}}
 
-{{- /* Values that commit abbc974 lacks. `null` cannot remove them. */ -}}
+{{- /* Values that commit abbc974 or a later release lacks. `null` cannot remove them. */ -}}
 {{- define "starling.addedValues" -}}
 node:
   watchMachines: true
@@ -21,6 +21,8 @@ node:
     noProxy: .svc,.cluster.local
 ui:
   token: {secret: {name: "", key: token}, scope: write}
+  podDisruptionBudget: {enabled: false, maxUnavailable: 1}
+rbac: {create: true}
 {{- end -}}
 
 {{- /* Values that commit 4f608e4 lacks. Its pods had no access to their machines, and their namespace may forbid it. */ -}}

@@ -9,6 +9,8 @@ export interface ClusterMachine {
   readonly isBeingRemoved: boolean;
   /** True if the machine accepts no new pods, as during and after a drain. */
   readonly isCordoned?: boolean;
+  /** When the machine was cordoned, as Unix time, if Kubernetes has recorded that. */
+  readonly cordonedAtMs?: number;
   /** Null if the machine is Ready; otherwise the message from Kubernetes, which may be empty. */
   readonly notReady: string | null;
   /** The Kubernetes Node's conditions other than `Ready`, leaving out conditions with the status `Unknown`. */
@@ -47,10 +49,78 @@ export interface ClusterWatch {
   stop(): void;
 }
 
+/** A Deployment, StatefulSet or DaemonSet. */
+export interface ClusterWorkload {
+  /** The workload, as `namespace/name`. */
+  readonly name: string;
+  readonly kind: 'Deployment' | 'StatefulSet' | 'DaemonSet';
+  readonly desired: number;
+  readonly ready: number;
+  /** True while pods of an earlier template exist. */
+  readonly isRollingOut: boolean;
+  /** True if the rollout of a Deployment has made no progress for its `progressDeadlineSeconds`. */
+  readonly isPastDeadline: boolean;
+  /** Changes with the pod template. Empty until the workload's controller has seen the workload. */
+  readonly revision: string;
+}
+
+/** Why a pod does not start or is not ready. The text of an event may hold addresses and secrets, so only this is kept. */
+export type Obstacle =
+  | 'webhook'
+  | 'quota'
+  | 'rejected'
+  | 'no-address'
+  | 'sandbox'
+  | 'image-absent'
+  | 'image'
+  | 'configuration'
+  | 'volume'
+  | 'unschedulable'
+  | 'machine-lost'
+  | 'liveness'
+  | 'crash'
+  | 'readiness';
+
+/** A warning event. */
+export interface ClusterWarning {
+  /** The object of the event, as `namespace/name`. */
+  readonly object: string;
+  /** The kind of that object, such as `Pod` or `ReplicaSet`. */
+  readonly kind: string;
+  /** The machine whose kubelet has sent the event; otherwise empty. */
+  readonly machine: string;
+  readonly obstacle: Obstacle;
+  /** When the event was last repeated, Unix time. */
+  readonly atMs: number;
+}
+
+export interface PodState {
+  readonly machine: string;
+  readonly isPending: boolean;
+  /** How the restarted containers last ended. `finished` means exit code 0 after some seconds of work. */
+  readonly lastEnd: 'finished' | 'out-of-memory' | 'crashed' | null;
+}
+
+export interface WorkloadSnapshot {
+  readonly workloads: readonly ClusterWorkload[];
+  readonly warnings: readonly ClusterWarning[];
+}
+
+export interface WorkloadWatch {
+  /** Returns null until all workloads have been listed, and while the API does not answer. */
+  snapshot(): WorkloadSnapshot | 'forbidden' | null;
+  /** Reads one pod, given as `namespace/name`. Resolves to null if the pod no longer exists. */
+  readPod(pod: string): Promise<PodState | null>;
+  /** Returns the pods behind a Service, whether or not they are ready. All names are `namespace/name`. */
+  podsBehind(service: string): Promise<readonly { readonly pod: string; readonly machine: string }[]>;
+  stop(): void;
+}
+
 export interface OpenCluster {
   /** The number of machines on which Starling's DaemonSet should have a pod. */
   readonly desiredPods: number;
   watch(options?: { readonly evictions: boolean }): ClusterWatch;
+  watchWorkloads(): WorkloadWatch;
 }
 
 /** Access to the Kubernetes API. The methods reject if the API does not answer. */
@@ -64,10 +134,10 @@ export interface Cluster {
   open(): Promise<OpenCluster>;
   hasMachine(name: string): Promise<boolean>;
   /**
-   * Returns a string that changes whenever the machine's kubelet renews its lease, which shows that the kubelet is
-   * alive.
+   * Returns a string that changes whenever a Lease is renewed. By default, the Lease is that of the named machine's
+   * kubelet, whose renewal shows that the kubelet is alive.
    */
-  leaseRenewal(machine: string): Promise<string>;
+  leaseRenewal(name: string, namespace?: string): Promise<string>;
   /**
    * Returns true if cert-manager has not issued the certificate that this pod requested, or cannot accept a request.
    */

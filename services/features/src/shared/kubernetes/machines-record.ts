@@ -18,9 +18,9 @@ import {
  * - `no-node`: no Starling node runs on the machine.
  * - `condition`: the Node object has a bad condition, named in `reason`. A machine may have several.
  * - `evicted`: the kubelet has evicted the pods named in `reason`.
- * - `cordoned`: the machine accepts no new pods, as during and after a drain.
+ * - `cordoned`: the machine accepts no new pods, as during and after a drain. `uncordoned`: the cordon has ended.
  */
-const machineStates = ['removed', 'not-ready', 'no-node', 'condition', 'evicted', 'cordoned'] as const;
+const machineStates = ['removed', 'not-ready', 'no-node', 'condition', 'evicted', 'cordoned', 'uncordoned'] as const;
 
 export type MachineState = (typeof machineStates)[number];
 export type MachineReport = Report<MachineState>;

@@ -1,4 +1,5 @@
-import { readOneOf, setting } from '@starling/runtime';
+/** The settings that several features about Kubernetes read. */
+import { readOneOf, readText, setting } from '@starling/runtime';
 
 /**
  * The setting that decides whether crashing, throttled and evicted pods are reported. The `machines` feature reads the
@@ -10,5 +11,14 @@ export const containerSettings = {
     'off',
     readOneOf('off', 'show', 'notify'),
     'In Kubernetes, with `HOST_ROOT`: reports containers that crash in a loop or are throttled, and evicted pods; every member can read their names. `show` sends no notification about them, and `notify` does.',
+  ),
+} as const;
+
+export const daemonSetSettings = {
+  daemonSet: setting(
+    'DAEMON_SET',
+    null,
+    readText(/^[a-z0-9-]{1,63}\/[a-z0-9.-]{1,253}$/, 'of the form namespace/name'),
+    'With `MACHINE`: the DaemonSet of this pod, `namespace/name`. Three of its nodes then watch which machines should exist. Needs a role for the Kubernetes API.',
   ),
 } as const;

@@ -1,6 +1,6 @@
-import type { Collector } from '../collector.js';
+import type { Collected, Collector } from '../collector.js';
 import { parseNumber, type ReadText, words } from '../proc.js';
-import { gauge, type Measurement, rounding } from '../reading.js';
+import { gauge, rounding } from '../reading.js';
 
 type Usage = readonly [used: number | undefined, limit: number | undefined];
 
@@ -8,8 +8,12 @@ type Usage = readonly [used: number | undefined, limit: number | undefined];
 const notableShare = 0.1;
 const mainLimits: ReadonlySet<string> = new Set(['conntrack entries', 'open files', 'threads']);
 
+/** The limits that the kernel hides from a network namespace other than that of the machine. */
+const networkLimits = /^(?:conntrack|TCP|UDP|orphaned|ARP|IPv6) /;
+const isolatedReason = 'the node has a network namespace of its own; on Kubernetes, set node.hostNetwork';
+
 /** By the name of the limit, as it appears in findings. */
-function readUsages(read: ReadText): Readonly<Record<string, Usage>> {
+function readUsages(read: ReadText, root: string, isIsolated: boolean): Readonly<Record<string, Usage>> {
   const setting = (path: string, position = 0): number | undefined =>
     parseNumber(words(read(`/proc/sys/${path}`))[position]);
   const sockets = read('/proc/net/sockstat');
@@ -26,9 +30,13 @@ function readUsages(read: ReadText): Readonly<Record<string, Usage>> {
     ...[setting('kernel/threads-max'), setting('kernel/pid_max')].filter((max) => max !== undefined),
   );
   return {
-    // In a pod, the setting counts the entries of the pod, and the table counts the entries of the machine.
+    // In a pod, the setting counts only the entries of the pod. Many kernels lack the table, which counts those of the machine.
     'conntrack entries': [
-      Math.max(entries('nf_conntrack') ?? 0, setting('net/netfilter/nf_conntrack_count') ?? 0),
+      isIsolated
+        ? root === ''
+          ? undefined
+          : entries('nf_conntrack')
+        : (setting('net/netfilter/nf_conntrack_count') ?? 0),
       setting('net/netfilter/nf_conntrack_max'),
     ],
     'open files': [files[0], files[2]],
@@ -46,11 +54,15 @@ export const kernelLimits: Collector = {
   name: 'kernel-limits',
   description: 'Used shares of the limits of the kernel, such as conntrack entries, open files and threads',
   speed: 'slow',
-  open: ({ read }) => {
+  open: ({ read, root }) => {
+    const hasSetting = (path: string): boolean => read(`/proc/sys/net/ipv4/${path}`) !== '';
+    const isIsolated = hasSetting('ip_forward') && !hasSetting('neigh/default/gc_thresh3');
     // A limit that was notable once stays published, so that the descriptor does not change back and forth.
     const published = new Set(mainLimits);
     return () =>
-      Object.entries(readUsages(read)).flatMap(([limit, [used, max]]): Measurement[] => {
+      Object.entries(readUsages(read, root, isIsolated)).flatMap(([limit, [used, max]]): Collected => {
+        if (isIsolated && networkLimits.test(limit) && (used === undefined || max === undefined))
+          return [{ kind: 'collector', name: `limit of ${limit}`, state: 'unmeasured', reason: isolatedReason }];
         if (used === undefined || max === undefined || !(max > 0 && Number.isFinite(max))) return [];
         const value = Math.min(1, used / max);
         if (value >= notableShare) published.add(limit);

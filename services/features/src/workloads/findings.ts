@@ -1,0 +1,125 @@
+/** Turns the agreed reports about workloads into findings, and into edges of the graph of what needs what. */
+import { type GraphPart, type Need, subjectId } from '../base/graph/subject.js';
+import type { FinderView, FindingDraft } from '../finder.js';
+import { append } from '../shared/kubernetes/agreement.js';
+import { type ReportedCluster, reportedClusters, type WorkloadReport } from '../shared/kubernetes/workloads-record.js';
+
+/** Stands for the probes of cluster DNS among the names of checks, which contain no spaces. */
+export const dnsCheck = 'cluster DNS';
+
+export function workloadFindings(view: FinderView): FindingDraft[] {
+  return reportedClusters(view).flatMap((cluster) =>
+    cluster.reports.flatMap((report) => {
+      if (report.state === 'blocked') return placeFinding(report, cluster, view) ?? [];
+      return ['died', 'down', 'stuck'].includes(report.state) ? workloadFinding(report, cluster, view) : [];
+    }),
+  );
+}
+
+/** The watchers have dated a report by their own clocks, and a report must not begin in the future. */
+function sinceOf({ sinceMs }: WorkloadReport, { asOf }: FinderView): string {
+  return new Date(Math.min(sinceMs, Date.parse(asOf.time))).toISOString();
+}
+
+function workloadFinding(
+  report: WorkloadReport,
+  { scope, isNotifying }: ReportedCluster,
+  view: FinderView,
+): FindingDraft {
+  const { name, state, reason, isOverdue } = report;
+  const cause = state === 'stuck' ? 'rollout-stuck' : 'workload-down';
+  return {
+    subject: { type: 'network', nodes: [], name },
+    about: subjectId('workload', '', name),
+    cause,
+    id: `${cause}:${name}:${scope}`,
+    severity: state === 'died' ? 'critical' : 'warning',
+    text: reason || (state === 'stuck' ? 'the rollout has passed its deadline' : 'no pod is ready'),
+    since: sinceOf(report, view),
+    evidence: { workload: name },
+    isQuiet: state !== 'died' || !isNotifying,
+    suspicion: isOverdue ? undefined : 'early',
+  };
+}
+
+function placeFinding(report: WorkloadReport, cluster: ReportedCluster, view: FinderView): FindingDraft | null {
+  const { name, reason, isOverdue } = report;
+  const why = reason && `: ${reason}`;
+  const common = {
+    cause: 'pods-cannot-start',
+    since: sinceOf(report, view),
+    isQuiet: !cluster.isNotifying,
+    suspicion: isOverdue ? undefined : 'early',
+  } as const;
+  if (name === '')
+    return {
+      ...common,
+      subject: { type: 'network', nodes: [], name: 'Kubernetes' },
+      about: subjectId('cluster', '', 'pods'),
+      id: `pods-cannot-start:${cluster.scope}`,
+      severity: 'critical',
+      text: `Kubernetes cannot start pods${why}`,
+    };
+  const node = nodesByMachine(cluster, view).get(name);
+  if (node === undefined) return null;
+  const isAlone = cluster.members.length > 1 && cluster.reports.filter(({ state }) => state === 'blocked').length === 1;
+  return {
+    ...common,
+    subject: node,
+    about: subjectId('cluster', node, 'pods'),
+    severity: 'warning',
+    text: `pods cannot start${why}${isAlone ? '; they start on the other machines' : ''}`,
+  };
+}
+
+/** Returns the node of each machine of a cluster. A live node takes precedence over its predecessors. */
+function nodesByMachine({ members }: ReportedCluster, { nodes }: FinderView): ReadonlyMap<string, string> {
+  const memberIds = new Set(members);
+  const byMachine = new Map<string, string>();
+  for (const { id, labels, state } of nodes) {
+    const machine = memberIds.has(id) ? labels['machine'] : undefined;
+    if (machine !== undefined && (state === 'alive' || !byMachine.has(machine))) byMachine.set(machine, id);
+  }
+  return byMachine;
+}
+
+/** A check needs the workloads behind its Service, and a workload needs its machines and the parts of its cluster. */
+export function workloadGraph(view: FinderView): GraphPart {
+  let needs: ReadonlyMap<string, readonly Need[]> | undefined;
+  return {
+    needsOf: ({ id, type, name }) => {
+      if (type !== 'check' && type !== 'workload' && type !== 'cluster') return [];
+      needs ??= reportedNeeds(view);
+      const reported = needs.get(type === 'check' ? subjectId(type, '', name) : id) ?? [];
+      return type === 'workload' ? [...reported, ...clusterNeeds(name)] : reported;
+    },
+  };
+}
+
+function reportedNeeds(view: FinderView): ReadonlyMap<string, readonly Need[]> {
+  const needs = new Map<string, Need[]>();
+  for (const cluster of reportedClusters(view)) {
+    const nodes = nodesByMachine(cluster, view);
+    for (const { name, state, reason } of cluster.reports) {
+      const workload = subjectId('workload', '', name);
+      if (state === 'serves' && reason === dnsCheck)
+        append(needs, subjectId('cluster', '', 'dns'), { subject: workload });
+      else if (state === 'serves') append(needs, subjectId('check', '', reason), { subject: workload, isTarget: true });
+      if (state !== 'placed') continue;
+      const node = reason === '' ? '' : nodes.get(reason);
+      // The subject `pods` of a machine needs the kubelet and the machine, so this one edge covers all three.
+      if (node !== undefined) append(needs, workload, { subject: subjectId('cluster', node, 'pods') });
+    }
+  }
+  return needs;
+}
+
+/** Nobody knows which parts of the cluster a workload uses, so a fault of such a part is only a probable cause. */
+function clusterNeeds(workload: string): Need[] {
+  // DNS and Services are provided by workloads of this namespace, so edges to these parts would form a cycle.
+  const parts = workload.startsWith('kube-system/') ? [] : ['dns', 'services'];
+  return [...parts, 'api-server', 'writes', 'scheduler', 'controllers'].map((part) => ({
+    subject: subjectId('cluster', '', part),
+    origin: 'learned',
+  }));
+}

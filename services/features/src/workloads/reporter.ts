@@ -1,0 +1,269 @@
+/** Runs on the elected watchers: turns the statuses of workloads and the warning events into reports. */
+import type { FeatureContext } from '../feature.js';
+import { append } from '../shared/kubernetes/agreement.js';
+import type { ClusterWarning, ClusterWorkload, PodState, WorkloadWatch } from '../shared/kubernetes/cluster.js';
+import { workloadOfPod } from '../shared/kubernetes/pod-names.js';
+import { keyOf } from '../shared/kubernetes/reports.js';
+import type { Reporter, WatchRound } from '../shared/kubernetes/watcher.js';
+import type { WorkloadReport, WorkloadState } from '../shared/kubernetes/workloads-record.js';
+import { SustainedSet } from '../shared/sustained.js';
+import { certainShare, WorkloadHistory } from './history.js';
+import { Lookups } from './lookups.js';
+import { type Hindrance, mainReason, placesOf, reasons } from './obstacles.js';
+
+export interface ReporterOptions {
+  readonly clock: FeatureContext['clock'];
+  readonly graceMs: number;
+  /** Tells whether the user wants the namespace watched. */
+  readonly isSelected: (namespace: string) => boolean;
+  /** Returns the Service that each check probes, as `namespace/name` by the name of the check. */
+  readonly checkedServices: () => ReadonlyMap<string, string>;
+}
+
+export const workloadLimits = {
+  /** The dead and stuck workloads that a record names. One more report counts the others. */
+  problems: 30,
+  changes: 25,
+  changeMs: 86_400_000,
+  /** A workload on more machines than this does not depend on any one of them. */
+  machinesPerWorkload: 4,
+  /** The clocks of the machines differ, and the first warning can come before the change of the status. */
+  warningLeadMs: 10_000,
+  pods: { maxRequests: 3, refreshMs: 30_000 },
+  services: { maxRequests: 1, refreshMs: 60_000 },
+} as const;
+
+const problemStates: readonly WorkloadState[] = ['died', 'down', 'stuck'];
+
+export class WorkloadReporter implements Reporter<WorkloadState> {
+  readonly #watch: WorkloadWatch;
+  readonly #options: ReporterOptions;
+  readonly #pods: Lookups<PodState | null>;
+  readonly #services: Lookups<Awaited<ReturnType<WorkloadWatch['podsBehind']>>>;
+  readonly #blocked = new SustainedSet<string>();
+  /** The workloads by name; null until the first listing. */
+  #histories: ReadonlyMap<string, WorkloadHistory> | null = null;
+  /** The rollouts and stops, newest first. */
+  #changes: readonly WorkloadReport[] = [];
+
+  constructor(watch: WorkloadWatch, options: ReporterOptions) {
+    this.#watch = watch;
+    this.#options = options;
+    this.#pods = new Lookups((pod) => watch.readPod(pod), workloadLimits.pods);
+    this.#services = new Lookups(async (service) => {
+      // A pod without an address is not behind its Service, so a dead workload may leave the Service empty.
+      const pods = await watch.podsBehind(service);
+      return pods.length > 0 ? pods : (this.#services.get(service) ?? []).map(({ pod }) => ({ pod, machine: '' }));
+    }, workloadLimits.services);
+  }
+
+  stop(): void {
+    this.#watch.stop();
+  }
+
+  async report({
+    members,
+    agreed,
+    previous,
+  }: WatchRound<WorkloadState>): ReturnType<Reporter<WorkloadState>['report']> {
+    const snapshot = this.#watch.snapshot();
+    if (snapshot === null) return null;
+    if (snapshot === 'forbidden') return { reports: [fact('', 'forbidden')], isUrgent: false };
+    const { clock, graceMs } = this.#options;
+    const nowMs = Math.round(clock.now().wallMs);
+    const histories = this.#follow(
+      snapshot.workloads.filter(({ name }) => this.#isSelected(name)),
+      agreed,
+      nowMs,
+    );
+    const { hindrances, finishing } = this.#readWarnings(snapshot.warnings, histories);
+    const hindrancesOf = new Map<string, Hindrance[]>();
+    for (const hindrance of hindrances) append(hindrancesOf, hindrance.workload, hindrance);
+    const problems: WorkloadReport[] = [];
+    for (const [name, history] of histories) {
+      const report = history.evaluate(mainReason(hindrancesOf.get(name) ?? []), finishing.has(name), nowMs, graceMs);
+      if (report !== null) problems.push(report);
+    }
+    const machineCount = members.filter(({ state }) => state === 'alive').length;
+    const blocked = this.#reportPlaces(hindrances, histories, machineCount, agreed, nowMs);
+    const listed = selectProblems(problems);
+    const isBlocked = (machine: string): boolean => blocked.some(({ name }) => name === machine);
+    const placed = listed.flatMap(({ name }) =>
+      placements(
+        name,
+        (hindrancesOf.get(name) ?? []).filter(({ machine, reason }) => reason === 'machine-lost' || isBlocked(machine)),
+      ),
+    );
+    const all = [
+      fact('', 'watched'),
+      ...blocked,
+      ...listed,
+      ...placed,
+      ...[...finishing]
+        .sort()
+        .slice(0, workloadLimits.changes)
+        .map((name) => fact(name, 'finishes')),
+      ...this.#reportServices(histories),
+      ...this.#changes,
+    ];
+    // A workload that has just died may be the cause of a failing check, whose message waits only briefly.
+    const hasJustDied = ({ name, state }: WorkloadReport): boolean =>
+      state === 'died' && !previous.some((earlier) => earlier.name === name && earlier.state === state);
+    return {
+      reports: [...new Map(all.map((report) => [keyOf(report), report])).values()],
+      isUrgent: listed.some(hasJustDied),
+    };
+  }
+
+  #isSelected(name: string): boolean {
+    return this.#options.isSelected(name.slice(0, name.indexOf('/')));
+  }
+
+  /** Updates the history of each workload, and notes the rollouts and stops since the previous round. */
+  #follow(
+    workloads: readonly ClusterWorkload[],
+    agreed: readonly WorkloadReport[],
+    nowMs: number,
+  ): ReadonlyMap<string, WorkloadHistory> {
+    const before = this.#histories;
+    const histories = new Map<string, WorkloadHistory>();
+    const inherited = new Map(
+      agreed.flatMap((report) => (problemStates.includes(report.state) ? [[report.name, report]] : [])),
+    );
+    const changes: WorkloadReport[] = [];
+    for (const workload of workloads) {
+      const { name, revision, desired, kind } = workload;
+      // Workloads of different kinds may share a name. Only the first is followed.
+      if (histories.has(name)) continue;
+      const history = before?.get(name) ?? new WorkloadHistory(workload, before !== null, inherited.get(name));
+      const earlier = history.workload;
+      if (earlier.revision !== '' && revision !== earlier.revision) changes.push(fact(name, 'rollout', '', nowMs));
+      if (earlier.desired > 0 && desired === 0 && kind !== 'DaemonSet') changes.push(fact(name, 'stopped', '', nowMs));
+      history.workload = workload;
+      if (history.isComplete) history.completeAtMs = nowMs;
+      histories.set(name, history);
+    }
+    for (const [name, { workload }] of before ?? [])
+      if (!histories.has(name) && workload.ready > 0) changes.push(fact(name, 'stopped', '', nowMs));
+    const earlierChanges =
+      before === null ? agreed.filter(({ state }) => state === 'rollout' || state === 'stopped') : this.#changes;
+    const replaced = new Set(changes.map(keyOf));
+    this.#changes = [...changes, ...earlierChanges.filter((change) => !replaced.has(keyOf(change)))]
+      .filter(({ sinceMs }) => nowMs - sinceMs < workloadLimits.changeMs)
+      .sort((a, b) => b.sinceMs - a.sinceMs || (a.name < b.name ? -1 : 1))
+      .slice(0, workloadLimits.changes);
+    this.#histories = histories;
+    return histories;
+  }
+
+  /**
+   * Returns the obstacles that still hold pods back, and the workloads whose containers merely finish. A warning counts
+   * only while the status of its workload or its pod confirms the warning.
+   */
+  #readWarnings(
+    warnings: readonly ClusterWarning[],
+    histories: ReadonlyMap<string, WorkloadHistory>,
+  ): { readonly hindrances: readonly Hindrance[]; readonly finishing: ReadonlySet<string> } {
+    const hindrances: Hindrance[] = [];
+    const finishing = new Set<string>();
+    const unlive = new Set(warnings.flatMap(({ object, obstacle }) => (obstacle === 'liveness' ? object : [])));
+    const wantedPods: string[] = [];
+    for (const { object, kind, machine, obstacle, atMs } of [...warnings].sort((a, b) => b.atMs - a.atMs)) {
+      if (!this.#isSelected(object)) continue;
+      const workload = workloadOf(object, kind, histories);
+      const history = histories.get(workload);
+      const isPlaceable = reasons[obstacle].minWorkloads !== undefined;
+      const isCurrent = history?.isComplete === false && atMs >= history.completeAtMs - workloadLimits.warningLeadMs;
+      if (kind === 'Pod' && (isCurrent || obstacle === 'crash' || (history === undefined && isPlaceable)))
+        wantedPods.push(object);
+      const pod = kind === 'Pod' ? this.#pods.get(object) : undefined;
+      if (obstacle === 'crash' && pod?.lastEnd === 'finished' && !unlive.has(object)) finishing.add(workload);
+      else if (pod === null || (isPlaceable && pod?.isPending === false)) continue;
+      else if (isCurrent || (history === undefined && isPlaceable && pod?.isPending === true)) {
+        const reason = obstacle === 'crash' && pod?.lastEnd === 'out-of-memory' ? 'out-of-memory' : obstacle;
+        hindrances.push({ workload, machine: machine || (pod?.machine ?? ''), reason });
+      }
+    }
+    this.#pods.refresh(wantedPods, this.#options.clock.now().monotonicMs);
+    for (const { workload, reason } of hindrances) if (reasons[reason].mayPass !== true) finishing.delete(workload);
+    return { hindrances, finishing };
+  }
+
+  #reportPlaces(
+    hindrances: readonly Hindrance[],
+    histories: ReadonlyMap<string, WorkloadHistory>,
+    machineCount: number,
+    agreed: readonly WorkloadReport[],
+    nowMs: number,
+  ): WorkloadReport[] {
+    const places = placesOf(hindrances, (name) => histories.get(name)?.workload, machineCount);
+    const firing = this.#blocked.update(
+      places.map(({ machine }) => machine),
+      nowMs,
+      { forMs: this.#options.graceMs * certainShare },
+    );
+    return places.map(({ machine, reason }) => {
+      const inherited = agreed.find(
+        ({ name, state, isOverdue }) => state === 'blocked' && name === machine && isOverdue,
+      );
+      return {
+        name: machine,
+        state: 'blocked',
+        isOverdue: inherited !== undefined || firing.includes(machine),
+        sinceMs: Math.min(inherited?.sinceMs ?? nowMs, this.#blocked.sinceMs(machine) ?? nowMs),
+        reason: reasons[reason].text,
+      };
+    });
+  }
+
+  /** Reports which workloads are behind the Services that checks probe, and on which machines they run. */
+  #reportServices(histories: ReadonlyMap<string, WorkloadHistory>): WorkloadReport[] {
+    const checked = [...this.#options.checkedServices()].filter(([, service]) => this.#isSelected(service));
+    this.#services.refresh(
+      checked.map(([, service]) => service),
+      this.#options.clock.now().monotonicMs,
+    );
+    return checked.flatMap(([check, service]) => {
+      const podsOf = new Map<string, { readonly machine: string }[]>();
+      for (const { pod, machine } of this.#services.get(service) ?? [])
+        append(podsOf, workloadOf(pod, 'Pod', histories), { machine });
+      if (podsOf.size === 0 && histories.has(service)) podsOf.set(service, []);
+      return [...podsOf].flatMap(([workload, pods]) => [
+        fact(workload, 'serves', check),
+        ...placements(
+          workload,
+          pods.filter(({ machine }) => machine !== ''),
+        ),
+      ]);
+    });
+  }
+}
+
+function fact(name: string, state: WorkloadState, reason = '', sinceMs = 0): WorkloadReport {
+  return { name, state, isOverdue: false, sinceMs, reason };
+}
+
+function placements(workload: string, pods: readonly { readonly machine: string }[]): WorkloadReport[] {
+  const machines = [...new Set(pods.map(({ machine }) => machine))].sort();
+  return machines.length > workloadLimits.machinesPerWorkload
+    ? []
+    : machines.map((machine) => fact(workload, 'placed', machine));
+}
+
+function workloadOf(object: string, kind: string, histories: ReadonlyMap<string, unknown>): string {
+  if (kind === 'Pod') return workloadOfPod(object, (name) => histories.has(name));
+  return kind === 'ReplicaSet' ? object.slice(0, object.lastIndexOf('-')) : object;
+}
+
+/** Returns the most important problems. All watchers must choose alike, so the order does not depend on times. */
+function selectProblems(problems: readonly WorkloadReport[]): WorkloadReport[] {
+  const rankOf = ({ state, isOverdue }: WorkloadReport): number =>
+    2 * problemStates.indexOf(state) + Number(!isOverdue);
+  const sorted = problems
+    .filter(({ state, isOverdue }) => isOverdue || state === 'died')
+    .sort((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1));
+  const omitted = sorted.slice(workloadLimits.problems).filter(({ isOverdue }) => isOverdue);
+  const reason = `${omitted.length} more have no ready pod or a stuck rollout`;
+  const rest = omitted.slice(0, 1).map((first) => ({ ...first, name: 'further workloads', reason }));
+  return [...sorted.slice(0, workloadLimits.problems), ...rest];
+}

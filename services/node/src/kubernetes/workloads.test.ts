@@ -1,0 +1,114 @@
+import type { V1Pod } from '@kubernetes/client-node';
+import type { WorkloadSnapshot, WorkloadWatch } from '@starling/features/node';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { eventually } from '../../../../test/support/eventually.js';
+import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
+import { recorded } from '../../../../test/support/recorded-cluster.js';
+import { openClient } from './client.js';
+import { podStateOf, watchWorkloads } from './workloads.js';
+
+let api: FakeKubernetesApi;
+let watch: WorkloadWatch;
+
+beforeEach(async () => void (api = await FakeKubernetesApi.start()));
+afterEach(() => {
+  watch?.stop();
+  api.close();
+});
+
+function start(): void {
+  const limits = { firstBackoffMs: 2, maxBackoffMs: 20 };
+  watch = watchWorkloads(openClient(api.config), {
+    nowMs: () => 0,
+    random: () => 0.5,
+    limits,
+    onErrorChanged: () => undefined,
+  });
+}
+
+function putRecorded(): void {
+  for (const kind of ['Deployment', 'StatefulSet', 'DaemonSet'] as const)
+    for (const object of recorded(kind)) api.put(`/apis/apps/v1/${kind.toLowerCase()}s`, object);
+  for (const event of recorded('Event')) api.put('/api/v1/events', event);
+}
+
+it.each(['listed', 'watched'])(
+  'the %s objects of a real cluster yield counts and obstacles, and no text of an event',
+  async (how) => {
+    if (how === 'listed') putRecorded();
+    start();
+    await eventually('four watches are open', () => api.watching === 4);
+    if (how === 'watched') putRecorded();
+    const snapshot = (): WorkloadSnapshot => watch.snapshot() as WorkloadSnapshot;
+    const obstacles = (workload: string): string =>
+      [...new Set(snapshot().warnings.flatMap(({ object, obstacle }) => (object.startsWith(workload) ? obstacle : [])))]
+        .sort()
+        .join();
+    const describe = (): string[] =>
+      snapshot()
+        .workloads.map(({ name, ready, desired, isRollingOut, isPastDeadline }) =>
+          [name, `${ready}/${desired}`, isRollingOut && 'rolling', isPastDeadline && 'late', obstacles(name)]
+            .filter(Boolean)
+            .join(' '),
+        )
+        .sort();
+    await expect
+      .poll(describe)
+      .toEqual([
+        'hooked/api 0/1 rolling volume,webhook',
+        'hooked/cache 0/1 webhook',
+        'hooked/ds 0/3 webhook',
+        'quota/limited 0/1 rolling late quota',
+        'shop/agent 3/3',
+        'shop/badcmd 0/1 late configuration,crash',
+        'shop/crash 0/3 crash',
+        'shop/db 0/1 image',
+        'shop/huge 0/1 late unschedulable',
+        'shop/logs 2/3 no-address',
+        'shop/noip 0/2 late no-address',
+        'shop/pay 0/2 late image',
+        'shop/probe 0/1 late readiness',
+        'shop/secret 0/1 late configuration',
+        'shop/stuck 2/2 rolling late image',
+        'shop/volume 0/1 late configuration',
+        'shop/web 2/2 volume',
+        'shop/worker 0/1 crash',
+      ]);
+    expect(JSON.stringify(recorded('Event'))).toMatch(/hunter2/);
+    expect(JSON.stringify(snapshot())).not.toMatch(/hunter2|10\.244\./);
+    expect(snapshot().warnings.filter(({ atMs }) => !(atMs > Date.UTC(2026, 0)))).toEqual([]);
+    expect(api.requests.filter(({ path }) => path.endsWith('/pods'))).toEqual([]);
+  },
+);
+
+it('a role without the right to list workloads is told from an API server that fails', async () => {
+  api.refusal = { to: 'all', status: 403, message: 'forbidden' };
+  start();
+  await eventually('the watch is forbidden', () => watch.snapshot() === 'forbidden');
+  api.refusal = { to: 'all', status: 503, message: 'unavailable' };
+  await eventually('the watch has no answer', () => watch.snapshot() === null);
+});
+
+it('the pods behind a Service come from its EndpointSlices', async () => {
+  const endpoints = [
+    { addresses: ['10.0.0.1'], nodeName: 'node-2', targetRef: { kind: 'Pod', namespace: 'shop', name: 'db-0' } },
+    { addresses: ['10.0.0.2'] },
+  ];
+  api.put('/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices', { metadata: { uid: 's', name: 's' }, endpoints });
+  start();
+  expect(await watch.podsBehind('shop/db')).toEqual([{ pod: 'shop/db-0', machine: 'node-2' }]);
+  expect(api.requests.find(({ path }) => path.endsWith('slices'))?.query.get('labelSelector')).toBe(
+    'kubernetes.io/service-name=db',
+  );
+});
+
+it.each([
+  [0, 40, 'Completed', 'finished'],
+  [0, 1, 'Completed', 'crashed'],
+  [1, 40, 'Error', 'crashed'],
+  [137, 40, 'OOMKilled', 'out-of-memory'],
+])('a container that ended with %d after %d s (%s) has %s', (exitCode, seconds, reason, lastEnd) => {
+  const terminated = { exitCode, reason, startedAt: new Date(0), finishedAt: new Date(1_000 * seconds) };
+  const status = { phase: 'Running', containerStatuses: [{ restartCount: 2, lastState: { terminated } }] };
+  expect(podStateOf({ status } as V1Pod)).toMatchObject({ isPending: false, lastEnd });
+});

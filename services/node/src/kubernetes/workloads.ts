@@ -1,0 +1,190 @@
+/**
+ * Watches the Deployments, StatefulSets, DaemonSets and warning events of all namespaces. Only counts and a kind of obstacle leave
+ * this file: pod templates and the texts of events can hold secrets and addresses.
+ */
+import type {
+  CoreV1Event,
+  V1DaemonSet,
+  V1Deployment,
+  V1EndpointSlice,
+  V1Pod,
+  V1StatefulSet,
+} from '@kubernetes/client-node';
+import type { ClusterWarning, ClusterWorkload, Obstacle, PodState, WorkloadWatch } from '@starling/features/node';
+import type { ApiServerError } from '../errors.js';
+import { type KubernetesClient, throwApiServerError } from './client.js';
+import { Informer, type InformerOptions } from './informer.js';
+
+export interface WatchOptions extends Pick<InformerOptions<V1Pod, unknown>, 'nowMs' | 'random' | 'limits'> {
+  /** Called when a resource cannot be watched, and with null when it can again. */
+  readonly onErrorChanged: (resource: string, error: string | null) => void;
+}
+
+/** A page of workloads is parsed at once, so small pages keep the peak of the memory low. */
+const workloadLimits = { maxObjects: 20_000, pageObjects: 50 };
+const maxWarnings = 5_000;
+/** A container that exits with 0 sooner than this has done no work, and counts as crashed. */
+const minWorkMs = 5_000;
+
+/** The first entry whose patterns match the reason and the message of an event gives its obstacle. */
+const obstacles: readonly (readonly [reason: RegExp, message: RegExp, obstacle: Obstacle])[] = [
+  [/^FailedCreate$/, /failed calling webhook/, 'webhook'],
+  [/^FailedCreate$/, /(?:exceeded|failed) quota/, 'quota'],
+  [/^FailedCreate$/, /^/, 'rejected'],
+  [
+    /^FailedCreatePodSandBox$/,
+    /no (?:available )?IP(?: addresse)?s|failed to assign an IP|range is full|No IPs currently available/i,
+    'no-address',
+  ],
+  [/^(?:FailedCreatePodSandBox|NetworkNotReady)$/, /^/, 'sandbox'],
+  [/^Failed$/, /^Failed to pull image.*(?:not found|manifest unknown|denied|unauthorized)/is, 'image-absent'],
+  [/^Failed$/, /^Failed to pull image/, 'image'],
+  [/^(?:ErrImageNeverPull|InspectFailed)$/, /^/, 'image-absent'],
+  [/^FailedMount$/, /(?:secret|configmap) "[^"]{1,253}" not found|references non-existent/, 'configuration'],
+  [/^Failed(?:Mount|AttachVolume|MapVolume)$/, /^/, 'volume'],
+  // The messages "Error: ErrImagePull" and "Error: ImagePullBackOff" only repeat the event that has the reason.
+  [/^Failed$/, /^Error: (?!ErrImage|ImagePull|InvalidImage)/, 'configuration'],
+  [/^FailedScheduling$/, /^/, 'unschedulable'],
+  [/^NodeNotReady$/, /^/, 'machine-lost'],
+  [/^BackOff$/, /^Back-off restarting/, 'crash'],
+  [/^Unhealthy$/, /^Liveness/, 'liveness'],
+  [/^Unhealthy$/, /^/, 'readiness'],
+];
+
+export function watchWorkloads(
+  client: KubernetesClient,
+  { nowMs, random, limits, onErrorChanged }: WatchOptions,
+): WorkloadWatch {
+  const common = <Kind extends string>(apiVersion: string, kind: Kind, ownLimits: WatchOptions['limits']) => ({
+    client,
+    nowMs,
+    random,
+    apiVersion,
+    kind,
+    limits: { ...ownLimits, ...limits },
+    onErrorChanged: (error: string | null) => onErrorChanged(`${kind.toLowerCase()}s`, error),
+  });
+  const informers = [
+    new Informer({ ...common('apps/v1', 'Deployment', workloadLimits), read: deploymentOf }),
+    new Informer({ ...common('apps/v1', 'StatefulSet', workloadLimits), read: statefulSetOf }),
+    new Informer({ ...common('apps/v1', 'DaemonSet', workloadLimits), read: daemonSetOf }),
+  ];
+  const warnings = new Informer({
+    ...common('v1', 'Event', { maxObjects: maxWarnings }),
+    fieldSelector: 'type=Warning',
+    read: warningOf,
+    retains: (warning) => warning !== null,
+  });
+  return {
+    snapshot: () => {
+      if (informers.some(({ isForbidden }) => isForbidden)) return 'forbidden';
+      // Without the right to read events, workloads are reported without their reasons.
+      if (!informers.every(({ isCurrent }) => isCurrent) || !warnings.hasSettled) return null;
+      return {
+        workloads: informers.flatMap(({ values }) => values),
+        warnings: warnings.values.filter((warning) => warning !== null),
+      };
+    },
+    readPod: (pod) => {
+      const [namespace = '', name = ''] = pod.split('/');
+      return client.objects
+        .read<V1Pod>({ apiVersion: 'v1', kind: 'Pod', metadata: { namespace, name } })
+        .catch(throwApiServerError)
+        .then(podStateOf, (error: ApiServerError) => (error.status === 404 ? null : Promise.reject(error)));
+    },
+    podsBehind: async (service) => {
+      const [namespace = '', name = ''] = service.split('/');
+      const unset = [undefined, undefined, undefined, undefined] as const;
+      const { items } = await client.objects
+        .list<V1EndpointSlice>(
+          'discovery.k8s.io/v1',
+          'EndpointSlice',
+          namespace,
+          ...unset,
+          `kubernetes.io/service-name=${name}`,
+        )
+        .catch(throwApiServerError);
+      return items
+        .flatMap(({ endpoints }) => endpoints ?? [])
+        .flatMap(({ targetRef, nodeName = '' }) =>
+          targetRef?.kind === 'Pod' ? { pod: nameOf(targetRef), machine: nodeName } : [],
+        );
+    },
+    stop: () => [...informers, warnings].forEach((informer) => informer.stop()),
+  };
+}
+
+function nameOf(object: { readonly namespace?: string; readonly name?: string } | undefined): string {
+  return `${object?.namespace}/${object?.name}`;
+}
+
+export function deploymentOf({ metadata, spec, status = {} }: V1Deployment): ClusterWorkload {
+  return {
+    name: nameOf(metadata),
+    kind: 'Deployment',
+    desired: metadata?.deletionTimestamp ? 0 : (spec?.replicas ?? 1),
+    ready: status.readyReplicas ?? 0,
+    isRollingOut:
+      (status.replicas ?? 0) > (status.updatedReplicas ?? 0) || status.conditions?.some(isCreationFailure) === true,
+    isPastDeadline: status.conditions?.some(({ reason }) => reason === 'ProgressDeadlineExceeded') === true,
+    revision: metadata?.annotations?.['deployment.kubernetes.io/revision'] ?? '',
+  };
+}
+
+/** A rollout whose first new pod cannot be created has only old pods, and shows in this condition. */
+function isCreationFailure({ type, status }: { readonly type: string; readonly status: string }): boolean {
+  return type === 'ReplicaFailure' && status === 'True';
+}
+
+export function statefulSetOf({ metadata, spec, status }: V1StatefulSet): ClusterWorkload {
+  return {
+    name: nameOf(metadata),
+    kind: 'StatefulSet',
+    desired: metadata?.deletionTimestamp ? 0 : (spec?.replicas ?? 1),
+    ready: status?.readyReplicas ?? 0,
+    isRollingOut: (status?.replicas ?? 0) > (status?.updatedReplicas ?? 0),
+    isPastDeadline: false,
+    revision: status?.updateRevision ?? '',
+  };
+}
+
+export function daemonSetOf({ metadata, status }: V1DaemonSet): ClusterWorkload {
+  return {
+    name: nameOf(metadata),
+    kind: 'DaemonSet',
+    desired: metadata?.deletionTimestamp ? 0 : (status?.desiredNumberScheduled ?? 0),
+    ready: status?.numberReady ?? 0,
+    isRollingOut: (status?.currentNumberScheduled ?? 0) > (status?.updatedNumberScheduled ?? 0),
+    isPastDeadline: false,
+    revision: metadata?.annotations?.['deprecated.daemonset.template.generation'] ?? '',
+  };
+}
+
+/** Returns null for an event that names no obstacle of a pod. A list gives times as dates, and a watch gives them as text. */
+export function warningOf(event: Partial<CoreV1Event>): ClusterWarning | null {
+  const { involvedObject, reason = '', message = '', source, series, lastTimestamp, eventTime, metadata } = event;
+  const kind = involvedObject?.kind ?? '';
+  const [, , obstacle] =
+    obstacles.find(([ofReason, ofMessage]) => ofReason.test(reason) && ofMessage.test(message)) ?? [];
+  if (obstacle === undefined || !['Pod', 'ReplicaSet', 'StatefulSet', 'DaemonSet'].includes(kind)) return null;
+  const atMs = new Date(
+    series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata?.creationTimestamp ?? 0,
+  ).getTime();
+  return { object: nameOf(involvedObject), kind, machine: source?.host ?? '', obstacle, atMs };
+}
+
+export function podStateOf({ spec, status }: V1Pod): PodState {
+  const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+  const ends = containers.flatMap(({ restartCount, state, lastState }) => {
+    const end = state?.terminated ?? lastState?.terminated;
+    if (restartCount === 0 || end === undefined) return [];
+    if (end.reason === 'OOMKilled') return 'out-of-memory' as const;
+    const workedMs = new Date(end.finishedAt ?? 0).getTime() - new Date(end.startedAt ?? 0).getTime();
+    return end.exitCode === 0 && workedMs >= minWorkMs ? 'finished' : 'crashed';
+  });
+  return {
+    machine: spec?.nodeName ?? '',
+    isPending: status?.phase === 'Pending',
+    lastEnd: (['out-of-memory', 'crashed', 'finished'] as const).find((end) => ends.includes(end)) ?? null,
+  };
+}
