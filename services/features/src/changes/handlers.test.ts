@@ -2,7 +2,7 @@ import type { NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
 import type { FeatureContext } from '../feature.js';
 import { changeHandlers } from './handlers.js';
-import { type JournalEntry, type JournalRecord, makeChange } from './record.js';
+import { type JournalEntry, journalKind, type JournalRecord, makeChange } from './record.js';
 
 const nowMs = Date.UTC(2026, 11, 22, 12);
 let journals: Record<string, JournalRecord>;
@@ -22,7 +22,7 @@ const context = {
       Object.entries({ a: 'web-1', b: 'db-1', c: 'old' }).map(
         ([id, name]) => ({ id, name, state: 'alive' }) as NodeStatus,
       ),
-    record: (_kind: unknown, node: string) => journals[node],
+    record: (kind: unknown, node: string) => (kind === journalKind ? journals[node] : undefined),
   },
 } as unknown as FeatureContext;
 const handlers = changeHandlers(context, (mark) => {
