@@ -21,3 +21,4 @@ export { journalKind } from './changes/record.js';
 export { recapDetailKind } from './history/recap-detail.js';
 export { monthKind, yearKind } from './history/long/record.js';
 export { workloadsKind } from './shared/kubernetes/workloads-record.js';
+export { portUnitsKind, suspicionsKind } from './expectations/evidence.js';

@@ -20,6 +20,7 @@ export const consumerCauses: Causes = {
     class: 'machine',
     about: ['unit', 'unit'],
     effect: 'stops',
+    isSymptom: true,
     isFaultMetric: true,
     phrases: ['has a failed systemd unit', 'have failed systemd units'],
     meaning: 'A systemd unit has failed.',

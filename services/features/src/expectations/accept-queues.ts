@@ -59,6 +59,10 @@ export class AcceptQueues {
     return suspicion.isConfirmed ? suspicion.waiting : undefined;
   }
 
+  waitingSinceMs(name: string): number | undefined {
+    return this.#suspicions.get(name)?.sinceMs;
+  }
+
   async update(listeners: readonly Listener[], nowMs: number): Promise<void> {
     const previous = this.#suspicions;
     let peersByPort: ReadonlyMap<number, readonly string[]> | undefined;

@@ -73,9 +73,9 @@ export interface Sighting {
  * - `stopped`: somebody stopped the item on purpose.
  * - `ambiguous`: this may be a deliberate stop or a fault, so it is shown without a notification.
  * - `removed`: somebody removed the item for good.
- * - `covered`: another finding already reports the cause.
+ * - `failed`: systemd says that the item's unit has failed, so this is a fault without a grace period.
  */
-export type AbsenceVerdict = 'unexplained' | 'starting' | 'stopped' | 'ambiguous' | 'removed' | 'covered';
+export type AbsenceVerdict = 'unexplained' | 'starting' | 'stopped' | 'ambiguous' | 'removed' | 'failed';
 
 /**
  * What is remembered about one port, mount, route, resolver or network link. Entries are saved to disk in this form.
@@ -118,6 +118,7 @@ export class Ledger {
   readonly #kinds: Set<ExpectationKind>;
   readonly #entries: Map<string, Entry>;
   readonly #absentSinceMs = new WeakMap<Entry, number>();
+  readonly #verdicts = new WeakMap<Entry, AbsenceVerdict>();
   readonly #scannedAtMs = new Map<ExpectationKind, number>();
 
   constructor(bootId: string, saved: SavedLedger | null) {
@@ -149,6 +150,19 @@ export class Ledger {
     return this.entries(kind).some(
       (entry) => isExpected(entry) && this.#absentSinceMs.has(entry) && (state === undefined || entry.state === state),
     );
+  }
+
+  /**
+   * Returns the expected items that are gone, reported or not. An item that has not returned yet after a boot is left out
+   * until it is overdue.
+   */
+  absences(): { readonly entry: Readonly<Entry>; readonly sinceMs: number; readonly verdict: AbsenceVerdict }[] {
+    return this.entries().flatMap((entry) => {
+      const sinceMs = this.#absentSinceMs.get(entry);
+      const isBooting = entry.bootId !== this.#bootId && !entry.isReported;
+      const verdict = this.#verdicts.get(entry) ?? 'unexplained';
+      return sinceMs === undefined || !isExpected(entry) || isBooting ? [] : { entry, sinceMs, verdict };
+    });
   }
 
   update({ kind, sightings, verdicts, nowMs }: KindScan): void {
@@ -233,6 +247,7 @@ export class Ledger {
   }
 
   #noteAbsence(entry: Entry, verdict: AbsenceVerdict, nowMs: number): void {
+    this.#verdicts.set(entry, verdict);
     const absentMs = nowMs - (this.#absentSinceMs.get(entry) ?? nowMs);
     const isOverdue = absentMs >= (entry.bootId === this.#bootId ? graceMs[entry.kind] : bootGraceMs);
     // Once a missing port or mount is classified as `ambiguous` (perhaps removed on purpose), keep it so. Otherwise a
@@ -254,9 +269,9 @@ export class Ledger {
       // the item has time to return before it is reported as missing.
       entry.state = 'working';
       this.#absentSinceMs.set(entry, nowMs);
-    } else if (isOverdue && (verdict !== 'starting' || absentMs >= maxStartMs)) {
+    } else if (verdict === 'failed' || (isOverdue && (verdict !== 'starting' || absentMs >= maxStartMs))) {
       entry.state = 'missing';
-      entry.isReported ||= verdict !== 'covered';
+      entry.isReported = true;
     }
   }
 

@@ -115,7 +115,6 @@ export class MadeUpMachine {
     );
     this.#conditions = new ConditionMonitor(defaultRules, {
       saved: this.#conditions?.save() ?? null,
-      explain: (_rule, { attributes: { unit = '' } }) => [this.monitor.describePortsOf(unit) ?? []].flat(),
     });
   }
 
@@ -143,7 +142,6 @@ export class MadeUpMachine {
         ...(changes?.begun.map(({ id, text }) => (causeOf(ruleOf({ id })).isQuiet ? `Shown: ${text}` : text)) ?? []),
         ...(changes?.ended.map(({ id }) => `Resolved: ${id}`) ?? []),
       );
-      this.monitor.noteFailedUnits(readings);
       if (this.nowMs >= this.#nextScanMs) {
         await this.monitor.scan(this.nowMs);
         this.#nextScanMs = this.nowMs + (this.monitor.isHurried ? 10_000 : 30_000);

@@ -96,15 +96,15 @@ describe('a mount', () => {
 });
 
 describe('the network of a machine', () => {
-  it('loses its default route: that is one message, although DNS fails too', async () => {
+  it('loses its default route, and DNS with it', async () => {
     const machine = await start();
     machine.files.set('/proc/net/route', 'Iface\n*\t00000000\t00000000\t0201\t0\t0\t0\t00000000\t0\t0\t0\n');
     machine.dns = noAnswer;
-    expect(await machine.run(120)).toEqual(['The default route (IPv4) is gone']);
-    expect(await machine.run(600)).toEqual([]);
+    expect(await machine.run(120)).toContain('The default route (IPv4) is gone');
+    expect(machine.monitor.suspicions(false).map(({ cause }) => cause)).toEqual(['route-missing', 'dns-failing']);
     machine.files.set('/proc/net/route', defaultRoute);
     machine.dns = { ok: true };
-    expect(await machine.run(120)).toEqual(['Resolved: route-missing:IPv4']);
+    expect(await machine.run(120)).toEqual(['Resolved: route-missing:IPv4', 'Resolved: dns-failing']);
   });
 
   it('with IPv6 alone loses its default route', async () => {

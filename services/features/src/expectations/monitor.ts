@@ -2,12 +2,12 @@
  * Scans the machine's ports, mounts, routes, DNS and links, and exposes each fault as a metric on which a default rule
  * fires.
  */
-import { listOf } from '@starling/contract';
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { ifUnread } from '../shared/machine/errors.js';
 import type { Reading } from '../feature.js';
 import type { DnsQuery, DnsResult } from '../shared/probes/dns.js';
 import { ContainerLoops } from './container-loops.js';
+import type { PortUnit, Suspicion } from './evidence.js';
 import { type Entry, Ledger } from './ledger.js';
 import type { Inventory, Machine } from '../shared/machine/machine.js';
 import { MountObserver } from './mounts.js';
@@ -55,6 +55,14 @@ const goneMetrics: Readonly<Partial<Record<ExpectationKind, string>>> = {
   mount: 'starling.mount.gone',
 };
 
+/** The default rules that fire for a missing item. A slow link explains no outage. */
+const absenceCauses: Readonly<Partial<Record<ExpectationKind, Suspicion['cause']>>> = {
+  port: 'port-closed',
+  mount: 'mount-missing',
+  route: 'route-missing',
+  dns: 'dns-failing',
+};
+
 export class ExpectationMonitor {
   readonly #options: ExpectationOptions;
   readonly #ledger: Ledger;
@@ -64,7 +72,6 @@ export class ExpectationMonitor {
    * The fault metrics that were reported recently, by metric id, each with the time at which its fault was last seen.
    */
   readonly #recentFaults = new Map<string, { readonly metric: MetricDefinition; readonly atMs: number }>();
-  #failedUnits: ReadonlySet<string> = new Set();
 
   constructor(options: ExpectationOptions, nowMs: number) {
     const { machine, kinds, saved, queryDns } = options;
@@ -83,8 +90,6 @@ export class ExpectationMonitor {
         containerLoops.onRunChange(unit);
         void units.onRunChange(unit).catch(ifUnread);
       });
-    const isMainRouteAbsent = (): boolean =>
-      ledger.hasAbsence('route') && !ledger.present('route').some(({ name }) => name === 'IPv4');
     this.#options = options;
     this.#ledger = ledger;
     this.#units = units;
@@ -93,12 +98,11 @@ export class ExpectationMonitor {
         machine,
         units,
         containerLoops,
-        isUnitReported: (unit) => this.#isUnitReported(unit),
       }),
       new MountObserver(machine),
       routeObserver(machine),
       linkObserver(machine),
-      new ResolverObserver(machine, queryDns, () => isMainRouteAbsent() && options.isRuleOn('route-missing')),
+      new ResolverObserver(machine, queryDns),
     ].filter(({ kind }) => kinds.includes(kind));
   }
 
@@ -126,14 +130,6 @@ export class ExpectationMonitor {
     ledger.update({ kind, sightings, verdicts, nowMs });
   }
 
-  /** Extracts the names of the failed systemd units from a full measurement of the machine. */
-  noteFailedUnits(readings: readonly Reading[]): void {
-    const failed = readings.filter(
-      ({ metric, value }) => metric.name === 'starling.systemd.unit_failed' && value === 1,
-    );
-    this.#failedUnits = new Set(failed.map(({ metric }) => metric.attributes['unit'] ?? ''));
-  }
-
   /**
    * Returns one reading for each current fault, such as a closed port, and a reading of 0 for each fault that ended
    * recently. The list is empty on a healthy machine.
@@ -157,16 +153,39 @@ export class ExpectationMonitor {
     });
   }
 
+  /** Makes the next scan probe the resolvers too. */
+  hurry(): void {
+    for (const observer of this.#observers) observer.hurry?.();
+  }
+
   /**
-   * Returns a phrase such as "port 443 has stopped listening", to append to the finding about a failed systemd unit.
+   * Returns the faults that may explain a victim, whether or not a rule has fired yet. Times are on the monotonic clock.
+   * @param withQueues whether to include ports with waiting connections, which a healthy busy server has too
    */
-  describePortsOf(unit: string): string | undefined {
-    const closed = this.#ledger
-      .entries('port')
-      .filter(({ traits, state }) => traits.unit === unit && state === 'missing');
-    if (closed.length === 0) return undefined;
-    const ports = listOf(closed.map(({ name }) => name));
-    return closed.length === 1 ? `port ${ports} has stopped listening` : `ports ${ports} have stopped listening`;
+  suspicions(withQueues: boolean): Suspicion[] {
+    const absences = this.#ledger.absences().flatMap(({ entry, sinceMs, verdict }): Suspicion[] => {
+      const cause = entry.kind === 'port' && verdict === 'ambiguous' ? 'port-gone' : absenceCauses[entry.kind];
+      const reason = this.#readingOf({ ...entry, state: 'missing' }).reason ?? '';
+      const unit = verdict === 'failed' ? this.#shown(entry.traits.unit) : '';
+      return [
+        ...(cause === undefined ? [] : [{ cause, name: entry.kind === 'dns' ? '' : entry.name, reason, sinceMs }]),
+        ...(unit === '' ? [] : [{ cause: 'unit-failed' as const, name: unit, reason: '', sinceMs }]),
+      ];
+    });
+    const ports = this.#observers.find(({ kind }) => kind === 'port');
+    const queues = this.#ledger.present('port').flatMap((entry): Suspicion[] => {
+      const sinceMs = withQueues || entry.state === 'failing' ? ports?.waitingSinceMs?.(entry.name) : undefined;
+      const { reason = '' } = this.#readingOf({ ...entry, state: 'failing', fault: 'does not accept connections' });
+      return sinceMs === undefined ? [] : [{ cause: 'port-stalled', name: entry.name, reason, sinceMs }];
+    });
+    return [...absences, ...queues].filter(({ cause }) => this.#options.isRuleOn(cause));
+  }
+
+  portUnits(): PortUnit[] {
+    return this.#ledger.entries('port').flatMap(({ name, state, traits }) => {
+      const unit = state === 'new' ? '' : this.#shown(traits.unit);
+      return unit === '' ? [] : { port: name, unit };
+    });
   }
 
   retire(id: string): void {
@@ -186,13 +205,6 @@ export class ExpectationMonitor {
 
   #shown(owner: string | undefined): string {
     return this.#options.showsOwners ? (owner ?? '') : '';
-  }
-
-  #isUnitReported(unit: string): boolean {
-    const { isRuleOn, showsOwners } = this.#options;
-    if (this.#failedUnits.has(unit)) return isRuleOn('unit-failed');
-    const isLooping = this.#units.loops.some((loop) => loop.unit === unit && loop.result !== ambiguousResult);
-    return showsOwners && isRuleOn('unit-restarting') && isLooping;
   }
 
   #readingOf({ kind, name, state, fault, traits }: Entry): Reading {

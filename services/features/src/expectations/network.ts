@@ -1,7 +1,7 @@
 /** Observes the default routes, the resolvers and the speeds of the network links. */
 import { ifUnread } from '../shared/machine/errors.js';
 import { type DnsQuery, type DnsResult, refusedReason } from '../shared/probes/dns.js';
-import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
+import { earnMs, type Entry, type Sighting } from './ledger.js';
 import type { Machine } from '../shared/machine/machine.js';
 import type { Observer } from './observer.js';
 
@@ -76,15 +76,13 @@ export class ResolverObserver implements Observer {
   readonly kind = 'dns';
   readonly #machine: Machine;
   readonly #query: (query: DnsQuery) => Promise<DnsResult>;
-  readonly #isRouteAbsent: () => boolean;
   #probedAtMs = Number.NEGATIVE_INFINITY;
   /** Why the last probe failed; null if it succeeded. */
   #failure: string | null = null;
 
-  constructor(machine: Machine, query: (query: DnsQuery) => Promise<DnsResult>, isRouteAbsent: () => boolean) {
+  constructor(machine: Machine, query: (query: DnsQuery) => Promise<DnsResult>) {
     this.#machine = machine;
     this.#query = query;
-    this.#isRouteAbsent = isRouteAbsent;
   }
 
   async observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<Sighting[] | null> {
@@ -106,8 +104,8 @@ export class ResolverObserver implements Observer {
     return [sighting('resolvers', earnMs.managed), ...(wasInternal ? [internal] : [])];
   }
 
-  async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, AbsenceVerdict>> {
-    return new Map(absent.map(({ name }) => [name, this.#isRouteAbsent() ? 'covered' : 'unexplained']));
+  hurry(): void {
+    this.#probedAtMs = Number.NEGATIVE_INFINITY;
   }
 
   describeAbsence(): string {

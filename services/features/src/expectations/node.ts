@@ -18,6 +18,8 @@ import { probeSettings } from '../shared/probes/settings.js';
 import { roomForYieldingRecords } from '../shared/record-room.js';
 import type { Task } from '../shared/scheduler.js';
 import type { State } from '../shared/state.js';
+import { portUnitGraph, suspicionFindings } from './evidence.js';
+import { EvidencePublisher } from './evidence-publisher.js';
 import { expectationHandlers } from './handlers.js';
 import { ExpectationMonitor } from './monitor.js';
 import {
@@ -53,14 +55,15 @@ export const expectationsFeature: Feature<typeof settings> = {
     context.network.onRecord(retireRequestsKind, (_node, received) => context.guard(() => own?.retire(received)));
     return {
       handlers: expectationHandlers(context, requests),
-      onReadings: (readings, isComplete) => {
-        if (!isComplete) return;
-        own?.monitor.noteFailedUnits(readings);
-        requests.dropExpired(context.clock.now().monotonicMs);
+      findings: suspicionFindings,
+      graph: portUnitGraph,
+      lookForCause: (subjects) => {
+        if (subjects.some(({ node, type }) => node !== '' || type === 'resolver')) own?.lookForCause();
+      },
+      onReadings: (_readings, isComplete) => {
+        if (isComplete) requests.dropExpired(context.clock.now().monotonicMs);
       },
       readings: () => own?.monitor.readings(context.clock.now().monotonicMs) ?? [],
-      explainCondition: (_rule, { name, attributes: { unit = '' } }) =>
-        name.startsWith('starling.systemd.unit_') ? own?.monitor.describePortsOf(unit) : undefined,
       stop: () => own?.stop(),
     };
   },
@@ -83,6 +86,7 @@ class OwnExpectations {
   readonly #context: Context;
   readonly #kinds: readonly ExpectationKind[];
   readonly #state: State<StoredExpectations>;
+  readonly #evidence: EvidencePublisher;
   #retirements: readonly string[];
   #published = '';
   #savedKey: string;
@@ -108,6 +112,7 @@ class OwnExpectations {
       },
       context.clock.now().monotonicMs,
     );
+    this.#evidence = new EvidencePublisher(context, this.monitor, () => this.scan());
     state.track(() => this.#stored());
     context.scheduler.after(0, () => this.scan());
     context.scheduler.every(scanIntervalMs, () => this.scan());
@@ -142,11 +147,16 @@ class OwnExpectations {
     }
   }
 
+  lookForCause(): void {
+    this.#evidence.lookForCause();
+  }
+
   stop(): void {
     this.#isStopped = true;
   }
 
   #publishAndSave(isUrgent: boolean): void {
+    this.#evidence.publish();
     const expectations = this.monitor.list();
     const text = JSON.stringify(expectations);
     if (text !== this.#published) this.#context.publish(expectationsKind, this.#fitting(expectations), { isUrgent });

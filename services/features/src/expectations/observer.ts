@@ -20,4 +20,8 @@ export interface Observer {
   describeAbsence?(name: string): string;
   /** Returns true if the observer suspects a fault that it has not yet confirmed. The next scan then runs sooner. */
   isSuspicious?(): boolean;
+  /** Returns since when clients have been waiting for the item, on the monotonic clock, or undefined. */
+  waitingSinceMs?(name: string): number | undefined;
+  /** Makes the next scan probe, for an observer that otherwise probes less often than the machine is scanned. */
+  hurry?(): void;
 }

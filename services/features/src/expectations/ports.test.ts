@@ -61,11 +61,18 @@ describe('a port that was there at the first start', () => {
     expect(await machine.run(150)).toEqual([closed443]);
   });
 
-  it('adds no second finding to a failed unit', async () => {
+  it('is reported without a grace period if its unit has failed', async () => {
     const machine = await startServer();
     machine.endUnit('nginx.service', { ActiveState: 'failed' });
-    expect(await machine.run(600)).toEqual(['Failed systemd unit: nginx.service']);
-    expect(machine.monitor.describePortsOf('nginx.service')).toBe('port 443 has stopped listening');
+    expect(await machine.run(50)).toEqual([
+      'Failed systemd unit: nginx.service',
+      'port 443 (nginx) has stopped listening',
+    ]);
+    expect(machine.monitor.portUnits()).toContainEqual({ port: '443', unit: 'nginx.service' });
+    expect(machine.monitor.suspicions(false)).toMatchObject([
+      { cause: 'port-closed', name: '443' },
+      { cause: 'unit-failed', name: 'nginx.service' },
+    ]);
   });
 
   it('is no longer reported once it is retired, whether it is closed or still open', async () => {
@@ -310,14 +317,16 @@ describe('a unit that systemd restarts', () => {
       NRestarts: String(count),
     });
 
-  it('again and again is one message within three minutes, which resolves when the unit stays up', async () => {
+  it('again and again is found within three minutes, and resolves when the unit stays up', async () => {
     const machine = await startServer();
     expect(await machine.run(180, (step) => crash(machine, step))).toEqual([
       expect.stringMatching(/^nginx.service keeps restarting \(\d+ restarts, last result: exit-code\)/),
     ]);
-    expect(await machine.run(hour, (step) => crash(machine, 18 + step))).toEqual([]);
+    expect(await machine.run(hour, (step) => crash(machine, 18 + step))).toEqual([
+      'port 443 (nginx) has stopped listening',
+    ]);
     machine.startUnit('nginx.service', [443], { NRestarts: '400' });
-    expect(await machine.run(300)).toEqual(['Resolved: unit-restarting:nginx.service']);
+    expect(await machine.run(300)).toEqual(['Resolved: port-closed:443', 'Resolved: unit-restarting:nginx.service']);
   });
 
   it('is found although every scan sees it running', async () => {

@@ -13,8 +13,6 @@ export interface PortOptions {
   readonly machine: Machine;
   readonly units: UnitWatcher;
   readonly containerLoops: ContainerLoops;
-  /** Returns true if this systemd unit already has a finding. That finding then names the unit's closed ports too. */
-  readonly isUnitReported: (unit: string) => boolean;
 }
 
 /** How long a started unit may take to open its ports. systemd calls most services active long before they listen. */
@@ -39,6 +37,11 @@ export class PortObserver implements Observer {
 
   isSuspicious(): boolean {
     return this.#queues.hasOpenSuspicion;
+  }
+
+  /** Returns since when connections have been waiting at the port, or undefined if none are waiting. */
+  waitingSinceMs(name: string): number | undefined {
+    return this.#queues.waitingSinceMs(name);
   }
 
   describeAbsence(name: string): string {
@@ -114,10 +117,9 @@ export class PortObserver implements Observer {
   }
 
   #verdictOf(entry: Entry, unit: string, properties: UnitProperties): AbsenceVerdict {
-    const { machine, isUnitReported } = this.#options;
+    const { machine } = this.#options;
     const { LoadState, ActiveState, Job = '', TriggeredBy = '', ActiveEnterTimestampMonotonic = '0' } = properties;
-    if (isUnitReported(unit)) return 'covered';
-    if (ActiveState === 'failed') return 'unexplained';
+    if (ActiveState === 'failed') return 'failed';
     if (ActiveState === 'active')
       return machine.host.monotonicMs() - Number(ActiveEnterTimestampMonotonic) / 1_000 < unitStartMs
         ? 'starting'

@@ -41,6 +41,14 @@ export function membershipFindings(
   return findings;
 }
 
+/** Returns the shutdowns that are still within their grace period, as evidence for the services that they take down. */
+export function plannedAbsences({ nodes }: FinderView, shutdownGraceMs: number): FindingDraft[] {
+  return nodes.flatMap((node) => {
+    const finding = node.ageSeconds * 1_000 < shutdownGraceMs ? shutdownFinding(node, 0) : null;
+    return finding === null ? [] : { ...finding, text: 'was shut down', suspicion: 'planned' };
+  });
+}
+
 function draftOf(node: string, cause: string, details: Details): FindingDraft {
   return { subject: node, cause, ...details };
 }

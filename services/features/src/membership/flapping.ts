@@ -3,7 +3,8 @@
  * IP address. Each node publishes how often it has lost all its peers. From the second outage on, a single finding
  * about the flapping replaces the repeated "missing" findings.
  */
-import { type Finding, listOf, type NodeStatus } from '@starling/contract';
+import { listOf, type NodeStatus } from '@starling/contract';
+import { type GraphSource, type SubjectId, subjectId } from '../base/graph/subject.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { RecordKind } from '../record-kind.js';
 import { codecOf, field } from '../shared/fields.js';
@@ -26,16 +27,6 @@ export const flappingLimits = {
   stableMs: 300_000,
   minOutages: 2,
 } as const;
-
-const flappingSymptoms = [
-  'missing',
-  'silent',
-  'cut-off',
-  'network-cut',
-  'network-loss',
-  'network-delay',
-  'network-mtu',
-];
 
 export const outagesKind: RecordKind<Outages> = {
   name: 'outages',
@@ -64,6 +55,7 @@ export function flappingFindings(view: FinderView): FindingDraft[] {
     {
       ...(findings.find(({ subject }) => subject === view.asOf.node) ?? first),
       subject: { type: 'pair', nodes, name: listOf(nodes.map(view.nameOf).sort()) },
+      about: subjectId('path', '', nodes.join(' ')),
       text: 'their connection is flapping',
       isQuiet: cutOffMs !== null,
     },
@@ -92,19 +84,17 @@ function findingsOfNodes({ asOf, nodes, record, localTime }: FinderView): Findin
   });
 }
 
-/**
- * While a node's connection is flapping, hides the findings that are merely side effects: faults between that node and
- * a peer, and the finding that this node is cut off.
- */
-export function withoutFlappingSymptoms(findings: readonly Finding[]): readonly Finding[] {
-  const flapping = new Set(
-    findings.flatMap(({ cause, subject }) => (cause === 'connection-flapping' ? subject.nodes : [])),
-  );
-  if (flapping.size === 0) return findings;
-  return findings.filter(
-    ({ cause, subject }) => !flappingSymptoms.includes(cause) || !subject.nodes.some((node) => flapping.has(node)),
-  );
-}
+/** In a network of two nodes, both machines need their one connection, whose flapping then inhibits their absences. */
+export const flappingGraph: GraphSource = (view) => {
+  let pair: SubjectId | null | undefined;
+  return {
+    needsOf: ({ type }) => {
+      if (type !== 'machine') return [];
+      if (pair === undefined) pair = flappingFindings(view).find(({ about }) => about !== undefined)?.about ?? null;
+      return pair === null ? [] : [{ subject: pair }];
+    },
+  };
+};
 
 function cutOffForMs({ time, cutOffSince }: FinderView['asOf']): number | null {
   return cutOffSince === undefined ? null : Date.parse(time) - Date.parse(cutOffSince);

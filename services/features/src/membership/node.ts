@@ -10,8 +10,8 @@ import type { RejectionReason } from '@starling/gossip';
 import { readBoolean, readDuration, setting } from '@starling/runtime';
 import type { Feature } from '../feature.js';
 import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.js';
-import { defaultShutdownGraceMs, membershipFindings } from './findings.js';
-import { flappingFindings, outagesKind, withoutFlappingSymptoms } from './flapping.js';
+import { defaultShutdownGraceMs, membershipFindings, plannedAbsences } from './findings.js';
+import { flappingFindings, flappingGraph, outagesKind } from './flapping.js';
 import { OutageCounter } from './outage-counter.js';
 import { describeRefusal } from './refusals.js';
 import { rejectionFindings, rejectionMemoryMs, type RejectionSeries } from './rejections.js';
@@ -46,13 +46,22 @@ export const membershipFeature: Feature<typeof settings> = {
     /** Why a peer rejected this node's last attempt to connect. Reset to null when any record arrives from a peer. */
     let refusal: string | null = null;
     return {
-      findings: (view) => [
-        ...membershipFindings(view, shutdownGraceMs, refusal),
-        ...flappingFindings(view),
-        ...catchingUpFindings(view),
-        ...rejectionFindings(self.id, [...rejections.values()].filter(isRecent)),
-      ],
-      review: (findings, view) => withoutFlappingSymptoms(withoutAbsencesWhileCatchingUp(findings, view)),
+      findings: (view) => {
+        const flapping = flappingFindings(view);
+        // A flapping node that is cut off at this moment leaves the notification to the other nodes.
+        const isQuiet = flapping.some((finding) => finding.isQuiet === true);
+        return [
+          ...membershipFindings(view, shutdownGraceMs, refusal).map((finding) =>
+            isQuiet && finding.cause === 'cut-off' ? { ...finding, isQuiet } : finding,
+          ),
+          ...plannedAbsences(view, shutdownGraceMs),
+          ...flapping,
+          ...catchingUpFindings(view),
+          ...rejectionFindings(self.id, [...rejections.values()].filter(isRecent)),
+        ];
+      },
+      graph: flappingGraph,
+      review: withoutAbsencesWhileCatchingUp,
       reviewStage: 'filter',
       readings: () => sharedNameReadings(self, network.statuses()),
       onEvent: (event, now) => {

@@ -4,7 +4,10 @@ import { describe, expect, it } from 'vitest';
 import { withoutInhibited } from '../../../../test/support/findings.js';
 import type { RunningFeature } from '../feature.js';
 import { finderViewOf, runFinders } from '../finder.js';
-import { flappingFindings, noOutages, type Outages } from './flapping.js';
+import { Graph } from '../base/graph/graph.js';
+import { groupFindings } from '../base/graph/grouping.js';
+import { membershipFindings } from './findings.js';
+import { flappingFindings, flappingGraph, noOutages, type Outages } from './flapping.js';
 import { membershipFeature } from './node.js';
 
 /** Starts the membership feature of a node `host` in virtual time. Its only peers are `a` and `b`. */
@@ -95,6 +98,20 @@ describe('a connection that comes and goes', () => {
     expect(findingsAt('b')).toEqual(findingsAt('a'));
     expect(findingsAt('a', '2027-01-01T00:09:50Z')).toMatchObject([{ isQuiet: true }]);
     expect(findingsAt('a', '2027-01-01T00:08:00Z')).toEqual([]);
+  });
+
+  it('between the only two nodes inhibits the absence of either node', () => {
+    const view = finderViewOf({
+      asOf: { node: 'a', name: 'a', time: '2027-01-01T00:10:00Z' },
+      nodes: [
+        { id: 'a', state: 'alive' },
+        { id: 'b', ...missingFor(15) },
+      ].map((node) => ({ ...node, name: node.id, labels: {} }) as NodeStatus),
+      record: <Value>() => ({ count: 2, sinceMs: 0 }) as Value,
+    });
+    const found = runFinders([flappingFindings, membershipFindings], view);
+    const { findings, inhibited } = groupFindings(found, new Graph(view, [flappingGraph(view)]));
+    expect([findings, inhibited]).toMatchObject([[{ cause: 'connection-flapping' }], [{ cause: 'missing' }]]);
   });
 
   it('is not reported when the peers restart, or when the node reconnects at once', () => {

@@ -1,6 +1,6 @@
 /** Words the located network faults as findings, and merges the missing nodes of a whole zone into one finding. */
 import { compareNames, type Finding, listOf, type NodeStatus, zoneOf } from '@starling/contract';
-import { subjectId } from '../base/graph/subject.js';
+import { type GraphSource, subjectId } from '../base/graph/subject.js';
 import { completeFinding, type FinderView, type FindingDraft, type Phrases } from '../finder.js';
 import type { Testimony } from './blame.js';
 import { type Fault, shortZoneOf } from './record.js';
@@ -63,7 +63,7 @@ export function meshFindings(verdicts: readonly SettledVerdict[], { nodes, nameO
       ...words,
       subject: one.node ?? { type, nodes: [...ids], name: one.name },
       cause: `network-${fault}`,
-      about: type === 'pair' ? subjectId('path', '', ids.join(' ')) : undefined,
+      about: type === 'pair' ? subjectId('path', '', [...ids].sort().join(' ')) : undefined,
       id: one.node === null ? id : `network-${fault}`,
       severity: fault === 'cut' && type !== 'pair' ? 'critical' : 'warning',
       since: new Date(sinceMs).toISOString(),
@@ -71,6 +71,12 @@ export function meshFindings(verdicts: readonly SettledVerdict[], { nodes, nameO
     };
   });
 }
+
+/** The path between a pair of nodes needs both machines. */
+export const pairGraph: GraphSource = () => ({
+  needsOf: ({ type, node, name }) =>
+    type === 'path' && node === '' ? name.split(' ').map((id) => ({ subject: subjectId('machine', id) })) : [],
+});
 
 function caseOf(
   verdict: SettledVerdict,

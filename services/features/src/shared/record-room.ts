@@ -16,7 +16,13 @@ const historyKinds: readonly string[] = ['recap-detail', 'month', 'year'];
  * The record types that a node shortens when its records would exceed their total size limit. The history is shortened
  * first, and then the list of expected ports and mounts, and the reports about Kubernetes workloads.
  */
-export const yieldingKinds: readonly string[] = [...historyKinds, 'expectations', 'workloads'];
+export const yieldingKinds: readonly string[] = [
+  ...historyKinds,
+  'expectations',
+  'port-units',
+  'suspicions',
+  'workloads',
+];
 
 /**
  * Returns how many bytes of this node's total record size limit are left for its optional history records. Avoid
