@@ -230,6 +230,12 @@ revoked:
 check-down:
   alert: StarlingCheckDown
   advice: The finding names the phase that failed. `starling checks <name>` shows the result from each place.
+check-unreliable:
+  alert: StarlingCheckUnreliable
+  advice: Look for one broken replica behind a load balancer, or for overload. `unreliable` in the check sets another limit.
+check-slow:
+  alert: StarlingCheckSlow
+  advice: Look at the load of the service and at what it needs. `slow` in the check sets a fixed limit.
 check-partial:
   alert: StarlingCheckPartial
   advice: Look for a firewall, a route or a DNS server that differs for the named place.

@@ -25,6 +25,7 @@ export interface SimulatedHost {
   state: NodeStatus['state'];
   stateSinceMs: number;
   checks: OwnChecks | null;
+  isOverloaded?: boolean;
   stop?: () => Promise<void>;
   /** The content of its file of votes. */
   saved: string | null;
@@ -43,6 +44,8 @@ export class CheckSimulation {
   urgentRecords = 0;
   /** The newest sentence of each finding that would have caused a notification, by the key of the finding. */
   readonly alerts = new Map<string, string>();
+  /** The causes of all findings, with one entry for each change. */
+  readonly timeline: string[] = [];
   answer: (host: SimulatedHost, check: ServiceCheck) => Partial<ProbeResult> = () => ({});
   #policy: PolicyInForce | null = null;
   #statuses: NodeStatus[] | null = null;
@@ -108,7 +111,9 @@ export class CheckSimulation {
         this.probes.push({ host, check: check.name });
         const result = { outcome: 'passed', status: 0, durationMs: 10, certificate: null } as const;
         const answer = { ...result, ...this.answer(host, check) };
-        await new Promise((resolve) => setTimeout(resolve, answer.outcome.endsWith('timeout') ? check.timeoutMs : 10));
+        await new Promise((resolve) =>
+          setTimeout(resolve, answer.outcome.endsWith('timeout') ? check.timeoutMs : answer.durationMs),
+        );
         return isStopped ? new Promise(() => undefined) : answer;
       },
       ownAddresses: () => [host.name.replace('host-', '10.0.0.')],
@@ -137,9 +142,12 @@ export class CheckSimulation {
       this.#statuses = null;
       // A complete measurement makes every node read all members, which would take too long in a large network.
       const isComplete = this.hosts.length < 10 && Date.now() % completeMeasurementMs === 0;
-      for (const { checks } of this.hosts) checks?.update(isComplete);
+      for (const host of this.hosts) host.checks?.update(isComplete, host.isOverloaded);
       await vi.advanceTimersByTimeAsync(measurementMs);
-      for (const { key, sentence, isQuiet } of this.findings()) if (isQuiet !== true) this.alerts.set(key, sentence);
+      const findings = this.findings();
+      for (const { key, sentence, isQuiet } of findings) if (isQuiet !== true) this.alerts.set(key, sentence);
+      const causes = findings.map(({ cause }) => cause).join();
+      if (causes !== (this.timeline.at(-1) ?? '')) this.timeline.push(causes);
     }
   }
 

@@ -70,17 +70,20 @@ describe('a majority decides', () => {
   it('a failure from one zone is shown, and alerts nobody', async () => {
     const simulation = await CheckSimulation.start(6, shop);
     simulation.answer = ({ labels }) => (labels['zone'] === 'zone-b' ? timedOut : {});
-    await simulation.advance(120);
+    await simulation.advance(150);
     expect(simulation.sentences()).toEqual(['shop: fails only from zone-b: no connection within 5s (quiet)']);
     expect(simulation.alerts.size).toBe(0);
   });
 
-  it('with two zones, the firewall of the zone with two votes alerts nobody, but an outage does', async () => {
+  it('with two zones, a single node that contradicts a failing majority turns the outage into a warning', async () => {
     const simulation = await CheckSimulation.start(3, shop, ['zone-a', 'zone-b']);
     simulation.answer = ({ labels }) => (labels['zone'] === 'zone-a' ? timedOut : {});
-    await simulation.advance(120);
-    expect(simulation.findings()).toMatchObject([{ cause: 'check-partial' }]);
-    expect(simulation.alerts.size).toBe(0);
+    await simulation.advance(150);
+    expect(simulation.findings()).toMatchObject([{ cause: 'check-partial', isQuiet: true }]);
+    await simulation.advance(100);
+    expect([...simulation.alerts.values()]).toEqual([
+      expect.stringMatching(/^shop: fails only from host-1 in zone-a and/),
+    ]);
     simulation.answer = () => timedOut;
     await simulation.advance(80);
     expect(simulation.sentences()).toEqual(['shop: down from 3 of 3 places: no connection within 5s']);
@@ -127,6 +130,7 @@ describe('a majority decides', () => {
 
   it('one lying prober, and any number of nodes that are no probers, decide nothing', async () => {
     const simulation = await CheckSimulation.start(30, shop);
+    await simulation.advance(100);
     const [liar, ...honest] = simulation.probersOf('shop');
     const lie = (changes: object) => {
       const votes = votesOf(honest[0]!).votes.map((vote) => ({ ...vote, ...changes }));
@@ -149,12 +153,12 @@ describe('a majority decides', () => {
   it('two probers that cannot reach most services are one finding', async () => {
     const simulation = await CheckSimulation.start(3, manyChecks(8));
     simulation.answer = ({ name }) => (name === 'host-1' ? {} : timedOut);
-    await simulation.advance(120);
+    await simulation.advance(150);
     expect([...simulation.alerts.values()]).toEqual([
       'host-2 and host-3 cannot reach services that other nodes reach: site-0, site-1, site-2 and 5 more',
     ]);
     simulation.answer = ({ name }) => (name === 'host-3' ? timedOut : {});
-    await simulation.advance(120);
+    await simulation.advance(180);
     expect(simulation.sentences()).toEqual([expect.stringMatching(/^host-3 cannot reach .*\(quiet\)$/)]);
   });
 
@@ -165,7 +169,7 @@ describe('a majority decides', () => {
     const simulation = await CheckSimulation.start(size, shop);
     expect(simulation.report()).toMatchObject([{ summary }]);
     simulation.answer = ({ name }) => (name === 'host-1' ? refused : {});
-    await simulation.advance(80);
+    await simulation.advance(150);
     expect(simulation.sentences()).toEqual([sentence]);
   });
 });
@@ -173,6 +177,8 @@ describe('a majority decides', () => {
 describe('missing votes', () => {
   it('stale votes make a check unknown under the id of its outage, so the outage does not resolve', async () => {
     const simulation = await CheckSimulation.start(3, shop);
+    simulation.answer = () => refused;
+    await simulation.advance(80);
     for (const host of simulation.hosts.slice(1)) await simulation.kill(host, 'suspect');
     await simulation.advance(maxVoteAgeMs / 1_000 + 10);
     expect(simulation.sentences()).toEqual(['shop: unknown, with results from 1 of 3 places (quiet)']);

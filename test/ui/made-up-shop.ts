@@ -48,6 +48,8 @@ const checks: readonly ServiceCheck[] = [
   intervalMs: minute,
   on: {} as ServiceCheck['on'],
   isOnEachNode: false,
+  severity: 'critical',
+  limits: {},
 }));
 
 export class MadeUpShop {

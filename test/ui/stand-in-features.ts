@@ -5,6 +5,7 @@ import { fromHex } from '@starling/gossip';
 import { changeHandlers } from '../../services/features/src/changes/handlers.js';
 import { withPrecedingChanges } from '../../services/features/src/changes/preceding.js';
 import { checkFindings } from '../../services/features/src/checks/findings.js';
+import { VerdictMemory } from '../../services/features/src/checks/verdict-memory.js';
 import { reportCheck } from '../../services/features/src/checks/report.js';
 import { slotMs } from '../../services/features/src/shared/probes/strip.js';
 import { type CheckVerdict, verdictsOf } from '../../services/features/src/checks/verdicts.js';
@@ -31,7 +32,7 @@ export function featuresOf(
   if (shop !== null) {
     findings.log.restore(shop.pastIncidents);
     findings.add({
-      findings: (view) => [...checkFindings(verdicts(view), view, () => 0), ...clusterHealthFindings(view)],
+      findings: (view) => [...checkFindings(verdicts(view), view, new VerdictMemory()), ...clusterHealthFindings(view)],
     });
     findings.add({ review: withPrecedingChanges, reviewStage: 'annotate' });
     const deliveries = new Deliveries(() => shopReceivers);

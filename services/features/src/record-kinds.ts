@@ -15,7 +15,7 @@ export { restartsKind } from './restarts/record.js';
 export { silencesKind } from './silences/record.js';
 export { revocationsAppliedKind, revocationsKind } from './revocations/record.js';
 export { outagesKind } from './membership/flapping.js';
-export { hostedChecksKind, votesKind } from './checks/record.js';
+export { checkQualityKind, hostedChecksKind, votesKind } from './checks/record.js';
 export { policyKind, policyStatusKind } from './base/policy/record.js';
 export { journalKind } from './changes/record.js';
 export { recapDetailKind } from './history/recap-detail.js';

@@ -6,7 +6,10 @@ import { asOf } from '../schemas/network.js';
 import { nodeId } from '../schemas/node.js';
 
 const since = { type: ['string', 'null'], format: 'date-time', description: 'Start of the state' } as const;
-const reason = { type: ['string', 'null'], description: 'Why probes fail, such as `connection refused`' } as const;
+const reason = {
+  type: ['string', 'null'],
+  description: 'Why probes fail or how slow they are, such as `connection refused`',
+} as const;
 
 const place = object({
   node: nodeId,
@@ -35,6 +38,11 @@ const check = object(
       enum: ['up', 'partial', 'down', 'unknown'],
       description: '`partial`: some places fail, but they do not decide. `unknown`: too few places have a fresh result',
     },
+    verdict: {
+      type: 'string',
+      description:
+        'Refines `state`: a check that is `up` can be `slow` or `unreliable`, and a check that is `unknown` can be `starting`. Absent before release 0.3.0',
+    },
     summary: { type: 'string', description: 'Such as `down from 3 of 3 places` or `fails only from zone-b`' },
     since,
     phase: { type: ['string', 'null'], description: 'What fails: `dns`, `connect`, `tls`, `status` or `content`' },
@@ -57,7 +65,7 @@ const check = object(
       description: 'Only for a built-in check: the cause of its findings, such as `cluster-dns`',
     },
   },
-  ['cause'],
+  ['verdict', 'cause'],
 );
 
 const checksResponse = object({

@@ -10,10 +10,30 @@ export const checkCauses: Causes = {
       'A check of the policy fails from a majority of its probers, or on a node that probes its own service. Each prober has failed twice in a row.',
     advice: 'The finding names the phase that failed. `starling checks <name>` shows the result from each place.',
   },
+  'check-unreliable': {
+    class: 'service',
+    effect: 'impairs',
+    isSymptom: true,
+    phrases: ['is unreliable', 'are unreliable'],
+    meaning:
+      'At least a tenth of the probes of a check have failed, scattered over two minutes or more, and a majority of the probers sees failures. A restart of the service is one run of failures, and does not count.',
+    advice:
+      'Look for one broken replica behind a load balancer, or for overload. `unreliable` in the check sets another limit.',
+  },
+  'check-slow': {
+    class: 'service',
+    effect: 'impairs',
+    isSymptom: true,
+    phrases: ['is slow', 'are slow'],
+    meaning:
+      'For three minutes, a majority of the probers has measured five times the usual duration plus 250 ms. Name resolution does not count, and neither does a prober whose CPUs are saturated. After a day, the new duration is the usual one.',
+    advice: 'Look at the load of the service and at what it needs. `slow` in the check sets a fixed limit.',
+  },
   'check-partial': {
     class: 'network',
     phrases: ['fails from some places', 'fail from some places'],
-    meaning: 'A check fails from a minority of its probers, so the service itself works. No notification is sent.',
+    meaning:
+      'A check keeps failing from some of its probers, although the others have probed again and reach the service. A notification is sent only if a majority fails and a single node contradicts it.',
     advice: 'Look for a firewall, a route or a DNS server that differs for the named place.',
   },
   'check-unknown': {
@@ -21,7 +41,7 @@ export const checkCauses: Causes = {
     isTransient: true,
     phrases: ['has an unknown state', 'have unknown states'],
     meaning:
-      'Too few probers of a check have a fresh result. This is usual for some seconds after a start or a new policy. A notification is sent after 15 minutes.',
+      'Too few probers of a check have a fresh result. The first minute of a new check does not count. A notification is sent after 15 minutes.',
     advice:
       'If the state lasts, compare `on` of the check with the labels of the nodes, and look at `STARLING_CHECKS` and `starling policy`.',
   },

@@ -1,16 +1,18 @@
 /**
- * Turns the results of service checks into findings. The states "down" and "unknown" share the finding id
- * `check:<name>`, so that no "resolved" message is sent just because probe results are missing.
+ * Turns the results of service checks into findings. The states "down", "unreliable", "slow" and "unknown" share the
+ * finding id `check:<name>`, so that no "resolved" message is sent just because a fault changes or results are missing.
  */
-import { formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
+import { type Finding, formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { isSelected } from '../base/policy/selector.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { isUnreached, outcomes } from '../shared/probes/outcomes.js';
 import type { CertificateDates } from '../shared/probes/probes.js';
-import { hostedChecksKind, type Vote } from './record.js';
-import type { CheckPlace, CheckVerdict } from './verdicts.js';
-import { describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
+import { reportDegradation, type Verdict } from '../shared/verdicts/verdict.js';
+import { hostedChecksKind } from './record.js';
+import type { VerdictMemory } from './verdict-memory.js';
+import { type CheckPlace, type CheckVerdict, localVerdictOf, roundMsOf } from './verdicts.js';
+import { describeFault, leadingFailureOf, summarizeVerdict } from './wording.js';
 
 /**
  * Warn when less than this fraction of a TLS certificate's lifetime is left. The limit is a fraction, because a fixed
@@ -33,17 +35,19 @@ const firstProbeMs = 30_000;
  * less time, and so causes no notification.
  */
 const maxUnknownMs = 15 * 60_000;
+/** A notification is sent if a single node has contradicted a failing majority for this long, and for a whole round. */
+const maxDisputedMs = 180_000;
 
 export function checkFindings(
   verdicts: readonly CheckVerdict[],
   view: FinderView,
-  unknownForMs: (check: ServiceCheck) => number,
+  memory: VerdictMemory,
 ): FindingDraft[] {
   return [
     ...verdicts.flatMap((verdict) =>
       verdict.check.isOnEachNode && verdict.places.length > 0
-        ? verdict.places.flatMap((place) => localFindings(verdict.check, place, view))
-        : sharedFindings(verdict, view, unknownForMs(verdict.check)),
+        ? verdict.places.flatMap((place) => localFindings(verdict.check, place, view, memory.isStarting(verdict)))
+        : sharedFindings(verdict, view, memory),
     ),
     ...proberFindings(verdicts, view),
   ];
@@ -53,34 +57,46 @@ export function isExpiring({ notBeforeMs, notAfterMs }: CertificateDates, nowMs:
   return notAfterMs - nowMs < Math.min(maxExpiringMs, expiringShare * (notAfterMs - notBeforeMs));
 }
 
-function sharedFindings(verdict: CheckVerdict, view: FinderView, unknownForMs: number): FindingDraft[] {
-  const { check, state, sinceMs, certificate, isFaultOfProbers } = verdict;
-  const isWell = state === 'up' && (certificate === null || !isExpiring(certificate, Date.parse(view.asOf.time)));
-  if (isWell) return [];
+function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: VerdictMemory): FindingDraft[] {
+  const { check, certificate, isFaultOfProbers } = verdict;
+  const undecidedForMs = memory.undecidedForMs(verdict);
+  // This node measures the dispute itself, so that the contradicting node cannot postpone it by stating new times.
+  const isDisputed = verdict.isDisputed && undecidedForMs >= Math.max(maxDisputedMs, roundMsOf(check));
+  const shown: CheckVerdict = isDisputed
+    ? { ...verdict, state: 'partial', affected: verdict.failing, sinceMs: verdict.failing[0]?.sinceMs ?? null }
+    : verdict;
+  const { state, sinceMs } = shown;
+  const hasNoFault = state === 'up' || memory.isStarting(verdict) || memory.isRecovering(verdict);
+  if (hasNoFault && (certificate === null || !isExpiring(certificate, Date.parse(view.asOf.time)))) return [];
   // Link the finding to the machine that hosts the service, so that silencing the machine also silences its checks.
   const machine = hostingNodeOf(check, view);
   const subject = { type: 'network' as const, name: check.name, nodes: machine === undefined ? [] : [machine.id] };
   const findings = certificateFindings(check, subject, certificate, view);
-  if (state === 'up') return findings;
-  const failure = state === 'unknown' ? undefined : leadingFailureOf(verdict);
-  const summary = summarizeVerdict(verdict, view.nameOf);
+  if (hasNoFault) return findings;
+  const fault = describeFault(check, shown);
+  const summary = summarizeVerdict(shown, view.nameOf);
   const draft = {
     subject,
     id: `check:${check.name}`,
-    text: failure === undefined ? summary : `${summary}: ${describeVote(check, failure)}`,
+    text: fault === null ? summary : `${summary}: ${fault}`,
     since: sinceMs === null ? null : new Date(sinceMs).toISOString(),
-    evidence: { ...evidenceOf(check, failure), failing: verdict.failing.length, places: verdict.places.length },
+    evidence: {
+      ...evidenceOf(check, shown),
+      failing: (state === 'unknown' ? verdict.failing : shown.affected).length,
+      places: verdict.places.length,
+    },
   };
   if (state === 'unknown') {
-    const isQuiet = unknownForMs < maxUnknownMs || areProbersAbsent(verdict, view);
+    const isQuiet = undecidedForMs < maxUnknownMs || areProbersAbsent(verdict, view);
     return [...findings, { ...draft, cause: 'check-unknown', severity: 'warning', isQuiet }];
   }
   if (isFaultOfProbers) return findings;
   if (state === 'partial') {
     const id = `check-partial:${check.name}`;
-    return [...findings, { ...draft, id, cause: 'check-partial', severity: 'warning', isQuiet: true }];
+    return [...findings, { ...draft, id, cause: 'check-partial', severity: 'warning', isQuiet: !isDisputed }];
   }
-  const down = { ...draft, cause: 'check-down', severity: 'critical' } as const;
+  if (state !== 'down') return [...findings, { ...draft, cause: `check-${state}`, severity: 'warning' }];
+  const down = { ...draft, cause: 'check-down', severity: check.severity } as const;
   const absence = machine && explainByMachine(verdict, machine, view);
   return [...findings, absence ? { ...down, text: `${down.text}; ${absence}`, isQuiet: true } : down];
 }
@@ -97,19 +113,18 @@ function areProbersAbsent({ check, places }: CheckVerdict, { asOf, nodes }: Find
 }
 
 /** Returns the findings of a check that each node runs for its own machine. */
-function localFindings(
-  check: ServiceCheck,
-  { node, state, vote, sinceMs }: CheckPlace,
-  view: FinderView,
-): FindingDraft[] {
+function localFindings(check: ServiceCheck, place: CheckPlace, view: FinderView, isStarting: boolean): FindingDraft[] {
+  const { node, vote } = place;
   if (node.state !== 'alive') return [];
   const findings = certificateFindings(check, node.id, vote?.certificate ?? null, view);
-  if (state === 'up') return findings;
+  const verdict = localVerdictOf(place);
+  const { state, sinceMs } = verdict;
+  if (state === 'up' || isStarting) return findings;
   const draft = { subject: node.id, id: `check:${check.name}` };
-  if (state === 'unknown' || vote === undefined) {
+  if (sinceMs === null) {
     const text = `the check ${check.name} has no fresh result`;
     const phrases = ['has a check without a result', 'have checks without results'] as const;
-    const evidence = evidenceOf(check, undefined);
+    const evidence = evidenceOf(check);
     return [
       ...findings,
       { ...draft, cause: 'check-unknown', severity: 'warning', text, phrases, evidence, isQuiet: true },
@@ -119,13 +134,13 @@ function localFindings(
     ...findings,
     {
       ...draft,
-      cause: 'check-down',
-      severity: 'critical',
-      text: `${check.name} is down: ${describeVote(check, vote)}`,
-      phrases: ['has a service that is down', 'have services that are down'],
+      cause: `check-${state}`,
+      severity: state === 'down' ? check.severity : 'warning',
+      text: `${check.name} is ${state}: ${describeFault(check, verdict) ?? ''}`,
+      phrases: [`has a service that is ${state}`, `have services that are ${state}`],
       since: new Date(sinceMs).toISOString(),
-      evidence: evidenceOf(check, vote),
-      isQuiet: mayStillBeStarting(check, node, sinceMs, view),
+      evidence: evidenceOf(check, verdict),
+      isQuiet: state === 'down' && mayStillBeStarting(check, node, sinceMs, view),
     },
   ];
 }
@@ -140,9 +155,12 @@ function mayStillBeStarting(check: ServiceCheck, node: NodeStatus, failureStartM
   return uptimeMs < check.intervalMs + noticeMs && Math.abs(failureStartMs - startedAtMs) <= firstProbeMs;
 }
 
-function evidenceOf({ name, url }: ServiceCheck, failure: Vote | undefined): Record<string, string> {
+function evidenceOf({ name, url }: ServiceCheck, verdict?: Verdict<CheckPlace>): Finding['evidence'] {
+  const failure = verdict && leadingFailureOf(verdict);
   const phase = failure && outcomes[failure.outcome].phase;
-  return { check: name, url, ...(phase && { phase }) };
+  const isDegraded = verdict?.state === 'slow' || verdict?.state === 'unreliable';
+  const figures = isDegraded && reportDegradation(verdict.state, verdict.affected).evidence;
+  return { check: name, url, ...(phase && { phase }), ...figures };
 }
 
 function certificateFindings(
@@ -162,7 +180,7 @@ function certificateFindings(
       cause: 'check-certificate-expiring',
       severity: 'warning',
       text: `${owner} ${hasExpired ? 'expired' : 'expires'} on ${formatTimestamp(certificate.notAfterMs / 1_000)}`,
-      evidence: { ...evidenceOf(check, undefined), notAfter: new Date(certificate.notAfterMs).toISOString() },
+      evidence: { ...evidenceOf(check), notAfter: new Date(certificate.notAfterMs).toISOString() },
       // Once the certificate has expired, the check itself fails and sends a notification. Keep showing the expiry
       // warning anyway, because removing it would send a false "resolved" message.
       isQuiet: hasExpired,

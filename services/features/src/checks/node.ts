@@ -8,6 +8,7 @@
  *
  *     shop: down from 3 of 3 places: connection refused     a majority fails, so a notification is sent
  *     shop: fails only from zone-b: no connection within 5s  the web UI shows it, and nobody is paged
+ *     shop: slow from 3 of 3 places: 1.3 s instead of 8 ms   a warning, as is a share of failed probes
  *
  * Unchanged results are sent along with the node's regular measurements, so passing checks cause no extra messages.
  */
@@ -18,6 +19,7 @@ import { type FinderView, finderViewOf } from '../finder.js';
 import { checkSettings } from '../base/policy/check-settings.js';
 import { slotMs } from '../shared/probes/strip.js';
 import { readAuthorities } from '../shared/probes/trusted-context.js';
+import { isOverloaded } from '../shared/verdicts/overload.js';
 import { OwnChecks } from './own-checks.js';
 import { checkReadings } from './readings.js';
 import { addCheckMetrics, type OwnVerdict, reportCheck } from './report.js';
@@ -60,13 +62,16 @@ export const checksFeature: Feature<typeof settings> = {
     );
     return {
       findings: (view) => checks.findings(view),
-      onReadings: (_readings, isComplete) => checks.update(isComplete),
+      onReadings: (readings, isComplete) =>
+        checks.update(isComplete, checks.names.length > 0 && isOverloaded(readings)),
       historyReadings: () => checkReadings(context),
       onEvent: (event) => (event.type === 'member-changed' ? checks.onMembersChanged() : undefined),
       handlers: {
         listChecks: () => {
           const view = currentView();
-          const reports = checks.verdicts(view).map((verdict) => reportCheck(verdict, view));
+          const reports = checks
+            .verdicts(view)
+            .map((verdict) => reportCheck(verdict, view, checks.memory.isStarting(verdict)));
           return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: [...reports, ...context.builtInChecks(view)] };
         },
       },

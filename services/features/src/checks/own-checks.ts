@@ -6,18 +6,20 @@ import { isDeepStrictEqual } from 'node:util';
 import { type NodeStatus, zoneOf } from '@starling/contract';
 import { canonicalIp } from '@starling/runtime';
 import type { FeatureContext } from '../feature.js';
-import type { FinderView, FindingDraft } from '../finder.js';
+import { type FinderView, finderViewOf, type FindingDraft } from '../finder.js';
 import type { PolicyInForce } from '../base/policy/policy.js';
 import { Assigner, type Assignment } from './assignment.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { checkFindings } from './findings.js';
+import { VerdictMemory } from './verdict-memory.js';
 import { type EarlierVote, Prober, type CheckProberOptions } from './prober.js';
-import { hostedChecksKind, votesKind } from './record.js';
+import { type CheckQuality, checkQualityKind, hostedChecksKind, votesKind } from './record.js';
+import { fittingItems } from '../shared/record-room.js';
 import type { Task } from '../shared/scheduler.js';
 import type { State } from '../shared/state.js';
 import type { SavedVotes } from './saved-votes.js';
 import { slotMs } from '../shared/probes/strip.js';
-import { findVote, type CheckVerdict, verdictsOf } from './verdicts.js';
+import { findQuality, findVote, type CheckVerdict, verdictsOf } from './verdicts.js';
 
 export interface OwnChecksOptions extends Pick<FeatureContext, 'policy' | 'publish' | 'clock' | 'scheduler'> {
   readonly self: Pick<FeatureContext['self'], 'id'>;
@@ -40,13 +42,14 @@ const batchMs = 250;
 
 export class OwnChecks {
   readonly #options: OwnChecksOptions;
+  readonly memory = new VerdictMemory();
   readonly #assigner = new Assigner();
   readonly #prober: Prober;
   #policy: PolicyInForce | null = null;
   #nodes: readonly NodeStatus[] = [];
   #assignment: Assignment = new Map();
-  /** For each check without a result, by name, the monotonic time since which it has had none. */
-  #unknownSinceMs: ReadonlyMap<string, number> = new Map();
+  #qualities: readonly CheckQuality[] = [];
+  #isOverloaded = false;
   #settledAtMs = 0;
   #isAssignmentStale = false;
   #isTracked = false;
@@ -64,14 +67,16 @@ export class OwnChecks {
       probe,
       earlierVoteOf: (check) => this.#earlierVoteOf(check),
       onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
+      onQuality: () => this.#publishSoon(),
+      isOverloaded: () => this.#isOverloaded,
     });
     // Tell the other nodes at once which checked services run on this machine. If the machine has just rebooted, the
     // other nodes can then attribute these services' failures to the reboot.
     this.#publishHostedChecks();
     // Publish the check results from before the restart with the outcome `pending`, so that only their TLS certificate
     // dates count. Without these dates, a certificate expiry warning would resolve and then fire again.
-    if (saved !== null && saved.votes.length > 0 && policy() !== null)
-      publish(votesKind, { ...saved, votes: saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const })) });
+    if (saved === null || saved.votes.length === 0 || policy() === null) return;
+    publish(votesKind, { ...saved, votes: saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const })) });
   }
 
   /** Returns the names of the checks that this node probes. */
@@ -79,18 +84,15 @@ export class OwnChecks {
     return this.#prober.names;
   }
 
-  verdicts(view: Pick<FinderView, 'asOf' | 'nodes' | 'record'>): CheckVerdict[] {
+  verdicts(view: FinderView): CheckVerdict[] {
     const policy = this.#options.policy();
     return policy === null || policy.checks.length === 0 ? [] : verdictsOf(this.#assigner.assign(policy, view), view);
   }
 
   findings(view: FinderView): FindingDraft[] {
     const verdicts = this.verdicts(view);
-    const { monotonicMs } = this.#options.clock.now();
-    const unknown = verdicts.filter(({ state }) => state === 'unknown').map(({ check }) => check.name);
-    const sinceMs = new Map(unknown.map((name) => [name, this.#unknownSinceMs.get(name) ?? monotonicMs]));
-    this.#unknownSinceMs = sinceMs;
-    return checkFindings(verdicts, view, ({ name }) => monotonicMs - (sinceMs.get(name) ?? monotonicMs));
+    this.memory.update(verdicts, this.#options.clock.now().monotonicMs);
+    return checkFindings(verdicts, view, this.memory);
   }
 
   onMembersChanged(): void {
@@ -101,7 +103,8 @@ export class OwnChecks {
    * Reassigns the checks and republishes their results when due. Call this method with each measurement. `isThorough`
    * recomputes the assignment even if no node has joined or left.
    */
-  update(isThorough: boolean): void {
+  update(isThorough: boolean, isOverloaded = false): void {
+    this.#isOverloaded = isOverloaded;
     const { monotonicMs } = this.#options.clock.now();
     const policy = this.#options.policy();
     if (policy !== this.#policy) {
@@ -112,7 +115,18 @@ export class OwnChecks {
     if ((policy?.checks.length ?? 0) + this.names.length + this.#hostedChecks.length === 0) return;
     if ((this.#isAssignmentStale || isThorough) && monotonicMs >= this.#settledAtMs) this.#assign();
     if (this.names.length === 0) return;
+    this.#followSuspicions();
     if (monotonicMs - this.#publishedAtMs >= refreshMs) this.#publish(false);
+  }
+
+  /** Raises the rate of the checks that another of their probers finds unreliable, so that a majority can decide. */
+  #followSuspicions(): void {
+    const { network, self } = this.#options;
+    for (const [check, { regular }] of this.#assignment) {
+      if (check.isOnEachNode || !regular.includes(self.id)) continue;
+      const others = regular.filter((id) => id !== self.id).map((id) => network.record(checkQualityKind, id));
+      if (others.some((record) => findQuality(record, check)?.quality.unreliable)) this.#prober.suspect(check.name);
+    }
   }
 
   #assign(): void {
@@ -128,7 +142,9 @@ export class OwnChecks {
     // regular probers in two zones disagree about it.
     const reserves = new Map([...this.#assignment].filter(([, { standby }]) => standby === self.id));
     const verdicts =
-      reserves.size === 0 ? [] : verdictsOf(reserves, { asOf: network.asOf(), nodes: this.#nodes, record });
+      reserves.size === 0
+        ? []
+        : verdictsOf(reserves, finderViewOf({ asOf: network.asOf(), nodes: this.#nodes, record }));
     const own = [
       ...[...this.#assignment].flatMap(([check, { regular }]) => (regular.includes(self.id) ? check : [])),
       ...verdicts.flatMap(({ check, places }) => (places.some(({ node }) => node.id === self.id) ? check : [])),
@@ -155,13 +171,15 @@ export class OwnChecks {
     const { network, self } = this.#options;
     const saved = this.#options.saved.loaded;
     const savedVote = saved?.votes[saved.names.indexOf(check.name)];
-    const earlier = saved && savedVote ? [{ vote: savedVote, atMs: saved.atMs }] : [];
+    const earlier =
+      saved && savedVote ? [{ vote: savedVote, atMs: saved.atMs, quality: findQuality(saved.qualities, check) }] : [];
     const probers = this.#assignment.get(check)?.regular ?? [];
     const ownZone = zoneOf(this.#nodes.find(({ id }) => id === self.id)?.labels ?? {});
     for (const { id, labels } of check.isOnEachNode ? [] : this.#nodes) {
       const record = zoneOf(labels) === ownZone && !probers.includes(id) ? network.record(votesKind, id) : undefined;
       const vote = record && findVote(record, check);
-      if (record && vote) earlier.push({ vote, atMs: record.atMs });
+      if (record && vote)
+        earlier.push({ vote, atMs: record.atMs, quality: findQuality(network.record(checkQualityKind, id), check) });
     }
     return earlier.sort((a, b) => b.atMs - a.atMs)[0];
   }
@@ -177,11 +195,31 @@ export class OwnChecks {
   #publish(isUrgent: boolean): void {
     this.#publishedAtMs = this.#options.clock.now().monotonicMs;
     this.#options.publish(votesKind, this.#prober.votes(), { isUrgent });
+    const qualities = this.#prober.qualities();
+    if (isSimilar(qualities, this.#qualities)) return;
+    this.#qualities = qualities;
+    // If the records of this node lack room, omit the healthy checks first.
+    const isHealthy = ({ quality }: CheckQuality): number => Number((quality.slow ?? quality.unreliable) === null);
+    const worstFirst = [...qualities].sort((a, b) => isHealthy(a) - isHealthy(b));
+    this.#options.publish(checkQualityKind, fittingItems(this.#options, checkQualityKind, worstFirst), { isUrgent });
   }
 
   /** Saves the results regularly from the first check on. A node that never probes writes no file. */
   #trackVotes(): void {
-    if (!this.#isTracked) this.#options.saved.track(() => ({ ...this.#prober.votes(), names: this.names }), slotMs);
+    if (!this.#isTracked)
+      this.#options.saved.track(
+        () => ({ ...this.#prober.votes(), names: this.names, qualities: this.#prober.qualities() }),
+        slotMs,
+      );
     this.#isTracked = true;
   }
+}
+
+/** Returns true if only usual durations have changed, and only a little. Healthy checks therefore cause no traffic. */
+function isSimilar(present: readonly CheckQuality[], published: readonly CheckQuality[]): boolean {
+  const simplify = (entries: readonly CheckQuality[]): unknown[] =>
+    entries.map((entry) => ({ ...entry, quality: { ...entry.quality, usualMs: entry.quality.usualMs > 0 } }));
+  const hasDrifted = ({ quality: { usualMs } }: CheckQuality, index: number): boolean =>
+    Math.abs(usualMs - (published[index]?.quality.usualMs ?? 0)) > 10 + usualMs / 4;
+  return isDeepStrictEqual(simplify(present), simplify(published)) && !present.some(hasDrifted);
 }

@@ -1,16 +1,20 @@
 /** Runs the service checks that are assigned to this node, and keeps the latest result of each check. */
+import type { Now } from '@starling/gossip';
 import type { FeatureContext } from '../feature.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
-import { isFailure } from '../shared/probes/outcomes.js';
+import { isFailure, isResolverFailure } from '../shared/probes/outcomes.js';
 import type { ProbeResult } from '../shared/probes/probes.js';
 import type { Task as ScheduledTask } from '../shared/scheduler.js';
-import type { Vote, Votes } from './record.js';
+import { Attempts, raisedIntervalMs } from '../shared/verdicts/attempts.js';
+import { goodQuality, hasLevelChanged } from '../shared/verdicts/quality.js';
+import type { CheckQuality, ProbeFailure, Vote, Votes } from './record.js';
 import { emptyStrip, markStrip, shiftStrip } from '../shared/probes/strip.js';
 
 /** A check result from the time before this node began to run the check. `atMs` is when the result was published. */
 export interface EarlierVote {
   readonly vote: Vote;
   readonly atMs: number;
+  readonly quality: CheckQuality | undefined;
 }
 
 export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'scheduler'> {
@@ -18,6 +22,9 @@ export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'sche
   readonly earlierVoteOf: (check: ServiceCheck) => EarlierVote | undefined;
   /** Called when a check's result changes. `isNews` is true if the check has begun or stopped failing. */
   readonly onOutcome: (isNews: boolean) => void;
+  /** Called when a check begins or ceases to be slow or unreliable. */
+  readonly onQuality: () => void;
+  readonly isOverloaded: () => boolean;
 }
 
 interface Task {
@@ -30,16 +37,12 @@ interface Task {
    * check has had no result.
    */
   wasFailing: boolean | null;
-  /**
-   * A failure counts only if a second probe fails too. While that second probe is pending, this is the start time of
-   * the first probe; otherwise it is null.
-   */
-  unconfirmedSinceMs: number | null;
+  readonly attempts: Attempts;
+  lastFailure: ProbeFailure | null;
+  /** The next probe; undefined while a probe runs. */
   timer: ScheduledTask | undefined;
 }
 
-/** A failed probe is repeated after this time. The failure counts only if the repetition fails too. */
-const retryMs = 5_000;
 /** The first probes of new checks start this far apart, so that loading a policy does not start all probes at once. */
 const staggerMs = 100;
 /**
@@ -71,6 +74,19 @@ export class Prober {
     return { atMs, votes };
   }
 
+  qualities(): CheckQuality[] {
+    return [...this.#tasks.values()].map(qualityOf);
+  }
+
+  /** Probes a check more often for a while, because another node finds the check unreliable. */
+  suspect(name: string): void {
+    const task = this.#tasks.get(name);
+    if (task?.timer === undefined || !task.attempts.suspect()) return;
+    if (!task.attempts.takeExtraAttempt(this.#options.clock.now())) return;
+    task.timer.cancel();
+    this.#schedule(task, staggerMs);
+  }
+
   /**
    * Sets the checks that this node runs: starts new and changed checks, and stops the rest. Returns true if anything
    * changed.
@@ -82,11 +98,15 @@ export class Prober {
     for (const check of checks) {
       const running = previous.get(check.name);
       if (running?.check.id === check.id && running.check.intervalMs === check.intervalMs) {
+        running.check = check;
+        running.attempts.limits = check.limits;
         this.#tasks.set(check.name, running);
         previous.delete(check.name);
         continue;
       }
-      const earlier = running ? { vote: running.vote, atMs: running.stripAtMs } : this.#options.earlierVoteOf(check);
+      const earlier = running
+        ? { vote: running.vote, atMs: running.stripAtMs, quality: qualityOf(running) }
+        : this.#options.earlierVoteOf(check);
       const task = createTask(check, earlier, this.#options.clock.now().wallMs);
       this.#tasks.set(check.name, task);
       this.#schedule(task, staggerMs * started++);
@@ -101,24 +121,37 @@ export class Prober {
 
   async #run(task: Task): Promise<void> {
     const { clock, probe } = this.#options;
-    const { intervalMs, name } = task.check;
     const start = clock.now();
+    task.timer = undefined;
     // If the probe throws, the result becomes `pending` (unknown), so that an old passing result does not remain.
     let result: ProbeResult = { outcome: 'pending', status: 0, durationMs: 0, certificate: null };
     try {
       result = await probe(task.check);
     } finally {
-      if (this.#tasks.get(name) === task) {
-        const isFirstFailure = isFailure(result.outcome) && !isFailure(task.vote.outcome);
-        if (isFirstFailure && task.unconfirmedSinceMs === null) {
-          task.unconfirmedSinceMs = start.wallMs;
-          this.#schedule(task, Math.min(retryMs, intervalMs));
-        } else {
-          this.#schedule(task, Math.max(staggerMs, start.monotonicMs + intervalMs - clock.now().monotonicMs));
-          this.#record(task, result, task.unconfirmedSinceMs ?? start.wallMs);
-        }
-      }
+      if (this.#tasks.get(task.check.name) === task) this.#finish(task, result, start);
     }
+  }
+
+  #finish(task: Task, result: ProbeResult, start: Now): void {
+    const { clock, isOverloaded, onQuality } = this.#options;
+    const { attempts, check } = task;
+    const { outcome, status, durationMs, resolutionMs = 0 } = result;
+    const hasFailed = isFailure(outcome);
+    const before = attempts.quality;
+    if (hasFailed) task.lastFailure = { outcome, status };
+    // Slow or lost name resolution says nothing about the service, so it is no slowness, and needs more evidence.
+    const attempt = {
+      hasFailed,
+      durationMs: isOverloaded() ? null : durationMs - resolutionMs,
+      failuresForDown: isResolverFailure(outcome) && check.target.protocol !== 'dns' ? 3 : 2,
+    };
+    if (outcome !== 'pending') attempts.add(attempt, start);
+    const now = clock.now();
+    const isRaised = outcome !== 'pending' && attempts.takeExtraAttempt(now);
+    const regularDelayMs = Math.max(staggerMs, start.monotonicMs + check.intervalMs - now.monotonicMs);
+    this.#schedule(task, isRaised ? Math.min(raisedIntervalMs, check.intervalMs) : regularDelayMs);
+    if (!hasFailed || attempts.isDown) this.#record(task, result, attempts.failingSinceMs ?? start.wallMs);
+    if (hasLevelChanged(before, attempts.quality)) onQuality();
   }
 
   #record(task: Task, result: ProbeResult, startedAtMs: number): void {
@@ -127,7 +160,9 @@ export class Prober {
     const isFailing = result.outcome === 'pending' ? null : isFailure(result.outcome);
     const strip = shiftStrip(before.strip, task.stripAtMs, wallMs);
     task.vote = {
-      ...result,
+      outcome: result.outcome,
+      status: result.status,
+      durationMs: result.durationMs,
       check: task.check.id,
       sinceMs: isFailing === null || isFailing === task.wasFailing ? before.sinceMs : startedAtMs,
       // A server that is down shows no certificate. Keep the last known dates, so that an expiry warning does not
@@ -137,17 +172,21 @@ export class Prober {
     };
     task.stripAtMs = wallMs;
     task.wasFailing = isFailing ?? task.wasFailing;
-    task.unconfirmedSinceMs = null;
     const hasNewCertificate = task.vote.certificate?.notAfterMs !== before.certificate?.notAfterMs;
     if (result.outcome !== before.outcome || hasNewCertificate)
       this.#options.onOutcome(isFailure(result.outcome) !== isFailure(before.outcome));
   }
 }
 
+function qualityOf({ check, attempts: { quality }, lastFailure }: Task): CheckQuality {
+  return { check: check.id, quality, failure: quality.unreliable && lastFailure };
+}
+
 function createTask(check: ServiceCheck, earlier: EarlierVote | undefined, nowMs: number): Task {
   const sameCheck = earlier?.vote.check === check.id ? earlier.vote : undefined;
   const isRecent = earlier !== undefined && Math.abs(nowMs - earlier.atMs) <= maxGapMs;
   const hasResult = sameCheck !== undefined && sameCheck.outcome !== 'pending' && isRecent;
+  const quality = sameCheck && earlier?.quality?.quality;
   return {
     check,
     vote: {
@@ -161,7 +200,11 @@ function createTask(check: ServiceCheck, earlier: EarlierVote | undefined, nowMs
     },
     stripAtMs: earlier?.atMs ?? nowMs,
     wasFailing: hasResult ? isFailure(sameCheck.outcome) : null,
-    unconfirmedSinceMs: null,
+    attempts: new Attempts(
+      check.limits,
+      quality && (isRecent ? quality : { ...goodQuality, usualMs: quality.usualMs }),
+    ),
+    lastFailure: earlier?.quality?.failure ?? null,
     timer: undefined,
   };
 }

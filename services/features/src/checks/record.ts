@@ -5,8 +5,10 @@
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { maxChecks } from '../base/policy/limits.js';
-import { outcomeCodes } from '../shared/probes/outcomes.js';
+import { outcomeCodes, type ProbeOutcome } from '../shared/probes/outcomes.js';
 import type { ProbeResult } from '../shared/probes/probes.js';
+import { codecOf, field } from '../shared/fields.js';
+import { optionalField, type Quality, qualityField } from '../shared/verdicts/quality.js';
 import { stripSlots } from '../shared/probes/strip.js';
 
 export interface Vote extends ProbeResult {
@@ -104,4 +106,46 @@ export const hostedChecksKind: RecordKind<readonly number[]> = {
     const checks = Array.from({ length: reader.u8() }, () => reader.varintUpTo(maxCheckId));
     return reader.failed ? null : checks;
   },
+};
+
+export type ProbeFailure = Pick<ProbeResult, 'outcome' | 'status'>;
+
+/** Whether a check is slow or unreliable from one node. Nodes of release 0.2.0 publish only votes. */
+export interface CheckQuality {
+  readonly check: number;
+  readonly quality: Quality;
+  /** The latest failure of an unreliable check. */
+  readonly failure: ProbeFailure | null;
+}
+
+const outcomeField = field.mapped<ProbeOutcome, number>(
+  field.integer(127),
+  (outcome) => outcomeCodes.indexOf(outcome),
+  (code) => outcomeCodes[code] ?? 'failed',
+);
+const checkQualityField = field.object<CheckQuality>({
+  check: field.integer(maxCheckId),
+  quality: qualityField,
+  failure: optionalField(field.object({ outcome: outcomeField, status: field.integer(999) })),
+});
+
+export const checkQualityKind: RecordKind<readonly CheckQuality[]> = {
+  name: 'check-quality',
+  number: 51,
+  summary: 'The usual duration of each check that the node probes, and whether the check is slow or unreliable.',
+  examples: [
+    [],
+    [
+      {
+        check: 0xfedcba98,
+        quality: {
+          usualMs: 8,
+          slow: { isConfirmed: true, sinceMs: 1_800_000_000_000, typicalMs: 1_300 },
+          unreliable: { isConfirmed: false, sinceMs: 1_800_000_060_000, share: 0.2 },
+        },
+        failure: { outcome: 'wrong-status', status: 502 },
+      },
+    ],
+  ],
+  ...codecOf(field.list(checkQualityField, maxChecks)),
 };

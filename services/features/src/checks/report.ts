@@ -5,8 +5,8 @@ import type { FinderView } from '../finder.js';
 import { isExpiring } from './findings.js';
 import { outcomes } from '../shared/probes/outcomes.js';
 import { emptyStrip, shiftStrip } from '../shared/probes/strip.js';
-import type { CheckPlace, CheckVerdict } from './verdicts.js';
-import { describePlace, describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
+import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.js';
+import { describeFault, describePlace, leadingFailureOf, summarizeVerdict } from './wording.js';
 
 /**
  * Maximum number of probing nodes that the API lists for one check. A check that runs on every node may have thousands.
@@ -14,10 +14,11 @@ import { describePlace, describeVote, leadingFailureOf, summarizeVerdict } from 
 const maxPlaces = 20;
 const placeOrder: readonly CheckPlace['state'][] = ['down', 'unknown', 'up'];
 
-export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView): CheckInfo {
+export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView, isStarting = false): CheckInfo {
   const { check, state, places, sinceMs, certificate } = verdict;
   const nowMs = Date.parse(asOf.time);
-  const failure = state === 'unknown' ? undefined : leadingFailureOf(verdict);
+  const failure = leadingFailureOf(verdict);
+  const reason = describeFault(check, verdict);
   const durations = places.flatMap((place) => (place.state === 'up' ? (place.vote?.durationMs ?? []) : []));
   const medianMs = durations.sort((a, b) => a - b)[Math.floor((durations.length - 1) / 2)];
   const shown = [...places]
@@ -25,6 +26,7 @@ export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView)
     .slice(0, maxPlaces)
     .map((place) => {
       const vote = place.state === 'unknown' ? undefined : place.vote;
+      const ownReason = describeFault(check, localVerdictOf(place));
       return {
         node: place.node.id,
         name: nameOf(place.node.id),
@@ -32,7 +34,7 @@ export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView)
         label: printable(describePlace(place, verdict, nameOf)),
         state: place.state,
         since: vote === undefined ? null : new Date(place.sinceMs).toISOString(),
-        reason: vote && place.state === 'down' ? printable(describeVote(check, vote)) : null,
+        reason: ownReason && printable(ownReason),
         durationSeconds: vote === undefined ? null : vote.durationMs / 1_000,
         strip: place.vote === undefined ? emptyStrip : shiftStrip(place.vote.strip, place.votedAtMs, nowMs),
       };
@@ -42,11 +44,12 @@ export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView)
     url: printable(check.url),
     isOnEachNode: check.isOnEachNode,
     intervalSeconds: check.intervalMs / 1_000,
-    state,
-    summary: printable(summarizeVerdict(verdict, nameOf)),
+    state: state === 'slow' || state === 'unreliable' ? 'up' : state,
+    verdict: isStarting ? 'starting' : state,
+    summary: isStarting ? 'waits for its first results' : printable(summarizeVerdict(verdict, nameOf)),
     since: sinceMs === null ? null : new Date(sinceMs).toISOString(),
     phase: failure === undefined ? null : outcomes[failure.outcome].phase,
-    reason: failure === undefined ? null : printable(describeVote(check, failure)),
+    reason: reason && printable(reason),
     durationSeconds: medianMs === undefined ? null : medianMs / 1_000,
     certificate: certificate && {
       notAfter: new Date(certificate.notAfterMs).toISOString(),
@@ -88,6 +91,15 @@ export function addCheckMetrics(registry: Registry, ownVerdicts: () => readonly 
     'Verdict of the probers on a check that this node probes: 0 if it is down, otherwise 1; absent while it is unknown',
     ({ verdict, place }) => isUp(verdict.check.isOnEachNode ? place.state : verdict.state),
   );
+  for (const degradation of ['slow', 'unreliable'] as const)
+    add(
+      `starling_check_${degradation}`,
+      `Verdict of the probers on a check that this node probes: 1 if it is ${degradation}, otherwise 0; absent while it is unknown`,
+      ({ verdict, place }) => {
+        const { state } = verdict.check.isOnEachNode ? localVerdictOf(place) : verdict;
+        return state === 'unknown' ? undefined : Number(state === degradation);
+      },
+    );
   add('starling_check_probe_success', "This node's own vote on a check: 1 if it passes, 0 if it fails", ({ place }) =>
     isUp(place.state),
   );

@@ -2,9 +2,9 @@
  * The file that keeps this node's check results across a restart, including their 24-hour history and certificate
  * dates.
  */
-import { fromHex, toHex } from '@starling/gossip/format';
-import { type StateDeclaration, stored } from '../shared/state.js';
-import { type Votes, votesKind } from './record.js';
+import { toHex } from '@starling/gossip/format';
+import { decodeStored, type StateDeclaration, stored } from '../shared/state.js';
+import { type CheckQuality, checkQualityKind, type Votes, votesKind } from './record.js';
 
 export interface SavedVotes extends Votes {
   /**
@@ -12,18 +12,29 @@ export interface SavedVotes extends Votes {
    * edited.
    */
   readonly names: readonly string[];
+  readonly qualities?: readonly CheckQuality[];
+}
+
+interface StoredVotes {
+  readonly names: readonly string[];
+  readonly votes: string;
+  readonly qualities?: string | undefined;
 }
 
 /** The results are stored in their wire format, so the file stays compatible across releases. */
-export const votesFile: StateDeclaration<SavedVotes, { readonly names: readonly string[]; readonly votes: string }> = {
+export const votesFile: StateDeclaration<SavedVotes, StoredVotes> = {
   name: 'checks.json',
   maxBytes: 65_536,
   content: 'results of checks',
-  schema: stored.object({ names: stored.list(stored.text), votes: stored.text }),
-  toStored: ({ names, ...votes }) => ({ names, votes: toHex(votesKind.encode(votes)) }),
-  fromStored: ({ names, votes }) => {
-    const payload = fromHex(votes);
-    const decoded = payload && votesKind.decode(payload);
-    return decoded && { ...decoded, names };
+  schema: stored.object({ names: stored.list(stored.text), votes: stored.text }, { qualities: stored.text }),
+  toStored: ({ names, qualities, ...votes }) => ({
+    names,
+    votes: toHex(votesKind.encode(votes)),
+    qualities: qualities && toHex(checkQualityKind.encode(qualities)),
+  }),
+  fromStored: ({ names, ...hex }) => {
+    const votes = decodeStored(votesKind, hex.votes);
+    const qualities = hex.qualities === undefined ? null : decodeStored(checkQualityKind, hex.qualities);
+    return votes && { ...votes, names, ...(qualities && { qualities }) };
   },
 };

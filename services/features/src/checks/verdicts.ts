@@ -9,34 +9,35 @@ import type { Assignment } from './assignment.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { isFailure, isUnreached } from '../shared/probes/outcomes.js';
 import type { CertificateDates } from '../shared/probes/probes.js';
-import { type Vote, type Votes, votesKind } from './record.js';
-
-/**
- * The overall state of a check. `partial` means that some probing nodes fail, but not enough to call the service down.
- */
-export type CheckState = 'up' | 'partial' | 'down' | 'unknown';
+import { raisedIntervalMs } from '../shared/verdicts/attempts.js';
+import {
+  decideVerdict,
+  haveAllVotedAgain,
+  localQuality,
+  majorityOf,
+  type Place,
+  type Verdict,
+  type VerdictOptions,
+  type VerdictState,
+} from '../shared/verdicts/verdict.js';
+import { type CheckQuality, checkQualityKind, type ProbeFailure, type Vote, type Votes, votesKind } from './record.js';
 
 /** The result of a service check as seen by one of the nodes that probe it. */
-export interface CheckPlace {
+export interface CheckPlace extends Place {
   readonly node: NodeStatus;
-  /** This node's result for the check; `unknown` if there is no result yet, or if the result is too old. */
-  readonly state: Exclude<CheckState, 'partial'>;
   readonly vote: Vote | undefined;
+  /** Why the check is down from this node, or else why it is unreliable. */
+  readonly failure: ProbeFailure | null;
   /** When the probing node published its result, by that node's clock. */
   readonly votedAtMs: number;
-  /** When the check began to pass or to fail on the probing node, converted to this node's clock. */
-  readonly sinceMs: number;
 }
 
-export interface CheckVerdict {
+export interface CheckVerdict extends Verdict<CheckPlace> {
   readonly check: ServiceCheck;
-  readonly state: CheckState;
   readonly places: readonly CheckPlace[];
   readonly failing: readonly CheckPlace[];
-  /**
-   * When the check reached its overall state, that is, when enough probing nodes agreed. Null if the state is unknown.
-   */
-  readonly sinceMs: number | null;
+  /** True if a majority fails, and a single node in another zone keeps that from being an outage. */
+  readonly isDisputed: boolean;
   /**
    * The validity dates of the service's TLS certificate. If the probing nodes see different certificates, one node's
    * report of an early expiry is not enough; a majority must confirm it.
@@ -57,79 +58,107 @@ export const maxVoteAgeMs = 300_000;
  */
 const minUnreachedHosts = 3;
 
-const votesByCheck = new WeakMap<Votes, ReadonlyMap<number, Vote>>();
+/** A check that each node runs for itself is in the worst state of any node. */
+const worstFirst: readonly VerdictState[] = ['down', 'unreliable', 'slow', 'unknown', 'up'];
 
-export function verdictsOf(
-  assignment: Assignment,
-  view: Pick<FinderView, 'asOf' | 'nodes' | 'record'>,
-): CheckVerdict[] {
+const indexes = new WeakMap<readonly unknown[], ReadonlyMap<number, unknown>>();
+
+export function verdictsOf(assignment: Assignment, view: FinderView): CheckVerdict[] {
   const nodes = new Map(view.nodes.map((node) => [node.id, node]));
   const nowMs = Date.parse(view.asOf.time);
-  const ownOffsetSeconds = nodes.get(view.asOf.node)?.clockOffsetSeconds ?? 0;
   const placeOf = (check: ServiceCheck, node: NodeStatus): CheckPlace => {
     const record = view.record(votesKind, node.id);
     const vote = record && findVote(record, check);
-    const offsetMs = 1_000 * ((node.clockOffsetSeconds ?? 0) - ownOffsetSeconds);
     const votedAtMs = record?.atMs ?? 0;
-    const isFresh = Math.abs(nowMs - (votedAtMs - offsetMs)) <= maxVoteAgeMs;
+    const isFresh = Math.abs(view.ageMs(node.id, votedAtMs)) <= maxVoteAgeMs;
     const hasResult = vote !== undefined && vote.outcome !== 'pending' && isFresh;
     // If this node has lost contact with all other nodes, its own network is probably down. Its failed probes then
     // prove nothing about the service.
     const isCutOff = node.id === view.asOf.node && view.asOf.cutOffSince !== undefined && !check.isOnEachNode;
     const isUnknown = !hasResult || (isCutOff && isUnreached(vote.outcome) && vote.outcome !== 'refused');
     const state = isUnknown ? 'unknown' : isFailure(vote.outcome) ? 'down' : 'up';
-    return { node, state, vote, votedAtMs, sinceMs: Math.min(nowMs, (vote?.sinceMs ?? nowMs) - offsetMs) };
+    const published = findQuality(view.record(checkQualityKind, node.id), check);
+    const quality = localQuality(published?.quality, (unixMs) => view.localTime(node.id, unixMs));
+    const failure = vote !== undefined && state === 'down' ? vote : (published?.failure ?? null);
+    const sinceMs = vote === undefined ? nowMs : view.localTime(node.id, vote.sinceMs);
+    return { node, state, vote, quality, failure, votedAtMs, sinceMs };
   };
   const verdicts = [...assignment].map(([check, { regular, standby }]) => {
     const places = regular.flatMap((id) => nodes.get(id) ?? []).map((node) => placeOf(check, node));
     const failing = places.filter(({ state }) => state === 'down');
     const needsStandby = failing.length > 1 && isOneZoneOnly(failing, places) && failing.every(hasNotReached);
     const standbyNode = needsStandby && standby !== undefined ? nodes.get(standby) : undefined;
-    return decide(check, standbyNode === undefined ? places : [...places, placeOf(check, standbyNode)]);
+    return decide(check, standbyNode === undefined ? places : [...places, placeOf(check, standbyNode)], nowMs);
   });
   const blind = blindProbersOf(verdicts);
-  return verdicts.map((verdict) =>
-    isReachedElsewhere(verdict) && verdict.failing.every((place) => blind.has(place.node.id) && hasNotReached(place))
-      ? { ...verdict, state: 'partial', isFaultOfProbers: true }
-      : verdict,
-  );
-}
-
-export function findVote(record: Votes, { id }: ServiceCheck): Vote | undefined {
-  const index = votesByCheck.get(record) ?? new Map(record.votes.map((vote) => [vote.check, vote]));
-  votesByCheck.set(record, index);
-  return index.get(id);
-}
-
-function majorityOf(places: readonly CheckPlace[]): number {
-  return Math.floor(places.length / 2) + 1;
-}
-
-function decide(check: ServiceCheck, places: readonly CheckPlace[]): CheckVerdict {
-  const inState = (state: CheckPlace['state']): CheckPlace[] =>
-    places.filter((place) => place.state === state).sort((a, b) => a.sinceMs - b.sinceMs);
-  const failing = inState('down');
-  const passing = inState('up');
-  // If each node probes the check separately (`isOnEachNode`), one failing node is enough to call the check down. For
-  // all other checks, a majority of the probing nodes must fail.
-  const votesForDown = check.isOnEachNode ? 1 : majorityOf(places);
-  const votesForUp = check.isOnEachNode ? Math.max(1, places.length) : majorityOf(places);
-  const certificates = places.flatMap(({ vote }) => vote?.certificate ?? []);
-  const certificate = certificates.sort((a, b) => a.notAfterMs - b.notAfterMs)[votesForDown - 1] ?? null;
-  const verdict = (state: CheckState, deciding?: CheckPlace): CheckVerdict => ({
-    check,
-    state,
-    places,
-    failing,
-    sinceMs: deciding?.sinceMs ?? null,
-    certificate,
-    isFaultOfProbers: false,
+  return verdicts.map((verdict): CheckVerdict => {
+    const { check, places, failing } = verdict;
+    const isOfProbers = failing.every((place) => blind.has(place.node.id) && hasNotReached(place));
+    if (!isReachedElsewhere(verdict) || !isOfProbers) return verdict;
+    // When many services fail together, the nodes that probe first look blind until the others have voted.
+    return haveAllVotedAgain(places, optionsOf(check, nowMs))
+      ? { ...verdict, state: 'partial', affected: failing, isDisputed: false, isFaultOfProbers: true }
+      : { ...verdict, state: 'up', affected: [], isDisputed: false };
   });
-  const isDown = failing.length >= votesForDown && (check.isOnEachNode || !isOneZoneBlocked(failing, places));
-  if (isDown) return verdict('down', failing[votesForDown - 1]);
-  const isDecided = passing.length >= votesForUp || (places.length > 0 && inState('unknown').length === 0);
-  if (!isDecided) return verdict('unknown');
-  return failing.length > 0 ? verdict('partial', failing[0]) : verdict('up', passing[votesForUp - 1]);
+}
+
+export function findVote(record: Votes, check: ServiceCheck): Vote | undefined {
+  return findEntry(record.votes, check);
+}
+
+export function findQuality(
+  record: readonly CheckQuality[] | undefined,
+  check: ServiceCheck,
+): CheckQuality | undefined {
+  return record && findEntry(record, check);
+}
+
+function findEntry<Entry extends { readonly check: number }>(
+  entries: readonly Entry[],
+  { id }: ServiceCheck,
+): Entry | undefined {
+  const index = indexes.get(entries) ?? new Map(entries.map((entry) => [entry.check, entry]));
+  indexes.set(entries, index);
+  return index.get(id) as Entry | undefined;
+}
+
+/** Returns the time within which every prober confirms a failure: one interval, and up to three attempts. */
+export function roundMsOf({ intervalMs, timeoutMs }: ServiceCheck): number {
+  return intervalMs + 3 * (timeoutMs + Math.min(intervalMs, raisedIntervalMs));
+}
+
+function optionsOf(check: ServiceCheck, nowMs: number): VerdictOptions {
+  return { nowMs, roundMs: roundMsOf(check) };
+}
+
+/** Returns the verdict on one node's own service, for a check that each node runs for itself. */
+export function localVerdictOf(place: CheckPlace): Verdict<CheckPlace> {
+  return decideVerdict([place], { nowMs: 0, roundMs: 0 });
+}
+
+function decide(check: ServiceCheck, places: readonly CheckPlace[], nowMs: number): CheckVerdict {
+  const failing = places.filter(({ state }) => state === 'down').sort((a, b) => a.sinceMs - b.sinceMs);
+  const quorum = check.isOnEachNode ? 1 : majorityOf(places);
+  const certificates = places.flatMap(({ vote }) => vote?.certificate ?? []);
+  const certificate = certificates.sort((a, b) => a.notAfterMs - b.notAfterMs)[quorum - 1] ?? null;
+  const isMajorityInDoubt = !check.isOnEachNode && failing.length >= quorum && isOneZoneBlocked(failing, places);
+  const verdict = check.isOnEachNode
+    ? worstLocalVerdict(places)
+    : decideVerdict(places, { ...optionsOf(check, nowMs), isMajorityInDoubt });
+  const isDisputed = isMajorityInDoubt && verdict.state !== 'unknown';
+  return { ...verdict, check, places, failing, certificate, isDisputed, isFaultOfProbers: false };
+}
+
+function worstLocalVerdict(places: readonly CheckPlace[]): Verdict<CheckPlace> {
+  const verdicts = places.map(localVerdictOf);
+  const state = worstFirst.find((candidate) => verdicts.some((verdict) => verdict.state === candidate)) ?? 'unknown';
+  const worst = verdicts.filter((verdict) => verdict.state === state);
+  const starts = worst.flatMap(({ sinceMs }) => sinceMs ?? []).sort((a, b) => a - b);
+  return {
+    state,
+    affected: worst.flatMap(({ affected }) => affected),
+    sinceMs: starts.at(state === 'up' ? -1 : 0) ?? null,
+  };
 }
 
 /**

@@ -4,14 +4,16 @@ import { formatDuration } from '@starling/runtime';
 import type { FinderView } from '../finder.js';
 import { describeSelector } from '../base/policy/selector.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
-import { outcomes } from '../shared/probes/outcomes.js';
-import type { Vote } from './record.js';
+import { isResolverFailure, outcomes } from '../shared/probes/outcomes.js';
+import { reportDegradation, type Verdict } from '../shared/verdicts/verdict.js';
+import type { ProbeFailure, Vote } from './record.js';
 import type { CheckPlace, CheckVerdict } from './verdicts.js';
 
+type Failure = ProbeFailure & Partial<Pick<Vote, 'certificate'>>;
 type NameOf = FinderView['nameOf'];
 
 /** Describes one probe result in words, such as `connection refused` or `HTTP status 502`. */
-export function describeVote(check: ServiceCheck, { outcome, status, certificate }: Vote): string {
+export function describeVote(check: ServiceCheck, { outcome, status, certificate }: Failure): string {
   const dateOf = (timeMs: number | undefined): string =>
     timeMs === undefined ? 'an unknown date' : formatTimestamp(timeMs / 1_000);
   const values: Readonly<Record<string, string>> = {
@@ -30,11 +32,25 @@ export function describeVote(check: ServiceCheck, { outcome, status, certificate
  * Returns a probe result with the most common failure of a check, so that a single node cannot dictate the shown
  * reason.
  */
-export function leadingFailureOf({ failing }: CheckVerdict): Vote | undefined {
+export function leadingFailureOf({ state, affected }: Verdict<CheckPlace>): Failure | undefined {
   const counts = new Map<string, number>();
-  const votes = failing.flatMap(({ vote }) => vote ?? []);
+  const votes = state === 'slow' ? [] : affected.flatMap(({ failure }) => failure ?? []);
   for (const { outcome } of votes) counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
   return votes.sort((a, b) => (counts.get(b.outcome) ?? 0) - (counts.get(a.outcome) ?? 0))[0];
+}
+
+/** Describes a fault, such as `connection refused` or `1.3 s instead of 8 ms`. Returns null if there is none. */
+export function describeFault(check: ServiceCheck, verdict: Verdict<CheckPlace>): string | null {
+  const { state, affected } = verdict;
+  if (state === 'slow') return reportDegradation(state, affected).text;
+  const failure = leadingFailureOf(verdict);
+  if (failure === undefined) return null;
+  const reason = describeVote(check, failure);
+  if (state !== 'unreliable' && affected.some((place) => place.state === 'down')) return reason;
+  const share = reportDegradation('unreliable', affected).text;
+  return isResolverFailure(failure.outcome) && check.target.protocol !== 'dns'
+    ? `its name cannot be resolved in ${share} of the probes (${reason}), but the service answers`
+    : `${share} of the probes fail: ${reason}`;
 }
 
 /**
@@ -50,15 +66,15 @@ export function describePlace({ node }: CheckPlace, { check, places }: CheckVerd
 
 /** Describes a check's overall result in words, such as `down from 3 of 3 places` or `fails only from zone-b`. */
 export function summarizeVerdict(verdict: CheckVerdict, nameOf: NameOf): string {
-  const { check, state, places, failing } = verdict;
+  const { check, state, places, failing, affected } = verdict;
   const noun = check.isOnEachNode ? 'node' : 'place';
   const share = (count: number): string => `${count} of ${places.length} ${noun}${places.length === 1 ? '' : 's'}`;
   const preposition = check.isOnEachNode ? 'on' : 'from';
   const passing = places.filter((place) => place.state === 'up').length;
   if (state === 'up') return `up ${preposition} ${share(passing)}`;
-  if (state === 'down') return `down ${preposition} ${share(failing.length)}`;
   if (state === 'partial')
-    return `fails only from ${listOf(failing.map((place) => describePlace(place, verdict, nameOf)))}`;
+    return `fails only from ${listOf(affected.map((place) => describePlace(place, verdict, nameOf)))}`;
+  if (state !== 'unknown') return `${state} ${preposition} ${share(affected.length)}`;
   if (places.length > 0) return `unknown, with results from ${share(passing + failing.length)}`;
   const selector = describeSelector(check.on);
   return `unknown, because no running node ${selector === '' ? '' : `with ${selector} `}can probe it`;

@@ -1,11 +1,12 @@
 /** Parses and validates the definition of a service check in the policy file. */
 import { createHash } from 'node:crypto';
 import { isLoopbackName } from '@starling/contract';
-import { readDuration, suggestName } from '@starling/runtime';
+import { formatDuration, readDuration, suggestName } from '@starling/runtime';
 import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from './document.js';
 import { type DeclaredNeed, readNeeds } from './needs.js';
 import { type NodeSelector, readSelector } from './selector.js';
 import { type CheckTarget, parseTarget, urlExamples } from '../../shared/probes/target.js';
+import type { QualityLimits } from '../../shared/verdicts/attempts.js';
 
 export interface ServiceCheck {
   readonly name: string;
@@ -31,6 +32,9 @@ export interface ServiceCheck {
   readonly isOnEachNode: boolean;
   /** Name of the node that runs the service, if the policy states it. */
   readonly machine: string | null;
+  /** The severity of an outage. */
+  readonly severity: 'critical' | 'warning';
+  readonly limits: QualityLimits;
   readonly needs: readonly DeclaredNeed[];
 }
 
@@ -44,6 +48,9 @@ export const checkFields = [
   'on',
   'each',
   'machine',
+  'severity',
+  'slow',
+  'unreliable',
   'needs',
 ] as const;
 const checkNamePattern = /^[\p{L}\p{N}][\p{L}\p{N}._-]{0,62}$/u;
@@ -89,6 +96,8 @@ export function readCheck(name: string, node: DocumentNode): ServiceCheck {
     on: readSelector(fields.get('on')),
     isOnEachNode: readSwitch(fields, 'each'),
     machine: readText(fields, 'machine'),
+    severity: readSeverity(fields),
+    limits: { slowMs: readSlowLimit(fields, probe.timeoutMs), unreliableShare: readUnreliableLimit(fields) },
     needs: readNeeds(fields.get('needs')),
   };
 }
@@ -135,4 +144,34 @@ function readStatuses(node: DocumentNode | undefined): number[] | null {
   const texts = itemsOf(node).map((item) => textOf(item) ?? '');
   if (texts.length > 0 && texts.every((text) => /^[2-5]\d\d$/.test(text))) return texts.map(Number);
   throw new InvalidValue('"status" must be an HTTP status or a list of statuses, such as [200, 401]', node);
+}
+
+function readSeverity(fields: Fields): ServiceCheck['severity'] {
+  const severity = readText(fields, 'severity') ?? 'critical';
+  if (severity === 'critical' || severity === 'warning') return severity;
+  throw new InvalidValue('"severity" must be critical or warning', fields.get('severity') as DocumentNode);
+}
+
+function isOff(node: DocumentNode | undefined): boolean {
+  return node?.value === false || node?.value === 'off';
+}
+
+function readSlowLimit(fields: Fields, timeoutMs: number): number | null {
+  const node = fields.get('slow');
+  if (node === undefined || isOff(node)) return node === undefined ? null : Number.POSITIVE_INFINITY;
+  const slowMs = readTime(fields, 'slow', 1, 30_000) ?? 0;
+  if (slowMs < timeoutMs) return slowMs;
+  throw new InvalidValue(
+    `"slow" must be below the timeout of ${formatDuration(timeoutMs)}, at which a probe fails`,
+    node,
+  );
+}
+
+function readUnreliableLimit(fields: Fields): number | null {
+  const node = fields.get('unreliable');
+  if (node === undefined || isOff(node)) return node === undefined ? null : Number.POSITIVE_INFINITY;
+  const [, digits, percentSign] = /^(\d+(?:\.\d+)?) ?(%)?$/.exec(textOf(node) ?? '') ?? [];
+  const share = Number(digits) / (percentSign === undefined ? 1 : 100);
+  if (share >= 0.01 && share <= 0.5) return share;
+  throw new InvalidValue('"unreliable" must be a share of failed probes from 1% to 50%, such as 5%, or false', node);
 }

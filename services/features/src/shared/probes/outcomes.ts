@@ -46,3 +46,8 @@ export function isFailure(outcome: ProbeOutcome): boolean {
 export function isUnreached(outcome: ProbeOutcome): boolean {
   return outcomes[outcome].phase === 'dns' || outcomes[outcome].phase === 'connect';
 }
+
+/** Returns true if the name servers gave no answer about the name, so that the service itself was not tested. */
+export function isResolverFailure(outcome: ProbeOutcome): boolean {
+  return outcome === 'dns-timeout' || outcome === 'dns-failed';
+}

@@ -36,5 +36,7 @@ export interface ProbeResult {
   /** The HTTP status, or 0 if there was none. */
   readonly status: number;
   readonly durationMs: number;
+  /** The part of the duration that name resolution took, unless the target is a name server. */
+  readonly resolutionMs?: number;
   readonly certificate: CertificateDates | null;
 }

@@ -25,6 +25,17 @@ const checkProperties: Readonly<Record<(typeof checkFields)[number], object>> = 
   on,
   each: flag('Each selected node probes for itself, as for a service on localhost. By default three nodes decide.'),
   machine: { ...scalar, description: 'Name of the node that runs the service, if the URL does not tell.' },
+  severity: { enum: ['critical', 'warning'], description: 'The severity of an outage. By default critical.' },
+  slow: {
+    type: ['string', 'boolean'],
+    description:
+      'The duration from which the service is slow, such as 2s, or false. By default 5 times the usual duration plus 250ms.',
+  },
+  unreliable: {
+    ...scalar,
+    description:
+      'The share of failed probes from which the service is unreliable, from 1% to 50%, or false. By default 10%.',
+  },
   needs: needsSchema,
 };
 
