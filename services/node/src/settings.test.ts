@@ -42,6 +42,15 @@ describe('readSettings', () => {
     expect(warnings).toEqual([expect.stringMatching(`^${name}.* is ignored`)]);
   });
 
+  it.each([
+    ['zone=a rack=7', 1],
+    ['zone=a;rack=7', 1],
+    ['zone=a, room=Hall 2,query=a=b', 0],
+  ])('the labels %s cause %i warnings about a missing comma', (labels, count) => {
+    const { warnings } = readSettings({ ...required, STARLING_LABELS: labels }, []);
+    expect(warnings).toEqual(Array(count).fill(expect.stringContaining('Separate labels with commas')));
+  });
+
   it('advertises an address of the family on which it listens', () => {
     const advertised = (listen: string, ips: string, more = {}) =>
       readSettings({ ...required, STARLING_LISTEN: listen, STARLING_ADVERTISE_IPS: ips, ...more }, []).advertise;

@@ -10,6 +10,7 @@ import { hostName, isLoopbackName } from '@starling/contract';
 import {
   canonicalIp,
   describeIgnoredSettings,
+  describeJoinedLabels,
   formatHostPort,
   type HostPort,
   readBoolean,
@@ -349,6 +350,8 @@ export function readSettings(
   const certificates = readCertificates(values, errors);
   const kubernetes = readKubernetes(values, errors);
   const warnings = describeIgnoredSettings(settingDefinitions, environment, args);
+  const joinedLabels = describeJoinedLabels(values.labels ?? {});
+  if (joinedLabels !== null) warnings.push(`STARLING_LABELS: ${joinedLabels}`);
   const advertise = readAdvertise(withoutUndialable(values, warnings), errors);
   checkExporters(values, errors);
   if (certificates === null || errors.length > 0) throw new StartError(settingsMessage(errors));

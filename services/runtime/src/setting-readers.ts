@@ -72,6 +72,12 @@ export function readLabels(text: string): Result<Readonly<Record<string, string>
   return valid(labels);
 }
 
+/** Describes a label whose value looks like further labels, as in `zone=a rack=7`. Returns null if there is none. */
+export function describeJoinedLabels(labels: Readonly<Record<string, string>>): string | null {
+  const [key, value] = Object.entries(labels).find(([, text]) => /[\s;]/.test(text) && text.includes('=')) ?? [];
+  return key === undefined ? null : `the label ${key} has the value "${value}". Separate labels with commas`;
+}
+
 /** Items separated by commas; possibly none. */
 export function readList(text: string): Result<readonly string[]> {
   return valid(

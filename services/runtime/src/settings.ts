@@ -136,7 +136,7 @@ export function describeIgnoredSettings(table: Table, environment: Environment, 
     const meant = definitions.find(
       ({ name }) =>
         [name, name.replace(/^GATEWAY_/, '')].includes(written) ||
-        (written.endsWith(name) && editDistance(written, variableOf(name)) <= 2),
+        (written.endsWith(name) && editDistance(written, variableOf(name), 2) <= 2),
     );
     if (meant !== undefined && environment[variableOf(meant.name)] !== value)
       warnings.push(
@@ -241,14 +241,16 @@ function readFlags(table: Table, args: readonly string[], errors: string[]): Map
 
 /** Suggests the most similar name if the difference is small enough for a typing error. */
 export function suggestName(name: string, names: Iterable<string>): string {
-  const best = [...names]
-    .map((other) => ({ other, distance: editDistance(name, other) }))
-    .sort((a, b) => a.distance - b.distance)[0];
   const maxDistance = Math.min(3, Math.floor(name.replace(/^(?:STARLING_|--)/, '').length / 3));
+  const best = [...names]
+    .filter((other) => Math.abs(other.length - name.length) <= maxDistance)
+    .map((other) => ({ other, distance: editDistance(name, other, maxDistance) }))
+    .sort((a, b) => a.distance - b.distance)[0];
   return best !== undefined && best.distance <= maxDistance ? `; did you mean ${best.other}?` : '';
 }
 
-function editDistance(a: string, b: string): number {
+/** Returns the Levenshtein distance, or any number above `max` as soon as the distance is known to exceed `max`. */
+function editDistance(a: string, b: string, max: number): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
     const next = [i];
@@ -260,6 +262,7 @@ function editDistance(a: string, b: string): number {
           (row[j - 1] as number) + (a[i - 1] === b[j - 1] ? 0 : 1),
         ),
       );
+    if (Math.min(...next) > max) return max + 1;
     row = next;
   }
   return row[b.length] as number;

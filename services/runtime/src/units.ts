@@ -62,7 +62,7 @@ export function formatDuration(durationMs: number): string {
 /** Returns the milliseconds of `2h`, `2 hours ago`, `-2h`, `now-2h` or `now`, and null for any other text. */
 export function parseTimeAgo(text: string): number | null {
   const trimmed = text.trim();
-  return /^now$/i.test(trimmed) ? 0 : parseDuration(trimmed.replace(/^(?:now\s*)?-|\s+ago$/i, ''));
+  return /^now$/i.test(trimmed) ? 0 : parseDuration(trimmed.replace(/^(?:now\s*)?-|(?<!\s)\s+ago$/i, ''));
 }
 
 const clockTime =

@@ -1,10 +1,19 @@
 /** `starling apply`: validates a policy, signs it with the operator key, and waits until the nodes confirm it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { apiRoutes, type NodesResponse, paths, type PolicyResponse, printable, schemas } from '@starling/contract';
+import {
+  apiRoutes,
+  listOf,
+  type NodesResponse,
+  paths,
+  type PolicyResponse,
+  printable,
+  schemas,
+} from '@starling/contract';
 import { type ReplicatedEntry, signEntry, signingInputOfEntry } from '@starling/features';
 import { isEntrySignature } from '@starling/features/node';
 import {
   describeSelector,
+  findItemsAfterRelease,
   isSelected,
   maxPackedPolicyBytes,
   packPolicy,
@@ -13,6 +22,7 @@ import {
   policyKind,
 } from '@starling/features/policy';
 import { defineCommand } from '../command.js';
+import { isFileError } from '../files.js';
 import { fetchFrom, gatewayFlags, gatewayUrl, queryFor } from '../gateway-client.js';
 import type { NetworkSettings } from '../hosts/invitation.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
@@ -33,17 +43,26 @@ export const apply = defineCommand({
   examples: ['apply policy.yaml --dry-run', 'apply policy.yaml --url http://127.0.0.1:8080'],
   arguments: { file: { help: 'a policy in JSON or YAML', required: true } },
   flags: {
-    'dry-run': { help: 'validate the file and show the difference; needs no operator key' },
+    'dry-run': { help: 'validate the file and show the difference; needs neither the operator key nor a network' },
+    force: { help: 'apply the policy although nodes of 0.2.0 will skip some of its items' },
     ...gatewayFlags,
     ...operatorFlags,
   },
-  async run({ file, 'dry-run': isDryRun, url, from, dir }): Promise<number> {
+  async run({ file, 'dry-run': isDryRun, force, url, from, dir }): Promise<number> {
     const policy = await readPolicyFile(file);
     const value = packPolicy(policy.text);
-    if (value.length > maxPackedPolicyBytes)
-      throw new CommandError(
-        `${file} takes ${value.length} bytes when compressed, and the limit is ${maxPackedPolicyBytes}. Shorten its comments. Nothing was changed.`,
-      );
+    const sizeError =
+      value.length > maxPackedPolicyBytes
+        ? `${file} takes ${value.length} bytes when compressed, and the limit of a signed policy is ${maxPackedPolicyBytes}. Shorten its comments`
+        : null;
+    const newItems = await findItemsAfterRelease(policy.text);
+    if (isDryRun && url === undefined && from === undefined && !(await hasDefaultNetwork())) {
+      printDoubts([...policy.doubts, ...(sizeError === null ? [] : [sizeError])]);
+      if (newItems.length > 0) printLines([`Nodes of 0.2.0 cannot read ${newItems.join('; ')}.`]);
+      printLines(['The policy is valid. No network answers, so it was compared with no policy and no node.']);
+      return commandExitCodes.done;
+    }
+    if (sizeError !== null) throw new CommandError(`${sizeError}. Nothing was changed.`);
     const gateway = await gatewayUrl(url);
     const exchange = (fields?: Record<string, string>): Promise<PolicyResponse> =>
       fetchFrom(gateway, paths.policy + queryFor(from, fields), apiRoutes.getPolicy.response, fields ? 'POST' : 'GET');
@@ -51,7 +70,12 @@ export const apply = defineCommand({
     const { nodes } = await fetchFrom<NodesResponse>(gateway, paths.nodes + queryFor(from), schemas.nodesResponse);
     const isUnchanged = before.received === policy.version;
     printLines(isUnchanged ? ['The policy is unchanged.'] : describeDifference(before.text ?? '', policy.text));
-    printLines([...policy.doubts, ...doubtsAboutNodes(policy, nodes)].map((doubt) => `Doubtful: ${doubt}`));
+    printDoubts([...policy.doubts, ...doubtsAboutNodes(policy, nodes)]);
+    const oldNames = nodes.flatMap(({ name, state, version }) =>
+      state !== 'left' && version.startsWith('0.2.') ? name : [],
+    );
+    const hasSkippedItems = newItems.length > 0 && oldNames.length > 0;
+    if (hasSkippedItems) printLines([`Release 0.2.0 on ${listOf(oldNames.sort())} will skip ${newItems.join('; ')}.`]);
     if (isDryRun) {
       printLines(['The policy is valid. Nothing was changed, because of --dry-run.']);
       return commandExitCodes.done;
@@ -60,6 +84,8 @@ export const apply = defineCommand({
       throw new CommandError(
         `${printable(before.asOf.name)} takes its policy from the file in STARLING_POLICY. Change that file; on Kubernetes, change the chart value "policy".`,
       );
+    if (hasSkippedItems && !force)
+      throw new CommandError('Upgrade these nodes first, or use --force. Nothing was changed.');
     const folder = new OperatorFolder(dir);
     const network = folder.network();
     const signer = folder.signer();
@@ -87,6 +113,21 @@ export const apply = defineCommand({
     return isAppliedEverywhere(answer) ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
 });
+
+/** Returns true if a local cluster, or the node of this host, answers without `--url`. */
+async function hasDefaultNetwork(): Promise<boolean> {
+  try {
+    await fetchFrom(await gatewayUrl(undefined), paths.policy, apiRoutes.getPolicy.response);
+    return true;
+  } catch (error) {
+    if (error instanceof CommandError || isFileError(error)) return false;
+    throw error;
+  }
+}
+
+function printDoubts(doubts: readonly string[]): void {
+  printLines(doubts.map((doubt) => `Doubtful: ${doubt}`));
+}
 
 function printLines(lines: readonly string[]): void {
   process.stdout.write(lines.map((line) => `${printable(line.replaceAll('\t', '  '))}\n`).join(''));

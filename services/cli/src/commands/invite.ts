@@ -1,7 +1,7 @@
 /** `starling invite`: signs the certificates of one host. */
 import { fchmodSync, fstatSync } from 'node:fs';
 import { defineCommand } from '../command.js';
-import { formatInvitation, isHostName, labelsError } from '../hosts/invitation.js';
+import { formatInvitation, isHostName, typedLabelsError } from '../hosts/invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
 import { type InvitationOrder, OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import { defaultReceivers, readNotifyFlag, receiverNames } from '../hosts/receivers.js';
@@ -38,7 +38,7 @@ export const invite = defineCommand({
       );
     if (days !== undefined && !/^[1-9]\d*$/.test(days))
       throw new UsageError(`--days takes a whole number above 0, not "${days}".`);
-    const error = labelsError(labels);
+    const error = typedLabelsError(labels);
     if (error !== null) throw new UsageError(`--labels: ${error}.`);
     const folder = new OperatorFolder(dir);
     // A wrong folder is reported before the host is contacted.

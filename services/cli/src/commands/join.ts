@@ -6,7 +6,7 @@ import { defineCommand } from '../command.js';
 import { isFileError } from '../files.js';
 import { HostFolder, systemDataFolder, systemMetricsFolder } from '../hosts/host-folder.js';
 import { type CheckedInvitation, checkInvitation, installInvitation, prepareKey } from '../hosts/install.js';
-import { type Invitation, labelsError, maxInvitationBytes, parseInvitation } from '../hosts/invitation.js';
+import { type Invitation, typedLabelsError, maxInvitationBytes, parseInvitation } from '../hosts/invitation.js';
 import { checkUnit, prepareSystem, requireRunnableProgram, requireSystemd, startUnit } from '../hosts/systemd.js';
 import { waitForPeer } from '../hosts/wait-for-peer.js';
 import { commandName } from '../installation.js';
@@ -29,7 +29,7 @@ export const joinCommand = defineCommand({
     const host = new HostFolder(dir);
     if (programs !== undefined) return printNewKeys(host, programs, dir === undefined);
     if (file === undefined) throw new UsageError('join needs the file with the invitation, or "-" for standard input.');
-    const error = labelsError(labels ?? '');
+    const error = typedLabelsError(labels ?? '');
     if (error !== null) throw new UsageError(`--labels: ${error}.`);
     const given = await readInvitation(file);
     if (dir === undefined) requireSystemd('join');

@@ -7,7 +7,7 @@ import { main } from '../main.js';
 import { listenAddressOf } from './addresses.js';
 import { HostFolder } from './host-folder.js';
 import { checkInvitation, installInvitation, prepareKey } from './install.js';
-import { formatInvitation, type Invitation, parseInvitation } from './invitation.js';
+import { formatInvitation, type Invitation, parseInvitation, typedLabelsError } from './invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from './keys.js';
 import { OperatorFolder } from './operator-folder.js';
 import { parseSettingsFile } from './settings-file.js';
@@ -55,6 +55,12 @@ describe('An invitation', () => {
     ['f was made by a newer Starling', () => formatInvitation({ ...invitation, ...{ version: 2 } })],
   ])('is rejected: %s', (message, change) => {
     expect(() => parseInvitation(change(text), 'f')).toThrow(message);
+  });
+
+  it('keeps labels without commas, which --labels rejects', () => {
+    const labels = 'zone=a rack=7';
+    expect(parseInvitation(formatInvitation({ ...invitation, labels }), 'f').labels).toBe(labels);
+    expect(typedLabelsError(labels)).toContain('Separate labels with commas');
   });
 
   it('is not taken from an argument, and not repeated in the error', async () => {

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { printable } from '@starling/contract';
 import { descriptorError, isClusterName, isNodeId } from '@starling/gossip/format';
-import { parseSeeds, readLabels } from '@starling/runtime';
+import { describeJoinedLabels, parseSeeds, readLabels } from '@starling/runtime';
 import { CommandError } from '../usage.js';
 
 /** What all hosts of a network have in common. */
@@ -51,11 +51,17 @@ export function isHostName(name: string): boolean {
 }
 
 /** Returns why a node would not take these labels from its settings file, or null. */
-export function labelsError(text: string): string | null {
+function labelsError(text: string): string | null {
   if (/["'#\\\p{Cc}]/u.test(text)) return 'labels cannot contain quotes, backslashes, "#" or control characters';
   const labels = readLabels(text);
   if (!labels.ok) return labels.reason;
   return descriptorError({ name: 'host', version: '0', labels: labels.value, metrics: [], slowMetrics: [] });
+}
+
+/** Returns what is wrong with the value of `--labels`, or null. An earlier invitation may have joined labels, and stays valid. */
+export function typedLabelsError(text: string): string | null {
+  const labels = readLabels(text);
+  return labelsError(text) ?? (labels.ok ? describeJoinedLabels(labels.value) : null);
 }
 
 /** Returns what is wrong with the settings, or null. They come from a file, so their types are not certain. */

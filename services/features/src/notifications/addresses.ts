@@ -93,7 +93,7 @@ const pathOfMailbox = /^\/[\w.+-]*@[\w:-]+(?:\.[a-z][a-z\d-]*)+(?:\?[^#]*)?$/i;
  */
 function hasUnescapedPassword(address: string): boolean {
   const [, host = '', port = '', rest = ''] =
-    /^\w+:\/\/(?:[^/?#]*@)?([^/?#:[]*):([^/?#]*)([/?#].*)$/s.exec(address) ?? [];
+    /^\w+:\/\/(?=[^/?#]*[/?#])(?:[^/?#]*@)?([^/?#:[@]*):([^/?#]*)([/?#].*)$/s.exec(address) ?? [];
   if (usualPort.test(port) || host === 'localhost' || /^[\d.]+$/.test(host)) return false;
   if (/^\d+$/.test(port) && (pathWithFolder.test(rest) || pathOfMailbox.test(rest))) return false;
   return rest.replace(/\?[\w.-]+=[^#]*/, '').includes('@');

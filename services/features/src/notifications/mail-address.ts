@@ -14,6 +14,8 @@ export interface MailAddress {
    */
   readonly tls: 'implicit' | 'required' | 'offered' | 'off';
   readonly login: { readonly user: string; readonly password: string } | null;
+  /** True if the password has an escape such as `%56`, which its owner may have meant literally. */
+  readonly hasEscapedPassword?: true;
   readonly from: string;
   readonly to: readonly string[];
   /** The host name to send in the SMTP greeting (EHLO). If null, nodemailer chooses a valid name. */
@@ -62,7 +64,8 @@ export function readMailAddress(url: URL): Result<MailAddress> {
   const tls = hasImplicitTls ? 'implicit' : (chosenTls ?? (login === null ? 'offered' : 'required'));
   const defaultPort = hasImplicitTls ? ports.implicitTls : login === null ? ports.relay : ports.submission;
   const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
-  return { ok: true, value: { host, port: Number(url.port || defaultPort), tls, login, from, to, greeting } };
+  const address = { host, port: Number(url.port || defaultPort), tls, login, from, to, greeting } as const;
+  return { ok: true, value: /%[\da-f]{2}/i.test(url.password) ? { ...address, hasEscapedPassword: true } : address };
 }
 
 /** Parses a URL's query. Unlike URLSearchParams, this keeps the plus sign in `ops+alerts@example.org`. */

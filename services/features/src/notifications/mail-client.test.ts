@@ -75,6 +75,12 @@ describe('a failure', () => {
     expect(mails).toMatchObject([{ recipients: ['ops@example.org'] }]);
   });
 
+  it('of a login with an escape in its password explains the percent sign', async () => {
+    const { port } = await serveMail('STARTTLS', authority);
+    const result = await send(`smtp://someone:Kq%56tG@127.0.0.1:${port}?to=ops@example.org`);
+    expect(result).toHaveProperty('message', expect.stringContaining('as %25'));
+  });
+
   it('of the login repeats no password', async () => {
     const { port } = await serveMail('STARTTLS', authority);
     expect(await send(`smtp://someone:mistyped@127.0.0.1:${port}?to=ops@example.org`)).toMatchObject({

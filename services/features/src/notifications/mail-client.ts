@@ -122,9 +122,10 @@ function toDeliveryError(error: SmtpError, address: MailAddress): DeliveryError 
         isLasting: responseCode >= 500,
       },
     );
+  const login = address.hasEscapedPassword ? 'login (write a literal % in the password as %25)' : 'login';
   if (responseCode !== undefined)
     return new DeliveryError(
-      `the server rejects the ${code === 'EAUTH' ? 'login' : 'mail'}: ${excerptOf(response ?? '', address)}`,
+      `the server rejects the ${code === 'EAUTH' ? login : 'mail'}: ${excerptOf(response ?? '', address)}`,
       { isLasting: responseCode >= 500 },
     );
   if (/self.signed|unable to (verify|get)/i.test(message))

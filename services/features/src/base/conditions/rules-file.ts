@@ -12,6 +12,9 @@ export interface RuleSet {
   readonly doubts: ReadonlyMap<string, readonly string[]>;
 }
 
+/** A parsed value. `source` keeps a scalar as typed, so that the label `1.10` does not become 1.1. */
+export type SourceNode = JsonNode & { readonly source?: string };
+
 const thresholdFields = ['above', 'below', 'critical'] as const;
 type ThresholdField = (typeof thresholdFields)[number];
 
@@ -52,19 +55,44 @@ export const defaultRuleSet: RuleSet = { rules: defaultRules, doubts: new Map() 
 export type LineAt = (offset: number) => number;
 
 export function lineFinderOf(text: string): LineAt {
-  return (offset) => text.slice(0, offset).split('\n').length;
+  const lineFeeds = [...text.matchAll(/\n/g)].map(({ index }) => index);
+  return (offset) => {
+    let low = 0;
+    let high = lineFeeds.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((lineFeeds[middle] as number) < offset) low = middle + 1;
+      else high = middle;
+    }
+    return low + 1;
+  };
 }
 
 /**
  * Parses JSON that may have comments and trailing commas. The value is undefined if the text is empty or only comments.
  */
-export function parseJsonTree(text: string): Result<JsonNode | undefined> {
+export function parseJsonTree(text: string): Result<SourceNode | undefined> {
+  try {
+    return parseTreeOrThrow(text);
+  } catch {
+    return { ok: false, reason: 'the brackets are nested too deeply' };
+  }
+}
+
+/** @throws RangeError if the stack overflows */
+function parseTreeOrThrow(text: string): Result<SourceNode | undefined> {
   const syntaxErrors: ParseError[] = [];
   const root = parseTree(withPlainSpaces(text), syntaxErrors, { allowTrailingComma: true });
   const [syntaxError] = syntaxErrors;
-  if (root === undefined || syntaxError === undefined) return { ok: true, value: root };
+  if (root === undefined || syntaxError === undefined) return { ok: true, value: root && withSources(root, text) };
   const line = lineFinderOf(text)(syntaxError.offset);
   return { ok: false, reason: `line ${line}: ${describeSyntaxError(syntaxError, text)}` };
+}
+
+/** Adds to each number the text that the user typed. */
+function withSources(node: JsonNode, text: string): SourceNode {
+  if (node.type === 'number') return { ...node, source: text.slice(node.offset, node.offset + node.length) };
+  return node.children ? { ...node, children: node.children.map((child) => withSources(child, text)) } : node;
 }
 
 /**
@@ -77,56 +105,56 @@ export function readRules(text: string, base: RuleSet = defaultRuleSet): Result<
   if (!tree.ok) return tree;
   const root = tree.value;
   if (root?.type !== 'object') return { ok: false, reason: 'it must be a JSON object with a rule under each name' };
-  let ruleSet = base;
-  const errors: string[] = [];
-  for (const [name, { node, earlier }] of propertiesOf(root)) {
-    const changed = changeRule(ruleSet, name, node, lineAt, describeRepeat('it', node, earlier, lineAt));
-    if (changed.ok) ruleSet = changed.value;
-    else errors.push(changed.reason);
+  const editor = new RuleSetEditor(base, lineAt);
+  const errors = [...propertiesOf(root)].flatMap(
+    ([name, { node, earlier }]) => editor.change(name, node, describeRepeat('it', node, earlier, lineAt)) ?? [],
+  );
+  return errors.length > 0 ? { ok: false, reason: errors.join('; ') } : { ok: true, value: editor.ruleSet() };
+}
+
+/** Applies the entries of a rules file or of the policy to a copy of a rule set. */
+export class RuleSetEditor {
+  readonly #rules: Map<string, Rule>;
+  readonly #doubts: Map<string, readonly string[]>;
+  readonly #lineAt: LineAt;
+
+  constructor(base: RuleSet, lineAt: LineAt) {
+    this.#rules = new Map(Object.entries(base.rules));
+    this.#doubts = new Map(base.doubts);
+    this.#lineAt = lineAt;
   }
-  return errors.length > 0 ? { ok: false, reason: errors.join('; ') } : { ok: true, value: ruleSet };
+
+  /** Changes, adds or switches off one rule. Returns the error of an invalid entry, which changes nothing. */
+  change(name: string, node: JsonNode, knownDoubts: readonly string[] = []): string | null {
+    const read = readRule(name, node, this.#lineAt, this.#rules.get(name));
+    if (!read.ok) return read.reason;
+    if (read.value === null) this.#rules.delete(name);
+    else this.#rules.set(name, read.value.rule);
+    const doubts = [...knownDoubts, ...(read.value?.doubts ?? [])];
+    if (doubts.length > 0) this.#doubts.set(name, doubts);
+    else this.#doubts.delete(name);
+    return null;
+  }
+
+  ruleSet(): RuleSet {
+    return { rules: Object.fromEntries(this.#rules), doubts: this.#doubts };
+  }
 }
 
 /**
- * Applies one entry of a rules file or of the policy: returns the rules with one rule changed, added or switched off.
+ * Parses one entry of a rules file into a rule, or into null if the entry switches the rule off. `present` is the rule of
+ * the same name that earlier entries have left, if there is such a rule.
  */
-export function changeRule(
-  base: RuleSet,
-  name: string,
-  node: JsonNode,
-  lineAt: LineAt,
-  knownDoubts: readonly string[] = [],
-): Result<RuleSet> {
-  const rules = new Map(Object.entries(base.rules));
-  const read = readRule(name, node, lineAt, rules.get(name) ?? defaults.get(name));
-  if (!read.ok) return read;
-  if (read.value === null) rules.delete(name);
-  else rules.set(name, read.value.rule);
-  const doubts = new Map(base.doubts);
-  const found = [...knownDoubts, ...(read.value?.doubts ?? [])];
-  if (found.length > 0) doubts.set(name, found);
-  else doubts.delete(name);
-  return { ok: true, value: { rules: Object.fromEntries(rules), doubts } };
-}
-
-/**
- * Parses one entry of a rules file into a rule, or into null if the entry switches the rule off. `original` is the
- * existing rule of the same name, if there is such a rule.
- */
-function readRule(
-  name: string,
-  node: JsonNode,
-  lineAt: LineAt,
-  original: Rule | undefined,
-): Result<CheckedRule | null> {
+export function readRule(name: string, node: JsonNode, lineAt: LineAt, present?: Rule): Result<CheckedRule | null> {
+  const original = present ?? defaults.get(name);
   const invalid = (reason: string, { offset } = node): Result<never> => ({
     ok: false,
     reason: `${name}: ${reason} (line ${lineAt(offset)})`,
   });
-  const suggestion = suggestName(name.toLowerCase(), defaults.keys());
+  const suggest = (): string => suggestName(name.toLowerCase(), defaults.keys());
   if (node.value === false)
     return original === undefined
-      ? invalid(`it is not a default rule${suggestion || ` (${[...defaults.keys()].join(', ')})`}`)
+      ? invalid(`it is not a default rule${suggest() || ` (${[...defaults.keys()].join(', ')})`}`)
       : { ok: true, value: null };
   if (node.type !== 'object') return invalid('it must be an object, or false to switch it off');
   let written: WrittenChange = {};
@@ -134,14 +162,14 @@ function readRule(
   for (const [key, { node: value, earlier }] of propertiesOf(node)) {
     const [read, expected] = fields.get(key) ?? [];
     if (read === undefined) return invalid(`"${key}" is not one of ${[...fields.keys()].join(', ')}`, value);
-    const change = read(getNodeValue(value));
+    const change = read(value.type === 'object' ? filterValueOf(value) : getNodeValue(value));
     if (change === null) return invalid(`"${key}" must be ${expected}`, value);
     written = { ...written, ...change };
     repeats.push(...describeRepeat(`"${key}"`, value, earlier, lineAt));
   }
   const { given, doubts: unitDoubts } = convertThresholds(written, original);
   const rule = merge(given, original);
-  if (rule.metric === '') return invalid(`"metric" is missing${suggestion}`);
+  if (rule.metric === '') return invalid(`"metric" is missing${suggest()}`);
   if ((rule.above === undefined) === (rule.below === undefined)) return invalid('it needs either "above" or "below"');
   const checked = checkRule(rule, given, original);
   return { ok: true, value: { ...checked, doubts: [...repeats, ...unitDoubts, ...checked.doubts] } };
@@ -216,7 +244,9 @@ function describeSyntaxError({ error, offset, length }: ParseError, text: string
  * touched.
  */
 function withPlainSpaces(text: string): string {
-  return text.replaceAll(/"(?:[^"\\\n]|\\.)*"|[\u00a0\u200b\u202f]/g, (token) => (token.length === 1 ? ' ' : token));
+  return text.replaceAll(/"(?:[^"\\\n]|\\.)*"?|[\u00a0\u200b\u202f]/g, (token) =>
+    token.startsWith('"') ? token : ' ',
+  );
 }
 
 function field<Key extends keyof WrittenChange>(
@@ -245,11 +275,21 @@ function readWrittenThreshold(value: unknown): number | string | undefined {
   return readThreshold(value, { metric: '' }) === null ? undefined : value;
 }
 
-/** Parses a rule's `where` or `except` filter. Numbers are converted to text, so that `{ "code": 500 }` works. */
+/** Returns the value of a filter with each number as the user typed it, so that `{ "version": 1.10 }` selects 1.10. */
+function filterValueOf(filter: JsonNode): object {
+  const typed = (node: SourceNode): unknown => (node.type === 'number' ? node.source : getNodeValue(node));
+  const entries = [...propertiesOf(filter)].map(([key, { node }]) => [
+    key,
+    node.type === 'array' ? node.children?.map(typed) : typed(node),
+  ]);
+  return Object.fromEntries(entries) as object;
+}
+
+/** Parses a rule's `where` or `except` filter. */
 function readFilter(value: unknown): AttributeFilter | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
   const entries = Object.entries(value).map(([key, patterns]) => [key, [patterns as unknown].flat()] as const);
-  const isPattern = (pattern: unknown): boolean => typeof pattern === 'string' || typeof pattern === 'number';
+  const isPattern = (pattern: unknown): boolean => typeof pattern === 'string';
   if (entries.length === 0 || !entries.every(([, list]) => list.length > 0 && list.every(isPattern))) return undefined;
   return Object.fromEntries(entries.map(([key, patterns]) => [key, patterns.map(String)]));
 }

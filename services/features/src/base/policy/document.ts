@@ -3,13 +3,12 @@
  * line.
  */
 import type { Result } from '@starling/gossip/format';
-import type { Node as JsonNode } from 'jsonc-parser';
-import { lineFinderOf, parseJsonTree } from '../conditions/rules-file.js';
+import { lineFinderOf, parseJsonTree, type SourceNode } from '../conditions/rules-file.js';
 
-/**
- * A value in a parsed policy file. `source` keeps a YAML scalar as typed, so that the label `1.10` does not become 1.1.
- */
-export type DocumentNode = JsonNode & { readonly source?: string };
+export type DocumentNode = SourceNode & {
+  /** True for a YAML text that is followed by `#` and a word, as in `Order #1`. YAML takes the `#` for a comment. */
+  readonly mayBeCut?: boolean;
+};
 
 /** Maximum number of values after YAML aliases are expanded. Aliases can otherwise multiply without end. */
 const maxValues = 20_000;
@@ -17,19 +16,16 @@ const maxDepth = 16;
 
 /** Parses a policy file, in JSON or YAML. The value is undefined if the file is empty or has only comments. */
 export async function parseDocument(text: string): Promise<Result<DocumentNode | undefined>> {
-  if (!/^[\s\u200b]*(?:[{[]|\/[/*])/.test(text)) return parseYaml(text);
-  try {
-    return parseJsonTree(text);
-  } catch {
-    return { ok: false, reason: 'the brackets are nested too deeply' };
-  }
+  return /^[\s\u200b]*(?:[{[]|\/[/*])/.test(text) ? parseJsonTree(text) : parseYaml(text);
 }
 
 async function parseYaml(original: string): Promise<Result<DocumentNode | undefined>> {
   // Load the YAML library only when a policy needs it.
   const yaml = await import('yaml');
   // Replace no-break spaces, with which YAML copied from a web page is often indented.
-  const text = original.replaceAll(/^[ \u00a0]+|(?<=^[^"'\n]*?:)\u00a0/gm, (spaces) => ' '.repeat(spaces.length));
+  const text = original.replaceAll(/^[^"'\n]+/gm, (unquoted) =>
+    unquoted.replaceAll(/^[ \u00a0]+|(?<=:)\u00a0/g, (spaces) => ' '.repeat(spaces.length)),
+  );
   const lineAt = lineFinderOf(text);
   const document = yaml.parseDocument(text, { prettyErrors: false, uniqueKeys: false, logLevel: 'error' });
   const [error] = [...document.errors, ...document.warnings];
@@ -37,6 +33,15 @@ async function parseYaml(original: string): Promise<Result<DocumentNode | undefi
     const message = error.code === 'MULTIPLE_DOCS' ? 'the file has a second document' : error.message;
     return { ok: false, reason: `line ${lineAt(error.pos[0])}: invalid YAML: ${message}` };
   }
+  // The library's `resolve` would walk the whole document for each alias.
+  const anchors = new Map<string, unknown>();
+  const targets = new Map<unknown, unknown>();
+  yaml.visit(document, {
+    Node: (_key, node) => {
+      if (yaml.isAlias(node)) targets.set(node, anchors.get(node.source));
+      else if (node.anchor !== undefined) anchors.set(node.anchor, node);
+    },
+  });
   let values = 0;
   const convert = (node: unknown, parentOffset: number, depth: number): DocumentNode => {
     const offset = (yaml.isNode(node) ? node.range?.[0] : undefined) ?? parentOffset;
@@ -44,7 +49,7 @@ async function parseYaml(original: string): Promise<Result<DocumentNode | undefi
     if (++values > maxValues || depth > maxDepth) throw invalid('it has too many values, or is nested too deeply');
     const place = { offset, length: 0 };
     if (yaml.isAlias(node)) {
-      const target = node.resolve(document);
+      const target = targets.get(node);
       if (target === undefined) throw invalid(`there is no anchor ${node.source}. Put a text with * in quotes`);
       return convert(target, offset, depth + 1);
     }
@@ -60,8 +65,17 @@ async function parseYaml(original: string): Promise<Result<DocumentNode | undefi
       return { ...place, type: 'object', children: withMergedKeys(properties) };
     }
     if (!yaml.isScalar(node) || node.value === null) return { ...place, type: 'null', value: null };
-    const type = typeof node.value === 'number' ? 'number' : typeof node.value === 'boolean' ? 'boolean' : 'string';
-    return { ...place, type, value: node.value, ...(node.source !== undefined && { source: node.source }) };
+    const { value, source = '' } = node;
+    if (typeof value === 'number') return { ...place, type: 'number', value, source };
+    if (typeof value === 'boolean') return { ...place, type: 'boolean', value, source };
+    // The line feed that ends a block after `>` or `|` is syntax to the writer, and no part of the text.
+    const typed = node.type?.startsWith('BLOCK') === true ? source.trimEnd() : source;
+    return {
+      ...place,
+      type: 'string',
+      value: typed,
+      mayBeCut: node.type === 'PLAIN' && isHashInText(text, node.range?.[1] ?? 0),
+    };
   };
   try {
     const root = convert(document.contents, 0, 0);
@@ -71,17 +85,28 @@ async function parseYaml(original: string): Promise<Result<DocumentNode | undefi
   }
 }
 
+function isHashInText(text: string, offset: number): boolean {
+  return /^ #\S/.test(text.slice(offset, offset + 3));
+}
+
+/** Returns the YAML texts in a value that a comment may have cut short. */
+export function findCutTexts(node: DocumentNode): DocumentNode[] {
+  return node.mayBeCut === true ? [node] : (node.children ?? []).flatMap(findCutTexts);
+}
+
 /** Replaces YAML's merge key `<<` by the properties that it refers to. The object's own properties take precedence. */
 function withMergedKeys(properties: readonly DocumentNode[]): DocumentNode[] {
   const keyOf = (property: DocumentNode): unknown => property.children?.[0]?.value;
   const result = properties.filter((property) => keyOf(property) !== '<<');
+  const known = new Set(result.map(keyOf));
   for (const property of properties.filter((candidate) => keyOf(candidate) === '<<')) {
     const value = property.children?.[1];
     for (const source of value?.type === 'array' ? (value.children ?? []) : [value]) {
       // Leave an invalid merge in place, so that the caller reports `<<` as an unknown key.
       if (source?.type !== 'object') return [...properties];
-      const known = new Set(result.map(keyOf));
-      result.push(...(source.children ?? []).filter((merged) => !known.has(keyOf(merged))));
+      const merged = (source.children ?? []).filter((candidate) => !known.has(keyOf(candidate)));
+      result.push(...merged);
+      for (const added of merged) known.add(keyOf(added));
     }
   }
   return result;

@@ -2,5 +2,6 @@
 export { maxPolicyBytes, packPolicy } from './packing.js';
 export { type Policy, readPolicy } from './policy.js';
 export { maxPackedPolicyBytes, policyEntryKey, policyKind } from './record.js';
+export { findItemsAfterRelease } from './released-items.js';
 export { policySchema } from './schema.js';
 export { describeSelector, isSelected } from './selector.js';

@@ -34,7 +34,7 @@ function temporaryFile(text: string): string {
 
 /** Starts the policy feature of one node, in a network that also has the nodes `old` and `other`. */
 async function start(path: string | null = null) {
-  const now = { monotonicMs: 0, wallMs: 1_000 };
+  const time = new VirtualTime(1_000);
   const statuses = new Map<string, PolicyStatus>();
   const labels = { current: {} };
   const work: unknown[] = [];
@@ -46,10 +46,10 @@ async function start(path: string | null = null) {
   };
   let onRecord = (_node: string, _entries: readonly ReplicatedEntry[]) => {};
   const feature = await policyFeature.start({
-    ...new MemoryDirectory(new VirtualTime()).context,
+    ...new MemoryDirectory(time).context,
     settings: { policy: path, operatorKeys: [operator.id], checks: true },
     self: { id: 'self', name: 'self', cluster: 'starling', labels: () => labels.current },
-    clock: { now: () => now },
+    isQuiet: () => false,
     log: { info: () => {}, warn: () => {} },
     guard: (call: () => unknown) => work.push(call()),
     nodesWithout: () => ['old'],
@@ -77,9 +77,12 @@ async function start(path: string | null = null) {
     },
     editFile: async (text: string) => {
       writeFileSync(path ?? '', text);
-      now.monotonicMs += 10_000;
-      feature.onReadings?.([], false);
-      await Promise.all(work);
+      const before = statuses.get('self');
+      const received = async () => {
+        await time.advance(1_000);
+        return statuses.get('self');
+      };
+      await expect.poll(received, { interval: 1 }).not.toBe(before);
     },
   };
 }

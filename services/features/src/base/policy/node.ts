@@ -22,7 +22,7 @@ import { operatorKeySettings } from '../../shared/replicated/operator-keys.js';
 import { policyFindings } from './findings.js';
 import { OwnPolicy } from './own-policy.js';
 import { unpackPolicy } from './packing.js';
-import { PolicyFile } from './policy-file.js';
+import { watchPolicyFile } from './policy-file.js';
 import { policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from './record.js';
 
 const settings = {
@@ -50,14 +50,9 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
 export const policyFeature: Feature<typeof settings> = {
   settings,
   async start(context) {
-    const { clock, guard } = context;
+    const { guard } = context;
     const { policy: path, operatorKeys, checks: runsChecks } = context.settings;
     const own = new OwnPolicy(context, { watchesFile: path !== null, runsChecks });
-    const file = path === null ? null : new PolicyFile(path);
-    const pollFile = async (): Promise<void> => {
-      const content = await file?.poll(clock.now().monotonicMs);
-      if (content) await own.receive('file', content);
-    };
     let applying: Promise<void> = Promise.resolve();
     const applyEntry = (entries: readonly ReplicatedEntry[]): Promise<void> => {
       const entry = policyEntryIn(entries);
@@ -66,7 +61,7 @@ export const policyFeature: Feature<typeof settings> = {
       const reason = 'the signed policy is damaged, or has the format of a later release';
       return (applying = own.receive('signed', text === null ? { ok: false, reason } : { ok: true, value: text }));
     };
-    await pollFile();
+    if (path !== null) await watchPolicyFile(context, path, (content) => own.receive('file', content));
     // Without operator keys, no signed policy can be accepted, so do not spend a file and a timer on storing one.
     const replica =
       operatorKeys.length === 0
@@ -80,7 +75,6 @@ export const policyFeature: Feature<typeof settings> = {
     return {
       policy: () => own.current(),
       findings: policyFindings,
-      onReadings: () => (file === null ? undefined : guard(pollFile)),
       handlers: {
         getPolicy: () => describePolicy(context, own, replica),
         applyPolicy: async ({ query }) => {

@@ -59,6 +59,39 @@ describe('the forms of a file', () => {
     ]);
   });
 
+  it.each([
+    'rules:\n  a: { metric: m, above: 1, where: { version: 1.10 }, except: { rack: [1e3, 2.0] } }',
+    '{ "rules": { "a": { "metric": "m", "above": 1, "where": { "version": 1.10 }, "except": { "rack": [1e3, 2.0] } } } }',
+  ])('a filter keeps numbers as they were typed in %j', async (text) => {
+    expect(ruleSetFor(await validPolicy(text), database).rules['a']).toMatchObject({
+      where: { version: ['1.10'] },
+      except: { rack: ['1e3', '2.0'] },
+    });
+  });
+
+  it.each([
+    ['>\n      Welcome to\n      the shop\n', 'Welcome to the shop', []],
+    ['|\n      Welcome\n', 'Welcome', []],
+    ['"Welcome\\n"', 'Welcome\n', []],
+    ['!!timestamp 2027-01-11', '2027-01-11', []],
+    ['Order # The heading.', 'Order', []],
+    ['Order #1', 'Order', [expect.stringMatching(/^line 4: # begins a comment/)]],
+  ])('the YAML text %j is read as meant, or raises a doubt', async (typed, contains, doubts) => {
+    const policy = await validPolicy(`checks:\n  a:\n    url: http://a\n    contains: ${typed}`);
+    expect(policy).toMatchObject({ checks: [{ contains }], doubts });
+  });
+
+  it('a section that begins with x- holds anchors', async () => {
+    const { checks } = await validPolicy('x-web: &web\n  every: 5s\nchecks:\n  a: { <<: *web, url: "http://a" }');
+    expect(checks).toMatchObject([{ intervalMs: 5_000 }]);
+  });
+
+  it('a mean of the exit codes of a job is doubtful', async () => {
+    expect((await validPolicy('rules: { job-failed: { over: 40s } }')).doubts).toEqual([
+      expect.stringContaining('--failures'),
+    ]);
+  });
+
   it('YAML anchors and merge keys share fields, and the own fields win', async () => {
     const { checks } = await validPolicy(
       'checks:\n  a: &web { url: "http://a", every: 5s }\n  b: { <<: *web, url: "http://b" }',

@@ -6,8 +6,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { NodeStatus } from '@starling/contract';
 import type { Result } from '@starling/gossip/format';
 import { formatSize, suggestName } from '@starling/runtime';
-import { changeRule, defaultRuleSet, lineFinderOf, type RuleSet } from '../conditions/rules-file.js';
-import { type DocumentNode, InvalidValue, parseDocument } from './document.js';
+import { defaultRuleSet, lineFinderOf, type RuleSet, RuleSetEditor } from '../conditions/rules-file.js';
+import { type DocumentNode, findCutTexts, InvalidValue, parseDocument } from './document.js';
 import { doubtsAboutNeeds } from './needs.js';
 import { maxPolicyBytes, policyVersionOf } from './packing.js';
 import type { PolicySource } from './record.js';
@@ -66,6 +66,8 @@ export async function readPolicy(text: string): Promise<Result<Policy>> {
   const sections = readSections(document.value, report);
   const { errors, doubts } = report;
   doubts.push(...doubtsAboutNeeds(sections.checks, sections.jobs));
+  for (const { offset } of findCutTexts(document.value))
+    doubts.push(`line ${report.lineAt(offset)}: # begins a comment. If it belongs to the text, put the text in quotes`);
   return { ok: true, value: { ...sections, text, version: policyVersionOf(text), errors, doubts } };
 }
 
@@ -76,11 +78,11 @@ export function hasContent(policy: Policy): boolean {
 
 /** Returns a node's rules: the default rules, with the policy's overrides for this node applied. */
 export function ruleSetFor({ text, rules }: Policy, node: Pick<NodeStatus, 'name' | 'labels'>): RuleSet {
-  const lineAt = lineFinderOf(text);
-  return rules.reduce((ruleSet, { name, on, change }) => {
-    const changed = isSelected(on, node) ? changeRule(ruleSet, name, change, lineAt) : null;
-    return changed?.ok === true ? changed.value : ruleSet;
-  }, defaultRuleSet);
+  const selected = rules.filter(({ on }) => isSelected(on, node));
+  if (selected.length === 0) return defaultRuleSet;
+  const editor = new RuleSetEditor(defaultRuleSet, lineFinderOf(text));
+  for (const { name, change } of selected) editor.change(name, change);
+  return editor.ruleSet();
 }
 
 function readSections(root: DocumentNode, report: PolicyReport): Sections {

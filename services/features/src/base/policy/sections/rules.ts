@@ -1,6 +1,6 @@
 /** The section `rules` of the policy, which changes the default rules and adds new rules. */
-import { changeRule, defaultRuleSet } from '../../conditions/rules-file.js';
-import { defaultRules, measures } from '../../conditions/rules.js';
+import { readRule } from '../../conditions/rules-file.js';
+import { defaultRules, measures, type Rule } from '../../conditions/rules.js';
 import { type DocumentNode, fieldsOf, InvalidValue, itemsOf } from '../document.js';
 import { flag, on, oneOrList, patterns, text } from '../schema-parts.js';
 import type { PolicyReport, PolicySection } from '../section.js';
@@ -65,15 +65,15 @@ function readRuleChanges(name: string, node: DocumentNode, report: PolicyReport)
   const changes = itemsOf(node).map((item) => ({ name, ...splitRuleChange(item) }));
   // Validate each override of a rule on top of the earlier overrides that apply to all nodes. Leave out earlier
   // overrides that apply only to some nodes, because the rule must also be complete on the other nodes.
-  let common = defaultRuleSet;
+  let common: Rule | undefined;
   for (const { on, change } of changes) {
-    const changed = changeRule(common, name, change, report.lineAt);
+    const changed = readRule(name, change, report.lineAt, common);
     if (!changed.ok) {
       report.errors.push(`rule ${changed.reason}`);
       return [];
     }
-    if (Object.keys(on).length === 0) common = changed.value;
-    report.doubts.push(...(changed.value.doubts.get(name) ?? []).map((doubt) => `rule ${name}: ${doubt}`));
+    if (Object.keys(on).length === 0) common = changed.value?.rule;
+    report.doubts.push(...(changed.value?.doubts ?? []).map((doubt) => `rule ${name}: ${doubt}`));
   }
   if (changes.slice(1).some(({ on }) => Object.keys(on).length === 0))
     report.doubts.push(`rule ${name}: an item without "on" overrides the items before it. Put that item first`);
