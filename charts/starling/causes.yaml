@@ -74,6 +74,9 @@ memory-limit:
 unit-failed:
   alert: StarlingUnitFailed
   advice: Read `systemctl status <unit>`. Restart the unit, or clear the failure with `systemctl reset-failed <unit>`.
+unit-failed-minor:
+  alert: StarlingUnitFailedMinor
+  advice: If the unit matters, read `journalctl -u <unit>`. `systemctl reset-failed` clears the finding.
 container-crash-loop:
   alert: StarlingContainerCrashLoop
   advice: Read `kubectl logs --previous` of the container.

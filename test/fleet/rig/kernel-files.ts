@@ -59,7 +59,13 @@ export function addKernelFiles(machine: Machine): void {
     AnonPages: () => machine.usedMemoryBytes / 1_024,
   };
   write('/proc/meminfo', withValues(recorded('/proc/meminfo'), memory));
-  write('/proc/vmstat', withValues(recorded('/proc/vmstat'), { oom_kill: () => counters.oomKills }));
+  write(
+    '/proc/vmstat',
+    withValues(recorded('/proc/vmstat'), {
+      oom_kill: () => counters.oomKills,
+      allocstall_normal: () => counters.stalls,
+    }),
+  );
   write(
     '/proc/uptime',
     () => `${seconds().toFixed(2)} ${(machine.cpus * seconds() - counters.cpuSeconds).toFixed(2)}\n`,

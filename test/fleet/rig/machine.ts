@@ -72,7 +72,13 @@ export class Machine {
   isOn = false;
   systemState: 'starting' | 'running' | 'stopping' = 'starting';
   bootId = '';
-  readonly counters = { cpuSeconds: 0, writtenBytes: 0, oomKills: 0, waitedSeconds: { cpu: 0, memory: 0, io: 0 } };
+  readonly counters = {
+    cpuSeconds: 0,
+    writtenBytes: 0,
+    oomKills: 0,
+    stalls: 0,
+    waitedSeconds: { cpu: 0, memory: 0, io: 0 },
+  };
   #bootedAtMs = 0;
   #accountedAtMs = 0;
   #lastNumber = 1_000;
@@ -154,7 +160,7 @@ export class Machine {
     this.#bootedAtMs = this.timeline.nowMs;
     this.bootId = this.randomHex(32).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
     const waitedSeconds = { cpu: 0, memory: 0, io: 0 };
-    Object.assign(this.counters, { cpuSeconds: 0, writtenBytes: 0, oomKills: 0, waitedSeconds });
+    Object.assign(this.counters, { cpuSeconds: 0, writtenBytes: 0, oomKills: 0, stalls: 0, waitedSeconds });
     this.#step(duration, () => {
       for (const service of this.services.values()) if ((service.spec.startedBy ?? 'boot') === 'boot') service.start();
       this.#step('3s', () => (this.systemState = 'running'));

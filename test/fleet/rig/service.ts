@@ -113,9 +113,20 @@ export class Service {
 
   /** Lets the kernel kill the process because the machine has no memory left. */
   killForMemory(): void {
+    this.machine.counters.stalls += 40;
+    this.#killByKernel();
+  }
+
+  #killByKernel(): void {
     this.usage.oomKills += 1;
     this.machine.counters.oomKills += 1;
     this.#end('oom-kill', 9, true);
+  }
+
+  /** Lets the kernel kill the process at the unit's `MemoryMax`. */
+  killAtMemoryLimit(limitBytes: number): void {
+    this.properties['MemoryMax'] = limitBytes;
+    this.#killByKernel();
   }
 
   /** Lets the process exit by itself. */
@@ -142,6 +153,7 @@ export class Service {
     Object.assign(this.usage, { cpuSeconds: 0, writtenBytes: 0, leakedBytes: 0, oomKills: 0 });
     Object.assign(this.properties, { Result: 'success', NRestarts: restarts, ExecMainCode: 0, ExecMainStatus: 0 });
     this.properties['ActiveEnterTimestampMonotonic'] = machine.uptimeMs() * 1_000;
+    this.properties['InactiveExitTimestampMonotonic'] = machine.uptimeMs() * 1_000;
     this.#addFiles();
     process.after(spec.startup ?? 200, () => {
       for (const port of this.ports) this.listeners.set(port, machine.nextNumber());
@@ -169,6 +181,9 @@ export class Service {
     const isExit = isClean || result === 'exit-code';
     Object.assign(this.properties, { Result: result, ExecMainCode: isExit ? 1 : 2, ExecMainStatus: status });
     this.properties['InactiveEnterTimestampMonotonic'] = machine.uptimeMs() * 1_000;
+    // After a request, the unit stops being active before its process exits. A crash has the opposite order.
+    this.properties['ActiveExitTimestampMonotonic'] = machine.uptimeMs() * 1_000 - (mayRestart ? 0 : 2);
+    this.properties['ExecMainExitTimestampMonotonic'] = machine.uptimeMs() * 1_000 - 1;
     for (const path of [`/sys/fs/cgroup${this.group}`, `/proc/${this.pid}`, this.#invocationLink])
       machine.files.remove(path);
     const run = this.#run;

@@ -64,7 +64,14 @@ function findingNow(): Finding | undefined {
     record: (kind) => kind.decode(journal) ?? undefined,
   });
   const finding = completeFinding(
-    { subject: 'a', cause: 'fault', severity: 'critical', phrases: ['fails', 'fail'], text: 'fails', since: time },
+    {
+      subject: 'a',
+      cause: 'fault',
+      severity: 'critical',
+      phrases: ['fails', 'fail'],
+      text: 'port 80 (nginx) fails',
+      since: time,
+    },
     view,
   );
   return withPrecedingChanges([finding], view)[0];
@@ -92,6 +99,14 @@ describe('packages', () => {
     }
     expect(texts()).toEqual(['postgresql-16, curl-minimal and 3 more packages were upgraded']);
     expect(observer.journal.changes).toMatchObject([{ atMs: startMs, detail: '1.1-1' }]);
+  });
+
+  it('a removal is named although the same run upgrades another package', () => {
+    machine.log(dpkgLines(wallMs(), 'remove', 'nginx', '1.22', '<none>'));
+    pass(30_000);
+    machine.upgrade('tzdata');
+    pass(30_000);
+    expect(texts().sort()).toEqual(['nginx was removed', 'tzdata was upgraded']);
   });
 
   it.each([-8, 0, 5.75])('a run is dated correctly on a machine whose time zone is %f hours from UTC', (hours) => {
@@ -125,16 +140,18 @@ describe('packages', () => {
     expect(observer.journal.changes).toMatchObject([{ subject: 'openssl', atMs: startMs - 72 * hourMs }]);
   });
 
-  it('a machine without dpkg reports that its package database has changed', () => {
-    machine.removeLog();
-    const database = '/var/lib/rpm/rpmdb.sqlite';
-    machine.tree.write(database, 'a');
-    pass(minuteMs);
-    expect(texts()).toEqual([]);
-    utimesSync(machine.tree.root + database, wallMs() / 1_000, wallMs() / 1_000);
-    pass(minuteMs);
-    expect(texts()).toEqual(['packages were changed']);
-  });
+  it.each(['/var/lib/rpm/rpmdb.sqlite', '/usr/lib/sysimage/rpm/Packages.db'])(
+    'a machine without dpkg reports that its package database %s has changed',
+    (database) => {
+      machine.removeLog();
+      machine.tree.write(database, 'a');
+      pass(minuteMs);
+      expect(texts()).toEqual([]);
+      utimesSync(machine.tree.root + database, wallMs() / 1_000, wallMs() / 1_000);
+      pass(minuteMs);
+      expect(texts()).toEqual(['packages were changed']);
+    },
+  );
 });
 
 describe('units, containers and pods', () => {

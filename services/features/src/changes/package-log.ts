@@ -16,9 +16,10 @@ export interface PackagePosition {
 }
 
 const dpkgLog = '/var/log/dpkg.log';
-/** The paths of the package databases of rpm (three places), apk and pacman. */
+/** The paths of the package databases of rpm (four places), apk and pacman. */
 const databases = [
   '/usr/lib/sysimage/rpm/rpmdb.sqlite',
+  '/usr/lib/sysimage/rpm/Packages.db',
   '/var/lib/rpm/rpmdb.sqlite',
   '/var/lib/rpm/Packages',
   '/lib/apk/db/installed',
@@ -61,7 +62,7 @@ export class PackageLog {
   }
 
   /**
-   * Returns one change for each package manager run that began or continued since the last call. Packages for which
+   * Returns the changes of each package manager run that began or continued since the last call. Packages for which
    * `isRunning` returns true are named first.
    */
   read(isRunning: (packageName: string) => boolean): JournalEntry[] {
@@ -97,7 +98,12 @@ export class PackageLog {
         return run;
       }),
     );
-    return [...runs].map((run) => summarizeRun(run.startMs, run.actions, isRunning));
+    // A removal is a change of its own, because an upgrade in the same run would hide the removal.
+    return [...runs].flatMap(({ startMs, actions: all }) => {
+      const latest = [...new Map(all.map((action) => [action.name, action])).values()];
+      const parts = [latest.filter(({ type }) => type !== 'removed'), latest.filter(({ type }) => type === 'removed')];
+      return parts.flatMap((part) => (part.length === 0 ? [] : summarizeRun(startMs, part, isRunning)));
+    });
   }
 
   #continueRun(atMs: number): { readonly startMs: number; readonly actions: PackageAction[] } {
@@ -125,7 +131,7 @@ function parseActions(text: string, modifiedMs: number): PackageAction[] {
   });
 }
 
-/** Summarizes a package manager run as one change, which names the most relevant packages and counts the rest. */
+/** Summarizes the actions of a package manager run as one change, which names the most relevant packages and counts the rest. */
 function summarizeRun(
   startMs: number,
   actions: readonly PackageAction[],
@@ -133,9 +139,7 @@ function summarizeRun(
 ): JournalEntry {
   const rankOf = ({ name, type }: PackageAction): number =>
     4 * Number(companionPattern.test(name)) + 2 * Number(!isRunning(name)) + Number(type !== 'upgraded');
-  const ranked = [...new Map(actions.map((action) => [action.name, action])).values()].sort(
-    (a, b) => rankOf(a) - rankOf(b),
-  );
+  const ranked = [...actions].sort((a, b) => rankOf(a) - rankOf(b));
   const [first] = ranked as [PackageAction];
   const alike = ranked.filter(({ type }) => type === first.type);
   const names = alike

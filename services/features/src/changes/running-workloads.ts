@@ -3,6 +3,7 @@
  * out.
  */
 import type { Machine } from '../shared/machine/machine.js';
+import { purposeOf } from '../shared/machine/unit-names.js';
 import type { Workload } from '../shared/machine/workloads.js';
 import type { PresentThing } from './presence.js';
 
@@ -12,12 +13,9 @@ const unitDirectories = [
   '/usr/lib/systemd/system',
   '/lib/systemd/system',
 ];
-/**
- * Matches short-lived systemd units, which serve one command, connection or login, or start on demand and exit when
- * idle.
- */
+/** Matches short-lived systemd units, which serve one login, or start on demand and exit when idle. */
 const passingUnitPattern =
-  /^(?:run-[a-z]?[0-9a-f]+[-.]|.*@\d+-\d|user-runtime-dir@|(?:serial-|auto)?getty@|anacron\.|packagekit\.|fwupd\.|systemd-(?:hostnamed|timedated|localed)\.|starling-node\.)/;
+  /^(?:user-runtime-dir@|(?:serial-|auto)?getty@|anacron\.|packagekit\.|fwupd\.|systemd-(?:hostnamed|timedated|localed)\.|starling-node\.)/;
 /** Matches one character of the random suffix in a pod's name. Kubernetes uses no vowels there. */
 const suffix = '[bcdfghjklmnpqrstvwxz2456789]';
 /**
@@ -80,7 +78,7 @@ export class RunningWorkloads {
    */
   #identifyService(name: string, path: string): Identity | null {
     if (!name.endsWith('.service')) return { key: name };
-    if (passingUnitPattern.test(name) || path.includes('/user@')) return null;
+    if (purposeOf(name) !== undefined || passingUnitPattern.test(name) || path.includes('/user@')) return null;
     const timers = [name.replace(/\.service$/, '.timer'), name.replace(/@.*/, '@.timer')];
     const exists = (file: string): boolean => this.#machine.readLink(file) !== '' || this.#machine.stat(file) !== null;
     if (unitDirectories.some((directory) => timers.some((timer) => timer !== name && exists(`${directory}/${timer}`))))

@@ -8,7 +8,8 @@ export const consumerCauses: Causes = {
     effect: 'impairs',
     isFaultMetric: true,
     phrases: ['runs a workload that exceeds its memory limit', 'run workloads that exceed their memory limits'],
-    meaning: 'The kernel killed processes of a container or service that reached its own memory limit.',
+    meaning:
+      'The kernel killed processes of a container or service that reached its own memory limit. If the kill makes a systemd unit fail, `unit-failed` reports the kill instead.',
     advice: 'Raise the memory limit of the workload, or find out why the workload grows.',
     rule: {
       metric: 'starling.memory.limit_kills',
@@ -23,13 +24,29 @@ export const consumerCauses: Causes = {
     isSymptom: true,
     isFaultMetric: true,
     phrases: ['has a failed systemd unit', 'have failed systemd units'],
-    meaning: 'A systemd unit has failed.',
+    meaning:
+      'A systemd unit has failed. A stop that somebody asked for does not count, whatever the exit status, and neither does an unnamed command under `systemd-run`.',
     advice:
       'Read `systemctl status <unit>`. Restart the unit, or clear the failure with `systemctl reset-failed <unit>`.',
     rule: {
       metric: 'starling.systemd.unit_failed',
       above: 0,
       text: 'Failed systemd unit: {unit}',
+    },
+  },
+  'unit-failed-minor': {
+    class: 'machine',
+    about: ['unit', 'unit'],
+    isFaultMetric: true,
+    phrases: ['has a failed minor unit', 'have failed minor units'],
+    meaning:
+      'A systemd unit has failed that also fails on healthy machines: a refresh of package lists, a wait for the network, or the handler of one connection.',
+    advice: 'If the unit matters, read `journalctl -u <unit>`. `systemctl reset-failed` clears the finding.',
+    isQuiet: true,
+    rule: {
+      metric: 'starling.systemd.unit_failed_minor',
+      above: 0,
+      text: '{unit} has failed, which is usually harmless',
     },
   },
 };

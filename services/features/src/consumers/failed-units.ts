@@ -1,18 +1,27 @@
-/** Reports the failed systemd units. */
+/**
+ * Reports the failed systemd units. A stop that somebody asked for and a command under `systemd-run` are no failures. Units that
+ * also fail on healthy machines have a metric of their own, whose rule sends no notification.
+ */
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
-import type { Systemd, Units } from '../shared/machine/systemd.js';
+import type { Systemd, UnitProperties, Units } from '../shared/machine/systemd.js';
+import { publicUnitName, purposeOf } from '../shared/machine/unit-names.js';
+import { describeResult, wasStoppedOnRequest } from '../shared/machine/unit-results.js';
 
 /**
  * Maximum number of failed units that are reported by name. Each becomes an alert, and a node publishes only 16 alerts.
  */
 const maxUnits = 8;
+const maxMinorUnits = 3;
 const toleratedFailures = 2;
+export const failedUnitMetric = 'starling.systemd.unit_failed';
 const sources = ['collector systemd'];
 
 export class FailedUnits {
   readonly #systemd: Pick<Systemd, 'error' | 'lacksBus'>;
-  #units: readonly string[] = [];
+  /** The failed units by their public names. */
+  #units: ReadonlyMap<string, UnitProperties> = new Map();
+  #minorUnits: readonly string[] = [];
   #failures = 0;
   #hasAnswered = false;
 
@@ -24,24 +33,41 @@ export class FailedUnits {
   update(units: Units | null): void {
     this.#failures = units === null ? this.#failures + 1 : 0;
     if (units === null) return;
-    const failed = new Set([...units].flatMap(([unit, { ActiveState }]) => (ActiveState === 'failed' ? unit : [])));
+    const failed = new Map<string, UnitProperties>();
+    const minor = new Set<string>();
+    for (const [unit, properties] of units) {
+      const purpose = purposeOf(unit);
+      if (properties.ActiveState !== 'failed' || purpose === 'command' || wasStoppedOnRequest(properties)) continue;
+      if (purpose === undefined) failed.set(publicUnitName(unit), properties);
+      else minor.add(publicUnitName(unit));
+    }
+    this.#minorUnits = [...minor].sort().slice(0, maxMinorUnits);
     // Put the failed units that already have an alert first. The list is truncated later, and dropping such a unit
     // would wrongly resolve its alert.
-    this.#units = [...new Set([...this.#units.filter((unit) => failed.has(unit)), ...failed])];
+    this.#units = new Map([...[...this.#units].filter(([unit]) => failed.has(unit)), ...failed]);
     this.#hasAnswered = true;
+  }
+
+  /** Returns systemd's result of a failed unit, such as `result: exit-code, status 3`. */
+  explain(unit: string): string | undefined {
+    return describeResult(this.#units.get(unit) ?? {});
   }
 
   readings(): Reading[] {
     // A machine without D-Bus is not faulty. Say that its units are not measured, instead of reporting a failed source.
     if (this.#systemd.lacksBus)
       return [unmeasuredReading('systemd', 'failed units cannot be listed without D-Bus; install the package dbus')];
-    const counts = this.#units.slice(0, maxUnits).map((unit): [string, number] => [unit, 1]);
-    if (this.#units.length > maxUnits) counts.push(['others', this.#units.length - maxUnits]);
-    const failed = counts.map(([unit, value]) => ({
-      metric: gauge('starling.systemd.unit_failed', { unit }),
+    const readingOf = (name: string, unit: string, value = 1): Reading => ({
+      metric: gauge(name, { unit }),
       value,
       sources,
-    }));
+    });
+    const excess = this.#units.size - maxUnits;
+    const failed = [
+      ...[...this.#units.keys()].slice(0, maxUnits).map((unit) => readingOf(failedUnitMetric, unit)),
+      ...(excess > 0 ? [readingOf(failedUnitMetric, 'others', excess)] : []),
+      ...this.#minorUnits.map((unit) => readingOf('starling.systemd.unit_failed_minor', unit)),
+    ];
     // If systemctl fails, keep using its last answer for a few attempts. If it has never answered, report the error at
     // once: an empty list of failed units would wrongly resolve their alerts.
     if (this.#failures <= (this.#hasAnswered ? toleratedFailures : 0)) return failed;

@@ -2,13 +2,12 @@
  * Turns OOM kills into metrics. Kills for lack of machine memory and kills at a workload's own limit are counted
  * separately.
  */
-import { formatMetric } from '@starling/contract';
 import type { MetricDefinition } from '@starling/gossip';
 import type { Reading } from '../feature.js';
+import { formatLimit } from '../shared/machine/unit-results.js';
 import type { Kill } from './oom-kills.js';
-import type { Victim } from './scanner.js';
 
-interface TimedKill extends Kill<Victim> {
+interface TimedKill extends Kill {
   readonly atMs: number;
 }
 
@@ -29,11 +28,11 @@ const machineKills: MetricDefinition = {
 
 export class KillLog {
   #machineKills = 0;
-  #lastOfMachine: Kill<Victim> | null = null;
+  #lastOfMachine: Kill | null = null;
   /** The OOM kills that were caused by a workload's own memory limit, oldest first. */
   #atLimit: readonly TimedKill[] = [];
 
-  add(kills: readonly Kill<Victim>[], atMs: number): void {
+  add(kills: readonly Kill[], atMs: number): void {
     for (const kill of kills)
       if (!kill.isAtLimit) [this.#machineKills, this.#lastOfMachine] = [this.#machineKills + kill.count, kill];
       else if (kill.victim?.isForeign !== true) this.#atLimit = [...this.#atLimit, { ...kill, atMs }].slice(-maxKills);
@@ -63,10 +62,9 @@ export class KillLog {
   }
 }
 
-function describeKill({ victim, isCertain }: Kill<Victim>): string {
+function describeKill({ victim, isCertain }: Kill): string {
   const killed = isCertain ? 'was killed' : 'was probably killed';
   if (victim?.hasSeveralLimits === true) return `${killed} at the memory limit of one of its containers`;
   if (victim === null || victim.limitBytes === null) return `${killed} at its memory limit`;
-  const { number, unit } = formatMetric(victim.limitBytes, 'By', '');
-  return `${killed} at its memory limit of ${number.replace(/\.0+$/, '')} ${unit}`;
+  return `${killed} at its memory limit of ${formatLimit(victim.limitBytes)}`;
 }

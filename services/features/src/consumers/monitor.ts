@@ -4,7 +4,7 @@ import type { Reading } from '../feature.js';
 import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.js';
 import { MemoryGrowth } from './growth.js';
 import { KillLog } from './kill-log.js';
-import type { MachineKills } from './oom-kills.js';
+import { type Kill, type MachineKills, withUnitResults } from './oom-kills.js';
 import type { Resource, TopConsumers } from './record.js';
 import { Scanner } from './scanner.js';
 import { orUnknown } from '../shared/machine/errors.js';
@@ -31,6 +31,7 @@ const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
 ];
 
 export class ConsumerMonitor {
+  readonly #areFailedUnitsReported: () => boolean;
   readonly #machine: Machine;
   /**
    * Measures the resource usage of pods, containers and services. Null if that measurement is switched off. Every OOM
@@ -46,6 +47,8 @@ export class ConsumerMonitor {
   #usage: MachineUsage | null = null;
   #scannedAtMs = Number.NEGATIVE_INFINITY;
   #totalKills: number | undefined;
+  /** When OOM kills were last counted, on the clock of systemd's timestamps. */
+  #countedAtMs = 0;
   /**
    * The `allocstall` lines of /proc/vmstat at the last reading. They change when the machine has had to reclaim memory.
    */
@@ -54,7 +57,8 @@ export class ConsumerMonitor {
   #peakUtilization: number | undefined;
   #utilization: number | undefined;
 
-  constructor(machine: Machine, isScanning: boolean) {
+  constructor(machine: Machine, isScanning: boolean, areFailedUnitsReported: () => boolean = () => true) {
+    this.#areFailedUnitsReported = areFailedUnitsReported;
     this.#machine = machine;
     this.#meter = new UsageMeter(machine);
     this.#scanner = isScanning ? new Scanner(machine) : null;
@@ -72,6 +76,10 @@ export class ConsumerMonitor {
     if (value !== undefined) this.#peakUtilization = Math.max(this.#peakUtilization ?? 0, value);
   }
 
+  countKills(now: Now): void {
+    orUnknown(() => this.#update(now, false));
+  }
+
   scan(now: Now): void {
     if (now.monotonicMs - this.#scannedAtMs >= minIntervalMs) orUnknown(() => this.#update(now, true));
   }
@@ -81,7 +89,7 @@ export class ConsumerMonitor {
    * in the result for `windowMs`.
    */
   readings(now: Now, windowMs: number): Reading[] {
-    orUnknown(() => this.#update(now, false));
+    this.countKills(now);
     return this.#totalKills === undefined ? [] : this.#kills.readings(now.monotonicMs - windowMs);
   }
 
@@ -109,6 +117,7 @@ export class ConsumerMonitor {
    * same kills are counted again at the next call.
    */
   #update(now: Now, isScanWanted: boolean): void {
+    const countedAtMs = this.#machine.host.monotonicMs();
     const text = this.#machine.read('/proc/vmstat');
     const total = text.includes('oom_kill ') ? fieldOf(text, 'oom_kill') : this.#totalKills;
     const count = Math.max(0, (total ?? 0) - (this.#totalKills ?? Number.POSITIVE_INFINITY));
@@ -119,6 +128,7 @@ export class ConsumerMonitor {
       if (!this.#scan(now, { count, hadMemoryLeft, hasStalled, totalBytes: this.#meter.memory().totalBytes })) return;
     }
     this.#totalKills = total;
+    this.#countedAtMs = countedAtMs;
     this.#stalls = stalls;
     this.#peakUtilization = this.#utilization;
   }
@@ -135,11 +145,25 @@ export class ConsumerMonitor {
     if (workloads === null) return false;
     const usage = this.#meter.measure(monotonicMs);
     const scan = this.#scanner.scan(workloads, monotonicMs, kills);
-    this.#kills.add(scan.kills, monotonicMs);
+    if (count > 0) this.#addKills(scan.kills, kills, monotonicMs);
     this.#top = { measuredMs: Math.round(wallMs), ...scan.top };
     this.#usage = usage;
     this.#growth.add(scan.top.memory, usage.memory, totalBytes);
     this.#scannedAtMs = monotonicMs;
     return true;
+  }
+
+  /** Asks systemd first, so that a finding never begins with a guess that systemd could have replaced. */
+  #addKills(kills: readonly Kill[], ofMachine: MachineKills, atMs: number): void {
+    if (!this.#machine.systemd.isPresent) return this.#kills.add(kills, atMs);
+    const sinceMs = this.#countedAtMs;
+    void this.#machine
+      .inventory()
+      .units()
+      .then((units) => {
+        const isOwnFinding = ({ isAtLimit, hasFailedUnit }: Kill): boolean =>
+          !(isAtLimit && hasFailedUnit === true && this.#areFailedUnitsReported());
+        this.#kills.add(withUnitResults(kills, units ?? new Map(), sinceMs, ofMachine).filter(isOwnFinding), atMs);
+      });
   }
 }

@@ -11,7 +11,7 @@
  */
 import type { Feature } from '../feature.js';
 import { scanIntervalMs } from '../shared/machine/machine.js';
-import { FailedUnits, unmeasuredReading } from './failed-units.js';
+import { failedUnitMetric, FailedUnits, unmeasuredReading } from './failed-units.js';
 import { ConsumerMonitor, minIntervalMs } from './monitor.js';
 import { consumersKind, type TopConsumers } from './record.js';
 import { consumerSettings as settings, publishesNames } from '../shared/machine/settings.js';
@@ -30,11 +30,14 @@ export const consumersFeature: Feature<typeof settings> = {
   settings,
   start: ({ settings: { consumers }, machine, clock, scheduler, guard, publish, isWatched, rule }) => {
     const isEnabled = publishesNames(consumers, machine);
-    const monitor = new ConsumerMonitor(machine, isEnabled);
     const units = isEnabled ? new FailedUnits(machine.systemd) : null;
+    machine.systemd.onEndedUnits((ended) => units?.update(ended));
+    const monitor = new ConsumerMonitor(machine, isEnabled, () => rule('unit-failed') !== undefined);
+    // Look for a kill as soon as a unit ends, because an automatic restart soon clears the unit's result.
+    if (isEnabled) machine.systemd.onRunChange(() => guard(() => monitor.countKills(clock.now())));
     const scan = async (): Promise<void> => {
       monitor.scan(clock.now());
-      units?.update(await machine.inventory().units());
+      if (isEnabled) await machine.inventory().units();
     };
     // The second scan follows soon after the first, because CPU and I/O rates need two scans.
     guard(scan);
@@ -55,10 +58,11 @@ export const consumersFeature: Feature<typeof settings> = {
         ...(units?.readings() ?? []),
         ...notices,
       ],
-      explainCondition: (_rule, { name, attributes }) =>
-        name === 'starling.time_left' && attributes['resource'] === 'memory'
-          ? monitor.explainGrowth()
-          : monitor.explain(name, clock.now()),
+      explainCondition: (_rule, { name, attributes: { unit = '', resource } }) => {
+        if (name === failedUnitMetric) return units?.explain(unit);
+        if (name === 'starling.time_left' && resource === 'memory') return monitor.explainGrowth();
+        return monitor.explain(name, clock.now());
+      },
     };
   },
 };

@@ -1,14 +1,22 @@
 /**
  * Decides which workload an OOM kill hit, and whether the machine ran out of memory or the workload reached its limit.
  */
+import type { Units } from '../shared/machine/systemd.js';
+import { publicUnitName, purposeOf } from '../shared/machine/unit-names.js';
+import { endedAtMs, memoryLimitOf } from '../shared/machine/unit-results.js';
 import type { GroupUsage, MemoryEvents } from './cgroups.js';
 
-/** One workload's memory usage, and how often it had an OOM kill or hit its memory limit since the previous scan. */
-export interface KillEvidence extends MemoryEvents, Pick<GroupUsage, 'memoryBytes' | 'cacheBytes'> {
+export interface Victim {
   readonly name: string;
   readonly limitBytes: number | null;
   /** True if the workload, such as a pod, has more than one container with a memory limit. */
-  readonly hasSeveralLimits: boolean;
+  readonly hasSeveralLimits?: boolean;
+  /** True for a pod of another Kubernetes node on the same kernel. */
+  readonly isForeign?: boolean;
+}
+
+/** One workload's memory usage, and how often it had an OOM kill or hit its memory limit since the previous scan. */
+export interface KillEvidence extends Victim, MemoryEvents, Pick<GroupUsage, 'memoryBytes' | 'cacheBytes'> {
   /**
    * True if the workload's cgroup no longer exists. The memory figures then come from the last scan that saw the
    * cgroup.
@@ -16,12 +24,14 @@ export interface KillEvidence extends MemoryEvents, Pick<GroupUsage, 'memoryByte
   readonly hasEnded: boolean;
 }
 
-export interface Kill<Victim extends KillEvidence = KillEvidence> {
+export interface Kill {
   /** The workload that was killed; null if no evidence points to a workload. */
   readonly victim: Victim | null;
   readonly count: number;
   readonly isAtLimit: boolean;
   readonly isCertain: boolean;
+  /** True if the kill has made a systemd unit fail, so that the finding about that unit tells of the kill. */
+  readonly hasFailedUnit?: boolean;
 }
 
 /**
@@ -68,14 +78,14 @@ const minLimitShare = 0.1;
  * the time since the previous scan. `isExact` is true for cgroup v2, whose counters prove whether a workload's memory
  * limit caused a kill.
  */
-export function attributeKills<Victim extends KillEvidence>(
-  workloads: readonly Victim[],
+export function attributeKills(
+  workloads: readonly KillEvidence[],
   { count: total, hadMemoryLeft, hasStalled, totalBytes }: MachineKills,
   isExact: boolean,
-): Kill<Victim>[] {
-  const wasAtLimit = (victim: Victim): boolean => {
+): Kill[] {
+  const wasAtLimit = (victim: KillEvidence): boolean => {
     if (isExact) return victim.limitHits > 0;
-    const hasLimit = victim.limitBytes !== null || victim.hasSeveralLimits;
+    const hasLimit = victim.limitBytes !== null || victim.hasSeveralLimits === true;
     return !hasStalled || isSqueezed(victim) || (hasLimit && hadMemoryLeft);
   };
   const counted = workloads
@@ -94,7 +104,37 @@ export function attributeKills<Victim extends KillEvidence>(
   return [...counted, { victim: isAtLimit ? suspect : largest(ended, sizeOf), count, isAtLimit, isCertain: false }];
 }
 
-function closestToLimit<Victim extends KillEvidence>(workloads: readonly Victim[]): Victim | null {
+/**
+ * Replaces guesses by systemd's results. A kill that ends a service also removes the cgroup that has counted the kill.
+ * @param sinceMs the time of the previous count of kills, on the clock of systemd's timestamps
+ */
+export function withUnitResults(
+  kills: readonly Kill[],
+  units: Units,
+  sinceMs: number,
+  { hadMemoryLeft, hasStalled }: MachineKills,
+): Kill[] {
+  const counted = kills.filter(({ isCertain }) => isCertain);
+  const guess = kills.find(({ isCertain }) => !isCertain);
+  let isExplained = false;
+  for (const [unit, properties] of units) {
+    if (properties.Result !== 'oom-kill' || endedAtMs(properties) < sinceMs || !unit.endsWith('.service')) continue;
+    const victim = { name: publicUnitName(unit), limitBytes: memoryLimitOf(properties) };
+    // A unit without automatic restarts that is still stopping is about to fail.
+    const isFailing = properties.ActiveState === 'failed' || properties.Restart === 'no';
+    const hasFailedUnit = isFailing && purposeOf(unit) === undefined;
+    const index = counted.findIndex((kill) => kill.victim?.name === victim.name);
+    const isAtLimit = !hasStalled || (victim.limitBytes !== null && hadMemoryLeft);
+    const known = counted[index];
+    if (known !== undefined) counted[index] = { ...known, hasFailedUnit };
+    else if (guess !== undefined)
+      counted.push({ victim, count: isExplained ? 1 : guess.count, isAtLimit, isCertain: true, hasFailedUnit });
+    isExplained ||= known === undefined;
+  }
+  return guess === undefined || isExplained ? counted : [...counted, guess];
+}
+
+function closestToLimit(workloads: readonly KillEvidence[]): KillEvidence | null {
   const ended = workloads.filter((one) => one.hasEnded && shareOf(one.memoryBytes, one) >= minLimitShare);
   return (
     largest(workloads.filter(isSqueezed), (one) => -shareOf(one.cacheBytes, one)) ??

@@ -9,21 +9,19 @@ import { type Consumer, maxConsumers, type Resource } from './record.js';
 import type { Machine } from '../shared/machine/machine.js';
 import type { Workload } from '../shared/machine/workloads.js';
 
-export type Victim = KillEvidence & Pick<Workload, 'isForeign'>;
-
 export interface Scan {
   /**
    * The workloads that use the most CPU, memory and I/O. CPU and I/O need two scans, so their lists are empty at first.
    */
   readonly top: Readonly<Record<Resource, readonly Consumer[]>>;
-  readonly kills: readonly Kill<Victim>[];
+  readonly kills: readonly Kill[];
 }
 
 interface NamedUsage extends Usage {
   readonly name: string;
 }
 
-interface Group extends Workload, GroupUsage, MemoryEvents, Pick<Victim, 'limitBytes'> {
+interface Group extends Workload, GroupUsage, MemoryEvents, Pick<KillEvidence, 'limitBytes'> {
   /** True if the cgroup was recreated under the same path, as happens when systemd restarts a service. */
   readonly isRecreated: boolean;
 }
@@ -93,8 +91,8 @@ export class Scanner {
     return kept.limitBytes === null ? kept : { ...kept, limitHits: cgroups.limitHits?.(path) ?? kept.limitHits };
   }
 
-  #evidence(groups: ReadonlyMap<string, Group>): Victim[] {
-    const present = [...groups].map(([path, group]): Victim => {
+  #evidence(groups: ReadonlyMap<string, Group>): KillEvidence[] {
+    const present = [...groups].map(([path, group]): KillEvidence => {
       const before = group.isRecreated ? undefined : this.#groups.get(path);
       const kills = increase(before?.kills, group.kills);
       const limitHits = increase(before?.limitHits, group.limitHits);

@@ -6,6 +6,7 @@ import { metricId, type MetricDefinition } from '@starling/gossip';
 import { ifUnread } from '../shared/machine/errors.js';
 import type { Reading } from '../feature.js';
 import type { DnsQuery, DnsResult } from '../shared/probes/dns.js';
+import { publicUnitName } from '../shared/machine/unit-names.js';
 import { ContainerLoops } from './container-loops.js';
 import type { PortUnit, Suspicion } from './evidence.js';
 import { type Entry, Ledger } from './ledger.js';
@@ -137,7 +138,9 @@ export class ExpectationMonitor {
   readings(nowMs: number): Reading[] {
     const faults = [
       ...this.#ledger.entries().flatMap((entry) => (entry.isReported ? this.#readingOf(entry) : [])),
-      ...(this.#options.showsOwners ? this.#units.loops.map(readingOfLoop) : []),
+      ...(this.#options.showsOwners
+        ? new Map(this.#units.loops.map((loop) => [publicUnitName(loop.unit), readingOfLoop(loop)])).values()
+        : []),
     ];
     for (const { metric } of faults) this.#recentFaults.set(metricId(metric), { metric, atMs: nowMs });
     const present = new Set(faults.map(({ metric }) => metric));
@@ -166,7 +169,7 @@ export class ExpectationMonitor {
     const absences = this.#ledger.absences().flatMap(({ entry, sinceMs, verdict }): Suspicion[] => {
       const cause = entry.kind === 'port' && verdict === 'ambiguous' ? 'port-gone' : absenceCauses[entry.kind];
       const reason = this.#readingOf({ ...entry, state: 'missing' }).reason ?? '';
-      const unit = verdict === 'failed' ? this.#shown(entry.traits.unit) : '';
+      const unit = verdict === 'failed' ? publicUnitName(this.#shown(entry.traits.unit)) : '';
       return [
         ...(cause === undefined ? [] : [{ cause, name: entry.kind === 'dns' ? '' : entry.name, reason, sinceMs }]),
         ...(unit === '' ? [] : [{ cause: 'unit-failed' as const, name: unit, reason: '', sinceMs }]),
@@ -183,7 +186,7 @@ export class ExpectationMonitor {
 
   portUnits(): PortUnit[] {
     return this.#ledger.entries('port').flatMap(({ name, state, traits }) => {
-      const unit = state === 'new' ? '' : this.#shown(traits.unit);
+      const unit = state === 'new' ? '' : publicUnitName(this.#shown(traits.unit));
       return unit === '' ? [] : { port: name, unit };
     });
   }
@@ -218,7 +221,8 @@ export class ExpectationMonitor {
   }
 }
 
-function readingOfLoop({ unit, count, result }: RestartLoop): Reading {
+function readingOfLoop({ unit: name, count, result }: RestartLoop): Reading {
+  const unit = publicUnitName(name);
   if (result === ambiguousResult) return { metric: gauge('starling.systemd.unit_cycling', { unit }), value: 1 };
   const reason = `${count} restarts${result === '' ? '' : `, last result: ${result}`}`;
   return { metric: gauge('starling.systemd.unit_restarting', { unit }), value: 1, reason };

@@ -113,6 +113,10 @@ class OwnExpectations {
       context.clock.now().monotonicMs,
     );
     this.#evidence = new EvidencePublisher(context, this.monitor, () => this.scan());
+    // Scan when the unit of a port ends, so that the first message about the unit already has its ports.
+    context.machine.systemd.onRunChange((unit) => {
+      if (this.monitor.portUnits().some((other) => other.unit === unit)) context.guard(() => this.lookForCause());
+    });
     state.track(() => this.#stored());
     context.scheduler.after(0, () => this.scan());
     context.scheduler.every(scanIntervalMs, () => this.scan());

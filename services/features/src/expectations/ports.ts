@@ -3,6 +3,8 @@ import type { Inventory, Machine } from '../shared/machine/machine.js';
 import { isContainerRuntime } from '../shared/machine/port-owners.js';
 import { readWaitingPeers } from '../shared/machine/sockets.js';
 import type { UnitProperties } from '../shared/machine/systemd.js';
+import { purposeOf } from '../shared/machine/unit-names.js';
+import { wasStoppedOnRequest } from '../shared/machine/unit-results.js';
 import { AcceptQueues } from './accept-queues.js';
 import type { ContainerLoops } from './container-loops.js';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
@@ -51,7 +53,10 @@ export class PortObserver implements Observer {
   async observe(known: readonly Readonly<Entry>[], nowMs: number, inventory: Inventory): Promise<Sighting[] | null> {
     const listeners = await inventory.ports();
     if (listeners === null) return null;
-    await this.#queues.update(listeners, nowMs);
+    await this.#queues.update(
+      listeners.filter(({ owner }) => owner?.isHeld !== true),
+      nowMs,
+    );
     const names = new Set(listeners.map(({ name }) => name));
     this.#guessedUnits = new Map([...this.#guessedUnits].filter(([name]) => !names.has(name)));
     const attributed = new Set(listeners.filter(({ owner }) => owner?.isGuess !== true).map(({ name }) => name));
@@ -82,19 +87,21 @@ export class PortObserver implements Observer {
     const guesses = this.#guessedUnits;
     this.#guessedUnits = new Map(absent.map(({ name }) => [name, guesses.has(name) ? guesses.get(name) : onlyEnded]));
     const unitOf = ({ name, traits }: Entry): string | undefined => traits.unit ?? this.#guessedUnits.get(name);
-    // Do not ask systemd during a boot or a shutdown, when every unit looks as if it had been stopped on purpose.
     const isInTransition = await systemd.mayBeInTransition();
-    const answers = isInTransition ? null : await systemd.show(absent.flatMap((entry) => unitOf(entry) ?? []));
+    const answers = await systemd.show(absent.flatMap((entry) => unitOf(entry) ?? []));
     return new Map(
       absent.map((entry): [string, AbsenceVerdict] => {
         const unit = unitOf(entry);
-        const properties = answers?.get(unit ?? '');
+        const answer = answers?.get(unit ?? '');
+        // During a boot or a shutdown, every unit that has not failed looks as if it had been stopped on purpose.
+        const hasFailed = answer?.ActiveState === 'failed' && !wasStoppedOnRequest(answer);
+        const properties = isInTransition && !hasFailed ? undefined : answer;
         if (containerLoops.explains(entry.name)) return [entry.name, 'unexplained'];
         if (this.#isAmbiguous(entry, properties, isInTransition)) return [entry.name, 'ambiguous'];
         if (unit !== undefined && properties !== undefined)
           return [entry.name, this.#verdictOf(entry, unit, properties)];
         if (entry.state === 'stopped') return [entry.name, 'stopped'];
-        return [entry.name, answers === null ? 'starting' : 'unexplained'];
+        return [entry.name, isInTransition || answers === null ? 'starting' : 'unexplained'];
       }),
     );
   }
@@ -119,6 +126,8 @@ export class PortObserver implements Observer {
   #verdictOf(entry: Entry, unit: string, properties: UnitProperties): AbsenceVerdict {
     const { machine } = this.#options;
     const { LoadState, ActiveState, Job = '', TriggeredBy = '', ActiveEnterTimestampMonotonic = '0' } = properties;
+    if (ActiveState === 'failed' && wasStoppedOnRequest(properties)) return 'stopped';
+    if (ActiveState === 'failed' && purposeOf(unit) === 'command') return 'ambiguous';
     if (ActiveState === 'failed') return 'failed';
     if (ActiveState === 'active')
       return machine.host.monotonicMs() - Number(ActiveEnterTimestampMonotonic) / 1_000 < unitStartMs

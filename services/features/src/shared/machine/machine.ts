@@ -47,11 +47,12 @@ export function openMachine(options: MachineOptions): Machine {
     inventory: (maxAgeMs = 1_000) => {
       const atMs = files.clock.now().monotonicMs;
       if (latest !== null && atMs - latest.atMs < maxAgeMs) return latest;
+      const scanWorkloads = once(() => orUnknown(() => workloads.scan()));
       latest = {
         atMs,
-        workloads: once(() => orUnknown(() => workloads.scan())),
+        workloads: scanWorkloads,
         units: once(() => systemd.endedUnits().catch(ifUnread)),
-        ports: once(() => ports.scan().catch(ifUnread)),
+        ports: once(() => ports.scan(scanWorkloads).catch(ifUnread)),
         mounts: once(() => orUnknown(() => readDataMounts(files))),
         addresses: once(() => (files.root === '' ? files.interfaces() : null)),
       };

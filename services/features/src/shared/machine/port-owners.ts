@@ -2,9 +2,12 @@
  * Finds the unit, program or user that owns a listening port. On recent kernels, `ss` shows a socket's cgroup to
  * everybody, but its program only to root and to the socket's owner. The socket's user id is always known.
  */
+import { PublishedPorts } from './container-names.js';
 import type { Files } from './files.js';
 import type { Listener } from './sockets.js';
 import type { Systemd } from './systemd.js';
+import { publicUnitName } from './unit-names.js';
+import type { Workload } from './workloads.js';
 
 export interface PortOwner {
   readonly traits: {
@@ -31,6 +34,11 @@ export interface PortOwner {
    * crashed or was stopped.
    */
   readonly isUnmanagedContainer: boolean;
+  /**
+   * True if a container runtime holds the port. NAT may then carry the traffic, and a connection that NAT misses stays in
+   * the accept queue for ever.
+   */
+  readonly isHeld: boolean;
 }
 
 /** Program names that do not identify a service, such as interpreters. The systemd unit's name is shown instead. */
@@ -52,6 +60,7 @@ export async function findOwners(
   machine: Files,
   systemd: Systemd,
   listeners: readonly Listener[],
+  workloads: readonly Workload[] | null,
 ): Promise<Map<string, PortOwner>> {
   const output = await machine.run('ss', ['--tcp', '--udp', '--listening', '--numeric', '-e', '-p']);
   const lines = new Map(output?.split('\n').map((line) => [/ ino:(\d+)/.exec(line)?.[1], line]));
@@ -63,21 +72,31 @@ export async function findOwners(
       .map((line) => [line.split(':')[2], line.split(':')[0]]),
   );
   const ownGroup = /^0::(.+)$/m.exec(machine.read('/proc/self/cgroup'))?.[1];
+  const published = new PublishedPorts(machine, workloads ?? []);
   return new Map(
-    listeners.map(({ name, inode, uid }) => {
+    listeners.map(({ name, port, inode, uid }) => {
       const line = lines.get(inode) ?? '';
       const group = / cgroup:(\/\S*)/.exec(line)?.[1] ?? '';
       const unit = socketUnits?.get(name) ?? /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/.exec(group)?.[1];
       // Show Node.js as `node`, although it names its process `MainThread`.
       const program = /users:\(\("([^"]+)"/.exec(line)?.[1]?.replace(/^(?:node-)?MainThread$/, 'node');
       const tellingProgram = genericProgram.test(program ?? '') ? undefined : program;
-      const owner =
-        tellingProgram ?? unit?.replace(/\.(?:service|socket)$/, '') ?? program ?? `user ${users.get(uid) ?? uid}`;
       // Docker listens on behalf of many unrelated containers. So if one of its ports closes and another opens, do not
       // assume that one service has switched ports.
       const isOfRuntime = isContainerRuntime(unit) || program === 'docker-proxy';
-      const service = isOfRuntime ? undefined : (unit ?? tellingProgram);
-      const origin = originOf(group, unit ?? '', program ?? '', Number(uid));
+      const docker = isOfRuntime ? published.dockerContainerOf(group, port) : undefined;
+      const podman = podmanContainerOf(published, line, group, uid);
+      const container = docker ?? podman ?? published.containerIn(group);
+      const owner =
+        container?.replace(/^(.+) \((.+)\)$/, '$2 in $1') ??
+        tellingProgram ??
+        (unit === undefined ? undefined : publicUnitName(unit).replace(/\.(?:service|socket)$/, '')) ??
+        program ??
+        `user ${users.get(uid) ?? uid}`;
+      const isHeld = isOfRuntime || podman !== undefined || program === 'conmon' || program === 'dockerd';
+      const service = isOfRuntime ? undefined : (unit ?? (isHeld ? undefined : tellingProgram));
+      const isOfContainer = unit === undefined && (isHeld || containerGroup.test(group));
+      const origin = isOfContainer ? 'container' : originOf(group, unit ?? '', Number(uid));
       // A port in a login session or container may be closed on purpose, by a logout or `docker stop`. That excuse does
       // not apply in this node's own session or container, because this node would have been stopped too.
       const isOfOtherGroup = group !== ownGroup;
@@ -87,17 +106,27 @@ export async function findOwners(
         ...(service !== undefined && { service }),
         ...(origin === 'session' && isOfOtherGroup && { isConfigured: false }),
       };
-      const isUnmanagedContainer = isOfRuntime || (isOfOtherGroup && unit === undefined && containerGroup.test(group));
-      const isGuess = socketUnits === null || (output !== '' && line === '');
-      return [inode, { traits, isGuess, origin, isUnmanagedContainer }];
+      const isUnmanagedContainer = isOfRuntime || (isOfOtherGroup && isOfContainer);
+      const isGuess = socketUnits === null || (output !== '' && line === '') || workloads === null || docker === null;
+      return [inode, { traits, isGuess, origin, isUnmanagedContainer, isHeld }];
     }),
   );
 }
 
-function originOf(group: string, unit: string, program: string, uid: number): PortOwner['origin'] {
+/** Returns the name of the Podman container that has published a socket, if there is such a container. */
+function podmanContainerOf(published: PublishedPorts, line: string, group: string, uid: string): string | undefined {
+  const helped = group === '' || group === '/' ? [] : published.podmanContainersOf(group);
+  if (helped.length > 0) return helped.length === 1 ? helped[0] : 'podman';
+  // `sudo podman run` opens the socket in the login session, and passes it to a `conmon` elsewhere. Only root can follow that.
+  const isOfRootSession =
+    uid === '0' && / cgroup:(?:\/user\.slice\/|unreachable)/.test(line) && !line.includes('users:(');
+  const rootful = isOfRootSession ? published.rootfulContainers() : [];
+  return rootful.length === 0 ? undefined : `probably ${rootful.length === 1 ? rootful[0] : 'podman'}`;
+}
+
+function originOf(group: string, unit: string, uid: number): PortOwner['origin'] {
   if (group.startsWith('/user.slice/')) return 'session';
-  const isContainer = containerGroup.test(group) || containerRuntime.test(unit);
-  if (isContainer || program === 'docker-proxy') return 'container';
+  if (containerGroup.test(group) || containerRuntime.test(unit)) return 'container';
   const isUnattributed = unit === '' && ['', '/'].includes(group);
   return isUnattributed && uid >= loginUids.first && uid <= loginUids.last ? 'account' : 'system';
 }

@@ -3,6 +3,7 @@ import type { Files } from './files.js';
 import { findOwners, type PortOwner } from './port-owners.js';
 import { type Listener, readListeners } from './sockets.js';
 import type { Systemd } from './systemd.js';
+import type { Workload } from './workloads.js';
 
 export interface Port extends Listener {
   /** Null for a port that is not meant to last, such as a tunnel or a port of this node. */
@@ -36,14 +37,14 @@ export class PortScanner {
   }
 
   /** Leaves out the ephemeral ports, because a service that listens there gets another port at each start. */
-  async scan(): Promise<Port[] | null> {
+  async scan(workloads: () => readonly Workload[] | null): Promise<Port[] | null> {
     const range = this.#files.read('/proc/sys/net/ipv4/ip_local_port_range').match(/\d+/g)?.map(Number);
     const [firstRandom = randomPorts.first, lastRandom = randomPorts.last] = range ?? [];
     const isFixed = ({ port }: Listener): boolean =>
       port < Math.max(randomPorts.first, firstRandom) || port > lastRandom || usualHighPorts.has(port);
     const listeners = readListeners(this.#files)?.filter(isFixed);
     if (listeners === undefined) return null;
-    await this.#updateOwners(listeners);
+    await this.#updateOwners(listeners, workloads);
     return listeners.map((listener) => {
       const owner = this.#owners.get(listener.inode) ?? null;
       return { ...listener, owner: owner === null || isTransient(listener, owner, firstRandom) ? null : owner };
@@ -51,7 +52,7 @@ export class PortScanner {
   }
 
   /** Looks up the owners of new sockets. `ss` and `systemctl` run only when a socket has no certain owner yet. */
-  async #updateOwners(listeners: readonly Listener[]): Promise<void> {
+  async #updateOwners(listeners: readonly Listener[], workloads: () => readonly Workload[] | null): Promise<void> {
     const files = this.#files;
     const owners = new Map(this.#owners);
     const retries = this.#scansWithGuesses < eagerLookUps || this.#scansWithGuesses % eagerLookUps === 0;
@@ -62,7 +63,8 @@ export class PortScanner {
       const ownFiles = new Set(files.list('/proc/self/fd').map((file) => files.readLink(`/proc/self/fd/${file}`)));
       const others = wanted.filter(({ inode }) => !ownFiles.has(`socket:[${inode}]`));
       if (others.length > 0)
-        for (const [inode, owner] of await findOwners(files, this.#systemd, others)) owners.set(inode, owner);
+        for (const [inode, owner] of await findOwners(files, this.#systemd, others, workloads()))
+          owners.set(inode, owner);
     }
     this.#owners = new Map(listeners.map(({ inode }) => [inode, owners.get(inode) ?? null]));
     const hasGuess = [...this.#owners.values()].some((owner) => owner?.isGuess === true);

@@ -12,7 +12,16 @@ const properties = [
   'NRestarts',
   'Restart',
   'TriggeredBy',
+  'Type',
+  'MemoryMax',
+  'RuntimeMaxUSec',
+  'ExecMainCode',
+  'ExecMainStatus',
+  'ExecMainExitTimestampMonotonic',
+  'InactiveExitTimestampMonotonic',
   'ActiveEnterTimestampMonotonic',
+  'ActiveExitTimestampMonotonic',
+  'InactiveEnterTimestampMonotonic',
 ] as const;
 
 /** The properties of a unit, as `systemctl show` prints them. A property that the unit lacks is absent. */
@@ -31,6 +40,7 @@ const lacksBusPattern = /^Failed to connect to .*bus.*: No such file or director
 
 export class Systemd {
   readonly #machine: Files;
+  readonly #listeners: ((units: Units | null) => void)[] = [];
   #hasAnswered = false;
   #error = '';
   #ended: { readonly units: Units; readonly changedAtMs: number | null; readonly atMs: number } | null = null;
@@ -78,6 +88,17 @@ export class Systemd {
    * answer. No program is started while all units are well and none has started or ended.
    */
   async endedUnits(): Promise<Units | null> {
+    const units = await this.#askForEndedUnits();
+    for (const listener of this.#listeners) listener(units);
+    return units;
+  }
+
+  /** Calls `listener` with each result of `endedUnits`, whichever feature has asked for the scan. */
+  onEndedUnits(listener: (units: Units | null) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  async #askForEndedUnits(): Promise<Units | null> {
     const atMs = this.#machine.clock.now().monotonicMs;
     const changedAtMs = this.changedAtMs();
     const isCurrent =

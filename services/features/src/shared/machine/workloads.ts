@@ -1,5 +1,7 @@
 /** Finds the control groups that stand for a pod, a container or a systemd service, and names them. */
+import { nameContainer } from './container-names.js';
 import type { Files } from './files.js';
+import { publicUnitName } from './unit-names.js';
 
 interface Identity {
   readonly name: string;
@@ -9,7 +11,8 @@ interface Identity {
 export interface Workload extends Identity {
   /** The cgroup's path, relative to the root of the cgroup hierarchy. */
   readonly path: string;
-  /** The name that the path alone gives, such as `pod <uid>`. `name` is the same unless a better name is known. */
+  readonly directory: string;
+  /** The name that the path alone gives, such as `pod <uid>`. Publish only `name`, which has no address. */
   readonly pathName: string;
   /** A cgroup that is created again under its old path, as at the restart of a service, gets a new inode number. */
   readonly inode: number;
@@ -92,23 +95,24 @@ export class WorkloadScanner {
     if (groups.length === 0 && this.#previous.size > 0 && files.list(hierarchy).length === 0) return null;
     const podNames = groups.some(({ podUid }) => podUid) ? this.#podNames.read() : new Map<string, string>();
     const workloads = groups.flatMap((group): Workload[] => {
-      const status = files.stat(hierarchy + group.path);
+      const directory = hierarchy + group.path;
+      const status = files.stat(directory);
       if (status === null) return [];
       const podName = podNames.get(group.podUid ?? '');
-      const name = podName ?? this.#nameOf(group, hierarchy);
+      const name = podName ?? this.#nameOf(group, directory);
       const isForeign = group.podUid !== undefined && podNames.size > 0 && podName === undefined;
-      return [{ ...group, name, pathName: group.name, inode: status.ino, createdMs: status.mtimeMs, isForeign }];
+      return [
+        { ...group, directory, name, pathName: group.name, inode: status.ino, createdMs: status.mtimeMs, isForeign },
+      ];
     });
     this.#previous = new Map(workloads.map((workload) => [workload.path, workload]));
     return workloads;
   }
 
-  /** Appends the name of a container's main program to the container's id, because users do not recognize a bare id. */
-  #nameOf({ path, name }: Group, hierarchy: string): string {
+  #nameOf({ path, name }: Group, directory: string): string {
+    if (!name.startsWith('container ')) return publicUnitName(name);
     const knownName = this.#previous.get(path)?.name ?? name;
-    if (knownName !== name || !name.startsWith('container ')) return knownName;
-    const program = mainProgramOf(this.#files, hierarchy + path);
-    return program === null ? name : `${name} (${program})`;
+    return knownName === name ? (nameContainer(this.#files, directory, name) ?? name) : knownName;
   }
 }
 
@@ -128,21 +132,6 @@ function findGroups(files: Files, hierarchy: string): Group[] {
   };
   visit('', 1);
   return workloads;
-}
-
-/** Matches shells and init programs that only launch a container's real program. */
-const starterPattern =
-  /^(?:(?:ba|da|a)?sh|(?:docker-|dumb-)?init|tini.*|catatonit|s6-.*|runc.*|pause|.*entrypo.*|.*\.sh)$/;
-const maxProgramCandidates = 8;
-
-/**
- * Returns the name of the main program in a cgroup, or null. The program's name is shown instead of a container's name,
- * because only root can read container names.
- */
-function mainProgramOf(files: Files, groupDirectory: string): string | null {
-  const ids = files.read(`${groupDirectory}/cgroup.procs`).split('\n', maxProgramCandidates);
-  const programs = ids.filter((id) => /^[1-9]\d*$/.test(id)).map((id) => files.read(`/proc/${id}/comm`).trim());
-  return programs.find((program) => program !== '' && !starterPattern.test(program)) ?? null;
 }
 
 const containerLogs = '/var/log/containers';

@@ -1,0 +1,99 @@
+/** How systemd units end, and what people are told. */
+import { expect, it } from 'vitest';
+import { Fleet } from './rig/fleet.js';
+import { hosts, nginx } from './rig/layouts.js';
+import type { Machine } from './rig/machine.js';
+import type { ServiceSpec } from './rig/service.js';
+
+const shop: ServiceSpec = { name: 'shop', ports: [8_080], stopExitCode: 143 };
+
+async function start(...services: ServiceSpec[]): Promise<{ fleet: Fleet; machine: Machine }> {
+  const fleet = await Fleet.start({ machines: hosts(2, (number) => (number === 2 ? { services } : {})), warmUp: '2m' });
+  return { fleet, machine: fleet.machines[1] as Machine };
+}
+
+it('requested stops, commands and units that fail on healthy machines send no message, and spread no address', async () => {
+  const { fleet, machine } = await start(shop);
+  machine.service('shop').stop();
+  const connections = [1, 2].map((number) => `sshd@${number}-10.20.30.40:22-203.0.113.9:5123${number}`);
+  for (const name of ['run-u62', 'fwupd-refresh', 'systemd-networkd-wait-online', ...connections]) {
+    const service = machine.install({ name, startedBy: 'transient' });
+    service.start();
+    await fleet.run('1s');
+    service.exit(1);
+  }
+  await fleet.run('15m');
+  expect(fleet.takeTexts()).toEqual([]);
+  expect(
+    fleet
+      .sentences()
+      .map((sentence) => /\S+\.service/.exec(sentence)?.[0])
+      .sort(),
+  ).toEqual(['fwupd-refresh.service', 'sshd@.service', 'systemd-networkd-wait-online.service']);
+});
+
+it('two stops after a timeout of ss send no message', async () => {
+  const { fleet, machine } = await start(shop, nginx);
+  machine.programs.set('ss', () => {
+    throw new Error('ss gave no answer within 8 s');
+  });
+  for (const name of ['shop', 'nginx']) machine.service(name).restart();
+  await fleet.run('1m');
+  for (const name of ['shop', 'nginx']) machine.service(name).stop();
+  await fleet.run('15m');
+  expect(fleet.takeTexts()).toEqual([]);
+});
+
+it('a unit that exits with 143 by itself has failed', async () => {
+  const { fleet, machine } = await start(shop);
+  machine.service('shop').exit(143);
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/shop\.service; result: exit-code, status 143.*8080/s)]);
+});
+
+it('a unit that is killed at its memory limit is one message with its port, and one resolved message', async () => {
+  const { fleet, machine } = await start(shop);
+  machine.service('shop').killAtMemoryLimit(32 * 2 ** 20);
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([
+    expect.stringMatching(/shop\.service; result: oom-kill, memory limit 32 MiB.*8080/s),
+  ]);
+  machine.service('shop').start();
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved/)]);
+  expect(fleet.sentences()).toEqual([]);
+});
+
+it('a unit that is killed at its memory limit and restarted is named without a doubt', async () => {
+  const { fleet, machine } = await start({ ...shop, restart: 'on-failure' });
+  machine.service('shop').killAtMemoryLimit(32 * 2 ** 20);
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining('shop.service was killed at its memory limit of 32 MiB')]);
+});
+
+it('a unit that is killed at its memory limit again and again is one incident, which tells of the loop once', async () => {
+  const { fleet, machine } = await start({ ...shop, restart: 'on-failure' });
+  fleet.every('20s', () => machine.service('shop').killAtMemoryLimit(32 * 2 ** 20));
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([
+    expect.stringContaining('shop.service was killed at its memory limit of 32 MiB'),
+    expect.stringMatching(/keeps restarting .*oom-kill.*cause of an earlier message/),
+  ]);
+});
+
+it('a unit that the machine kills for lack of memory is one message', async () => {
+  const { fleet, machine } = await start(shop);
+  machine.service('shop').killForMemory();
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/killed: shop\.service/)]);
+});
+
+it('a bad configuration after a reboot is one message about the unit and its port', async () => {
+  const { fleet, machine } = await start(nginx);
+  machine.service('nginx').crashesAfter = 100;
+  machine.reboot();
+  // Another unit keeps the machine booting for minutes.
+  fleet.every('1s', () => (machine.systemState = machine.uptimeMs() < 180_000 ? 'starting' : 'running'));
+  await fleet.run('15m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/nginx\.service; result: exit-code, status 1.*port 80/s)]);
+});
