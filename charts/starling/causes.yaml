@@ -94,7 +94,7 @@ port-gone:
   advice: Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.
 port-stalled:
   alert: StarlingPortStalled
-  advice: Check whether the service is frozen, overloaded or out of file descriptors. `ss -ltnp` shows the queue.
+  advice: Check whether the service is frozen, crashing, overloaded or out of file descriptors. `ss -ltnp` shows its address and queue.
 unit-restarting:
   alert: StarlingUnitRestarting
   advice: Read `journalctl -u <unit>` to find out why the service ends.
@@ -119,6 +119,9 @@ dns-failing:
 link-slowed:
   alert: StarlingLinkSlowed
   advice: Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.
+dependency-unreachable:
+  alert: StarlingDependencyUnreachable
+  advice: If other clients still reach the port, check the firewalls and routes of the named machines. If the server is gone on purpose, change or stop the client. The log of a client names an outside server.
 machine-not-ready:
   alert: StarlingMachineNotReady
   advice: Read `kubectl describe node <machine>`, and check the kubelet and the container runtime.

@@ -20,6 +20,7 @@ import { formatState, parseState } from '../../services/features/src/shared/stat
 import { votesFile } from '../../services/features/src/checks/saved-votes.js';
 import { parseSavedHealth } from '../../services/features/src/cluster-health/saved-health.js';
 import { expectationsFile } from '../../services/features/src/expectations/stored.js';
+import { dependenciesFile } from '../../services/features/src/dependencies/stored.js';
 import type { StoredFile } from '../../services/features/src/feature.js';
 import { openHistory } from '../../services/features/src/history/history.js';
 import { type HistoryFiles, HistoryStore } from '../../services/features/src/history/history-store.js';
@@ -302,6 +303,19 @@ export const samples: Readonly<Record<string, Sample>> = {
     endpoints: [{ host: '192.0.2.1', port: 6_443 }],
     hasNameResolved: true,
     failed: [{ part: 'dns', state: 'failed', sinceMs: timeMs, reason: 'no answer' }],
+  }),
+  'dependencies.json': textSample(JSON.stringify, (text) => parseState(dependenciesFile, text), {
+    edges: [
+      { node: nodeId, address: '192.0.2.1', port: 6_379, units: ['shop.service'], usedMs: 180_000 },
+      {
+        node: null,
+        address: '2001:db8::1',
+        port: 5_432,
+        units: [],
+        usedMs: 360_000,
+        failure: { sinceMs: timeMs, isRefused: true },
+      },
+    ],
   }),
   'expectations.json': textSample(JSON.stringify, (text) => parseState(expectationsFile, text), {
     kinds: ['port'],

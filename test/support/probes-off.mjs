@@ -2,9 +2,14 @@ import { spawnSync } from 'node:child_process';
 
 /**
  * The settings that keep a node apart from the machine of the tests. The node must not probe the resolvers of the machine,
- * and its findings must not name the packages, ports and mounts that change there while the tests run.
+ * and its findings must not name the packages, ports, connections and mounts that change there while the tests run.
  */
-export const apartFromMachine = { STARLING_PROBES: 'false', STARLING_CHANGES: 'false', STARLING_EXPECTATIONS: 'false' };
+export const apartFromMachine = {
+  STARLING_PROBES: 'false',
+  STARLING_CHANGES: 'false',
+  STARLING_EXPECTATIONS: 'false',
+  STARLING_DEPENDENCIES: 'false',
+};
 
 /** @type {Map<string, string>} */
 const helpByScript = new Map();

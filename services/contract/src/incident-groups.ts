@@ -75,6 +75,7 @@ export function describeSubject(type: string, name: string): string {
     memory: 'the memory',
     disk: name || 'the disks',
     route: 'the default route',
+    unit: name || 'a program',
     port: `port ${name}`,
     resolver: 'DNS',
     job: `the job ${name}`,

@@ -5,6 +5,7 @@ export { machineRuleCauses } from './base/conditions/machine-rules.js';
 export { consumerCauses } from './consumers/causes.js';
 export { containerCauses } from './containers/causes.js';
 export { expectationCauses } from './expectations/causes.js';
+export { dependencyCauses } from './dependencies/causes.js';
 export { kubernetesMachineCauses } from './machines/causes.js';
 export { membershipCauses } from './membership/causes.js';
 export { meshCauses } from './mesh/causes.js';

@@ -6,6 +6,7 @@ export { containersFeature } from './containers/node.js';
 export { expectationsFeature } from './expectations/node.js';
 export { historyFeature } from './history/node.js';
 export { jobsFeature } from './jobs/node.js';
+export { dependenciesFeature } from './dependencies/node.js';
 export { machinesFeature } from './machines/node.js';
 export { membershipFeature } from './membership/node.js';
 export { meshFeature } from './mesh/node.js';

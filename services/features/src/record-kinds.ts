@@ -5,6 +5,8 @@ export { rulesKind } from './base/conditions/rules-record.js';
 export { withdrawalsKind } from './base/conditions/withdrawals.js';
 export { consumersKind } from './consumers/record.js';
 export { containersKind } from './containers/record.js';
+export { dependenciesKind } from './dependencies/record.js';
+export { servedPortsKind } from './shared/served-ports.js';
 export { expectationsKind, retireRequestsKind } from './expectations/record.js';
 export { incrementKind } from './history/increment.js';
 export { recapKind } from './history/record.js';

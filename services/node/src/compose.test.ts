@@ -42,6 +42,7 @@ it('leaves the network before it closes the API, whose clients could delay that'
       STARLING_METRICS_LISTEN: '127.0.0.1:0',
       STARLING_PROBES: 'false',
       STARLING_CHANGES: 'false',
+      STARLING_DEPENDENCIES: 'false',
       STARLING_LOG_LEVEL: 'fatal',
     },
     [],

@@ -21,6 +21,7 @@ import { Machine, type MachineSpec } from './machine.js';
 import { Network } from './network.js';
 import { Receivers, type WebhookBody } from './receivers.js';
 import { type Duration, epochMs, type Task, Timeline, toMs } from './time.js';
+import { Traffic } from './traffic.js';
 import { gossipPort } from './transport.js';
 
 export interface FleetSpec {
@@ -56,6 +57,7 @@ export class Fleet {
   readonly spec: FleetSpec;
   readonly timeline = new Timeline();
   readonly network: Network;
+  readonly traffic = new Traffic(this);
   readonly receivers = new Receivers();
   readonly random: Random;
   readonly operator: Key;

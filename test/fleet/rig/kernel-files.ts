@@ -19,16 +19,19 @@ export interface TcpSocket {
   readonly timer?: number;
   readonly timerMs?: number;
   readonly retransmits?: number;
+  /** The second line that `ss -i` prints. */
+  readonly info?: string;
 }
 
 export const listenState = 10;
 
 /** Returns the listening sockets, and then the sockets of `machine.connections`. */
 export function tcpSockets(machine: Machine): TcpSocket[] {
-  const listening = { localAddress: '0.0.0.0', remoteAddress: '0.0.0.0', remotePort: 0, state: listenState };
-  const listeners = [...machine.services.values()].flatMap(({ listeners, uid, group }) =>
-    [...listeners].map(([localPort, inode]) => ({ ...listening, localPort, uid, inode, group })),
-  );
+  const listening = { remoteAddress: '0.0.0.0', remotePort: 0, state: listenState };
+  const listeners = [...machine.services.values()].flatMap(({ listeners, uid, group, isLoopbackOnly }) => {
+    const localAddress = isLoopbackOnly ? '127.0.0.1' : '0.0.0.0';
+    return [...listeners].map(([localPort, inode]) => ({ ...listening, localAddress, localPort, uid, inode, group }));
+  });
   return [...listeners, ...machine.connections.flatMap((list) => list())];
 }
 

@@ -97,6 +97,7 @@ export class Machine {
     for (const path of ['/run/systemd/system', '/run/systemd/units']) this.files.makeDirectory(path);
     this.files.write('/var/log/dpkg.log', '');
     addKernelFiles(this);
+    fleet.traffic.attach(this);
     this.programs.set('systemctl', (args) => systemctl(this, args));
     this.programs.set('ss', (args) => ss(this, args));
     const disk = { grownBytesPerSecond: 0, isMounted: true, isReadOnly: false };
@@ -116,6 +117,13 @@ export class Machine {
     const service = this.services.get(name);
     if (service === undefined) throw new Error(`${this.name} has no service ${name}.`);
     return service;
+  }
+
+  /** Returns the service that accepts a client's connections to a port. */
+  listenerFor(client: Machine, port: number): Service | undefined {
+    return [...this.services.values()].find(
+      ({ listeners, isLoopbackOnly }) => listeners.has(port) && (client === this || !isLoopbackOnly),
+    );
   }
 
   mount(mountpoint: string): Mount {

@@ -11,6 +11,8 @@ export interface PathFault {
   /** The share of packets that is lost. The default is 1, as behind a firewall that drops packets. */
   readonly loss?: number;
   readonly delayMs?: number;
+  /** If true, the clients of services learn at once that their packets are lost, as with a firewall's REJECT. */
+  readonly isRejected?: boolean;
 }
 
 export interface Path {
@@ -82,6 +84,16 @@ export class Network {
     const there = this.path(client, server, port);
     const back = this.path(server, client, port);
     return { loss: 1 - (1 - there.loss) * (1 - back.loss), delayMs: there.delayMs + back.delayMs };
+  }
+
+  isRejected(client: Machine, server: Machine | undefined, port: number): boolean {
+    return [...this.#faults].some(
+      (fault) =>
+        fault.isRejected === true &&
+        fault.port === port &&
+        (fault.from?.includes(client.name) ?? true) &&
+        (fault.to?.includes(server?.name ?? '') ?? true),
+    );
   }
 
   /** Finds a machine by its name, an alias or its address. */

@@ -73,7 +73,7 @@ export function connect(
   const { loss, delayMs } = server === undefined ? { loss: 1, delayMs: 0 } : network.roundTrip(client, server, port);
   for (let waitedMs = 0; waitedMs < timeoutMs; waitedMs = 2 * waitedMs + firstRetryMs) {
     if (network.random() < loss) continue;
-    const service = [...(server?.services.values() ?? [])].find(({ listeners }) => listeners.has(port));
+    const service = server?.listenerFor(client, port);
     const durationMs = waitedMs + delayMs + 1;
     return service === undefined ? { outcome: 'refused', durationMs } : { outcome: 'passed', durationMs, service };
   }

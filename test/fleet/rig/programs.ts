@@ -62,20 +62,33 @@ function propertiesOf({ spec, state, properties, pid }: Service): Record<string,
   };
 }
 
-const socketStates: Readonly<Record<number, string>> = { 1: 'ESTAB', 2: 'SYN-SENT', 6: 'TIME-WAIT', 10: 'LISTEN' };
+const socketStates: Readonly<Record<number, string>> = {
+  1: 'ESTAB',
+  2: 'SYN-SENT',
+  6: 'TIME-WAIT',
+  8: 'CLOSE-WAIT',
+  10: 'LISTEN',
+};
 
-/** Lists the listening sockets with `--listening`, and otherwise the connections. The function ignores filters. */
+/** Lists the listening sockets with `--listening`, and otherwise the connections. Filters are terms joined by `or`. */
 export function ss(machine: Machine, args: readonly string[]): string {
   const hasNetId = args.includes('--udp');
-  const sockets = tcpSockets(machine).filter(({ state }) => (state === listenState) === args.includes('--listening'));
+  const hasFlag = (letter: string): boolean => args.some((arg) => /^-\w/.test(arg) && arg.includes(letter));
+  const terms = args.find((arg) => !arg.startsWith('-'))?.split(' or ');
+  const sockets = tcpSockets(machine).filter(
+    ({ state, localPort, remoteAddress, remotePort }) =>
+      (state === listenState) === args.includes('--listening') &&
+      socketStates[state] !== 'TIME-WAIT' &&
+      (terms?.some((term) => [`sport = :${localPort}`, `dst ${remoteAddress}:${remotePort}`].includes(term)) ?? true),
+  );
   const lines = sockets.map((socket, index) => {
     const { state, localAddress, localPort, remoteAddress, remotePort, uid, inode, group } = socket;
     const queues = `${socket.receiveQueue ?? 0}      ${state === listenState ? 511 : (socket.sendQueue ?? 0)}`;
     const ends = `${localAddress}:${localPort}      ${remoteAddress}:${remotePort || '*'}`;
     const owner = `${uid === 0 ? '' : `uid:${uid} `}ino:${inode} sk:${(index + 1).toString(16)}`;
-    const details = `${owner}${group === undefined ? '' : ` cgroup:${group}`} <->`;
+    const details = `${owner}${group === undefined ? '' : ` cgroup:${group}`} <->${hasFlag('i') ? `\n\t cubic ${socket.info ?? ''}` : ''}`;
     return `${hasNetId ? 'tcp   ' : ''}${socketStates[state] ?? 'UNKNOWN'} ${queues}      ${ends}    ${details}\n`;
   });
   const header = `${hasNetId ? 'Netid ' : ''}State  Recv-Q Send-Q Local Address:Port Peer Address:PortProcess\n`;
-  return (args.includes('--no-header') || args.includes('-H') ? '' : header) + lines.join('');
+  return (args.includes('--no-header') || hasFlag('H') ? '' : header) + lines.join('');
 }

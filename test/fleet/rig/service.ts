@@ -2,6 +2,7 @@
 import { debian, withValues } from './debian.js';
 import type { Machine } from './machine.js';
 import { type Duration, VirtualProcess } from './time.js';
+import type { ConnectionStyle } from './traffic.js';
 
 export interface ServiceSpec {
   /** The unit's name without `.service`. */
@@ -13,6 +14,8 @@ export interface ServiceSpec {
   readonly calls?: readonly string[];
   /** Servers of which each request needs only one. */
   readonly balances?: readonly string[];
+  /** The default is `pooled` for `calls`, and `closed-by-server` for `balances`. */
+  readonly connections?: ConnectionStyle;
   readonly restart?: 'no' | 'on-failure' | 'always';
   readonly restartDelay?: Duration;
   /** The time from the start of the process until the ports are open. */
@@ -56,6 +59,7 @@ export class Service {
   failureShare = 0;
   /** If true, the kernel accepts connections, but the process never answers. */
   isHung = false;
+  isLoopbackOnly = false;
   /** If set, each run exits with 1 after this time, as with a bad configuration. */
   crashesAfter: Duration | null = null;
   /** The validity of the TLS certificate, as Unix times. */

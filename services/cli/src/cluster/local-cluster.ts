@@ -188,6 +188,7 @@ export class LocalCluster {
       STARLING_PROBES: 'false',
       // All nodes would report the same ports of the developer's machine.
       STARLING_EXPECTATIONS: 'false',
+      STARLING_DEPENDENCIES: 'false',
       // The nodes share one machine, whose changes have nothing to do with the faults that the demo stages.
       STARLING_CHANGES: 'false',
       STARLING_NOTIFY: this.options.notify,

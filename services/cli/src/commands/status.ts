@@ -34,6 +34,7 @@ import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayUrl, isHostFolder, queryFlags, queryFor } from '../gateway-client.js';
 import { formatTable } from '../table.js';
 import { commandExitCodes } from '../usage.js';
+import { printStatusOfOne } from '../status-of-one.js';
 
 /** Rows of the table without `--all`. */
 const maxRows = 30;
@@ -44,14 +45,16 @@ export const status = defineCommand({
   name: 'status',
   group: 'Every day',
   summary: 'show whether the network is whole, and what needs attention',
-  details: 'The exit code is 3 if something needs attention.',
-  examples: ['status --url http://127.0.0.1:8080'],
+  details:
+    'With a name, it shows one machine or service, who needs it and what it needs. The exit code is 3 if something needs attention.',
+  examples: ['status --url http://127.0.0.1:8080', 'status db-1'],
+  arguments: { name: { help: 'the name of a machine, check, job or systemd unit' } },
   flags: {
     ...queryFlags,
     all: { help: `list all nodes, not only the first ${maxRows}` },
     json: { help: 'print JSON' },
   },
-  async run({ url, from, all, json, dir }): Promise<number> {
+  async run({ name, url, from, all, json, dir }): Promise<number> {
     const gateway = await gatewayUrl(url, dir);
     const query = queryFor(from);
     const answer = await fetchFrom<NodesResponse>(gateway, `${paths.nodes}${query}`, schemas.nodesResponse);
@@ -60,6 +63,7 @@ export const status = defineCommand({
     const own = answer.findings ?? findingsOf(answer);
     const disagreement = await fetchDisagreement(gateway, answer);
     const findings = sortFindings(withOtherSides(own, answer, disagreement));
+    if (name !== undefined) return printStatusOfOne({ gateway, from, name, all, json }, answer, findings);
     if (json)
       process.stdout.write(
         `${printableJson(disagreement === null ? answer : { ...answer, findings, disagreement })}\n`,

@@ -32,9 +32,11 @@ export const expectationCauses: Causes = {
     about: ['port', 'port'],
     effect: 'stops',
     isFaultMetric: true,
-    phrases: ['has a service that accepts no connections', 'have services that accept no connections'],
-    meaning: 'A port listens, but connections have been waiting in its accept queue for a minute.',
-    advice: 'Check whether the service is frozen, overloaded or out of file descriptors. `ss -ltnp` shows the queue.',
+    phrases: ['has a service that fails its clients', 'have services that fail their clients'],
+    meaning:
+      'A port listens, but connections have waited in its accept queue for a minute. Or the port has regular clients, and does not answer them, keeps reopening, or has moved to the loopback address.',
+    advice:
+      'Check whether the service is frozen, crashing, overloaded or out of file descriptors. `ss -ltnp` shows its address and queue.',
     rule: { metric: 'starling.port.stalled', above: 0, critical: 0, text: 'port {port} {reason}' },
   },
   'unit-restarting': {

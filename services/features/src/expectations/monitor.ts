@@ -14,7 +14,7 @@ import type { Inventory, Machine } from '../shared/machine/machine.js';
 import { MountObserver } from './mounts.js';
 import { linkObserver, ResolverObserver, routeObserver } from './network.js';
 import type { Observer } from './observer.js';
-import { PortObserver } from './ports.js';
+import { PortObserver, type PortOptions } from './ports.js';
 import type { Expectation, ExpectationKind } from './record.js';
 import type { StoredExpectations } from './stored.js';
 import { ambiguousResult, type RestartLoop, UnitWatcher } from './unit-watcher.js';
@@ -27,6 +27,7 @@ export interface ExpectationOptions {
   /** Whether the names of units, programs and users may be published. */
   readonly showsOwners: boolean;
   readonly isRuleOn: (name: string) => boolean;
+  readonly clientFaultOf?: PortOptions['clientFaultOf'];
   readonly queryDns: (query: DnsQuery) => Promise<DnsResult>;
 }
 
@@ -99,6 +100,7 @@ export class ExpectationMonitor {
         machine,
         units,
         containerLoops,
+        clientFaultOf: options.clientFaultOf,
       }),
       new MountObserver(machine),
       routeObserver(machine),

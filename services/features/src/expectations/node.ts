@@ -18,6 +18,7 @@ import { probeSettings } from '../shared/probes/settings.js';
 import { roomForYieldingRecords } from '../shared/record-room.js';
 import type { Task } from '../shared/scheduler.js';
 import type { State } from '../shared/state.js';
+import { clientFaultOf, servedPortsKind } from '../shared/served-ports.js';
 import { portUnitGraph, suspicionFindings } from './evidence.js';
 import { EvidencePublisher } from './evidence-publisher.js';
 import { expectationHandlers } from './handlers.js';
@@ -108,6 +109,7 @@ class OwnExpectations {
         saved,
         showsOwners: context.settings.consumers !== 'false',
         isRuleOn: (name) => context.rule(name) !== undefined,
+        clientFaultOf: (port) => clientFaultOf(context.network.record(servedPortsKind, context.self.id), port),
         queryDns: (query) => context.probes.queryDns(query),
       },
       context.clock.now().monotonicMs,

@@ -15,6 +15,8 @@ export interface PortOptions {
   readonly machine: Machine;
   readonly units: UnitWatcher;
   readonly containerLoops: ContainerLoops;
+  /** Returns how a listening port fails its regular clients, or undefined if the port serves them. */
+  readonly clientFaultOf: ((port: string) => string | undefined) | undefined;
 }
 
 /** How long a started unit may take to open its ports. systemd calls most services active long before they listen. */
@@ -71,6 +73,10 @@ export class PortObserver implements Observer {
       // A failed look-up must not replace the known owner, whose unit later tells a stop from a crash.
       const knownTraits = owner.isGuess ? known.find((entry) => entry.name === name)?.traits : undefined;
       const waiting = this.#queues.waitingAt(name);
+      const clientFault = this.#options.clientFaultOf?.(name);
+      // Regular clients prove that a port is needed, however new the port is.
+      if (clientFault !== undefined)
+        return { name, earnMs: 0, traits: knownTraits ?? owner.traits, fault: clientFault };
       return {
         name,
         earnMs: owner.origin === 'system' ? earnMs.managed : earnMs.casual,

@@ -24,6 +24,8 @@ const historyKinds: readonly string[] = ['recap-detail', 'month', 'year'];
 export const yieldingKinds: readonly string[] = [
   ...historyKinds,
   'expectations',
+  'dependencies',
+  'served-ports',
   'port-units',
   'suspicions',
   'workloads',

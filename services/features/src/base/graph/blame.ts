@@ -177,6 +177,7 @@ function dependentsOf(findings: readonly Finding[], graph: Graph): Map<SubjectId
   for (const subject of graph.reachableFrom(findings.flatMap(({ about }) => about ?? []))) {
     const pools = new Map<string, Pool>();
     for (const need of graph.needsOf(subject)) {
+      if (need.state === 'idle') continue;
       let pool: Pool | undefined;
       if (need.pool !== undefined) {
         pool = pools.get(need.pool) ?? { members: new Set(), failing: new Set(), waiting: [] };

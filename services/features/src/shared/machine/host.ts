@@ -32,6 +32,11 @@ export interface Host {
    * line of its error output if it fails. Settles within 10 s.
    */
   run(program: string, args: readonly string[]): Promise<string>;
+  /**
+   * Calls `onAttempt` for each TCP connection that this process tries to open, and `onRefusal` if the attempt
+   * fails with an error. A made-up machine on which the node opens no sockets omits this function.
+   */
+  watchOwnConnections?(onAttempt: (address: string, port: number) => void, onRefusal: (address: string) => void): void;
   interfaces(): NodeJS.Dict<readonly NetworkInterfaceInfo[]>;
   /** Returns the time since the boot, including the time in which the machine was suspended. */
   uptimeMs(): number;

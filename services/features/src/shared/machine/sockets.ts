@@ -7,6 +7,8 @@ export interface Listener {
   readonly name: string;
   readonly port: number;
   readonly inode: string;
+  /** The inodes of all sockets at the port. */
+  readonly inodes: string[];
   readonly uid: string;
   isLoopbackOnly: boolean;
   /** The length of the accept queue: connections that the kernel has completed but the service has not yet accepted. */
@@ -47,7 +49,8 @@ export function readListeners(machine: Files): Listener[] | null {
     const port = Number.parseInt(hexPort, 16);
     if (!isTcp && !udpServicePorts.has(port)) return;
     const name = isTcp ? String(port) : `${port}/udp`;
-    const listener = listeners.get(name) ?? { name, port, inode, uid, isLoopbackOnly: true, waiting: 0 };
+    const listener = listeners.get(name) ?? { name, port, inode, inodes: [], uid, isLoopbackOnly: true, waiting: 0 };
+    listener.inodes.push(inode);
     listener.isLoopbackOnly &&= loopbackAddress.test(address);
     if (isTcp) listener.waiting += Number.parseInt(queue, 16);
     listeners.set(name, listener);

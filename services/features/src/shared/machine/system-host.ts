@@ -1,6 +1,8 @@
 /** The real operating system. This is the only place where collectors and features touch the machine. */
 import { execFile } from 'node:child_process';
+import { subscribe } from 'node:diagnostics_channel';
 import * as fs from 'node:fs';
+import type { Socket } from 'node:net';
 import * as os from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
 import type { Host, ReadOptions } from './host.js';
@@ -37,6 +39,7 @@ export function openSystemHost(): Host {
     watch: (path, onChange) =>
       void fs.watch(path, { persistent: false }, (_event, name) => onChange(name ?? '')).on('error', () => undefined),
     run,
+    watchOwnConnections,
     interfaces: os.networkInterfaces,
     uptimeMs: () => 1_000 * os.uptime(),
     monotonicMs: () => Number(process.hrtime.bigint() / 1_000_000n),
@@ -72,5 +75,16 @@ function run(program: string, args: readonly string[]): Promise<string> {
       else if (error.killed === true) reject(timeout);
       else reject(errors === '' ? error : new Error(errors.trim().split('\n')[0]));
     });
+  });
+}
+
+function watchOwnConnections(
+  onAttempt: (address: string, port: number) => void,
+  onRefusal: (address: string) => void,
+): void {
+  subscribe('net.client.socket', (message) => {
+    const { socket } = message as { socket: Socket };
+    socket.on('connectionAttempt', onAttempt);
+    socket.on('connectionAttemptFailed', (address: string) => onRefusal(address));
   });
 }

@@ -1,0 +1,143 @@
+/** `starling status NAME`: what is wrong with one machine or service, who needs it, and what it needs. */
+import {
+  apiRoutes,
+  describeGroup,
+  type Finding,
+  findNodes,
+  type GraphResponse,
+  listOf,
+  type NodesResponse,
+  printable,
+  printableJson,
+  stateText,
+} from '@starling/contract';
+import { fetchFrom, queryFor } from './gateway-client.js';
+import { formatTable } from './table.js';
+import { CommandError, commandExitCodes } from './usage.js';
+
+type Subject = GraphResponse['subjects'][number];
+type Edge = GraphResponse['edges'][number];
+
+/** One machine or service with its neighbours in the graph. `--json` prints this object. */
+export interface StatusOfOne extends Pick<GraphResponse, 'subjects' | 'isTruncated'> {
+  readonly name: string;
+  /** The findings about the machine or service, and their causes. */
+  readonly findings: readonly Finding[];
+  readonly neededBy: readonly Edge[];
+  readonly needs: readonly Edge[];
+  /** The ids of the subjects that need the machine or service only through other subjects. */
+  readonly indirectlyNeededBy: readonly string[];
+}
+
+export interface StatusRequest {
+  readonly gateway: string;
+  readonly from: string | undefined;
+  readonly name: string;
+  readonly all: boolean;
+  readonly json: boolean;
+}
+
+const maxRows = 30;
+const serviceTypes: readonly string[] = ['check', 'job', 'unit', 'workload'];
+
+/** Returns the exit code. */
+export async function printStatusOfOne(
+  { gateway, from, name, all, json }: StatusRequest,
+  answer: NodesResponse,
+  findings: readonly Finding[],
+): Promise<number> {
+  const [node, ...others] = findNodes(answer.nodes, name);
+  if (node !== undefined && others.length > 0)
+    throw new CommandError(`Several nodes match. Use an id: ${[node, ...others].map(({ id }) => id).join(', ')}`);
+  const { path, response } = apiRoutes.getGraph;
+  const query = queryFor(from, node === undefined ? {} : { node: node.id });
+  const graph = await fetchFrom<GraphResponse>(gateway, `${path}${query}`, response);
+  const status = statusOfOne(node ?? { name }, graph, findings);
+  const state = node === undefined ? undefined : stateText(node);
+  process.stdout.write(json ? `${printableJson(status)}\n` : formatStatusOfOne(status, state, answer.asOf.time, all));
+  return status.findings.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
+}
+
+/** @param chosen a node, or without `id` the name of a check, job, unit or workload */
+export function statusOfOne(
+  { id, name }: { readonly id?: string; readonly name: string },
+  { subjects, edges, isTruncated }: GraphResponse,
+  findings: readonly Finding[],
+): StatusOfOne {
+  const isChosen = (subject: Subject): boolean =>
+    id === undefined
+      ? serviceTypes.includes(subject.type) && name !== '' && [name, `${name}.service`].includes(subject.name)
+      : subject.node === id;
+  const own = new Set(subjects.filter(isChosen).map((subject) => subject.id));
+  if (id === undefined && own.size === 0)
+    throw new CommandError(
+      `No machine, check, job or unit is named "${printable(name)}". \`starling status\` lists the machines.`,
+    );
+  const byId = new Map(subjects.map((subject) => [subject.id, subject]));
+  const typeOf = (subject: string): string => byId.get(subject)?.type ?? '';
+  // A failing path has its own finding, and a service needs its own machine and zone as a matter of course.
+  const isPlain = ({ from, to }: Edge): boolean =>
+    [from, to].some((subject) => ['path', 'zone'].includes(typeOf(subject))) ||
+    (byId.get(from)?.node === byId.get(to)?.node && typeOf(to) === 'machine');
+  const shown = edges.filter((edge) => !isPlain(edge));
+  const neededBy = shown.filter(({ from, to }) => own.has(to) && !own.has(from));
+  const isInner = ({ to, origin }: Edge): boolean => own.has(to) && (origin === 'built-in' || typeOf(to) === 'unit');
+  const needs = shown.filter((edge) => own.has(edge.from) && !isInner(edge));
+  const above = dependentsOf(neededBy, shown);
+  const direct = new Set(neededBy.map(({ from }) => from));
+  const indirectlyNeededBy = [...above].filter((subject) => !own.has(subject) && !direct.has(subject));
+  const mentioned = new Set([...own, ...above, ...needs.map(({ to }) => to)]);
+  // The findings about the paths from and to the chosen subjects concern them too.
+  const paths = edges.flatMap(({ from, to }) => (own.has(from) && ['path', 'endpoint'].includes(typeOf(to)) ? to : []));
+  const keys = new Set([...own, ...paths].flatMap((subject) => byId.get(subject)?.findings ?? []));
+  const concerning = findings.filter(({ key, subject }) => keys.has(key) || subject.nodes.includes(id ?? ''));
+  const causes = findings.filter(({ key }) => concerning.some(({ causeKey }) => causeKey === key));
+  return {
+    name,
+    findings: [...new Set([...causes, ...concerning])],
+    neededBy,
+    needs,
+    indirectlyNeededBy,
+    subjects: subjects.filter((subject) => mentioned.has(subject.id)),
+    isTruncated,
+  };
+}
+
+/** Returns the subjects at the start of the given edges, and all subjects that need them over edges that are in use. */
+function dependentsOf(first: readonly Edge[], edges: readonly Edge[]): Set<string> {
+  const dependents = new Map<string, string[]>();
+  for (const { from, to, state } of edges)
+    if (state !== 'idle' && dependents.get(to)?.push(from) === undefined) dependents.set(to, [from]);
+  const above = new Set(first.flatMap(({ from, state }) => (state === 'idle' ? [] : from)));
+  for (const subject of above) for (const dependent of dependents.get(subject) ?? []) above.add(dependent);
+  return new Set([...first.map(({ from }) => from), ...above]);
+}
+
+/** @param state the state of a machine's node, such as `reporting` */
+export function formatStatusOfOne(status: StatusOfOne, state: string | undefined, now: string, all: boolean): string {
+  const { name, findings, neededBy, needs, indirectlyNeededBy, subjects, isTruncated } = status;
+  const byId = new Map(subjects.map((subject) => [subject.id, subject]));
+  const textOf = (id: string): string => printable(byId.get(id)?.text ?? id);
+  const section = (title: string, edges: readonly Edge[]): string => {
+    if (edges.length === 0) return `\n${title}: nothing that Starling knows of.\n`;
+    const sorted = [...edges].sort((a, b) => Number(b.state === 'failing') - Number(a.state === 'failing'));
+    const rows = sorted.map((edge) => [`  ${textOf(edge.from)}`, `needs ${textOf(edge.to)}`, edge.state, edge.origin]);
+    const omitted = all ? 0 : Math.max(0, rows.length - maxRows);
+    const more = omitted === 0 ? '' : `  ... and ${omitted} more (--all shows them)\n`;
+    return `\n${title}:\n${formatTable(rows.slice(0, rows.length - omitted))}${more}`;
+  };
+  // Checks and jobs come first, because people know them by name.
+  const isNamed = (id: string): number => Number(['check', 'job'].includes(byId.get(id)?.type ?? ''));
+  const indirect = [...indirectlyNeededBy].sort((a, b) => isNamed(b) - isNamed(a)).map(textOf);
+  const count = findings.length === 0 ? 'no finding' : `${findings.length} finding${findings.length === 1 ? '' : 's'}`;
+  return [
+    `${printable(name)}: ${state === undefined ? '' : `${state}, `}${count}\n`,
+    ...findings.map(
+      (finding) => `  ${(finding.isQuiet ? 'note' : finding.severity).padEnd(8)}  ${describeGroup([finding], now)}\n`,
+    ),
+    section('Needed by', neededBy),
+    indirect.length === 0 ? '' : `  and through these: ${all ? indirect.join(', ') : listOf(indirect)}\n`,
+    section('Needs', needs),
+    isTruncated ? '\nThe graph is too large for one answer, so some edges are missing.\n' : '',
+  ].join('');
+}

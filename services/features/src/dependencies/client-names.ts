@@ -1,0 +1,52 @@
+/** Names the clients of an edge by their systemd units, and recognizes clients that are no services. */
+import type { Machine } from '../shared/machine/machine.js';
+import { type Edge, isEarned } from './edges.js';
+import { dependencyLimits } from './record.js';
+import { readOwnedSockets } from './ss.js';
+
+/** A short connection is rarely open when `ss` runs, so a new edge is looked up in several scans. */
+const lookUpsOfNewEdge = 4;
+const maxEdgesPerLookUp = 32;
+const loginSession = /^\/user\.slice\/[^/]+\/session-[^/]+\.scope/;
+const service = /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/;
+/** Matches the units in which cron, at and `systemd-run` run their commands. */
+const commandRunner = /^(?:crond?|cronie|anacron|atd|run-[ruip]\w[\w-]*)\.service$/;
+
+export class ClientNames {
+  readonly #machine: Machine;
+  readonly #lookUpsLeft = new WeakMap<Edge, number>();
+
+  constructor(machine: Machine) {
+    this.#machine = machine;
+  }
+
+  /** Makes the next `update` look the edges up again, since other programs may use them by now. */
+  renew(edges: readonly Edge[]): void {
+    for (const edge of edges) if (this.#lookUpsLeft.get(edge) === 0) this.#lookUpsLeft.set(edge, 1);
+  }
+
+  /** @param edges the edges that the latest scan saw in use */
+  async update(edges: readonly Edge[], ownInodes: ReadonlySet<string>): Promise<void> {
+    const machine = this.#machine;
+    const leftOf = (edge: Edge): number => this.#lookUpsLeft.get(edge) ?? lookUpsOfNewEdge;
+    const due = edges.filter((edge) => edge.scansInUse >= 2 && leftOf(edge) > 0).slice(0, maxEdgesPerLookUp);
+    if (due.length === 0) return;
+    const sockets = (await readOwnedSockets(machine, due)).filter(({ inode }) => !ownInodes.has(inode));
+    const unitOf = (group: string): string => service.exec(group)?.[1] ?? '';
+    const units = await machine.systemd.show(sockets.flatMap(({ controlGroup }) => unitOf(controlGroup) || []));
+    // If Starling itself runs in a login session, the services of the machine may run there too.
+    const ownGroup = /^0::(.+)$/m.exec(machine.read('/proc/self/cgroup'))?.[1];
+    const isIncidental = (group: string): boolean =>
+      (loginSession.test(group) && group !== ownGroup) ||
+      commandRunner.test(unitOf(group)) ||
+      units?.get(unitOf(group))?.TriggeredBy?.includes('.timer') === true;
+    for (const edge of due) {
+      const own = sockets.filter(({ address, port }) => address === edge.address && port === edge.port);
+      this.#lookUpsLeft.set(edge, own.length > 0 && units !== null ? 0 : leftOf(edge) - 1);
+      const lasting = own.flatMap(({ controlGroup }) => (isIncidental(controlGroup) ? [] : unitOf(controlGroup)));
+      if (own.length > 0 && !isEarned(edge)) edge.isIncidental = lasting.length === 0;
+      const names = [...new Set(lasting)].sort().slice(0, dependencyLimits.unitsPerUse);
+      if (names.some((name) => name !== '')) edge.units = names;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * Watches the kernel's counters of failed connections. They cost far less to read than the table of sockets, and a refused
+ * connection leaves no other evidence. The counters cover the whole machine, so only a rise above their usual rate counts.
+ */
+import type { Machine } from '../shared/machine/machine.js';
+
+const windowMs = 60_000;
+/** The usual rate is an average over about this time. */
+const usualOverMs = 30 * 60_000;
+const minSurge = 2;
+
+/** Notices when events, such as refused connections, become more than twice as frequent as usual. */
+export class Surge {
+  #recent: { readonly atMs: number; readonly count: number }[] = [];
+  #usualPerWindow = 0;
+  #observedMs = 0;
+  /** When the present surge began; null while the rate is usual. */
+  sinceMs: number | null = null;
+
+  /** @param isHeld true during a known fault, whose rate must not become the usual rate */
+  add(count: number, elapsedMs: number, nowMs: number, isHeld: boolean): void {
+    this.#recent = [...this.#recent.filter(({ atMs }) => nowMs - atMs < windowMs), { atMs: nowMs, count }];
+    const total = this.#recent.reduce((sum, recent) => sum + recent.count, 0);
+    const isSurging = total >= minSurge + 2 * this.#usualPerWindow;
+    this.sinceMs = isSurging ? (this.sinceMs ?? nowMs) : null;
+    // The first minutes of a surge do not count as usual either, because a fault needs that time to be confirmed.
+    if (isHeld || (this.sinceMs !== null && nowMs - this.sinceMs < 3 * windowMs)) return;
+    this.#observedMs = Math.min(usualOverMs, this.#observedMs + elapsedMs);
+    this.#usualPerWindow += ((total - this.#usualPerWindow) * elapsedMs) / Math.max(windowMs, this.#observedMs);
+  }
+}
+
+export class Counters {
+  /** Connections of other programs than Starling that another machine has refused. */
+  readonly refusals = new Surge();
+  /** Packets that were not acknowledged in time. */
+  readonly timeouts = new Surge();
+  /** Resets that this machine has sent, as it does to a client of a closed port. */
+  readonly resets = new Surge();
+  /** The number of connections that were opened from or to this machine since its boot. */
+  opened = 0;
+  #previous: { readonly atMs: number; readonly values: ReadonlyMap<string, number> } | null = null;
+
+  /**
+   * @param ownRefusals the number of this process's own connections that were refused since the previous call
+   * @throws ReadError
+   */
+  read(machine: Machine, nowMs: number, ownRefusals: number, isHeld: boolean): void {
+    const values = parseCounters(machine.read('/proc/net/snmp') + machine.read('/proc/net/netstat'));
+    const previous = this.#previous;
+    this.#previous = { atMs: nowMs, values };
+    this.opened = (values.get('ActiveOpens') ?? 0) + (values.get('PassiveOpens') ?? 0);
+    if (previous === null) return;
+    const rise = (name: string): number => Math.max(0, (values.get(name) ?? 0) - (previous.values.get(name) ?? 0));
+    // A firewall's ICMP answer counts as `LockDroppedIcmps` if it arrives during `connect`. A half-open port scan raises
+    // `AttemptFails` without any `ActiveOpens`. A refusal within this machine also counts as a sent reset.
+    const failed = Math.min(rise('ActiveOpens'), rise('AttemptFails') + rise('LockDroppedIcmps'));
+    const elapsedMs = nowMs - previous.atMs;
+    this.refusals.add(Math.max(0, failed - rise('OutRsts') - ownRefusals), elapsedMs, nowMs, isHeld);
+    this.timeouts.add(rise('TCPTimeouts'), elapsedMs, nowMs, isHeld);
+    this.resets.add(rise('OutRsts'), elapsedMs, nowMs, isHeld);
+  }
+}
+
+const counterNames = ['ActiveOpens', 'PassiveOpens', 'AttemptFails', 'OutRsts', 'LockDroppedIcmps', 'TCPTimeouts'];
+
+/** Both files have a line of names and a line of values for each protocol. */
+function parseCounters(text: string): Map<string, number> {
+  const counters = new Map<string, number>();
+  for (const [, nameLine = '', valueLine = ''] of text.matchAll(/^Tcp(?:Ext)?: (.*)\nTcp(?:Ext)?: (.*)$/gm)) {
+    const names = nameLine.split(' ');
+    const values = valueLine.split(' ');
+    for (const name of counterNames) if (names.includes(name)) counters.set(name, Number(values[names.indexOf(name)]));
+  }
+  return counters;
+}

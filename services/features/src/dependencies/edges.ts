@@ -1,0 +1,358 @@
+/**
+ * The ledger of the servers that this machine uses. An edge is earned by regular use, fades when it is no longer used, and
+ * fails only while attempts fail. The ledger does no I/O and has no clock.
+ */
+import type { NodeId } from '@starling/gossip/format';
+import { tagOf } from '../shared/served-ports.js';
+import { Sustained } from '../shared/sustained.js';
+import type { Flow } from './flows.js';
+import { dependencyLimits, type Use, type UseState } from './record.js';
+
+const minuteMs = 60_000;
+
+export const edgeLimits = {
+  /** An edge is earned once it was seen in use for this long, in at least three scans. */
+  earnMs: 110_000,
+  idleMs: 5 * minuteMs,
+  /** An unused edge is kept for as long as it was used, within these bounds. So the edge of a backup is soon forgotten. */
+  minKeptMs: 10 * minuteMs,
+  maxKeptMs: 24 * 60 * minuteMs,
+  /** The ledger has room for this many earned edges, and for as many candidates. */
+  edges: 256,
+} as const;
+
+/**
+ * What the server says about its port. `unknown` means that it says nothing, as a node of an earlier release does. A server
+ * outside the network counts as `open`.
+ */
+export type ServerState = 'open' | 'closed' | 'absent' | 'unknown';
+
+/**
+ * How long attempts must fail before an edge is `failing`. A closed port may be a deployment, and a fault of a port or a
+ * machine has its own finding.
+ */
+const failingAfterMs: Readonly<Record<ServerState, number>> = {
+  open: 45_000,
+  // This time also applies after a server has returned, because TCP waits up to two minutes between two attempts.
+  unknown: 150_000,
+  closed: 5 * minuteMs,
+  absent: Number.POSITIVE_INFINITY,
+};
+/** A failure ends once there has been no failed attempt for this long. */
+const suspectHoldMs = minuteMs;
+const failingHoldMs = 5 * minuteMs;
+/** During failed attempts, only a connection that was opened or closed within this time proves that the path works. */
+const freshMs = 20_000;
+const freshTraceMs = 5_000;
+/** Refusals are blamed on an edge only if they began within this time of its last use. */
+const refusalLeadMs = 2 * minuteMs;
+
+/** An earned edge as it is saved. The address stays on this machine. */
+export interface SavedEdge {
+  /** Null for a server that is not known to be a member. */
+  readonly node: NodeId | null;
+  readonly address: string;
+  readonly port: number;
+  units: readonly string[];
+  /** How long the edge was seen in use, up to `maxKeptMs`. */
+  usedMs: number;
+  /** Present while the edge is failing. `sinceMs` is a Unix time. */
+  readonly failure?: { readonly sinceMs: number; readonly isRefused: boolean };
+}
+
+interface Failure {
+  readonly sinceMs: number;
+  isRefused: boolean;
+  lastEvidenceMs: number;
+  server: ServerState;
+  delayMs: number;
+  delay: Sustained;
+  /** True if the server was closed or absent during this failure. */
+  wasServerDown: boolean;
+}
+
+export interface Edge extends Omit<SavedEdge, 'failure'> {
+  readonly firstSeenMs: number;
+  lastUsedMs: number;
+  scansInUse: number;
+  /** The number of scans in a row that saw the edge in use, up to its last use. */
+  streak: number;
+  clientPorts: ReadonlySet<number>;
+  /** True if only a login session or a scheduled job uses the server. Such an edge is not earned. */
+  isIncidental: boolean;
+  failure: Failure | null;
+}
+
+export interface Sighting {
+  readonly node: NodeId | null;
+  /** The sockets of other programs than Starling. */
+  readonly flow: Flow;
+  /** True if the server reports short connections from this machine. */
+  readonly isSeenByServer: boolean;
+}
+
+export interface EdgeScan {
+  readonly sightings: readonly Sighting[];
+  readonly nowMs: number;
+  readonly wallMs: number;
+  /** When other machines began to refuse unusually many connections of this machine, or null. */
+  readonly refusedSinceMs: number | null;
+  /** True while unusually many packets of this machine get no answer. */
+  readonly hasTimeouts: boolean;
+  readonly serverState: (edge: Edge) => ServerState;
+}
+
+export class EdgeLedger {
+  readonly #edges = new Map<string, Edge>();
+  #scannedAtMs: number;
+
+  constructor(saved: readonly SavedEdge[], nowMs: number) {
+    this.#scannedAtMs = nowMs;
+    for (const { failure, ...known } of saved) {
+      const edge = { ...newEdge(known, Number.NEGATIVE_INFINITY), ...known, lastUsedMs: nowMs, scansInUse: 3 };
+      if (failure !== undefined)
+        edge.failure = {
+          ...failure,
+          lastEvidenceMs: nowMs,
+          server: 'open',
+          delayMs: 0,
+          delay: new Sustained(true),
+          wasServerDown: false,
+        };
+      this.#edges.set(keyOf(edge), edge);
+    }
+  }
+
+  get all(): Edge[] {
+    return [...this.#edges.values()];
+  }
+
+  get earned(): Edge[] {
+    return this.all.filter(isEarned);
+  }
+
+  /** True while a failure is new and its server seems well, so that the sockets should be scanned often. */
+  hasNewFailure(wallMs: number): boolean {
+    return this.all.some(
+      ({ failure }) =>
+        failure?.delay.isFiring === false && failure.server === 'open' && wallMs - failure.sinceMs < failingHoldMs,
+    );
+  }
+
+  update(scan: EdgeScan): void {
+    const elapsedMs = scan.nowMs - this.#scannedAtMs;
+    const sightings = new Map<Edge, Sighting[]>();
+    let room = 2 * edgeLimits.edges - this.#edges.size;
+    for (const sighting of scan.sightings) {
+      const place = { node: sighting.node, address: sighting.flow.address, port: sighting.flow.port };
+      const known = this.#edges.get(keyOf(place));
+      const edge = known ?? (isInUse(sighting) && room-- > 0 ? newEdge(place, scan.nowMs) : null);
+      if (edge === null) continue;
+      this.#edges.set(keyOf(place), edge);
+      sightings.set(edge, [...(sightings.get(edge) ?? []), sighting]);
+    }
+    const evidence = new Map(this.all.map((edge) => [edge, evidenceOf(edge, sightings.get(edge) ?? [], elapsedMs)]));
+    for (const [edge, seen] of evidence) {
+      edge.clientPorts = new Set(sightings.get(edge)?.flatMap(({ flow }) => [...flow.clientPorts]));
+      if (seen === 'used') this.#noteUse(edge, scan.nowMs);
+    }
+    const refused = this.#refusedEdges(scan, evidence);
+    for (const [edge, seen] of evidence) {
+      // After a failover, connections to the old server stay stuck for a quarter of an hour, and nobody waits for them.
+      const isUnanswered = seen === 'connecting' || (seen === 'stuck' && !this.#isReplaced(edge, scan.nowMs));
+      if (isEarned(edge) && (isUnanswered || refused.includes(edge))) noteFailure(edge, !isUnanswered, scan);
+      else if (this.#hasFaded(edge, scan)) this.#edges.delete(keyOf(edge));
+    }
+    this.#scannedAtMs = scan.nowMs;
+  }
+
+  /** Turns the edges to an address into edges to the member that has this address. */
+  identify(nodeAt: (address: string) => NodeId | null): void {
+    for (const edge of this.all) {
+      const node = edge.node === null ? nodeAt(edge.address) : null;
+      if (node === null) continue;
+      this.#edges.delete(keyOf(edge));
+      const identified = { ...edge, node };
+      if (!this.#edges.has(keyOf(identified))) this.#edges.set(keyOf(identified), identified);
+    }
+  }
+
+  forget(node: NodeId): void {
+    for (const edge of this.all) if (edge.node === node) this.#edges.delete(keyOf(edge));
+  }
+
+  /** Returns the earned edges in the form in which they are published: without addresses, and with failures first. */
+  uses(): Use[] {
+    const groups = new Map<string, Edge[]>();
+    for (const edge of this.earned) {
+      const key = `${edge.node ?? ''} ${edge.port}`;
+      groups.set(key, [...(groups.get(key) ?? []), edge]);
+    }
+    const uses = [...groups.values()].flatMap((edges) => useOf(edges, this.#scannedAtMs));
+    return uses.sort((a, b) => urgency.indexOf(a.state) - urgency.indexOf(b.state)).slice(0, dependencyLimits.uses);
+  }
+
+  save(): SavedEdge[] {
+    return this.earned.map(({ node, address, port, units, usedMs, failure }) => ({
+      node,
+      address,
+      port,
+      units,
+      // Round down to a power of two, so that the file is rarely written.
+      usedMs: edgeLimits.earnMs * 2 ** Math.floor(Math.log2(usedMs / edgeLimits.earnMs)),
+      ...(failure?.delay.isFiring === true && { failure: { sinceMs: failure.sinceMs, isRefused: failure.isRefused } }),
+    }));
+  }
+
+  #noteUse(edge: Edge, nowMs: number): void {
+    const isInRow = edge.lastUsedMs === this.#scannedAtMs;
+    const wasEarned = isEarned(edge);
+    if (isInRow) edge.usedMs = Math.min(edgeLimits.maxKeptMs, edge.usedMs + nowMs - edge.lastUsedMs);
+    edge.streak = isInRow ? edge.streak + 1 : 1;
+    edge.scansInUse++;
+    edge.lastUsedMs = nowMs;
+    edge.failure = null;
+    if (!wasEarned && isEarned(edge) && this.earned.length > edgeLimits.edges) this.#edges.delete(keyOf(edge));
+  }
+
+  /**
+   * Returns the edges that explain the machine's refused connections. The kernel only counts refusals, so they are blamed on
+   * a steadily used edge whose connections vanished when the refusals began. If several edges vanished, some may merely have
+   * lost their traffic, so only the edges with a closed port are blamed.
+   */
+  #refusedEdges({ refusedSinceMs, nowMs, serverState }: EdgeScan, evidence: ReadonlyMap<Edge, Evidence>): Edge[] {
+    if (refusedSinceMs === null) return [];
+    const leadMs = refusalLeadMs + nowMs - this.#scannedAtMs;
+    const hasVanished = (edge: Edge): boolean =>
+      edge.failure?.isRefused === true || (edge.streak >= 3 && Math.abs(refusedSinceMs - edge.lastUsedMs) <= leadMs);
+    const vanished = this.earned.filter(
+      (edge) => evidence.get(edge) === 'nothing' && hasVanished(edge) && !this.#isReplaced(edge, nowMs),
+    );
+    const closed = vanished.filter((edge) => isDown(serverState(edge)));
+    if (closed.length > 0 || vanished.length === 1) return closed.length > 0 ? closed : vanished;
+    return vanished.filter(({ failure }) => failure?.delay.isFiring === true);
+  }
+
+  /** Returns true if the machine has moved on to another server with the same port. */
+  #isReplaced({ port, lastUsedMs }: Edge, nowMs: number): boolean {
+    return this.all.some(
+      (other) => other.port === port && other.lastUsedMs === nowMs && other.firstSeenMs >= lastUsedMs - minuteMs,
+    );
+  }
+
+  /** Ends a failure that has no more evidence, and returns true if the edge should be forgotten. */
+  #hasFaded(edge: Edge, { nowMs, hasTimeouts }: EdgeScan): boolean {
+    const { failure } = edge;
+    if (failure?.delay.isFiring === true) {
+      // A scan can miss the short attempts of a client, but the kernel still counts their timeouts.
+      if (hasTimeouts && !failure.isRefused) failure.lastEvidenceMs = nowMs;
+      // The client has given up. The edge must be earned again, so that rare retries do not repeat the finding.
+      return nowMs - failure.lastEvidenceMs > failingHoldMs;
+    }
+    if (failure !== null && nowMs - failure.lastEvidenceMs > suspectHoldMs) edge.failure = null;
+    const keptMs = isEarned(edge) ? Math.max(edgeLimits.minKeptMs, edge.usedMs) : edgeLimits.earnMs;
+    return edge.failure === null && nowMs - edge.lastUsedMs > keptMs;
+  }
+}
+
+type Evidence = 'used' | 'connecting' | 'stuck' | 'nothing';
+
+function isInUse({ flow, isSeenByServer }: Sighting): boolean {
+  return flow.clientPorts.size > 0 || flow.traces > 0 || isSeenByServer;
+}
+
+/** Decides what the sockets of one scan say about an edge. An open connection that sends nothing proves little. */
+function evidenceOf(edge: Edge, sightings: readonly Sighting[], elapsedMs: number): Evidence {
+  const flows = sightings.map(({ flow }) => flow);
+  const open = flows.reduce((sum, { clientPorts }) => sum + clientPorts.size, 0);
+  const isUsed = sightings.some(isInUse);
+  const isConnecting = flows.some(({ isRetrying, connecting }) => isRetrying || (!isUsed && connecting > 0));
+  const isStuck = flows.reduce((sum, { stuck }) => sum + stuck, 0) > open;
+  if (!isConnecting && !isStuck) return isUsed ? 'used' : 'nothing';
+  const hasSucceeded = flows.some(
+    ({ clientPorts, traces, newestTraceAgeMs }) =>
+      (traces > 0 && newestTraceAgeMs <= freshTraceMs) ||
+      (elapsedMs <= freshMs && [...clientPorts].some((port) => !edge.clientPorts.has(port))),
+  );
+  return hasSucceeded ? 'used' : isConnecting ? 'connecting' : 'stuck';
+}
+
+function noteFailure(edge: Edge, isRefused: boolean, { nowMs, wallMs, serverState }: EdgeScan): void {
+  const server = serverState(edge);
+  const delayMs = failingAfterMs[server];
+  const delay = new Sustained();
+  const failure = (edge.failure ??= {
+    sinceMs: wallMs,
+    isRefused,
+    lastEvidenceMs: nowMs,
+    server,
+    delayMs,
+    delay,
+    wasServerDown: false,
+  });
+  if (server !== failure.server) {
+    // The delay starts again when the server has changed, because the client needs time to notice the change.
+    if (isDown(failure.server) && server === 'open') failure.delay = delay;
+    else failure.delay.update(undefined, nowMs, { forMs: 0 });
+    failure.server = server;
+    failure.delayMs = Math.max(delayMs, failingAfterMs.unknown);
+  }
+  failure.wasServerDown ||= isDown(server);
+  failure.isRefused = isRefused;
+  failure.lastEvidenceMs = nowMs;
+  failure.delay.update(true, nowMs, { forMs: failure.delayMs });
+}
+
+function isDown(server: ServerState): boolean {
+  return server === 'closed' || server === 'absent';
+}
+
+const urgency: readonly UseState[] = ['failing', 'suspect', 'working', 'idle'];
+
+function stateOf({ failure, lastUsedMs }: Edge, scannedAtMs: number): UseState {
+  if (failure !== null) return failure.delay.isFiring ? 'failing' : 'suspect';
+  return scannedAtMs - lastUsedMs > edgeLimits.idleMs ? 'idle' : 'working';
+}
+
+/** Folds the edges to one port of one member, or to one port of all servers outside the network, into one entry. */
+function useOf(edges: readonly Edge[], nowMs: number): Use | [] {
+  const [worst] = [...edges].sort((a, b) => urgency.indexOf(stateOf(a, nowMs)) - urgency.indexOf(stateOf(b, nowMs)));
+  if (worst === undefined) return [];
+  const { node, port, failure } = worst;
+  const units = new Set([worst, ...edges].flatMap((edge) => edge.units));
+  return {
+    server: node === null ? null : tagOf(node),
+    port,
+    units: [...units].slice(0, dependencyLimits.unitsPerUse),
+    state: stateOf(worst, nowMs),
+    sinceMs: Math.round(failure?.sinceMs ?? 0),
+    isRefused: failure?.isRefused ?? false,
+    awaitsServer: failure?.wasServerDown === true && (failure.server !== 'open' || !failure.delay.isFiring),
+    isPartial: failure !== null && edges.some(({ lastUsedMs }) => lastUsedMs === nowMs),
+  };
+}
+
+type Place = Pick<Edge, 'node' | 'address' | 'port'>;
+
+function newEdge(place: Place, nowMs: number): Edge {
+  return {
+    ...place,
+    units: [],
+    usedMs: 0,
+    firstSeenMs: nowMs,
+    lastUsedMs: nowMs,
+    scansInUse: 0,
+    streak: 0,
+    clientPorts: new Set(),
+    isIncidental: false,
+    failure: null,
+  };
+}
+
+function keyOf({ node, address, port }: Place): string {
+  return `${node ?? address} ${port}`;
+}
+
+export function isEarned({ usedMs, scansInUse, isIncidental }: Edge): boolean {
+  return usedMs >= edgeLimits.earnMs && scansInUse >= 3 && !isIncidental;
+}

@@ -1,0 +1,57 @@
+/** Words one finding for each port that its regular clients can no longer reach. */
+import { listOf } from '@starling/contract';
+import type { Finder, FinderView, FindingDraft } from '../finder.js';
+import { portFaults } from '../shared/served-ports.js';
+import { type FailingTarget, failingTargets } from './targets.js';
+
+export const dependencyFindings: Finder = (view) => failingTargets(view).flatMap((target) => findingOf(target, view));
+
+function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
+  const { server, port, served, failing, place, about } = target;
+  const isConfirmed = failing.some(({ state }) => state === 'failing');
+  // The early evidence about a closed port comes from the server.
+  if (!isConfirmed && place === 'port') return [];
+  const clients = failing.map(({ client }) => client);
+  const name = listOf(clients.map(view.nameOf).sort());
+  const owner = served === undefined || served.owner === '' ? '' : ` (${served.owner})`;
+  const phrase = `cannot reach port ${port}${owner} ${server === null ? 'outside the network' : `on ${view.nameOf(server)}`}`;
+  const sinceMs = failing.reduce((first, use) => Math.min(first, view.localTime(use.client, use.sinceMs)), Infinity);
+  return {
+    subject: { type: 'network', name, nodes: server === null || place === 'client' ? clients.slice(0, 16) : [server] },
+    id: `dependency-unreachable:${server?.slice(0, 12) ?? 'outside'}:${port}`,
+    cause: 'dependency-unreachable',
+    severity: 'critical',
+    about,
+    text: `${name} ${phrase}${describePlace(target, view)}`,
+    phrases: [phrase, phrase],
+    since: new Date(sinceMs).toISOString(),
+    evidence: {
+      port,
+      place,
+      attempts: failing.every(({ isRefused }) => isRefused) ? 'refused' : 'unanswered',
+      failingClients: failing.length,
+      workingClients: target.working.length,
+    },
+    isQuiet: failing.length === 1 && failing.every(({ isPartial }) => isPartial),
+    ...(!isConfirmed && { suspicion: 'early' }),
+  };
+}
+
+function describePlace({ place, served, working, failing }: FailingTarget, { nameOf }: FinderView): string {
+  const others = working.length === 0 ? '' : `; ${listOf(working.map(nameOf).sort())} can`;
+  switch (place) {
+    case 'port': {
+      const state = served?.state ?? 'closed';
+      const fault = { closed: 'is closed', loopback: 'listens only on the loopback address', ...portFaults }[state];
+      return `; the port ${fault ?? 'accepts no connections'}`;
+    }
+    case 'server':
+      return '; no client can, so the fault is at the server or its firewall';
+    case 'path':
+      return `${others}, so the fault is on the path`;
+    case 'client':
+      return `${others || '; it cannot reach other servers either'}, so the fault is at ${nameOf(failing[0]?.client ?? '')}`;
+    case 'unknown':
+      return served === undefined ? '' : ', although the port is open';
+  }
+}

@@ -1,0 +1,199 @@
+/** Turns each scan of the sockets into the two records of this node: what the machine uses, and how it serves. */
+import type { EngineEvent, NodeId } from '@starling/gossip';
+import type { FeatureContext } from '../feature.js';
+import { readTcpSockets } from '../shared/machine/connections.js';
+import { orUnknown } from '../shared/machine/errors.js';
+import {
+  type Match,
+  type ServedPorts,
+  servedLimits,
+  servedPortsKind,
+  type ShortClient,
+  tagOf,
+} from '../shared/served-ports.js';
+import { AddressBook, matchHints, OwnHints } from './addresses.js';
+import { ClientNames } from './client-names.js';
+import type { Counters } from './counters.js';
+import { type Edge, EdgeLedger, type SavedEdge, type ServerState, type Sighting } from './edges.js';
+import { emptyFlow, type Flow, isLoopback, sortIntoFlows } from './flows.js';
+import { OwnConnections } from './own-connections.js';
+import { PortJudge } from './ports.js';
+import { type Dependencies, dependenciesKind } from './record.js';
+import { isSilent } from './ss.js';
+
+export type LearnerContext = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'clock'>;
+
+const maxReportedConnections = 64;
+
+export class Learner {
+  readonly edges: EdgeLedger;
+  readonly ports = new PortJudge();
+  readonly ownConnections = new OwnConnections();
+  readonly #context: LearnerContext;
+  readonly #addresses: AddressBook;
+  readonly #names: ClientNames;
+  readonly #hints = new OwnHints();
+  readonly #absent = new Set<NodeId>();
+  /** The records of the other nodes that concern this node, so that a scan need not read the records of all nodes. */
+  readonly #clients = new Map<NodeId, Dependencies>();
+  readonly #servers = new Map<NodeId, ServedPorts>();
+  #shortClients: readonly ShortClient[] = [];
+  #matches: readonly Match[] = [];
+
+  constructor(context: LearnerContext, saved: readonly SavedEdge[]) {
+    const { self, machine, network, clock } = context;
+    const isSelf = (tag: string | null): boolean => tag === tagOf(self.id);
+    this.#context = context;
+    this.#addresses = new AddressBook(self.id);
+    this.edges = new EdgeLedger(saved, clock.now().monotonicMs);
+    this.#names = new ClientNames(machine);
+    for (const { address, node } of saved) if (node !== null && node !== self.id) this.#addresses.learn(address, node);
+    network.onRecord(dependenciesKind, (node, { uses, hints }) => {
+      const own = { uses: uses.filter(({ server }) => isSelf(server)), hints };
+      if (node !== self.id && own.uses.length + hints.length > 0) this.#clients.set(node, own);
+      else this.#clients.delete(node);
+    });
+    network.onRecord(servedPortsKind, (node, served) => {
+      if ([...served.shortClients, ...served.matches].some(({ client }) => isSelf(client)))
+        this.#servers.set(node, served);
+      else this.#servers.delete(node);
+    });
+    machine.host.watchOwnConnections?.(
+      (address, port) => this.ownConnections.noteAttempt(address, port, clock.now().monotonicMs),
+      // The counters already leave out the refusals within this machine.
+      (address) => this.#addresses.nodeAt(address) !== self.id && this.ownConnections.noteRefusal(),
+    );
+  }
+
+  /** True if another node says something about this machine that a scan must answer. */
+  get isMentioned(): boolean {
+    return this.#servers.size > 0 || [...this.#clients.values()].some(({ uses }) => uses.length > 0);
+  }
+
+  onEvent(event: EngineEvent): void {
+    if (event.type === 'peer-up') this.#addresses.onPeerUp(event.peer, event.address);
+    else if (event.type === 'peer-down') this.#addresses.onPeerDown(event.peer);
+    else if (event.type === 'member-changed') {
+      if (event.state === 'failed' || event.state === 'left') this.#absent.add(event.origin);
+      else this.#absent.delete(event.origin);
+    } else if (event.type === 'member-forgotten') {
+      for (const known of [this.#absent, this.#clients, this.#servers]) known.delete(event.origin);
+      this.#addresses.forget(event.origin);
+      this.edges.forget(event.origin);
+    }
+  }
+
+  /**
+   * Reads all sockets, and returns how many there are and whether any is a connection. Returns null if that is unknown.
+   * @throws ReadError
+   */
+  async scan(counters: Counters): Promise<{ readonly sockets: number; readonly hasFlows: boolean } | null> {
+    const { machine, clock } = this.#context;
+    const sockets = await readTcpSockets(machine);
+    if (sockets === null) return null;
+    const { monotonicMs: nowMs, wallMs } = clock.now();
+    const ownFiles = machine.list('/proc/self/fd').map((file) => machine.readLink(`/proc/self/fd/${file}`));
+    const ownInodes = new Set(ownFiles.flatMap((link) => /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? []));
+    const flows = sortIntoFlows(sockets, ownInodes);
+    this.#identifyServers();
+    this.edges.update({
+      sightings: this.#sightingsOf(flows.outgoing, nowMs),
+      nowMs,
+      wallMs,
+      refusedSinceMs: counters.refusals.sinceMs,
+      hasTimeouts: counters.timeouts.sinceMs !== null,
+      serverState: (edge) => this.#serverState(edge),
+    });
+    const used = this.edges.all.filter(({ lastUsedMs }) => lastUsedMs === nowMs);
+    this.#hints.update(
+      used.filter(({ node, streak, isIncidental }) => node === null && streak >= 2 && !isIncidental),
+      nowMs,
+    );
+    const clients = [...this.#clients].filter(([client]) => !this.#absent.has(client));
+    const usedByMembers = clients.flatMap(([, { uses }]) =>
+      uses.flatMap((use) => (use.state === 'idle' ? [] : use.port)),
+    );
+    const { nodeAt } = this.#addresses;
+    this.ports.onFlows(flows, new Set(usedByMembers), (address) => nodeAt(address) === this.#context.self.id, nowMs);
+    this.#matches = matchHints(new Map(clients.map(([client, { hints }]) => [client, hints])), flows.incoming, nodeAt);
+    this.#shortClients = this.#shortClientsOf(flows.incoming);
+    for (const port of this.ports.suspects(nowMs)) this.ports.noteSilence(port, await isSilent(machine, port), nowMs);
+    await this.#names.update(used, ownInodes);
+    return { sockets: sockets.length, hasFlows: flows.incoming.length + flows.outgoing.length > 0 };
+  }
+
+  /** Looks up names again: the units of the clients, and the members in /etc/hosts. */
+  renewNames(): void {
+    const { machine, network } = this.#context;
+    this.#names.renew(this.edges.all);
+    const members = network.statuses().filter(({ state }) => state === 'alive');
+    this.#addresses.readHosts(orUnknown(() => machine.read('/etc/hosts')) ?? '', members);
+  }
+
+  dependencies(): Dependencies {
+    return { uses: this.edges.uses(), hints: this.#hints.published };
+  }
+
+  served(): ServedPorts {
+    const ports = this.ports.list(this.#context.clock.now().monotonicMs);
+    return { ports, shortClients: this.#shortClients, matches: this.#matches };
+  }
+
+  #identifyServers(): void {
+    const { self, machine } = this.#context;
+    const interfaces = machine.interfaces();
+    if (interfaces !== null)
+      this.#addresses.ownAddresses = new Set(
+        Object.values(interfaces).flatMap((list = []) => list.map((i) => i.address)),
+      );
+    const answers = [...this.#servers].flatMap(([server, { matches }]) =>
+      matches.filter(({ client }) => client === tagOf(self.id)).map((match) => [server, match] as const),
+    );
+    for (const [address, server] of this.#hints.resolve(answers)) this.#addresses.learn(address, server);
+    this.edges.identify(this.#addresses.nodeAt);
+  }
+
+  /** Returns what this machine and its servers have seen of its connections, without the connections of Starling. */
+  #sightingsOf(outgoing: readonly Flow[], nowMs: number): Sighting[] {
+    const { nodeAt } = this.#addresses;
+    const ownTraces = this.ownConnections.tracesBy((address) => nodeAt(address) ?? address, nowMs);
+    const seenHere = outgoing.map((flow): Sighting => {
+      const node = nodeAt(flow.address);
+      const traces = Math.max(0, flow.traces - ownTraces(node ?? flow.address, flow.port));
+      return { node, flow: { ...flow, traces }, isSeenByServer: false };
+    });
+    const seenByServers = [...this.#servers].flatMap(([node, { shortClients }]) => {
+      // A server can name only a machine that knows its address, so that a stranger cannot invent an edge to itself.
+      const address = node === this.#context.self.id ? '127.0.0.1' : this.#addresses.addressOf(node);
+      if (address === undefined || this.#absent.has(node)) return [];
+      return shortClients
+        .filter(({ client }) => client === tagOf(this.#context.self.id))
+        .filter(({ port, connections }) => connections > ownTraces(node, port))
+        .map(({ port }): Sighting => ({ node, flow: emptyFlow(address, port), isSeenByServer: true }));
+    });
+    // Members come first, because a crawler can fill the ledger with servers outside the network.
+    return [...seenHere, ...seenByServers].sort((a, b) => Number(a.node === null) - Number(b.node === null));
+  }
+
+  /** Rounds the numbers of connections down, and keeps earlier numbers while they fit, so that the record rarely changes. */
+  #shortClientsOf(incoming: readonly Flow[]): ShortClient[] {
+    const previous = new Map(this.#shortClients.map((entry) => [`${entry.client} ${entry.port}`, entry.connections]));
+    const clients = incoming.flatMap(({ address, port, traces }): ShortClient | [] => {
+      const node = traces === 0 ? null : this.#addresses.nodeAt(address);
+      if (node === null) return [];
+      const known = previous.get(`${tagOf(node)} ${port}`) ?? 0;
+      const rounded = Math.min(maxReportedConnections, 2 ** Math.floor(Math.log2(traces)));
+      return { client: tagOf(node), port, connections: traces >= known && traces < 3 * known ? known : rounded };
+    });
+    clients.sort((a, b) => a.port - b.port || a.client.localeCompare(b.client));
+    return clients.slice(0, servedLimits.shortClients);
+  }
+
+  #serverState({ node, address, port }: Edge): ServerState {
+    if (node === null) return 'open';
+    if (this.#absent.has(node)) return 'absent';
+    const state = this.#context.network.record(servedPortsKind, node)?.ports.find((each) => each.port === port)?.state;
+    if (state === undefined) return 'unknown';
+    return state === 'open' || (state === 'loopback' && isLoopback(address)) ? 'open' : 'closed';
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * Learns which services talk to which, and reports a path that worked and now fails (docs/dependencies.md). No
+ * configuration, no root access and no packet are needed.
+ *
+ * Once a minute, the node reads the TCP sockets of its machine (flows.ts). A server that programs use regularly becomes an
+ * edge (edges.ts), which the node publishes by node id and port, never by address (addresses.ts). The edges feed the graph
+ * by which findings are grouped under their cause (graph.ts). When attempts on an edge keep failing, every node compares
+ * the server's clients (targets.ts):
+ *
+ *     app-1 and app-2 cannot reach port 6379 (redis-server) on db-1; search-1 can, so the fault is on the path
+ *
+ * A server also judges its own ports by what their clients need (ports.ts), and the ledger of ports reports the result.
+ */
+import { readOneOf, setting } from '@starling/runtime';
+import type { Feature, RunningFeature } from '../feature.js';
+import { consumerSettings, publishesNames } from '../shared/machine/settings.js';
+import { dependencyFindings } from './findings.js';
+import { dependencyGraph } from './graph.js';
+import { Learner } from './learner.js';
+import { dependenciesFile } from './stored.js';
+import { Watcher } from './watcher.js';
+
+const settings = {
+  dependencies: setting(
+    'DEPENDENCIES',
+    'auto',
+    readOneOf('auto', 'true', 'false'),
+    'Learns from the sockets of this machine which ports of which nodes its programs use (docs/dependencies.md). Every member can read these edges, which have no addresses. `auto`: unless the node runs in a Kubernetes pod.',
+  ),
+  ...consumerSettings,
+} as const;
+
+const saveIntervalMs = 60_000;
+
+export const dependenciesFeature: Feature<typeof settings> = {
+  settings,
+  start: async (context): Promise<RunningFeature> => {
+    const { machine, self } = context;
+    const { dependencies, consumers } = context.settings;
+    const { type, container } = machine.host.system;
+    // A node that does not learn still shows what the other nodes have learned.
+    const reading = { findings: dependencyFindings, graph: dependencyGraph };
+    if (type !== 'Linux' || dependencies === 'false' || (dependencies === 'auto' && container === 'pod'))
+      return reading;
+    const saved = await context.state(dependenciesFile);
+    const learner = new Learner(context, saved.loaded?.edges ?? []);
+    saved.track(() => ({ edges: learner.edges.save() }), saveIntervalMs);
+    const watcher = new Watcher(context, learner, publishesNames(consumers, machine));
+    return {
+      ...reading,
+      onEvent: (event) => learner.onEvent(event),
+      lookForCause: (subjects) => {
+        if (subjects.some(({ node }) => node === self.id)) watcher.lookForCause();
+      },
+    };
+  },
+};

@@ -1,0 +1,202 @@
+/**
+ * Judges the listening ports of this machine by what their clients need. An open port fails its regular clients if it keeps
+ * closing and reopening, if it has moved to the loopback address, or if it does not answer. This file does no I/O.
+ */
+import { type TcpSocket, tcpStates } from '../shared/machine/connections.js';
+import { findRestartLoop } from '../shared/restart-loop.js';
+import { portFaults, type PortState, type ServedPort, servedLimits } from '../shared/served-ports.js';
+import { Sustained } from '../shared/sustained.js';
+import { edgeLimits } from './edges.js';
+import { type Flows, sshPort } from './flows.js';
+
+const minuteMs = 60_000;
+/** A port has regular clients if at least three scans saw clients, with gaps of at most this time. */
+const clientGapMs = 15 * minuteMs;
+const regularScans = 3;
+/** A person who tries a configuration restarts a service a few times. A crashing service does not stop there. */
+const crashLoop = { count: 5, windowMs: 15 * minuteMs, holdMs: 5 * minuteMs } as const;
+const reboundDelays = { forMs: minuteMs, keepMs: 10 * minuteMs } as const;
+const unansweredMs = 45_000;
+/** A port that leaks connections, but answers, is not examined again for this time. */
+const clearedMs = 10 * minuteMs;
+
+export interface PortListener {
+  readonly port: number;
+  /** The listening sockets. A restarted service has only new sockets, while a reloaded service keeps its sockets. */
+  readonly inodes: readonly string[];
+  readonly isLoopbackOnly: boolean;
+  /** The length of the accept queue. */
+  readonly waiting: number;
+  readonly owner: string;
+  /** True if a person or a deployment has just restarted the port's systemd unit. */
+  readonly isRestartedByHand: boolean;
+}
+
+/** Counts the scans that have seen a kind of clients. */
+class Clientele {
+  #scans = 0;
+  #lastSeenMs = Number.NEGATIVE_INFINITY;
+
+  note(nowMs: number): void {
+    this.#scans = nowMs - this.#lastSeenMs <= clientGapMs ? this.#scans + 1 : 1;
+    this.#lastSeenMs = nowMs;
+  }
+
+  isRegular(nowMs: number): boolean {
+    return this.#scans >= regularScans && nowMs - this.#lastSeenMs <= clientGapMs;
+  }
+}
+
+/** Connections of a port that have waited for the service since an earlier scan. */
+interface Backlog {
+  readonly sinceMs: number;
+  /** The unread bytes of each waiting connection, by inode. */
+  unread: ReadonlyMap<string, number>;
+  /** The number of scans that found more waiting connections or bytes than the scan before. */
+  growths: number;
+  /** The number of waiting connections that their clients have not closed. */
+  open: number;
+  isSilent: boolean;
+}
+
+interface Port {
+  listener: PortListener;
+  readonly firstSeenMs: number;
+  lastSeenMs: number;
+  isListening: boolean;
+  isQueued: boolean;
+  restartedAtMs: readonly number[];
+  readonly clients: Clientele;
+  readonly remoteClients: Clientele;
+  rebound: Sustained;
+  backlog: Backlog | null;
+  clearedAtMs: number;
+}
+
+export class PortJudge {
+  readonly #ports = new Map<number, Port>();
+
+  hasRestarted({ port, inodes }: Pick<PortListener, 'port' | 'inodes'>): boolean {
+    return this.#ports.get(port)?.listener.inodes.some((inode) => inodes.includes(inode)) === false;
+  }
+
+  /** @param hasResets true while this machine refuses unusually many connections */
+  onListeners(listeners: readonly PortListener[], hasResets: boolean, nowMs: number): void {
+    for (const port of this.#ports.values()) port.isListening = false;
+    for (const listener of listeners) {
+      const port = this.#ports.get(listener.port) ?? newPort(listener, nowMs);
+      if (listener.port === sshPort || (!this.#ports.has(listener.port) && this.#ports.size >= 1_024)) continue;
+      this.#ports.set(listener.port, port);
+      if (this.hasRestarted(listener)) {
+        if (port.clients.isRegular(nowMs) && !listener.isRestartedByHand)
+          port.restartedAtMs = [...port.restartedAtMs, nowMs].slice(-crashLoop.count);
+        port.backlog = null;
+      }
+      // A port may move to the loopback address on purpose, after its clients have moved. Then nobody is refused.
+      const hadRemoteClients = port.rebound.isFiring || port.remoteClients.isRegular(nowMs);
+      if (listener.isLoopbackOnly) port.rebound.update(hadRemoteClients && hasResets, nowMs, reboundDelays);
+      else port.rebound = new Sustained();
+      port.isQueued = listener.waiting > 0 && port.listener.waiting > 0;
+      Object.assign(port, { listener, isListening: true, lastSeenMs: nowMs });
+    }
+    for (const [number, { isListening, firstSeenMs, lastSeenMs }] of this.#ports) {
+      const keptMs = lastSeenMs - firstSeenMs < edgeLimits.earnMs ? 0 : edgeLimits.maxKeptMs;
+      if (!isListening && nowMs - lastSeenMs > keptMs) this.#ports.delete(number);
+    }
+  }
+
+  /**
+   * @param usedByMembers the ports that other members say they use. A client that closes first leaves no trace here.
+   * @param isOwnAddress says whether a client is on this machine
+   */
+  onFlows(
+    { incoming, unserved }: Flows,
+    usedByMembers: ReadonlySet<number>,
+    isOwnAddress: (address: string) => boolean,
+    nowMs: number,
+  ): void {
+    const active = incoming.filter(({ clientPorts, traces }) => clientPorts.size + traces > 0);
+    const used = new Set(active.map(({ port }) => port));
+    const remote = new Set(active.flatMap(({ address, port }) => (isOwnAddress(address) ? [] : port)));
+    const closing = new Set(incoming.flatMap(({ port, newestTraceAgeMs }) => (newestTraceAgeMs < 10_000 ? port : [])));
+    for (const [number, port] of this.#ports) {
+      if (used.has(number) || usedByMembers.has(number)) port.clients.note(nowMs);
+      if (remote.has(number) || usedByMembers.has(number)) port.remoteClients.note(nowMs);
+      const mayBeSilent = port.backlog !== null || port.clients.isRegular(nowMs);
+      // A service that has just closed a connection is running.
+      const isExamined = mayBeSilent && !closing.has(number) && nowMs - port.clearedAtMs > clearedMs;
+      port.backlog = isExamined ? nextBacklog(port.backlog, unserved.get(number) ?? [], nowMs) : null;
+    }
+  }
+
+  get hasRebound(): boolean {
+    return [...this.#ports.values()].some(({ rebound }) => rebound.isFiring);
+  }
+
+  /** True while a backlog is new, so that the sockets should be scanned often. */
+  hasNewBacklog(nowMs: number): boolean {
+    return [...this.#ports.values()].some(
+      ({ backlog }) => backlog !== null && !backlog.isSilent && nowMs - backlog.sinceMs < 2 * unansweredMs,
+    );
+  }
+
+  /** Returns the ports whose backlog has lasted. Whether they still send answers must be passed to `noteSilence`. */
+  suspects(nowMs: number): number[] {
+    const isSuspect = ({ sinceMs, growths, open }: Backlog): boolean =>
+      nowMs - sinceMs >= unansweredMs && (growths >= 2 || open >= 2);
+    return [...this.#ports].flatMap(([number, { backlog }]) => (backlog !== null && isSuspect(backlog) ? number : []));
+  }
+
+  /** @param isSilent null if that is unknown, which does not end a fault */
+  noteSilence(number: number, isSilent: boolean | null, nowMs: number): void {
+    const port = this.#ports.get(number);
+    if (port === undefined || port.backlog === null) return;
+    if (isSilent ?? port.backlog.isSilent) port.backlog.isSilent = true;
+    else Object.assign(port, { backlog: null, clearedAtMs: nowMs });
+  }
+
+  /** Lists the ports, with faults first. */
+  list(nowMs: number): ServedPort[] {
+    return [...this.#ports]
+      .map(([number, port]) => ({ port: number, state: stateOf(port, nowMs), owner: port.listener.owner }))
+      .sort((a, b) => Number(b.state in portFaults) - Number(a.state in portFaults) || a.port - b.port)
+      .slice(0, servedLimits.ports);
+  }
+}
+
+/** Continues a backlog as long as its connections still wait, and the service has read from none of them. */
+function nextBacklog(backlog: Backlog | null, sockets: readonly TcpSocket[], nowMs: number): Backlog | null {
+  if (sockets.length === 0) return null;
+  const unread = new Map(sockets.map(({ inode, unreadBytes }) => [inode, unreadBytes]));
+  const open = sockets.filter(({ state }) => state === tcpStates.established).length;
+  if (backlog === null) return { sinceMs: nowMs, unread, growths: 0, open, isSilent: false };
+  const staying = [...backlog.unread].filter(([inode]) => unread.has(inode));
+  const hasProgress = staying.length === 0 || staying.some(([inode, bytes]) => (unread.get(inode) ?? 0) < bytes);
+  if (hasProgress) return null;
+  const hasGrown = [...unread].some(([inode, bytes]) => bytes > (backlog.unread.get(inode) ?? -1));
+  return { ...backlog, unread, open, growths: backlog.growths + Number(hasGrown) };
+}
+
+function stateOf({ listener, isListening, isQueued, restartedAtMs, rebound, backlog }: Port, nowMs: number): PortState {
+  if (findRestartLoop(restartedAtMs, nowMs, crashLoop) !== null) return 'restarting';
+  if (!isListening) return 'closed';
+  if (backlog?.isSilent === true) return 'unanswered';
+  if (listener.isLoopbackOnly) return rebound.isFiring ? 'rebound' : 'loopback';
+  return isQueued ? 'queued' : 'open';
+}
+
+function newPort(listener: PortListener, nowMs: number): Port {
+  return {
+    listener: { ...listener, waiting: 0 },
+    firstSeenMs: nowMs,
+    lastSeenMs: nowMs,
+    isListening: true,
+    isQueued: false,
+    restartedAtMs: [],
+    clients: new Clientele(),
+    remoteClients: new Clientele(),
+    rebound: new Sustained(),
+    backlog: null,
+    clearedAtMs: Number.NEGATIVE_INFINITY,
+  };
+}

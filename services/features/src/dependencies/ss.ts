@@ -1,0 +1,56 @@
+/** Asks `ss` for what /proc/net does not show: the control group of a socket, and when a socket last sent data. */
+import { canonicalIp, formatHostPort } from '@starling/runtime';
+import type { Machine } from '../shared/machine/machine.js';
+import type { Flow } from './flows.js';
+
+/** A port that has sent data within this time answers its clients. */
+const answeredMs = 45_000;
+
+export interface OwnedSocket {
+  readonly address: string;
+  readonly port: number;
+  readonly inode: string;
+  readonly controlGroup: string;
+}
+
+/** If a server has more connections than this, only a few of its connections are listed. */
+const maxListed = 64;
+
+/** Returns the open connections to the given servers. The list is empty if `ss` fails, or if the kernel is older than 5.8. */
+export async function readOwnedSockets(
+  machine: Machine,
+  servers: readonly Pick<Flow, 'address' | 'port' | 'clientPorts'>[],
+): Promise<OwnedSocket[]> {
+  const filters = servers.flatMap(({ address, port, clientPorts }) =>
+    clientPorts.size <= maxListed
+      ? `dst ${formatHostPort({ host: address, port })}`
+      : [...clientPorts].slice(0, 8).map((clientPort) => `sport = :${clientPort}`),
+  );
+  const output = (await machine.run('ss', ['-tnHe', filters.join(' or ')])) ?? '';
+  const matches = output.matchAll(/^\S+ +\d+ +\d+ +\S+ +\[?([^\s\]]+)\]?:(\d+) .*?\bino:(\d+) .*?\bcgroup:(\/\S*)/gm);
+  return [...matches].map(([, address = '', port, inode = '', controlGroup = '']) => ({
+    address: canonicalIp(address),
+    port: Number(port),
+    inode,
+    controlGroup,
+  }));
+}
+
+/**
+ * Returns true if the connections of a listening port have received requests, and none of them has sent data lately.
+ * Returns null if `ss` is missing or fails.
+ */
+export async function isSilent(machine: Machine, port: number): Promise<boolean | null> {
+  const output = await machine.run('ss', ['-tnHi', `sport = :${port}`]);
+  if (output === null || output === '') return null;
+  const sockets = output.split(/^(?=\S)/m).map((text) => ({
+    hasSent: /\bbytes_(?:sent|acked):/.test(text),
+    // `ss` omits a value of 0. The client's FIN counts as one received byte.
+    hasRequest: Number(/\bbytes_received:(\d+)/.exec(text)?.[1] ?? 0) > 1,
+    lastSentMs: Number(/\blastsnd:(\d+)/.exec(text)?.[1] ?? 0),
+    isAbandoned: text.startsWith('CLOSE-WAIT'),
+  }));
+  // A server that has never sent anything, and whose clients do not give up, may be a one-way receiver such as syslog.
+  const expectsAnswer = sockets.some(({ hasRequest, hasSent, isAbandoned }) => hasRequest && (hasSent || isAbandoned));
+  return expectsAnswer && sockets.every(({ hasSent, lastSentMs }) => !hasSent || lastSentMs >= answeredMs);
+}

@@ -1,0 +1,100 @@
+/** Joins the published edges of all machines by the port that they lead to, and says where a fault of a path lies. */
+import type { NodeId } from '@starling/gossip/format';
+import { type SubjectId, subjectId } from '../base/graph/subject.js';
+import type { FinderView } from '../finder.js';
+import { type NodeTag, type ServedPort, servedPortsKind, tagOf } from '../shared/served-ports.js';
+import { dependenciesKind, type Use } from './record.js';
+
+export interface ClientUse extends Use {
+  readonly client: NodeId;
+}
+
+/** A port to which the attempts of some clients fail. */
+export interface FailingTarget {
+  /** Null for servers outside the network. */
+  readonly server: NodeId | null;
+  readonly port: number;
+  /** What the server says about its port, if anything. */
+  readonly served: ServedPort | undefined;
+  readonly failing: readonly ClientUse[];
+  /** The other machines that use the port without trouble. */
+  readonly working: readonly NodeId[];
+  /**
+   * - `port`: the server itself reports that the port is closed or faulty.
+   * - `server`: the port is open, but several clients fail and none works.
+   * - `client`: one client fails, while other clients work or while the client fails to reach other servers too.
+   * - `path`: several clients fail while others work.
+   * - `unknown`: the port has only one client.
+   */
+  readonly place: 'port' | 'server' | 'client' | 'path' | 'unknown';
+  /** Faults with the same subject become one incident, as when a firewall closes two ports of one server. */
+  readonly about: SubjectId;
+}
+
+export function isFailing({ state }: Use): boolean {
+  return state === 'suspect' || state === 'failing';
+}
+
+/** Returns a function that finds the node with a tag. A tag that two nodes share names neither node. */
+export function nodesByTag({ nodes }: FinderView): (tag: NodeTag) => FinderView['nodes'][number] | undefined {
+  const byTag = new Map<NodeTag, FinderView['nodes'][number] | undefined>();
+  for (const node of nodes) byTag.set(tagOf(node.id), byTag.has(tagOf(node.id)) ? undefined : node);
+  return (tag) => byTag.get(tag);
+}
+
+/** Leaves out the ports of absent machines, which have their own finding or have left on purpose. */
+export function failingTargets(view: FinderView): FailingTarget[] {
+  const present = view.nodes.filter(({ state }) => state === 'alive' || state === 'suspect');
+  const usesOf = (node: NodeId): readonly Use[] => view.record(dependenciesKind, node)?.uses ?? [];
+  // A record lists its failing entries first, so a healthy network costs one look at each record.
+  if (!present.some(({ id }) => usesOf(id).slice(0, 1).some(isFailing))) return [];
+  const byTarget = new Map<string, ClientUse[]>();
+  for (const { id } of present)
+    for (const use of usesOf(id)) {
+      const uses = byTarget.get(`${use.server} ${use.port}`) ?? [];
+      byTarget.set(`${use.server} ${use.port}`, uses);
+      // Count each machine once, whatever its record claims.
+      if (uses.at(-1)?.client !== id) uses.push({ ...use, client: id });
+    }
+  const nodeOf = nodesByTag(view);
+  const targets = [...byTarget.values()].flatMap((uses) => {
+    const first = uses.find(isFailing);
+    if (first === undefined) return [];
+    const node = first.server === null ? null : nodeOf(first.server);
+    if (node === undefined || node?.state === 'failed' || node?.state === 'left') return [];
+    const server = node?.id ?? null;
+    const ports = server === null ? [] : (view.record(servedPortsKind, server)?.ports ?? []);
+    const served = ports.find(({ port }) => port === first.port);
+    // A client that waited for a closed port needs time to notice that the port has returned.
+    const failing = uses.filter((use) => isFailing(use) && (!use.awaitsServer || isPortFault({ served })));
+    const working = uses.flatMap(({ state, client }) => (state === 'working' && client !== server ? client : []));
+    return failing.length === 0 ? [] : { server, port: first.port, served, failing, working };
+  });
+  return placeFaults(targets);
+}
+
+type Unplaced = Omit<FailingTarget, 'place' | 'about'>;
+
+function isPortFault({ served }: Pick<FailingTarget, 'served'>): boolean {
+  return served !== undefined && served.state !== 'open';
+}
+
+function placeFaults(targets: readonly Unplaced[]): FailingTarget[] {
+  const loneClientOf = (target: Unplaced): NodeId | undefined =>
+    target.failing.length === 1 && !isPortFault(target) ? target.failing[0]?.client : undefined;
+  const lostServers = new Map<NodeId | undefined, Set<NodeId | null>>();
+  for (const target of targets)
+    lostServers.set(loneClientOf(target), (lostServers.get(loneClientOf(target)) ?? new Set()).add(target.server));
+  return targets.map((target): FailingTarget => {
+    const { server, port, failing, working } = target;
+    const client = loneClientOf(target);
+    if (client !== undefined && (lostServers.get(client)?.size ?? 0) > 1)
+      return { ...target, place: 'client', about: subjectId('path', client, 'to its servers') };
+    // Machines that use the same outside port may use different servers, so their results cannot be compared.
+    if (server === null) return { ...target, place: 'unknown', about: subjectId('endpoint', '', String(port)) };
+    const about = subjectId('path', server, 'from its clients');
+    if (isPortFault(target)) return { ...target, place: 'port', about: subjectId('path', server, `to port ${port}`) };
+    if (working.length === 0) return { ...target, place: failing.length > 1 ? 'server' : 'unknown', about };
+    return { ...target, place: failing.length > 1 ? 'path' : 'client', about };
+  });
+}

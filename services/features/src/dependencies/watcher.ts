@@ -1,0 +1,160 @@
+/** Decides when the sockets are scanned, within a budget of CPU time, and publishes what the scans have found. */
+import { formatHostPort } from '@starling/runtime';
+import type { FeatureContext } from '../feature.js';
+import type { RecordKind } from '../record-kind.js';
+import { ifUnread, orUnknown, scanIntervalMs } from '../shared/machine/index.js';
+import { roomForYieldingRecords } from '../shared/record-room.js';
+import { servedPortsKind } from '../shared/served-ports.js';
+import { Counters } from './counters.js';
+import type { Edge } from './edges.js';
+import type { Learner } from './learner.js';
+import { dependenciesKind } from './record.js';
+import { isFailing } from './targets.js';
+
+const tickMs = 15_000;
+const minScanIntervalMs = 60_000;
+/** A socket costs about 6 µs in each scan, so this pause keeps the scans of a large table at 0.03 % of a core. */
+const pauseMsPerSocket = 20;
+/** Rising counters and requests for a cause may start this many extra scans. One is regained every fifth regular scan. */
+const maxExtraScans = 8;
+const maxUnitStartMs = 3 * 60_000;
+const namesRenewalMs = 15 * 60_000;
+
+export class Watcher {
+  readonly #context: FeatureContext;
+  readonly #learner: Learner;
+  readonly #showsNames: boolean;
+  readonly #counters = new Counters();
+  readonly #published = new Map<number, { readonly text: string; readonly faults: string }>();
+  readonly #logged = new WeakSet<NonNullable<Edge['failure']>>();
+  #ticksUntilScan = 0;
+  #extraScans = maxExtraScans;
+  /** The kernel's count of opened connections at the last scan that found no connection; otherwise null. */
+  #openedWhenEmpty: number | null = null;
+  #isScanning = false;
+
+  constructor(context: FeatureContext, learner: Learner, showsNames: boolean) {
+    this.#context = context;
+    this.#learner = learner;
+    this.#showsNames = showsNames;
+    context.scheduler.every(tickMs, () => this.#tick());
+    context.scheduler.every(scanIntervalMs, () => this.#scanListeners());
+    context.scheduler.every(namesRenewalMs, () => learner.renewNames());
+    context.scheduler.after(scanIntervalMs, () => learner.renewNames());
+    this.#publish();
+  }
+
+  /** Scans now, because a finding that this machine may explain awaits its cause. */
+  lookForCause(): void {
+    if (this.#learner.edges.earned.length === 0 || this.#extraScans < 1) return;
+    this.#extraScans--;
+    // A connection needs a few seconds of retransmissions before it counts as stuck.
+    for (const delayMs of [0, 6_000]) this.#context.scheduler.after(delayMs, () => this.#scan());
+  }
+
+  async #tick(): Promise<void> {
+    const { machine, clock, scheduler, random } = this.#context;
+    const { edges, ports, ownConnections, isMentioned } = this.#learner;
+    const counters = this.#counters;
+    const { monotonicMs, wallMs } = clock.now();
+    const isDue = --this.#ticksUntilScan <= 0;
+    const isIdle = this.#openedWhenEmpty !== null && !isMentioned && edges.all.length === 0;
+    if (isIdle && !isDue) return;
+    const hasFault = edges.all.some(({ failure }) => failure !== null) || ports.hasRebound;
+    orUnknown(() => counters.read(machine, monotonicMs, ownConnections.takeRefusals(), hasFault));
+    if (isIdle && counters.opened === this.#openedWhenEmpty) {
+      this.#ticksUntilScan = minScanIntervalMs / tickMs;
+      return;
+    }
+    const isSuspicious = edges.hasNewFailure(wallMs) || ports.hasNewBacklog(monotonicMs);
+    const isSurging = (counters.timeouts.sinceMs ?? counters.refusals.sinceMs) !== null && edges.earned.length > 0;
+    const isExtra = !isDue && !isSuspicious && isSurging && this.#extraScans >= 1;
+    if (!isDue && !isSuspicious && !isExtra) return;
+    this.#extraScans = Math.min(maxExtraScans, this.#extraScans + (isExtra ? -1 : isDue ? 0.2 : 0));
+    // A second scan at a random moment catches a client whose short attempts always fall between two ticks.
+    if (isExtra || edges.hasNewFailure(wallMs)) scheduler.after(2_000 + 11_000 * random(), () => this.#scan());
+    await this.#scan();
+  }
+
+  async #scan(): Promise<void> {
+    if (this.#isScanning) return;
+    this.#isScanning = true;
+    try {
+      const result = await this.#learner.scan(this.#counters).catch(ifUnread);
+      const pauseMs = Math.max(minScanIntervalMs, (result?.sockets ?? 0) * pauseMsPerSocket);
+      this.#ticksUntilScan = Math.ceil(pauseMs / tickMs);
+      this.#openedWhenEmpty = result?.hasFlows === false ? this.#counters.opened : null;
+    } finally {
+      this.#isScanning = false;
+    }
+    this.#logFailures();
+    this.#publish();
+  }
+
+  async #scanListeners(): Promise<void> {
+    const { machine, clock } = this.#context;
+    const judge = this.#learner.ports;
+    const ports = (await machine.inventory().ports())?.filter(
+      ({ name, owner }) => owner !== null && !name.endsWith('/udp'),
+    );
+    if (ports === undefined) return;
+    const restarted = ports.flatMap((port) => (judge.hasRestarted(port) ? (port.owner?.traits.unit ?? []) : []));
+    const units = await machine.systemd.show(restarted);
+    const listeners = ports.map(({ owner, ...listener }) => {
+      // `systemctl restart` resets the count of automatic restarts.
+      const { NRestarts, ActiveEnterTimestampMonotonic } = units?.get(owner?.traits.unit ?? '') ?? {};
+      const activeMs = machine.host.monotonicMs() - Number(ActiveEnterTimestampMonotonic) / 1_000;
+      const isRestartedByHand = NRestarts === '0' && activeMs < maxUnitStartMs;
+      return { ...listener, isRestartedByHand, owner: this.#showsNames ? (owner?.traits.owner ?? '') : '' };
+    });
+    judge.onListeners(listeners, this.#counters.resets.sinceMs !== null, clock.now().monotonicMs);
+    this.#publish();
+  }
+
+  /** The log is the only place that names the address of a server. */
+  #logFailures(): void {
+    for (const { address, port, units, failure } of this.#learner.edges.all) {
+      if (failure?.delay.isFiring !== true || this.#logged.has(failure)) continue;
+      this.#logged.add(failure);
+      this.#context.log.warn({ server: formatHostPort({ host: address, port }), units }, 'Cannot reach a server');
+    }
+  }
+
+  #publish(): void {
+    const { uses, hints } = this.#learner.dependencies();
+    const shown = this.#showsNames ? uses : uses.map((use) => ({ ...use, units: [] }));
+    this.#publishChange(dependenciesKind, { uses: shown, hints }, uses.filter(isFailing));
+    const served = this.#learner.served();
+    const troubled = served.ports.filter(({ state }) => state !== 'open' && state !== 'loopback');
+    this.#publishChange(servedPortsKind, served, troubled);
+  }
+
+  /**
+   * Publishes a record that has changed, and does so at once if its faults have changed. The lists of the record are halved
+   * until the record fits beside this node's other records.
+   */
+  #publishChange<Value extends Record<keyof Value, readonly unknown[]>>(
+    kind: RecordKind<Value>,
+    value: Value,
+    faults: readonly unknown[],
+  ): void {
+    const { network, self, publish } = this.#context;
+    const previous = this.#published.get(kind.number) ?? { text: '', faults: '[]' };
+    const next = { text: JSON.stringify(value), faults: JSON.stringify(faults) };
+    const before = network.record(kind, self.id);
+    if (next.text === previous.text || (before === undefined && previous.text === '' && !hasEntries(value))) return;
+    this.#published.set(kind.number, next);
+    const room = roomForYieldingRecords(this.#context) + (before === undefined ? 0 : kind.encode(before).length);
+    let fitting = value;
+    while (kind.encode(fitting).length > room && hasEntries(fitting)) {
+      const lists = Object.entries<readonly unknown[]>(fitting);
+      const halves = lists.map(([name, list]) => [name, list.slice(0, Math.floor(list.length / 2))] as const);
+      fitting = { ...fitting, ...Object.fromEntries(halves) };
+    }
+    publish(kind, fitting, { isUrgent: next.faults !== previous.faults });
+  }
+}
+
+function hasEntries<Value extends Record<keyof Value, readonly unknown[]>>(value: Value): boolean {
+  return Object.values<readonly unknown[]>(value).some((list) => list.length > 0);
+}

@@ -1,0 +1,67 @@
+/** Reads all TCP sockets of the machine's network namespace from /proc/net (proc_net(5)), which needs no privilege. */
+import { canonicalIp } from '@starling/runtime';
+import type { Machine } from './machine.js';
+
+/** The states of include/net/tcp_states.h that Starling tells apart. */
+export const tcpStates = { established: 1, synSent: 2, closeWait: 8, listen: 10 } as const;
+/** The timers that /proc/net/tcp shows. The kernel keeps a closed connection for 60 s on the timer `timeWait`. */
+export const tcpTimers = { retransmit: 1, timeWait: 3 } as const;
+
+export interface TcpSocket {
+  readonly localPort: number;
+  /** In canonical form, so an IPv4 client of an IPv6 socket has its IPv4 address. */
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly state: number;
+  /** The bytes that have arrived, and that the program has not read. */
+  readonly unreadBytes: number;
+  readonly timer: number;
+  /** The time until the timer expires. */
+  readonly timerMs: number;
+  /** How often in a row the oldest unacknowledged segment was sent again. */
+  readonly retransmits: number;
+  /** `0` for a socket that no program holds: not yet accepted, or already closed. */
+  readonly inode: string;
+}
+
+const socketLine = /: \w+:(\w{4}) (\w+):(\w{4}) (\w\w) \w+:(\w+) (\w\w):(\w+) (\w+) +\d+ +\d+ (\d+)/g;
+const timerTickMs = 10;
+
+/**
+ * Returns null if the table is absent. The kernel needs about 6 ms for each address family, and 4 µs for each socket.
+ * @throws ReadError
+ */
+export async function readTcpSockets(machine: Machine): Promise<TcpSocket[] | null> {
+  const tcp = await machine.readAsync('/proc/net/tcp');
+  if (tcp === '') return null;
+  return [...parseTcpSockets(tcp), ...parseTcpSockets(await machine.readAsync('/proc/net/tcp6'))];
+}
+
+export function parseTcpSockets(table: string): TcpSocket[] {
+  const addresses = new Map<string, string>();
+  const sockets: TcpSocket[] = [];
+  for (const match of table.matchAll(socketLine)) {
+    const hexAt = (group: number): number => Number.parseInt(match[group] ?? '', 16);
+    const hexAddress = match[2] ?? '';
+    const remoteAddress = addresses.get(hexAddress) ?? parseAddress(hexAddress);
+    addresses.set(hexAddress, remoteAddress);
+    sockets.push({
+      localPort: hexAt(1),
+      remoteAddress,
+      remotePort: hexAt(3),
+      state: hexAt(4),
+      unreadBytes: hexAt(5),
+      timer: hexAt(6),
+      timerMs: hexAt(7) * timerTickMs,
+      retransmits: hexAt(8),
+      inode: match[9] ?? '0',
+    });
+  }
+  return sockets;
+}
+
+/** /proc prints an address as 32-bit words in the byte order of the CPU. Starling runs on little-endian CPUs. */
+function parseAddress(hex: string): string {
+  const bytes = Buffer.from(hex, 'hex').swap32();
+  return bytes.length === 4 ? bytes.join('.') : canonicalIp(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
+}

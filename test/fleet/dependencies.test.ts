@@ -1,0 +1,196 @@
+/** Edges that nodes learn from sockets, and the findings that follow from them. No policy here declares `needs`. */
+import type { GraphResponse } from '@starling/contract';
+import { describe, expect, it } from 'vitest';
+import { isThorough } from '../support/repetitions.js';
+import { Fleet, type FleetSpec } from './rig/fleet.js';
+import { application, nginx, postgresql, redis } from './rig/layouts.js';
+import type { Machine, MachineSpec } from './rig/machine.js';
+import type { ServiceSpec } from './rig/service.js';
+
+const warmUp = '5m';
+const worker: ServiceSpec = { name: 'worker', uid: 35, calls: ['db-1:6379'] };
+
+/** The shop without checks. search-1 is a third client of Redis. */
+function uncheckedShop(
+  connections: ServiceSpec['connections'] = 'pooled',
+  database: Partial<MachineSpec> = {},
+): FleetSpec {
+  const services = [{ ...application, connections }];
+  const machines: MachineSpec[] = [
+    { name: 'lb-1', isSender: true, services: [{ ...nginx, balances: ['app-1:8080', 'app-2:8080'] }] },
+    { name: 'app-1', services },
+    { name: 'app-2', services },
+    { name: 'db-1', services: [redis], ...database },
+    { name: 'search-1', services: [{ ...worker, connections }] },
+  ];
+  // Not all nodes become peers, and rare short connections cannot be matched by their port numbers.
+  const hosts = machines.map(({ name }, i) => `10.78.0.${i + 1} ${name}.example ${name}\n`).join('');
+  const withHosts = (spec: MachineSpec): MachineSpec => ({
+    ...spec,
+    prepare: (machine) => {
+      if (connections !== 'pooled') machine.files.write('/etc/hosts', hosts);
+      spec.prepare?.(machine);
+    },
+  });
+  return { warmUp, machines: machines.map(withHosts) };
+}
+
+function removeSystemd(machine: Machine): void {
+  const ss = machine.programs.get('ss');
+  machine.files.remove('/run/systemd/system');
+  machine.programs.delete('systemctl');
+  machine.programs.set('ss', async (args) => (await ss?.(args))?.replace(/cgroup:\S+/g, 'cgroup:/') ?? '');
+}
+
+function graphOf(fleet: Fleet, query: Record<string, string> = {}): Promise<GraphResponse> {
+  return fleet.api('getGraph' as never, { query }) as Promise<never>;
+}
+
+async function learnedEdges(fleet: Fleet): Promise<string[]> {
+  const { subjects, edges } = await graphOf(fleet);
+  const textOf = (id: string): string => subjects.find((subject) => subject.id === id)?.text ?? id;
+  const learned = edges.filter(({ origin }) => origin === 'learned');
+  return learned.map(({ from, to, state }) => `${textOf(from)} > ${textOf(to)}: ${state}`).sort();
+}
+
+/** Expects one message within the time, and none in the minutes after it. Returns its text. */
+async function onlyMessage(fleet: Fleet, within: '2m' | '5m' = '2m'): Promise<string> {
+  await fleet.run(within);
+  const texts = fleet.takeTexts();
+  expect(texts, fleet.describe()).toHaveLength(1);
+  await fleet.run('7m');
+  expect(fleet.takeTexts()).toEqual([]);
+  return texts.join();
+}
+
+async function expectResolved(fleet: Fleet, within: '4m' | '10m' = '4m'): Promise<void> {
+  await fleet.run(within);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Resolved/)]);
+}
+
+describe.runIf(isThorough)('a path that fails, without any check', () => {
+  const styles = ['pooled', 'closed-by-server', 'closed-by-client'] as const;
+  it.each(
+    styles.flatMap(
+      (style) =>
+        [
+          [style, 'drops'],
+          [style, 'rejects'],
+        ] as const,
+    ),
+  )('is one message within two minutes, if connections are %s and a firewall %s them', async (style, action) => {
+    const fleet = await Fleet.start(uncheckedShop(style));
+    const isRejected = action === 'rejects';
+    const repair = fleet.network.impair({ from: ['app-1', 'app-2'], to: ['db-1'], port: 6_379, isRejected });
+
+    expect(await onlyMessage(fleet)).toContain(
+      'app-1 and app-2 cannot reach port 6379 (redis-server) on db-1; search-1 can, so the fault is on the path',
+    );
+    repair();
+    await expectResolved(fleet);
+  });
+
+  it.each([
+    [
+      ['app-1'],
+      'app-1 cannot reach port 6379 (redis-server) on db-1; app-2 and search-1 can, so the fault is at app-1',
+    ],
+    [['app-1', 'app-2', 'search-1'], 'on db-1; no client can, so the fault is at the server or its firewall'],
+  ])('is placed by comparing the clients, if %j fail', async (from, text) => {
+    const fleet = await Fleet.start(uncheckedShop());
+    fleet.network.impair({ from, to: ['db-1'], port: 6_379 });
+
+    expect(await onlyMessage(fleet)).toContain(text);
+  });
+
+  it('is one message if one client loses two servers, and outlasts a restart of its node', async () => {
+    const fleet = await Fleet.start(uncheckedShop());
+    fleet.network.impair({ from: ['lb-1'], port: 8_080 });
+
+    expect(await onlyMessage(fleet)).toContain('it cannot reach other servers either, so the fault is at lb-1');
+    fleet.machine('lb-1').node.restart();
+    await fleet.run('8m');
+    expect(fleet.takeTexts()).toEqual([]);
+    expect(fleet.sentences()).toHaveLength(2);
+  });
+
+  it('is one message without an address, if three machines lose a database outside the network', async () => {
+    const services = [{ ...worker, calls: ['managed:5432'] }];
+    const managed = {
+      name: 'managed',
+      services: [postgresql],
+      prepare: (machine: Machine) => machine.uninstall('starling-node'),
+    };
+    const clients = [1, 2, 3].map((i) => ({ name: `app-${i}`, isSender: i === 1, services }));
+    const fleet = await Fleet.start({ warmUp, machines: [...clients, managed] });
+    fleet.machine('managed').cutPower();
+
+    const text = await onlyMessage(fleet);
+    expect(text).toContain('app-1, app-2 and app-3 cannot reach port 5432 outside the network');
+    expect(text).not.toContain('10.78.');
+  });
+});
+
+describe.runIf(isThorough)('an open port on a machine without systemd', () => {
+  const start = (style: ServiceSpec['connections'] = 'pooled'): Promise<Fleet> =>
+    Fleet.start(uncheckedShop(style, { services: [{ ...redis, restart: 'always' }], prepare: removeSystemd }));
+
+  it('fails if its service crashes and is restarted between the scans', async () => {
+    const fleet = await start();
+    const database = fleet.machine('db-1').service('redis-server');
+    database.crashesAfter = '23s';
+    database.kill();
+
+    expect(await onlyMessage(fleet, '5m')).toMatch(/^Critical: db-1: port 6379 .*keeps closing and reopening/);
+    database.crashesAfter = null;
+    await expectResolved(fleet, '10m');
+  });
+
+  it('fails if it has moved to the loopback address while its clients keep trying', async () => {
+    const fleet = await start();
+    const database = fleet.machine('db-1').service('redis-server');
+    database.isLoopbackOnly = true;
+    database.restart();
+
+    expect(await onlyMessage(fleet, '5m')).toMatch(/^Critical: db-1: port 6379 .*only on the loopback address/);
+    database.isLoopbackOnly = false;
+    database.restart();
+    await expectResolved(fleet, '10m');
+  });
+
+  it.each(['pooled', 'closed-by-server'] as const)(
+    'fails if it does not answer connections that are %s',
+    async (style) => {
+      const fleet = await start(style);
+      const database = fleet.machine('db-1').service('redis-server');
+      database.isHung = true;
+
+      expect(await onlyMessage(fleet, '5m')).toMatch(/^Critical: db-1: port 6379 .*does not answer its clients/);
+      database.isHung = false;
+      await expectResolved(fleet, '10m');
+    },
+  );
+});
+
+it.runIf(isThorough)('ordinary administration of a shop without checks sends no message', async () => {
+  const fleet = await Fleet.start(uncheckedShop());
+  const database = fleet.machine('db-1').service('redis-server');
+  for (let i = 0; i < 6; i++) {
+    database.restart();
+    await fleet.run('1m');
+  }
+  database.stop();
+  await fleet.run('3m');
+  database.start();
+  await fleet.run('3m');
+  fleet.machine('db-1').reboot();
+  await fleet.run('6m');
+  for (const name of ['app-1', 'app-2']) fleet.machine(name).service('shop').calls = [];
+  fleet.machine('search-1').service('worker').stop();
+  database.isLoopbackOnly = true;
+  database.restart();
+  await fleet.run('7m');
+
+  expect(fleet.takeTexts()).toEqual([]);
+  expect(await learnedEdges(fleet)).toContain('shop.service on app-1 > port 6379 on db-1: idle');
+});

@@ -1,0 +1,220 @@
+/**
+ * The TCP connections between the made-up services, as the kernels of their machines show them. Each entry in `calls` and
+ * `balances` of a running service is one stream of requests. The streams are brought up to date when a node reads them.
+ */
+import { debian } from './debian.js';
+import type { Fleet } from './fleet.js';
+import type { TcpSocket } from './kernel-files.js';
+import type { Machine } from './machine.js';
+import type { Service } from './service.js';
+import type { VirtualProcess } from './time.js';
+
+/** A pool keeps three connections open. A short connection leaves a trace for a minute, at the end that closes first. */
+export type ConnectionStyle = 'pooled' | 'closed-by-server' | 'closed-by-client';
+
+type Outcome = 'served' | 'hung' | 'refused' | 'rejected' | 'dropped';
+
+interface Connection {
+  readonly clientPort: number;
+  readonly clientInode: number;
+  readonly serverInode: number;
+}
+
+interface Stream {
+  readonly client: Service;
+  readonly process: VirtualProcess;
+  readonly style: ConnectionStyle;
+  readonly server: Machine | undefined;
+  readonly address: string;
+  readonly port: number;
+  service: Service | undefined;
+  outcome: Outcome;
+  sinceMs: number;
+  servedAtMs: number;
+  /** The listening socket that has accepted the pool. */
+  listener: number | undefined;
+  pool: Connection[];
+}
+
+const states = { established: 1, synSent: 2, timeWait: 6, closeWait: 8 } as const;
+const requestEveryMs = 2_000;
+/** A client gives up a pooled connection that has been without an answer for this time. */
+const poolTimeoutMs = 20_000;
+
+export class Traffic {
+  readonly #fleet: Fleet;
+  readonly #counters = new Map<Machine, Record<string, number>>();
+  #streams = new Map<string, Stream>();
+  #updatedAtMs = 0;
+
+  constructor(fleet: Fleet) {
+    this.#fleet = fleet;
+  }
+
+  attach(machine: Machine): void {
+    for (const path of ['/proc/net/snmp', '/proc/net/netstat']) {
+      const [nameLine = '', valueLine = ''] = debian.files[path]?.match(/^Tcp.*$/gm) ?? [];
+      const names = nameLine.split(' ');
+      machine.files.write(path, () => {
+        this.#update();
+        const counters = this.#counters.get(machine) ?? {};
+        const values: unknown[] = valueLine.split(' ');
+        for (const [name, count] of Object.entries(counters)) {
+          const index = names.indexOf(name);
+          if (index > 0) values[index] = Number(values[index]) + Math.floor(count);
+        }
+        return `${nameLine}\n${values.join(' ')}\n`;
+      });
+    }
+    machine.connections.push(() => {
+      this.#update();
+      return [...this.#streams.values()].flatMap((stream) => [
+        ...(stream.client.machine === machine ? this.#clientSockets(stream) : []),
+        ...(stream.server === machine ? this.#serverSockets(stream) : []),
+      ]);
+    });
+  }
+
+  /** Adds to a counter of /proc/net/snmp or /proc/net/netstat. */
+  count(machine: Machine | undefined, name: string, amount: number): void {
+    if (machine === undefined) return;
+    const counters = this.#counters.get(machine) ?? {};
+    this.#counters.set(machine, counters);
+    counters[name] = (counters[name] ?? 0) + amount;
+  }
+
+  #update(): void {
+    const { nowMs, machines } = this.#fleet;
+    const elapsedMs = nowMs - this.#updatedAtMs;
+    if (elapsedMs < 1_000) return;
+    this.#updatedAtMs = nowMs;
+    const previous = this.#streams;
+    this.#streams = new Map();
+    for (const machine of machines)
+      for (const client of machine.services.values())
+        for (const target of [...client.calls, ...client.balances]) {
+          const { process } = client;
+          if (process === null) continue;
+          const key = `${machine.name} ${client.unit} ${target}`;
+          const known = previous.get(key);
+          const stream = known?.process === process ? known : this.#open(client, process, target);
+          this.#streams.set(key, stream);
+          this.#advance(stream, Math.min(elapsedMs, 15_000) / requestEveryMs);
+        }
+  }
+
+  #open(client: Service, process: VirtualProcess, target: string): Stream {
+    const [host = '', port] = target.split(':');
+    const server = host === 'localhost' ? client.machine : client.machine.network.find(host);
+    return {
+      client,
+      process,
+      style: client.spec.connections ?? (client.calls.includes(target) ? 'pooled' : 'closed-by-server'),
+      server,
+      address: host === 'localhost' ? '127.0.0.1' : (server?.address ?? host),
+      port: Number(port),
+      service: undefined,
+      outcome: 'served',
+      sinceMs: this.#fleet.nowMs,
+      servedAtMs: Number.NEGATIVE_INFINITY,
+      listener: undefined,
+      pool: [],
+    };
+  }
+
+  #advance(stream: Stream, requests: number): void {
+    const { nowMs, network } = this.#fleet;
+    const { client, server, port, style } = stream;
+    const service = server?.listenerFor(client.machine, port);
+    const isLost = server === undefined || network.roundTrip(client.machine, server, port).loss === 1;
+    let outcome: Outcome = service === undefined ? 'refused' : service.isHung ? 'hung' : 'served';
+    if (isLost) outcome = network.isRejected(client.machine, server, port) ? 'rejected' : 'dropped';
+    if (outcome !== stream.outcome) stream.sinceMs = nowMs;
+    Object.assign(stream, { outcome, service });
+    const isCut = outcome === 'dropped' ? nowMs - stream.sinceMs >= poolTimeoutMs : outcome === 'rejected';
+    if (isCut || (outcome !== 'dropped' && service?.listeners.get(port) !== stream.listener)) stream.pool = [];
+    if (outcome === 'served') stream.servedAtMs = nowMs;
+    const isAccepted = outcome === 'served' || outcome === 'hung';
+    const opened = style === 'pooled' && isAccepted ? 3 - stream.pool.length : requests;
+    if (style === 'pooled' && isAccepted && opened > 0) {
+      stream.listener = service?.listeners.get(port);
+      stream.pool = [1, 2, 3].map(() => this.#connectionOf(stream, client.machine.nextNumber()));
+    }
+    this.count(client.machine, 'ActiveOpens', opened);
+    if (isAccepted) this.count(server, 'PassiveOpens', opened);
+    else if (outcome === 'dropped') this.count(client.machine, 'TCPTimeouts', 2 * requests);
+    else this.count(client.machine, 'AttemptFails', requests);
+    if (outcome === 'refused') this.count(server, 'OutRsts', requests);
+  }
+
+  #connectionOf({ port }: Stream, number: number): Connection {
+    const clientPort = 32_768 + ((number * 7_919 + port) % 28_000);
+    return { clientPort, clientInode: 1e6 + number, serverInode: 2e6 + clientPort };
+  }
+
+  /** Returns the traces of the connections that were closed in the last minute. */
+  #traces(stream: Stream): (Connection & { readonly timerMs: number })[] {
+    const { nowMs } = this.#fleet;
+    const traces = [];
+    for (let atMs = stream.servedAtMs; atMs > nowMs - 60_000; atMs -= requestEveryMs)
+      traces.push({ ...this.#connectionOf(stream, Math.floor(atMs / requestEveryMs)), timerMs: atMs + 60_000 - nowMs });
+    return traces;
+  }
+
+  #clientSockets(stream: Stream): TcpSocket[] {
+    const { client, address, port, outcome, pool, style } = stream;
+    const socket = ({ clientPort, clientInode }: Connection, state: number): TcpSocket => ({
+      localAddress: address === '127.0.0.1' ? address : client.machine.address,
+      localPort: clientPort,
+      remoteAddress: address,
+      remotePort: port,
+      state,
+      uid: client.uid,
+      inode: clientInode,
+      group: client.group,
+    });
+    const retrying = { timer: 1, timerMs: 2_000, sendQueue: 1 };
+    const sockets = pool.map((connection) => ({
+      ...socket(connection, states.established),
+      ...(outcome === 'dropped' && { ...retrying, retransmits: 4 }),
+    }));
+    if (outcome === 'dropped' && pool.length === 0) {
+      const attempt = this.#connectionOf(stream, Math.floor(this.#fleet.nowMs / requestEveryMs));
+      sockets.push({ ...socket(attempt, states.synSent), ...retrying, retransmits: 1 });
+    }
+    const traces = style === 'closed-by-client' ? this.#traces(stream) : [];
+    return [...sockets, ...traces.map((trace) => asTrace(socket(trace, states.timeWait), trace.timerMs))];
+  }
+
+  #serverSockets(stream: Stream): TcpSocket[] {
+    const { client, service, address, port, outcome, pool, style, sinceMs } = stream;
+    const socket = ({ clientPort, serverInode }: Connection, state: number): TcpSocket => ({
+      localAddress: address,
+      localPort: port,
+      remoteAddress: address === '127.0.0.1' ? address : client.machine.address,
+      remotePort: clientPort,
+      state,
+      uid: service?.uid ?? 0,
+      inode: serverInode,
+      ...(service !== undefined && { group: service.group }),
+    });
+    const hungMs = outcome === 'hung' ? this.#fleet.nowMs - sinceMs : 0;
+    const waiting = outcome === 'hung' ? { receiveQueue: 40 } : {};
+    const sockets: TcpSocket[] = pool.map((connection) => ({
+      ...socket(connection, states.established),
+      ...waiting,
+      info: `bytes_sent:900 bytes_acked:900 bytes_received:800 lastsnd:${hungMs + 500}`,
+    }));
+    // Each client of a hung server gives up after a while, and the server never closes its end.
+    for (let i = 0; style !== 'pooled' && i < Math.min(500, hungMs / requestEveryMs); i++) {
+      const abandoned = socket(this.#connectionOf(stream, Math.floor(sinceMs / requestEveryMs) + i), states.closeWait);
+      sockets.push({ ...abandoned, ...waiting, info: `bytes_received:41 lastsnd:${hungMs - i * requestEveryMs}` });
+    }
+    const traces = style === 'closed-by-server' ? this.#traces(stream) : [];
+    return [...sockets, ...traces.map((trace) => asTrace(socket(trace, states.timeWait), trace.timerMs))];
+  }
+}
+
+function asTrace({ group: _group, ...socket }: TcpSocket, timerMs: number): TcpSocket {
+  return { ...socket, uid: 0, inode: 0, timer: 3, timerMs };
+}
