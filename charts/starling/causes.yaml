@@ -116,6 +116,15 @@ route-missing:
 dns-failing:
   alert: StarlingDnsFailing
   advice: Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.
+dns-unreliable:
+  alert: StarlingDnsUnreliable
+  advice: Look for packet loss on the way to the name servers, and for a rate limit or overload there.
+dns-slow:
+  alert: StarlingDnsSlow
+  advice: Check whether the first name server in /etc/resolv.conf is dead or overloaded.
+dns-public-names:
+  alert: StarlingDnsPublicNames
+  advice: Check the forwarders of the name servers, and their access to the internet.
 link-slowed:
   alert: StarlingLinkSlowed
   advice: Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.

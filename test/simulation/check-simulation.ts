@@ -107,6 +107,7 @@ export class CheckSimulation {
       },
       clock: { now },
       scheduler,
+      lookForCause: () => undefined,
       probe: async (check) => {
         this.probes.push({ host, check: check.name });
         const result = { outcome: 'passed', status: 0, durationMs: 10, certificate: null } as const;

@@ -101,6 +101,8 @@ export interface FeatureContext<Settings = unknown> {
   readonly isRevoked: (nodeOrKeyId: string) => boolean;
   /** Sets the list of revoked nodes and keys, whose records, connections and API requests are then rejected. */
   readonly setRevoked: (revoked: RevokedIds) => void;
+  /** Calls the `lookForCause` hooks of all features, for evidence that is too weak for a finding. */
+  readonly lookForCause: NonNullable<RunningFeature['lookForCause']>;
   /** Probes services and name servers. */
   readonly probes: Probes;
   /** Returns the results of the `builtInChecks` hooks of all features. */

@@ -22,6 +22,8 @@ export interface Path {
 
 /** The DNS server of all machines. It is no member of the fleet. */
 export interface Resolver {
+  /** The names for which the resolver answers SERVFAIL. */
+  failingNames?: RegExp;
   readonly address: string;
   /** The share of queries without an answer. At 1, the server is dead. */
   loss: number;

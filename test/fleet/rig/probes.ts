@@ -23,6 +23,8 @@ export function probesOf(machine: Machine, process: VirtualProcess): Probes {
       return { status: 0, certificate: null, ...answer };
     },
     queryDns: async ({ name }) => {
+      if (machine.network.resolver.failingNames?.test(name) === true)
+        return { ok: false, isAnswered: false, reason: 'server failure (SERVFAIL)' };
       const { outcome, durationMs } = resolve(machine, name);
       await process.sleep(durationMs);
       if (outcome === 'passed') return { ok: true };
@@ -33,10 +35,15 @@ export function probesOf(machine: Machine, process: VirtualProcess): Probes {
 }
 
 function answerProbe(client: Machine, { target, timeoutMs }: ProbeRequest): Answer {
-  const { protocol, host, port, path } = target;
+  const { protocol, host, path } = target;
   if (protocol === 'dns') return resolve(client, path);
   const lookup = isIP(host) === 0 ? resolve(client, host) : { outcome: 'passed' as const, durationMs: 0 };
   if (lookup.outcome !== 'passed') return lookup;
+  return { ...answerService(client, { target, timeoutMs }, lookup), resolutionMs: lookup.durationMs };
+}
+
+function answerService(client: Machine, { target, timeoutMs }: ProbeRequest, lookup: Answer): Answer {
+  const { protocol, host, port } = target;
   const { service, ...connection } = connect(client, host, port, timeoutMs);
   const connectedMs = lookup.durationMs + connection.durationMs;
   if (service === undefined || protocol === 'tcp') return { ...connection, durationMs: connectedMs };

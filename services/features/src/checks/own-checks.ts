@@ -8,6 +8,7 @@ import { canonicalIp } from '@starling/runtime';
 import type { FeatureContext } from '../feature.js';
 import { type FinderView, finderViewOf, type FindingDraft } from '../finder.js';
 import type { PolicyInForce } from '../base/policy/policy.js';
+import { parseSubject, subjectId } from '../base/graph/subject.js';
 import { Assigner, type Assignment } from './assignment.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { checkFindings } from './findings.js';
@@ -21,7 +22,10 @@ import type { SavedVotes } from './saved-votes.js';
 import { slotMs } from '../shared/probes/strip.js';
 import { findQuality, findVote, type CheckVerdict, verdictsOf } from './verdicts.js';
 
-export interface OwnChecksOptions extends Pick<FeatureContext, 'policy' | 'publish' | 'clock' | 'scheduler'> {
+export interface OwnChecksOptions extends Pick<
+  FeatureContext,
+  'policy' | 'lookForCause' | 'publish' | 'clock' | 'scheduler'
+> {
   readonly self: Pick<FeatureContext['self'], 'id'>;
   readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'record'>;
   readonly probe: CheckProberOptions['probe'];
@@ -68,6 +72,7 @@ export class OwnChecks {
       earlierVoteOf: (check) => this.#earlierVoteOf(check),
       onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
       onQuality: () => this.#publishSoon(),
+      onResolverFailure: () => options.lookForCause([parseSubject(subjectId('resolver', options.self.id))]),
       isOverloaded: () => this.#isOverloaded,
     });
     // Tell the other nodes at once which checked services run on this machine. If the machine has just rebooted, the

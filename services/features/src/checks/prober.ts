@@ -24,6 +24,8 @@ export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'sche
   readonly onOutcome: (isNews: boolean) => void;
   /** Called when a check begins or ceases to be slow or unreliable. */
   readonly onQuality: () => void;
+  /** Called when a probe is the first in a row to fail because the name servers gave no answer. */
+  readonly onResolverFailure: () => void;
   readonly isOverloaded: () => boolean;
 }
 
@@ -138,6 +140,7 @@ export class Prober {
     const { outcome, status, durationMs, resolutionMs = 0 } = result;
     const hasFailed = isFailure(outcome);
     const before = attempts.quality;
+    if (isResolverFailure(outcome) && attempts.failingSinceMs === null) this.#options.onResolverFailure();
     if (hasFailed) task.lastFailure = { outcome, status };
     // Slow or lost name resolution says nothing about the service, so it is no slowness, and needs more evidence.
     const attempt = {

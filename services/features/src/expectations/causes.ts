@@ -112,6 +112,35 @@ export const expectationCauses: Causes = {
     advice: 'Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.',
     rule: { metric: 'starling.dns.failing', above: 0, critical: 0, text: 'DNS has stopped working: {reason}' },
   },
+  'dns-unreliable': {
+    class: 'service',
+    about: ['resolver'],
+    everywhere: { name: 'DNS', verb: 'is unreliable on' },
+    effect: 'stops',
+    phrases: ['has unreliable DNS', 'have unreliable DNS'],
+    meaning:
+      'At least a tenth of the queries to the name servers in /etc/resolv.conf have failed or needed a repetition, scattered over two minutes or more.',
+    advice: 'Look for packet loss on the way to the name servers, and for a rate limit or overload there.',
+  },
+  'dns-slow': {
+    class: 'service',
+    about: ['resolver'],
+    everywhere: { name: 'DNS', verb: 'is slow on' },
+    effect: 'stops',
+    phrases: ['has slow DNS', 'have slow DNS'],
+    meaning: 'For three minutes, queries have taken five times as long as usual plus 250 ms.',
+    advice: 'Check whether the first name server in /etc/resolv.conf is dead or overloaded.',
+  },
+  'dns-public-names': {
+    class: 'service',
+    about: ['resolver'],
+    everywhere: { name: 'DNS', verb: 'resolves no public names on' },
+    effect: 'stops',
+    phrases: ['cannot resolve public names', 'cannot resolve public names'],
+    meaning:
+      'For a minute, the name servers have answered for the search domain of the machine, but for neither of two public names that they used to resolve.',
+    advice: 'Check the forwarders of the name servers, and their access to the internet.',
+  },
   'link-slowed': {
     class: 'machine',
     isFaultMetric: true,

@@ -10,6 +10,8 @@ import type { DnsResult } from '../shared/probes/dns.js';
 import type { Machine } from '../shared/machine/machine.js';
 import { MemoryHost, systemError } from '../shared/machine/memory-host.fixture.js';
 import { formatState, parseState } from '../shared/state.js';
+import { VirtualTime } from '../shared/virtual-time.fixture.js';
+import { ResolverObserver } from './resolvers.js';
 import { ExpectationMonitor } from './monitor.js';
 import { expectationKinds } from './record.js';
 import { expectationsFile, type StoredExpectations } from './stored.js';
@@ -99,17 +101,26 @@ export class MadeUpMachine {
         formatState(expectationsFile, { ...this.monitor.save(), retirements: [] }),
       );
     this.#nextScanMs = 0;
+    const machine = this.#open();
     this.monitor = new ExpectationMonitor(
       {
-        machine: this.#open(),
+        machine,
         kinds: expectationKinds,
         saved: this.#saved,
         showsOwners: this.showsOwners,
         isRuleOn: () => true,
-        queryDns: async () => {
-          this.dnsQueries += 1;
-          return this.dns;
-        },
+        resolvers: new ResolverObserver({
+          machine,
+          clock: { now: () => ({ monotonicMs: this.nowMs, wallMs: this.nowMs }) },
+          scheduler: new VirtualTime().scheduler,
+          publish: () => undefined,
+          probes: {
+            queryDns: async () => {
+              this.dnsQueries += 1;
+              return this.dns;
+            },
+          },
+        }),
       },
       this.nowMs,
     );

@@ -5,14 +5,13 @@
 import { metricId, type MetricDefinition } from '@starling/gossip';
 import { ifUnread } from '../shared/machine/errors.js';
 import type { Reading } from '../feature.js';
-import type { DnsQuery, DnsResult } from '../shared/probes/dns.js';
 import { publicUnitName } from '../shared/machine/unit-names.js';
 import { ContainerLoops } from './container-loops.js';
 import type { PortUnit, Suspicion } from './evidence.js';
 import { type Entry, Ledger } from './ledger.js';
 import type { Inventory, Machine } from '../shared/machine/machine.js';
 import { MountObserver } from './mounts.js';
-import { linkObserver, ResolverObserver, routeObserver } from './network.js';
+import { linkObserver, routeObserver } from './network.js';
 import type { Observer } from './observer.js';
 import { PortObserver, type PortOptions } from './ports.js';
 import type { Expectation, ExpectationKind } from './record.js';
@@ -28,7 +27,7 @@ export interface ExpectationOptions {
   readonly showsOwners: boolean;
   readonly isRuleOn: (name: string) => boolean;
   readonly clientFaultOf?: PortOptions['clientFaultOf'];
-  readonly queryDns: (query: DnsQuery) => Promise<DnsResult>;
+  readonly resolvers: Observer;
 }
 
 /**
@@ -76,7 +75,7 @@ export class ExpectationMonitor {
   readonly #recentFaults = new Map<string, { readonly metric: MetricDefinition; readonly atMs: number }>();
 
   constructor(options: ExpectationOptions, nowMs: number) {
-    const { machine, kinds, saved, queryDns } = options;
+    const { machine, kinds, saved, resolvers } = options;
     const { systemd } = machine;
     const ledger = new Ledger(
       machine.bootId,
@@ -105,7 +104,7 @@ export class ExpectationMonitor {
       new MountObserver(machine),
       routeObserver(machine),
       linkObserver(machine),
-      new ResolverObserver(machine, queryDns),
+      resolvers,
     ].filter(({ kind }) => kinds.includes(kind));
   }
 

@@ -1,6 +1,5 @@
-/** Observes the default routes, the resolvers and the speeds of the network links. */
+/** Observes the default routes and the speeds of the network links. */
 import { ifUnread } from '../shared/machine/errors.js';
-import { type DnsQuery, type DnsResult, refusedReason } from '../shared/probes/dns.js';
 import { earnMs, type Entry, type Sighting } from './ledger.js';
 import type { Machine } from '../shared/machine/machine.js';
 import type { Observer } from './observer.js';
@@ -55,77 +54,6 @@ export function routeObserver(machine: Machine): Observer {
       return hasIpv6 ? [{ name: 'IPv6', earnMs: earnMs.managed, fault: null }] : [];
     },
   };
-}
-
-/**
- * The host name that is looked up to test DNS. It is chosen so that a local cache cannot answer it by itself. The
- * answer "no such name" counts as success, so the test also passes without internet access.
- */
-const probeName = 'example.com';
-const probeIntervalMs = 60_000;
-const retryIntervalMs = 15_000;
-/** The C library uses only this many name servers of /etc/resolv.conf. */
-const maxServers = 3;
-/**
- * The display name for DNS servers that answer but refuse to resolve public host names, as in a network without
- * internet access. Such servers count as faulty only if they stop answering.
- */
-const internalResolvers = 'internal resolvers';
-
-export class ResolverObserver implements Observer {
-  readonly kind = 'dns';
-  readonly #machine: Machine;
-  readonly #query: (query: DnsQuery) => Promise<DnsResult>;
-  #probedAtMs = Number.NEGATIVE_INFINITY;
-  /** Why the last probe failed; null if it succeeded. */
-  #failure: string | null = null;
-
-  constructor(machine: Machine, query: (query: DnsQuery) => Promise<DnsResult>) {
-    this.#machine = machine;
-    this.#query = query;
-  }
-
-  async observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<Sighting[] | null> {
-    const isRetry = this.#failure !== null && known.length > 0;
-    if (nowMs - this.#probedAtMs < (isRetry ? retryIntervalMs : probeIntervalMs)) return null;
-    this.#probedAtMs = nowMs;
-    this.#failure = await this.#probe();
-    const sighting = (name: string, neededMs: number): Sighting => ({ name, earnMs: neededMs, fault: null });
-    const isResolvingExpected = known.some(({ name, state }) => name === 'resolvers' && state !== 'new');
-    if (this.#failure?.includes(refusedReason) === true && !isResolvingExpected) {
-      this.#failure = null;
-      return [sighting(internalResolvers, earnMs.managed)];
-    }
-    if (this.#failure !== null) return [];
-    // DNS servers that used to refuse public host names may have begun to resolve them. The new item "resolvers" is
-    // monitored only after it has worked for a while, so keep the item "internal resolvers" until then.
-    const wasInternal = known.some(({ name }) => name === internalResolvers);
-    const internal = sighting(internalResolvers, isResolvingExpected ? earnMs.never : earnMs.managed);
-    return [sighting('resolvers', earnMs.managed), ...(wasInternal ? [internal] : [])];
-  }
-
-  hurry(): void {
-    this.#probedAtMs = Number.NEGATIVE_INFINITY;
-  }
-
-  describeAbsence(): string {
-    return this.#failure ?? 'no answer';
-  }
-
-  /**
-   * Tests the name servers of /etc/resolv.conf in turn. Returns null as soon as one answers, and otherwise the errors.
-   */
-  async #probe(): Promise<string | null> {
-    const lines = this.#machine.read('/etc/resolv.conf').matchAll(/^nameserver[ \t]+([^\s#;]+)/gm);
-    const reasons = new Set<string>();
-    for (const [, server = ''] of [...lines].slice(0, maxServers)) {
-      const result = await this.#query({ name: probeName, servers: [server] });
-      if (result.ok || result.isAnswered) return null;
-      reasons.add(result.reason);
-    }
-    // Do not name the servers in the error, because addresses must not be revealed to other nodes.
-    return reasons.size === 0 ? '/etc/resolv.conf lists no name server' : [...reasons].join(', ');
-  }
 }
 
 /**

@@ -19,6 +19,7 @@ import { roomForYieldingRecords } from '../shared/record-room.js';
 import type { Task } from '../shared/scheduler.js';
 import type { State } from '../shared/state.js';
 import { clientFaultOf, servedPortsKind } from '../shared/served-ports.js';
+import { isOverloaded } from '../shared/verdicts/overload.js';
 import { portUnitGraph, suspicionFindings } from './evidence.js';
 import { EvidencePublisher } from './evidence-publisher.js';
 import { expectationHandlers } from './handlers.js';
@@ -33,6 +34,8 @@ import {
   type RetireRequest,
   retireRequestsKind,
 } from './record.js';
+import { resolverFindings, resolverHealthKind } from './resolver-health.js';
+import { ResolverObserver } from './resolvers.js';
 import { RetireRequests, retireSubject } from './retire-requests.js';
 import { expectationsFile, type StoredExpectations } from './stored.js';
 
@@ -44,6 +47,12 @@ const settings = {
 
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 
+/**
+ * Up to this size of the network, all machines probe their name servers more often when one machine loses queries. In a
+ * larger network, enough machines notice a common fault by themselves.
+ */
+const maxJoiningNodes = 50;
+
 export const expectationsFeature: Feature<typeof settings> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
@@ -54,14 +63,19 @@ export const expectationsFeature: Feature<typeof settings> = {
       own?.retire(current);
     });
     context.network.onRecord(retireRequestsKind, (_node, received) => context.guard(() => own?.retire(received)));
+    context.network.onRecord(resolverHealthKind, (_node, { quality }) => {
+      if (quality.unreliable !== null && context.network.nodeCount() <= maxJoiningNodes) own?.resolvers.suspect();
+    });
     return {
       handlers: expectationHandlers(context, requests),
-      findings: suspicionFindings,
+      findings: (view) => [...suspicionFindings(view), ...resolverFindings(view)],
       graph: portUnitGraph,
       lookForCause: (subjects) => {
         if (subjects.some(({ node, type }) => node !== '' || type === 'resolver')) own?.lookForCause();
+        if (subjects.some(({ type }) => type === 'resolver')) own?.resolvers.suspect();
       },
-      onReadings: (_readings, isComplete) => {
+      onReadings: (readings, isComplete) => {
+        if (own !== null) own.resolvers.isOverloaded = isOverloaded(readings);
         if (isComplete) requests.dropExpired(context.clock.now().monotonicMs);
       },
       readings: () => own?.monitor.readings(context.clock.now().monotonicMs) ?? [],
@@ -84,6 +98,7 @@ const maxRememberedRetirements = 128;
 
 class OwnExpectations {
   readonly monitor: ExpectationMonitor;
+  readonly resolvers: ResolverObserver;
   readonly #context: Context;
   readonly #kinds: readonly ExpectationKind[];
   readonly #state: State<StoredExpectations>;
@@ -102,6 +117,7 @@ class OwnExpectations {
     this.#state = state;
     this.#retirements = saved?.retirements ?? [];
     this.#savedKey = keyOf(saved);
+    this.resolvers = new ResolverObserver(context);
     this.monitor = new ExpectationMonitor(
       {
         machine: context.machine,
@@ -110,7 +126,7 @@ class OwnExpectations {
         showsOwners: context.settings.consumers !== 'false',
         isRuleOn: (name) => context.rule(name) !== undefined,
         clientFaultOf: (port) => clientFaultOf(context.network.record(servedPortsKind, context.self.id), port),
-        queryDns: (query) => context.probes.queryDns(query),
+        resolvers: this.resolvers,
       },
       context.clock.now().monotonicMs,
     );

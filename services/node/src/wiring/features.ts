@@ -116,6 +116,7 @@ function featureContext(
     // The engine knows the keys of nodes, but never counts this node as revoked.
     isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
     setRevoked: (ids) => revoked.replace(ids),
+    lookForCause: (subjects) => running.forEach((feature) => feature.lookForCause?.(subjects)),
     probes: base.probes,
     builtInChecks: (given) => running.flatMap((feature) => feature.builtInChecks?.(given) ?? []),
     historyReadings: () => running.flatMap((feature) => feature.historyReadings?.() ?? []),

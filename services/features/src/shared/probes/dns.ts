@@ -17,7 +17,8 @@ export interface DnsQuery {
 export type DnsResult =
   { readonly ok: true } | { readonly ok: false; readonly isAnswered: boolean; readonly reason: string };
 
-const timeoutMs = 2_000;
+/** A query is repeated once, after this time. */
+export const dnsRetryMs = 2_000;
 
 /**
  * The error text for the DNS reply REFUSED. A working DNS server gives this reply if it resolves only internal names.
@@ -40,7 +41,7 @@ const reasons: Readonly<Record<string, string>> = {
  */
 export async function queryDns({ name, servers }: DnsQuery): Promise<DnsResult> {
   try {
-    const resolver = new Resolver({ timeout: timeoutMs, tries: 2 });
+    const resolver = new Resolver({ timeout: dnsRetryMs, tries: 2 });
     if (servers !== undefined) resolver.setServers(servers);
     await resolver.resolve4(name).catch((error: unknown) => {
       if (codeOf(error) !== 'ENODATA') throw error;

@@ -103,7 +103,10 @@ export interface DegradationReport {
 }
 
 /** Describes a degradation by the medians of the affected places, so that one place cannot dictate the figures. */
-export function reportDegradation(state: 'slow' | 'unreliable', affected: readonly Place[]): DegradationReport {
+export function reportDegradation(
+  state: 'slow' | 'unreliable',
+  affected: readonly Pick<Place, 'quality'>[],
+): DegradationReport {
   if (state === 'unreliable') {
     const share = median(affected.flatMap(({ quality }) => quality.unreliable?.share ?? []));
     return { text: `${Math.max(1, Math.round(100 * share))} %`, evidence: { value: share } };

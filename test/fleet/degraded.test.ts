@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest';
+import { isThorough } from '../support/repetitions.js';
+import { Fleet } from './rig/fleet.js';
+import { hosts } from './rig/layouts.js';
+
+/** Starts three hosts that check a shop on host-3. A check needs five minutes to learn the usual duration. */
+function startShop(warmUp: '1m' | '6m'): Promise<Fleet> {
+  return Fleet.start({
+    machines: hosts(3, (number) => (number === 3 ? { services: [{ name: 'shop', ports: [80], responseMs: 30 }] } : {})),
+    policy: { checks: { shop: 'http://host-3/' } },
+    warmUp,
+  });
+}
+
+it('a service that becomes 20 times slower sends one message within ten minutes, and one at its end', async () => {
+  const fleet = await startShop('6m');
+  const service = fleet.machine('host-3').service('shop');
+  service.responseMs = 600;
+  await fleet.run('6m');
+  expect(fleet.takeTexts()).toEqual([
+    expect.stringMatching(/^Warning: shop: slow from . of 3 places: \d+ ms instead of \d\d ms/),
+  ]);
+  service.responseMs = 30;
+  await fleet.run('4m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved: /)]);
+});
+
+it('a service that fails a fifth of its requests sends one message within ten minutes', async () => {
+  const fleet = await startShop('1m');
+  fleet.machine('host-3').service('shop').failureShare = 0.2;
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([
+    expect.stringMatching(/^Warning: shop: unreliable .* probes fail: HTTP status 500/),
+  ]);
+});
+
+it('a resolver that loses 30 % of the queries is one message about DNS, and no outage of the shop', async () => {
+  const fleet = await startShop('1m');
+  fleet.network.resolver.loss = 0.3;
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: DNS is unreliable on /)]);
+});
+
+it.runIf(isThorough)('a resolver that takes 3 s is one message about DNS, and the shop is not slow', async () => {
+  const fleet = await startShop('6m');
+  fleet.network.resolver.delayMs = 3_000;
+  await fleet.run('10m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: DNS is slow on /)]);
+});
+
+it('one failing foreign domain is no finding, and the loss of all public names is one warning', async () => {
+  const fleet = await startShop('1m');
+  fleet.network.resolver.failingNames = /^example\.com$/;
+  await fleet.run('3m');
+  expect([...fleet.takeTexts(), ...fleet.sentences()]).toEqual([]);
+  for (const name of ['host-1', 'host-2', 'host-3'])
+    fleet.machine(name).files.write('/etc/resolv.conf', 'nameserver 10.78.0.254\nsearch corp.test\n');
+  fleet.network.resolver.failingNames = /\.(?:com|net)$/;
+  await fleet.run('4m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: DNS resolves no public names on /)]);
+});
