@@ -16,7 +16,7 @@ alerts:
   # know only scraped nodes, so they replace a finding only while they fire.
   - alert: StarlingFinding
     expr: >-
-      max by (namespace, node, cause, problem, severity, summary) (
+      max by (namespace, node, cause, problem, severity, summary, incident, role) (
         starling_finding{PODS,quiet="false",cause!~"missing|filesystem-full|memory-used|cut-off"}
         unless (starling_finding{PODS,cause="key-shared"} and on () ALERTS{PODS,alertname="StarlingIdentityMisused"})
         unless (starling_finding{PODS,cause="certificate-expiring"} and on (namespace, id) (
@@ -29,7 +29,7 @@ alerts:
   # The finding, or the state if the target is too old for findings. Not if it is silenced, or another alert names the reason.
   - alert: StarlingMachineMissing
     expr: >-
-      max by (namespace, node) (
+      max by (namespace, node, incident, role) (
         (
           starling_finding{PODS,cause="missing"} unless on (namespace, id) starling_node_up{PODS} == 1
           or starling_node_state{PODS,state="failed"} == 1

@@ -11,7 +11,7 @@ groups:
             or last_over_time(starling:target_node:timestamp{job=~"starling|starling-network"}[1d]) and on (job, instance) up{job=~"starling|starling-network"})
       - alert: StarlingFinding
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|link-slowed|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|job-interrupted|job-hanging|policy-invalid|silenced-everywhere|workload-down|rollout-stuck|pods-cannot-start"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -25,7 +25,7 @@ groups:
           description: The page and `starling status` show the values behind it, and since when it has lasted.
       - alert: StarlingMachineMissing
         expr: |-
-          max by (node) (
+          max by (node, incident, role) (
             (
               starling_finding{job=~"starling|starling-network",cause="missing"} unless on (id) starling_node_up{job=~"starling|starling-network"} == 1
               or starling_node_state{job=~"starling|starling-network",state="failed"} == 1
@@ -170,7 +170,7 @@ groups:
           description: Neither the designated node nor those that open pages show respond, so the pages have no new data. The log of the instance has the reason.
       - alert: StarlingClusterDns
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-dns"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -184,7 +184,7 @@ groups:
           description: On all machines, check the CoreDNS pods in `kube-system`. On one machine, check its firewall, its conntrack table and its local DNS cache.
       - alert: StarlingClusterServices
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-services"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -198,7 +198,7 @@ groups:
           description: Check kube-proxy on the machine, or the network plugin that replaces kube-proxy.
       - alert: StarlingClusterApiServer
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-api-server"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -212,7 +212,7 @@ groups:
           description: On all machines, check the control plane and etcd. On one machine, check its route and firewall to the control plane.
       - alert: StarlingSourceFailed
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="source-failed"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -226,7 +226,7 @@ groups:
           description: The finding names the source and the reason. Repair the source, or remove it from the settings.
       - alert: StarlingCertificateExpiring
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="certificate-expiring"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -240,7 +240,7 @@ groups:
           description: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation.
       - alert: StarlingNoData
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="no-data"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -254,7 +254,7 @@ groups:
           description: Check the job or exporter that writes the series. If the series is gone for good, add it to `except` of the rule.
       - alert: StarlingRuleDoubtful
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="rule-doubtful"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -268,7 +268,7 @@ groups:
           description: The finding says what is doubtful. Correct the rules file.
       - alert: StarlingRulesInvalid
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="rules-invalid"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -282,7 +282,7 @@ groups:
           description: Correct the line that the finding names. The node will not start again with an invalid file.
       - alert: StarlingRuleUnmatched
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="rule-unmatched"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -296,7 +296,7 @@ groups:
           description: Compare the metric and `where` of the rule with the output of `starling rules`.
       - alert: StarlingMoreConditions
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="more-conditions"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -310,7 +310,7 @@ groups:
           description: "`starling rules --from <node> --all` lists every condition."
       - alert: StarlingFilesystemFilling
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="filesystem-filling"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -324,7 +324,7 @@ groups:
           description: Find the files that grow, often logs or backups. Rotate those files, or enlarge the file system.
       - alert: StarlingInodesUsed
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="inodes-used"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -338,7 +338,7 @@ groups:
           description: "Find directories with many small files: `du -x --inodes <mount point> | sort -n | tail`."
       - alert: StarlingFilesystemReadOnly
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="filesystem-read-only"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -352,7 +352,7 @@ groups:
           description: Look for I/O errors in `dmesg`. Check the disk and run `fsck` before you mount the file system for writing.
       - alert: StarlingFilesystemErrors
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="filesystem-errors"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -366,7 +366,7 @@ groups:
           description: Check the disk with `smartctl -a`, make a backup, and then check the file system.
       - alert: StarlingRaidDegraded
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="raid-degraded"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -380,7 +380,7 @@ groups:
           description: Find the disk with `mdadm --detail <array>`, and replace the disk.
       - alert: StarlingMemoryPressure
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="memory-pressure"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -394,7 +394,7 @@ groups:
           description: Stop or limit the largest consumer of memory, or add memory.
       - alert: StarlingOutOfMemory
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="out-of-memory"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -408,7 +408,7 @@ groups:
           description: "`journalctl -k -g oom` names the killed processes. Check that they run again, and limit the largest consumer."
       - alert: StarlingCpuBusy
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="cpu-busy"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -422,7 +422,7 @@ groups:
           description: Find the busiest process with `top`. If the load is intended, switch this rule off for the machine.
       - alert: StarlingIoPressure
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="io-pressure"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -436,7 +436,7 @@ groups:
           description: Find the busy disk with `iostat -x 1`, and the process with `iotop`. Look for disk errors in `dmesg`.
       - alert: StarlingNetworkErrors
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="network-errors"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -450,7 +450,7 @@ groups:
           description: Find the interface with `ip -s link`. Check its cable, its switch port and its duplex setting.
       - alert: StarlingTemperature
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="temperature"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -464,7 +464,7 @@ groups:
           description: Check the fans, the air flow and the temperature of the room.
       - alert: StarlingMemoryLimit
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="memory-limit"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -478,7 +478,7 @@ groups:
           description: Raise the memory limit of the workload, or find out why the workload grows.
       - alert: StarlingUnitFailed
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-failed"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -492,7 +492,7 @@ groups:
           description: Read `systemctl status <unit>`. Restart the unit, or clear the failure with `systemctl reset-failed <unit>`.
       - alert: StarlingUnitFailedMinor
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-failed-minor"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -506,7 +506,7 @@ groups:
           description: If the unit matters, read `journalctl -u <unit>`. `systemctl reset-failed` clears the finding.
       - alert: StarlingContainerCrashLoop
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="container-crash-loop"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -520,7 +520,7 @@ groups:
           description: Read `kubectl logs --previous` of the container.
       - alert: StarlingContainerThrottled
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="container-throttled"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -534,7 +534,7 @@ groups:
           description: Raise or remove the CPU limit, unless the pod is meant to run slowly.
       - alert: StarlingPodEvicted
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="pod-evicted"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -548,7 +548,7 @@ groups:
           description: "`kubectl get events --all-namespaces --field-selector reason=Evicted` names the resource."
       - alert: StarlingPortClosed
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="port-closed"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -562,7 +562,7 @@ groups:
           description: Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.
       - alert: StarlingPortGone
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="port-gone"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -576,7 +576,7 @@ groups:
           description: Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.
       - alert: StarlingPortStalled
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="port-stalled"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -590,7 +590,7 @@ groups:
           description: Check whether the service is frozen, overloaded or out of file descriptors. `ss -ltnp` shows the queue.
       - alert: StarlingUnitRestarting
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-restarting"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -604,7 +604,7 @@ groups:
           description: Read `journalctl -u <unit>` to find out why the service ends.
       - alert: StarlingUnitCycling
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-cycling"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -618,7 +618,7 @@ groups:
           description: Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.
       - alert: StarlingMountMissing
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-missing"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -632,7 +632,7 @@ groups:
           description: Mount the file system. If the mount is gone on purpose, run `starling retire <node> <mount point>`.
       - alert: StarlingMountGone
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-gone"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -646,7 +646,7 @@ groups:
           description: Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.
       - alert: StarlingMountFailing
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-failing"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -660,7 +660,7 @@ groups:
           description: Read `dmesg`, and check the disk. Then unmount the file system, repair it and mount it again.
       - alert: StarlingRouteMissing
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="route-missing"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -674,7 +674,7 @@ groups:
           description: Check `ip route` and the DHCP client. If the route is gone on purpose, run `starling retire <node> route`.
       - alert: StarlingDnsFailing
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-failing"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -688,7 +688,7 @@ groups:
           description: Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.
       - alert: StarlingLinkSlowed
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="link-slowed"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -702,7 +702,7 @@ groups:
           description: Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.
       - alert: StarlingMachineNotReady
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-not-ready"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -716,7 +716,7 @@ groups:
           description: Read `kubectl describe node <machine>`, and check the kubelet and the container runtime.
       - alert: StarlingMachineCondition
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-condition"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -730,7 +730,7 @@ groups:
           description: "`kubectl describe node <machine>` shows the message of the condition."
       - alert: StarlingKubeletDisk
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="kubelet-disk"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -744,7 +744,7 @@ groups:
           description: If unused images fill the disk, nothing needs to be done. Otherwise free space or enlarge the disk.
       - alert: StarlingKubeletDiskFull
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="kubelet-disk-full"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -758,7 +758,7 @@ groups:
           description: Free space or enlarge the disk. If your kubelet has other thresholds, change the rule.
       - alert: StarlingMachineWithoutNode
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="machine-without-node"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -772,7 +772,7 @@ groups:
           description: The finding gives the reason. `kubectl describe pod` shows why the Starling pod of the machine does not start.
       - alert: StarlingShutDown
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="shut-down"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -786,7 +786,7 @@ groups:
           description: Start the machine or its node. If the machine is gone for good, run `starling forget <node>`.
       - alert: StarlingCertificateExpired
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="certificate-expired"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -800,7 +800,7 @@ groups:
           description: Give the node a new certificate, and find out why the renewal failed.
       - alert: StarlingSilent
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="silent"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -814,7 +814,7 @@ groups:
           description: "Wait a few seconds: the node either returns or is reported as missing."
       - alert: StarlingConnectionFlapping
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="connection-flapping"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -828,7 +828,7 @@ groups:
           description: Check whether another device uses the IP address of the machine (`arping -D`). Then check its cable, switch port or wireless link.
       - alert: StarlingNameShared
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="name-shared"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -842,7 +842,7 @@ groups:
           description: Give each machine its own host name, or set `STARLING_NAME`.
       - alert: StarlingKeyShared
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="key-shared"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -856,7 +856,7 @@ groups:
           description: Stop one process, and give it an empty data directory. If nobody made a copy, treat the key as stolen.
       - alert: StarlingClock
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="clock"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -870,7 +870,7 @@ groups:
           description: Check the time synchronization of the machine with `timedatectl` or `chronyc tracking`.
       - alert: StarlingUnreadable
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="unreadable"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -884,7 +884,7 @@ groups:
           description: Run the same version of Starling on both nodes.
       - alert: StarlingCatchingUp
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="catching-up"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -898,7 +898,7 @@ groups:
           description: Wait, or ask another node.
       - alert: StarlingRecordsRejected
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="records-rejected"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -912,7 +912,7 @@ groups:
           description: The finding gives the reason and the next step. The log of the node names the sender.
       - alert: StarlingNetworkLoss
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="network-loss"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -926,7 +926,7 @@ groups:
           description: For one node, check its cable, its switch port and its interface errors. For zones, check the line between them.
       - alert: StarlingNetworkDelay
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="network-delay"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -940,7 +940,7 @@ groups:
           description: Look for a saturated line or a changed route, for example with `mtr`.
       - alert: StarlingNetworkCut
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="network-cut"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -954,7 +954,7 @@ groups:
           description: Check firewalls and routes between the nodes, in both directions.
       - alert: StarlingNetworkMtu
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="network-mtu"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -968,7 +968,7 @@ groups:
           description: Compare the MTU of the interfaces and tunnels on the path, and check that ICMP is not blocked.
       - alert: StarlingZoneUnreachable
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="zone-unreachable"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -982,7 +982,7 @@ groups:
           description: Check the power and the uplink of the zone.
       - alert: StarlingFeatureFailed
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="feature-failed"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -996,7 +996,7 @@ groups:
           description: The log of the node has the stack trace. Please report the error as a bug.
       - alert: StarlingNotificationsFailing
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="notifications-failing"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1010,7 +1010,7 @@ groups:
           description: The finding gives the reason. Correct the address or the network path, then run `starling notify`.
       - alert: StarlingNoSender
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="no-sender"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1024,7 +1024,7 @@ groups:
           description: Start one of those nodes, or set `STARLING_NOTIFY` on another node.
       - alert: StarlingRunningOut
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="running-out"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1038,7 +1038,7 @@ groups:
           description: Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.
       - alert: StarlingKernelLimit
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="kernel-limit"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1052,7 +1052,7 @@ groups:
           description: Find what uses the resource, or raise the limit with `sysctl`. docs/resources.md names the setting of each limit.
       - alert: StarlingProcessLimit
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="process-limit"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1066,7 +1066,7 @@ groups:
           description: Look for a leak, or raise `LimitNOFILE` or `TasksMax` of the service.
       - alert: StarlingSwapFull
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="swap-full"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1080,7 +1080,7 @@ groups:
           description: Find the process that uses most memory, or add memory or swap space.
       - alert: StarlingSwapThrashing
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="swap-thrashing"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1094,7 +1094,7 @@ groups:
           description: Find the process that uses most memory, or add memory.
       - alert: StarlingCpuSteal
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="cpu-steal"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1108,7 +1108,7 @@ groups:
           description: Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.
       - alert: StarlingCpuThrottled
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="cpu-throttled"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1122,7 +1122,7 @@ groups:
           description: If services are slow, check the CPU credits of the instance or the load of the physical host.
       - alert: StarlingMemoryErrors
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="memory-errors"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1136,7 +1136,7 @@ groups:
           description: Find the module with `edac-util` or `ras-mc-ctl --error-count`, and replace the module.
       - alert: StarlingBondDegraded
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="bond-degraded"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1150,7 +1150,7 @@ groups:
           description: Check the cable and the switch port of the link. `/proc/net/bonding` has the details.
       - alert: StarlingZfsPoolFull
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="zfs-pool-full"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1164,7 +1164,7 @@ groups:
           description: Run `zfs list -o space`. Delete data or snapshots, or add disks to the pool.
       - alert: StarlingCrashLoop
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="crash-loop"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1178,7 +1178,7 @@ groups:
           description: Read the end of the log before the last crash. Check the memory limit of the process, and the power of the machine.
       - alert: StarlingRevoked
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="revoked"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1192,7 +1192,7 @@ groups:
           description: To let the machine return, run `starling leave` on it and join with a new invitation.
       - alert: StarlingCheckDown
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="check-down"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1206,7 +1206,7 @@ groups:
           description: The finding names the phase that failed. `starling checks <name>` shows the result from each place.
       - alert: StarlingCheckUnreliable
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unreliable"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1220,7 +1220,7 @@ groups:
           description: Look for one broken replica behind a load balancer, or for overload. `unreliable` in the check sets another limit.
       - alert: StarlingCheckSlow
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="check-slow"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1234,7 +1234,7 @@ groups:
           description: Look at the load of the service and at what it needs. `slow` in the check sets a fixed limit.
       - alert: StarlingCheckPartial
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="check-partial"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1248,7 +1248,7 @@ groups:
           description: Look for a firewall, a route or a DNS server that differs for the named place.
       - alert: StarlingCheckUnknown
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="check-unknown"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1262,7 +1262,7 @@ groups:
           description: If the state lasts, compare `on` of the check with the labels of the nodes, and look at `STARLING_CHECKS` and `starling policy`.
       - alert: StarlingCheckCertificateExpiring
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="check-certificate-expiring"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1276,7 +1276,7 @@ groups:
           description: Renew the certificate, and make the server load the new certificate.
       - alert: StarlingProbersFailing
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="probers-failing"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1290,7 +1290,7 @@ groups:
           description: Look at the DNS, the routes and the firewall of these nodes. If they are isolated on purpose, set `STARLING_CHECKS=false` on them.
       - alert: StarlingJobFailed
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="job-failed"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1304,7 +1304,7 @@ groups:
           description: Read the output of the job, and run the job again. `starling job <name> --retire` removes a job for good.
       - alert: StarlingJobOverdue
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="job-overdue"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1318,7 +1318,7 @@ groups:
           description: Find out whether the job hangs, or its cron entry or timer no longer runs. `starling job <name> --retire` removes a job for good.
       - alert: StarlingJobInterrupted
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="job-interrupted"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1332,7 +1332,7 @@ groups:
           description: Find out what killed the run, and run the job again. The finding resolves when a later run ends.
       - alert: StarlingJobHanging
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="job-hanging"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1346,7 +1346,7 @@ groups:
           description: Find out what the run waits for, or raise `--max-duration`. Starling never stops a run.
       - alert: StarlingPolicyInvalid
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="policy-invalid"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1360,7 +1360,7 @@ groups:
           description: Correct the line that the finding names, or upgrade the nodes. `starling policy` shows what is in force.
       - alert: StarlingSilencedEverywhere
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="silenced-everywhere"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1374,7 +1374,7 @@ groups:
           description: If nobody intended that, run `starling silence cancel` with the id, and check the member that asked for it.
       - alert: StarlingWorkloadDown
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="workload-down"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1388,7 +1388,7 @@ groups:
           description: Read the events of its pods with `kubectl describe pod`. After a rollout, `kubectl rollout undo` goes back.
       - alert: StarlingRolloutStuck
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="rollout-stuck"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -1402,7 +1402,7 @@ groups:
           description: Read the events of the new pods with `kubectl describe pod`, or go back with `kubectl rollout undo`.
       - alert: StarlingPodsCannotStart
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="pods-cannot-start"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (

@@ -11,7 +11,7 @@ groups:
             or last_over_time(starling:target_node:timestamp{job=~"starling|starling-network"}[1d]) and on (job, instance) up{job=~"starling|starling-network"})
       - alert: StarlingFinding
         expr: |-
-          max by (node, cause, problem, severity, summary) (
+          max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause!~"missing|filesystem-full|memory-used|cut-off"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
@@ -25,7 +25,7 @@ groups:
           description: The page and `starling status` show the values behind it, and since when it has lasted.
       - alert: StarlingMachineMissing
         expr: |-
-          max by (node) (
+          max by (node, incident, role) (
             (
               starling_finding{job=~"starling|starling-network",cause="missing"} unless on (id) starling_node_up{job=~"starling|starling-network"} == 1
               or starling_node_state{job=~"starling|starling-network",state="failed"} == 1

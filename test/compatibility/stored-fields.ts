@@ -106,6 +106,7 @@ interface ListedFields {
     | 'announced.causeKey'
     | 'announced.finding'
     | 'announced.incarnation'
+    | 'announced.isFlapping'
     | 'announced.wasSilenced'
     | 'announced.worst'
     | 'announced.zone'

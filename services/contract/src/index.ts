@@ -10,6 +10,7 @@ export { mainMetrics } from './main-metrics.js';
 export { headlineOf, isExpected, startOf, titleOf, traitsOf } from './headline.js';
 export * from './incident-groups.js';
 export * from './incident-id.js';
+export * from './logged-incidents.js';
 export * from './names.js';
 export * from './printable.js';
 export * from './problems.js';

@@ -13,7 +13,7 @@ export * from './causes.js';
 export { ClockSteps } from './shared/clock-steps.js';
 export { conditionFindings } from './base/conditions/findings.js';
 export * from './base/conditions/record.js';
-export { withdrawalOf, withdrawalsKind, withdrawalTexts } from './base/conditions/withdrawals.js';
+export { withdrawalsKind } from './base/conditions/withdrawals.js';
 export { continueRecap, type Increment, incrementKind } from './history/increment.js';
 export * from './history/record.js';
 export * from './base/graph/cause-search.js';

@@ -120,7 +120,13 @@ async function startParts(base: NodeBase, onStop: (stop: Stop) => void): Promise
   onStop(() => kubernetes?.stop());
 
   const findings = new Findings(view);
-  const incidents = new IncidentKeeper({ findings, view, storage: base.storage });
+  const incidents = new IncidentKeeper({
+    findings,
+    view,
+    storage: base.storage,
+    scheduler: base.scheduler,
+    clock: base.clock,
+  });
   await incidents.start();
   onStop(() => incidents.stop(clock.now()));
   onStop(() => features.stop());

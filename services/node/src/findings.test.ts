@@ -65,11 +65,12 @@ it('a condition is a finding with a key, a subject, a sentence and its evidence'
 
 it('a node whose conditions cannot be read is unknown: neither well, nor resolved, nor as it was', () => {
   report([full]);
+  findings.current();
   reportGarbage();
   expect(sentences()).toEqual([
     'plover: its state is unknown: here cannot read its records (conditions). Run the same version on both',
   ]);
-  expect(view.timeline().map(({ text }) => text)).toEqual(['plover: /data is 98.0 % full.']);
+  expect(findings.incidents()[0]).toMatchObject({ outcome: 'open', finding: { id: full.id } });
   expect(view.unreadable()).toMatchObject({ conditions: 1 });
   report([]);
   expect(sentences()).toEqual([]);
@@ -134,4 +135,23 @@ it('Prometheus gets a series for each finding that stays the same while its valu
   expect(series()).toEqual(expected);
   report([{ ...full, value: 0.99, text: '/data is 99.0 % full' }]);
   expect(series()).toEqual(expected);
+});
+
+it('a missing machine names the problems that it had last', () => {
+  report([full]);
+  findings.current();
+  apply({ type: 'member-changed', origin: other, state: 'failed', previous: 'alive', incarnation: 1 });
+  expect(findings.current()).toMatchObject([{ cause: 'missing', lastKnown: ['/data is 98.0 % full'] }]);
+});
+
+it('Prometheus gets one label for a cause and its victim, and their roles', () => {
+  const draft = { subject: other, severity: 'critical', text: 'fails' } as const;
+  const drafts = [
+    { ...draft, cause: 'filesystem-full', about: `disk/${other}/` },
+    { ...draft, cause: 'unit-failed', about: `unit/${other}/db` },
+  ];
+  report([]);
+  findings.add({ findings: () => drafts });
+  const text = [...networkExposition(view, { findings: findings.current() })].join('');
+  expect(text).toMatch(/"filesystem-full".*,incident="(\w{8})",role="cause"} 1\n.*,incident="\1",role="affected"} 1/);
 });

@@ -49,6 +49,8 @@ export class Findings implements FindingsReader {
   computedAtMs = Number.NEGATIVE_INFINITY;
   /** Whether the state or the conditions of a node have changed since then. */
   hasStateChanged = false;
+  /** Called when `hasStateChanged` becomes true. */
+  onStateChange: () => void = () => undefined;
   readonly #view: FindingsView;
   readonly #tracker: ProblemTracker;
   readonly #features: FindingSource[] = [];
@@ -109,8 +111,10 @@ export class Findings implements FindingsReader {
   }
 
   #onStateChanged(): void {
-    this.hasStateChanged = true;
     this.invalidate();
+    if (this.hasStateChanged) return;
+    this.hasStateChanged = true;
+    this.onStateChange();
   }
 
   #compute(): readonly Finding[] {
@@ -157,7 +161,7 @@ export class Findings implements FindingsReader {
     this.log.update(problems, now);
     this.#graph = graph;
     this.#causeSearch.update(findings, graph, view.asOf.node);
-    this.#lastKnown = this.#lastProblems(view, 'unknown');
+    this.#lastKnown = this.#lastProblems(view, 'unknown').map((finding) => this.#tracker.annotate(finding));
     return sortFindings(findings.map((finding) => this.#tracker.annotate(finding)));
   }
 

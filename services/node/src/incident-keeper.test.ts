@@ -5,6 +5,7 @@ import { contractError } from '../../../test/support/contract-check.js';
 import { createView, findingsOfView, other } from '../../../test/support/network-view.js';
 import { historyHandlers, nodesAt } from './api/history-handlers.js';
 import { incidentHandlers } from './api/incident-handlers.js';
+import { VirtualTime } from '../../features/src/shared/virtual-time.fixture.js';
 import { IncidentKeeper } from './incident-keeper.js';
 
 /** The finding of the example in docs/extending.md. Its feature knows nothing of incidents. */
@@ -22,6 +23,8 @@ async function startNode(files = new Map<string, string>(), afterSeconds = 0) {
   const keeper = new IncidentKeeper({
     findings,
     view,
+    scheduler: new VirtualTime().scheduler,
+    clock: { now: () => now },
     storage: ({ name }) => ({
       read: async (parse) => (files.has(name) ? parse(files.get(name) ?? '') : null),
       get hasWriteError() {
@@ -69,6 +72,37 @@ it('a new feature gets its past without any code, although nobody looked and the
   const answer = await node.list();
   expect(answer.incidents).toMatchObject([{ durationSeconds: 120, outcome: 'resolved', source: 'observed' }]);
   expect(contractError(apiRoutes.listIncidents.response, answer)).toBeNull();
+});
+
+it.each([
+  [{ ...reboot, isCondition: true }, 'condition'],
+  [{ ...reboot, cause: 'clock' }, 'clock'],
+  [{ ...reboot, cause: 'key-shared' }, 'equivocation'],
+])('the stream gets the start and the end of %j from the log', async (draft, type) => {
+  const { state, view, pass } = await startNode();
+  state.drafts = [draft];
+  await pass(20);
+  state.drafts = [];
+  await pass(20);
+  expect(view.timeline().filter(({ conditions }) => conditions !== undefined)).toMatchObject([
+    { type, text: 'plover: needs a reboot.', conditions: [draft.cause] },
+    { type: 'recovered', conditions: [draft.cause] },
+  ]);
+});
+
+it('an incident with a victim is found by the id of either finding, with its cause', async () => {
+  const { state, pass, list, handlers } = await startNode();
+  const disk = { ...reboot, cause: 'filesystem-full', severity: 'critical', about: `disk/${other}/` } as const;
+  state.drafts = [{ ...reboot, about: `unit/${other}/db` }, disk];
+  await pass(20);
+  const { incidents } = await list();
+  expect(incidents).toHaveLength(2);
+  for (const { id } of incidents) {
+    const answer = await handlers.getIncident({ params: { id }, query: {} });
+    const whole = { cause: { finding: { cause: disk.cause } }, affected: [{ finding: { cause: reboot.cause } }] };
+    expect(answer).toMatchObject({ incident: { id }, whole });
+    expect(contractError(apiRoutes.getIncident.response, answer)).toBeNull();
+  }
 });
 
 it('a healthy node computes its findings every ten seconds, and writes nothing', async () => {
@@ -161,10 +195,12 @@ it('a condition keeps its start and its events keep their age while the clocks o
   // A node of an earlier release keeps the start that its wrong clock gave.
   expect([sinceAfter(0, startMs - yearMs), sinceAfter(-2 * yearMs, startMs - yearMs)]).toEqual([[0], [0]]);
 
+  apply({ type: 'views-compared', agreeing: 1, total: 1, views: 1 } as never);
+  view.addEvent({ type: 'condition', node: other, name: null, time: new Date(now.wallMs).toISOString(), text: '' });
   now.wallMs -= yearMs;
   apply({ type: 'views-compared', agreeing: 1, total: 1, views: 1 } as never);
   const ages = [...view.timeline(), ...(await view.events(0, other, findings.incidents()))]
     .filter(({ type }) => type === 'condition')
     .map(({ time }) => now.wallMs - Date.parse(time));
-  expect(ages).toEqual([20_000, 30_000]);
+  expect(ages).toEqual([0, 30_000]);
 });

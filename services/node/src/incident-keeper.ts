@@ -8,11 +8,11 @@ import {
   eventsOfIncident,
   formatIncidents,
   incidentLimits,
+  isAboutPresence,
   type LoggedIncident,
   parseIncidents,
-  startTypeOf,
 } from '@starling/features';
-import type { StoredFile, StoredFileOptions } from '@starling/features/node';
+import type { Scheduler, StoredFile, StoredFileOptions, Task } from '@starling/features/node';
 import type { Now } from '@starling/gossip';
 import type { Findings } from './findings.js';
 
@@ -30,6 +30,8 @@ const maxRecentClosed = 50;
 export interface IncidentKeeperOptions {
   readonly findings: Findings;
   readonly view: { nodeCount(): number; addEvent(event: TimelineEvent): void };
+  readonly scheduler: Scheduler;
+  readonly clock: { now(): Now };
   readonly storage: (file: StoredFileOptions) => StoredFile;
 }
 
@@ -43,13 +45,19 @@ export class IncidentKeeper {
   /** The incidents that have opened or closed since the last tick. */
   readonly #changed: LoggedIncident[] = [];
   #hasUnsavedChange = false;
+  #soon: Task | undefined;
   /** This time and the next are on the monotonic clock. */
   #savedAtMs = 0;
   #maySaveAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor({ findings, view, storage }: IncidentKeeperOptions) {
+  constructor({ findings, view, storage, scheduler, clock }: IncidentKeeperOptions) {
     this.#findings = findings;
     this.#view = view;
+    // An idle node measures rarely, but must soon notice a new fault, since it may have to look for the fault's cause.
+    findings.onStateChange = (): void => {
+      this.#soon?.cancel();
+      this.#soon = scheduler.after(this.#pauseMs, () => this.tick(clock.now()));
+    };
     this.#archiveFile = storage({ name: 'incidents.json', maxBytes, content: 'list of past incidents' });
     this.#recentFile = storage({ name: 'incidents-recent.json', maxBytes, content: 'list of recent incidents' });
   }
@@ -66,11 +74,15 @@ export class IncidentKeeper {
     this.#hasUnsavedChange = recent.some(({ outcome }) => outcome === 'open');
   }
 
+  get #pauseMs(): number {
+    const { minMs, msPerNode } = this.#findings.hasStateChanged ? pauses.afterChange : pauses.otherwise;
+    return Math.max(minMs, msPerNode * this.#view.nodeCount());
+  }
+
   /** Call it with each measurement of this node. */
   tick({ monotonicMs }: Now): void {
-    const { computedAtMs, hasStateChanged, log } = this.#findings;
-    const { minMs, msPerNode } = hasStateChanged ? pauses.afterChange : pauses.otherwise;
-    if (monotonicMs - computedAtMs >= Math.max(minMs, msPerNode * this.#view.nodeCount())) this.#findings.current();
+    const { computedAtMs, log } = this.#findings;
+    if (monotonicMs - computedAtMs >= this.#pauseMs) this.#findings.current();
     for (const incident of this.#changed.splice(0)) {
       this.#hasUnsavedChange = true;
       this.#addToStream(incident);
@@ -81,13 +93,14 @@ export class IncidentKeeper {
 
   /** Saves what has not been saved yet, and waits for earlier writes. Never rejects. */
   async stop({ monotonicMs }: Now): Promise<void> {
+    this.#soon?.cancel();
     if (this.#findings.log.incidents.length > 0) await this.#save(monotonicMs);
   }
 
-  /** The view itself tells the stream about conditions, absences, clocks and keys. */
+  /** The view itself tells the stream when a node goes or returns, since it knows the reason. */
   #addToStream(incident: LoggedIncident): void {
     const { finding, outcome } = incident;
-    if (finding.isCondition || startTypeOf(incident) !== 'condition' || causeOf(finding.cause).isTransient) return;
+    if (isAboutPresence(incident) || causeOf(finding.cause).isTransient) return;
     const [start, end] = eventsOfIncident(incident);
     const event = outcome === 'open' ? start : end;
     if (event !== undefined) this.#view.addEvent(event);

@@ -38,3 +38,23 @@ it('one incident has its end and advice, without the control characters that a n
 it('the CSV has the worst value as a number, and no cell that a spreadsheet would run', () => {
   expect(incidentsCsv([disk])).toContain(`,"'=host-2","/srv is 98 % full",1800,0.98\n`);
 });
+
+it('a cause and its victim are one incident, with the id and the severity of the victim that came first', () => {
+  const incident = '00000001-1797862790';
+  const cause = { ...disk, finding: { ...disk.finding, severity: 'warning', role: 'cause', incident } } as const;
+  const shop = { ...findingOf('c', 'down', { name: 'shop' }), role: 'affected', incident } as const;
+  const victim = { ...disk, id: incident, finding: shop };
+  expect(
+    formatIncidentList({ asOf, incidents: [cause, victim] })
+      .trim()
+      .split('\n')
+      .slice(1),
+  ).toEqual([
+    expect.stringMatching(/^00000001-\d+ .* critical +=host-2: /),
+    expect.stringMatching(/^ +Affected: shop$/),
+  ]);
+  const whole = { cause, affected: [victim], meaning: 'Full.', advice: '' };
+  expect(formatIncident({ asOf, incident: victim, meaning: 'Down.', advice: '', whole })).toMatch(
+    /^=host-2: [^]*Affected +shop: down \(30 min[^]*Meaning +Full/,
+  );
+});

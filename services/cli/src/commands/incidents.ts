@@ -6,6 +6,8 @@ import {
   type IncidentInfo,
   type IncidentResponse,
   type IncidentsResponse,
+  joinIncident,
+  joinIncidents,
   parseIncidentId,
   printable,
   printableJson,
@@ -63,14 +65,21 @@ export const incidentsCommand = defineCommand({
 /** Lists the oldest incident first, so that the newest is above the prompt. */
 export function formatIncidentList({ asOf, incidents }: IncidentsResponse): string {
   if (incidents.length === 0) return 'No incidents in this period.\n';
-  const rows = incidents.map((incident) => {
-    const { id, start, finding } = incident;
-    return [id, timeOf(start, asOf.time), durationText(incident), finding.severity, finding.sentence].map(printable);
-  });
-  return formatTable([['ID', 'START', 'DURATION', 'SEVERITY', 'AT ITS WORST'], ...rows.reverse()]);
+  const rows = joinIncidents(incidents)
+    .reverse()
+    .flatMap((incident) => {
+      const { id, start, finding, affected } = incident;
+      const row = [id, timeOf(start, asOf.time), durationText(incident), finding.severity, finding.sentence];
+      return [row, ...(affected === '' ? [] : [['', '', '', '', affected]])].map((cells) => cells.map(printable));
+    });
+  return formatTable([['ID', 'START', 'DURATION', 'SEVERITY', 'AT ITS WORST'], ...rows]);
 }
 
-export function formatIncident({ asOf, incident, meaning, advice }: IncidentResponse): string {
+export function formatIncident(answer: IncidentResponse): string {
+  const { asOf, whole } = answer;
+  const { meaning, advice } = whole ?? answer;
+  const victims = whole?.affected ?? [];
+  const incident = joinIncident(whole?.cause ?? answer.incident, victims);
   const { start, end, finding } = incident;
   const rows = [
     ['Cause', `${finding.cause} (${finding.severity})`],
@@ -78,6 +87,7 @@ export function formatIncident({ asOf, incident, meaning, advice }: IncidentResp
     ...(end === null ? [] : [['End', timeOf(end, asOf.time)]]),
     ['Duration', durationText(incident)],
     ...describeChangesBefore([finding]).map((text) => ['Changed', text]),
+    ...victims.map((victim) => ['Affected', `${victim.finding.sentence} (${durationText(victim)})`]),
     ['Meaning', meaning],
     ['What to do', advice],
   ];

@@ -15,7 +15,12 @@ export const listIncidents = {
   },
   response: object({
     asOf,
-    incidents: { type: 'array', items: incident, description: 'Newest first, at most 5,000' },
+    incidents: {
+      type: 'array',
+      items: incident,
+      description:
+        'One entry for each finding, newest first, at most 5,000. A cause and its victims share `finding.incident`',
+    },
   }),
 } as const satisfies ApiRoute;
 
@@ -24,7 +29,24 @@ export const getIncident = {
   path: '/v1/incidents/:id',
   summary: 'One incident, with the meaning of its cause and advice',
   params: { id: { type: 'string', description: 'Id of the incident' } },
-  response: object({ asOf, incident, meaning: { type: 'string' }, advice: { type: 'string' } }),
+  response: object(
+    {
+      asOf,
+      incident,
+      meaning: { type: 'string' },
+      advice: { type: 'string' },
+      whole: {
+        ...object({
+          cause: incident,
+          affected: { type: 'array', items: incident, description: 'At most 1,000' },
+          meaning: { type: 'string' },
+          advice: { type: 'string' },
+        }),
+        description: 'If the incident has several findings: its cause with meaning and advice, and its victims',
+      },
+    },
+    ['whole'],
+  ),
 } as const satisfies ApiRoute;
 
 export type IncidentInfo = FromSchema<typeof incident>;

@@ -5,7 +5,7 @@
 import { Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { maxChecks } from '../base/policy/limits.js';
-import { outcomeCodes, type ProbeOutcome } from '../shared/probes/outcomes.js';
+import { isFailure, outcomeCodes, type ProbeOutcome } from '../shared/probes/outcomes.js';
 import type { ProbeResult } from '../shared/probes/probes.js';
 import { codecOf, field } from '../shared/fields.js';
 import { optionalField, type Quality, qualityField } from '../shared/verdicts/quality.js';
@@ -61,6 +61,7 @@ function readVote(reader: Reader): Vote {
 export const votesKind: RecordKind<Votes> = {
   name: 'votes',
   number: 1056,
+  showsFault: ({ votes }) => votes.some(({ outcome }) => isFailure(outcome)),
   summary: 'The results of the checks that the node probes, each with its last day.',
   maxBytes: 8 + 1 + maxChecks * maxVoteBytes,
   examples: [

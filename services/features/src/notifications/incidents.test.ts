@@ -192,7 +192,7 @@ describe('the end of a problem', () => {
   });
 });
 
-it('damping announces a flapping outage again once it lasts for 90 s', async () => {
+it('damping announces a flapping outage again once it lasts', async () => {
   const network = await SenderNetwork.start(3);
   for (let i = 0; i < 8; i++) await pass(network, 30, ...(i % 2 === 0 ? [service('shop')] : []));
   expect(network.told.at(-1)).toBe('begun down:shop (flapping)');

@@ -41,6 +41,7 @@ export interface KnownProblem extends SavedProblem {
   readonly causeKey?: string | undefined;
   /** True if a silence has covered the problem, and people have not been told of the silence's end. */
   readonly wasSilenced?: boolean;
+  readonly isFlapping?: boolean;
 }
 
 export const notificationTimes = {
@@ -100,10 +101,10 @@ export class NotificationPlan {
 
   /** The problems that have been notified as firing, and not yet as resolved. */
   get announced(): KnownProblem[] {
-    return [...this.#news.values()].flatMap(({ problem, zone, wasSilenced, isTold }) => {
+    return [...this.#news.values()].flatMap(({ problem, zone, wasSilenced, isFlapping, isTold }) => {
       const { finding, worst, incarnation, cause } = problem;
       const causeKey = cause === null ? undefined : rootOf(cause).finding.key;
-      return isTold ? { finding, worst, zone, incarnation, causeKey, wasSilenced } : [];
+      return isTold ? { finding, worst, zone, incarnation, causeKey, wasSilenced, isFlapping } : [];
     });
   }
 

@@ -14,7 +14,7 @@ export const flappingLimits = {
   /** A flapping problem is announced as resolved only after it has stayed away for this long. */
   stableMs: 600_000,
   /** A flapping problem is announced again once it has lasted this long without a break. */
-  lastingMs: { critical: 90_000, warning: 600_000 },
+  lastingMs: { critical: 75_000, warning: 600_000 },
 } as const;
 
 /** Another node may see a problem, and notify about it, earlier than this node. This is the largest expected lead. */
@@ -61,7 +61,7 @@ export class ProblemNews {
     problem: Problem,
     counts: ToldCounts,
     nowMs: number,
-    saved?: { readonly zone?: string | undefined; readonly wasSilenced?: boolean },
+    saved?: { readonly zone?: string | undefined; readonly wasSilenced?: boolean; readonly isFlapping?: boolean },
   ) {
     const { state, finding } = problem;
     this.problem = problem;
@@ -73,6 +73,7 @@ export class ProblemNews {
     this.#observed = { state, finding, isTold: false };
     this.#changedAtMs = nowMs;
     this.#isOnlyCause = finding.isQuiet === true && finding.role === 'cause';
+    if (saved?.isFlapping === true) this.#toldAtMs = Array<number>(flappingLimits.count).fill(nowMs);
     if (saved !== undefined) return;
     // If no node was running when this problem last ended, the problem is still marked as "already notified". Clear
     // that mark, or the new occurrence would never cause a notification.
@@ -104,11 +105,11 @@ export class ProblemNews {
 
   /** How long the "resolved" message waits. An outage that has lasted is no flap, so its end is sent at once. */
   get endDelayMs(): number {
-    const isDamped = this.#isFlapping && this.#firedForMs < flappingLimits.stableMs;
+    const isDamped = this.isFlapping && this.#firedForMs < flappingLimits.stableMs;
     return isDamped && this.problem.end?.outcome === 'resolved' ? flappingLimits.stableMs : 0;
   }
 
-  get #isFlapping(): boolean {
+  get isFlapping(): boolean {
     return this.#toldAtMs.length >= flappingLimits.count;
   }
 
@@ -142,7 +143,7 @@ export class ProblemNews {
     if (isTold && !before.isTold) this.#toldAtMs = [...this.#toldAtMs, nowMs];
     // Drop old times only after the "resolved" message was sent, so that the problem counts as flapping until then.
     if (!isTold)
-      this.#toldAtMs = this.#isFlapping ? [] : this.#toldAtMs.filter((atMs) => nowMs - atMs < flappingLimits.windowMs);
+      this.#toldAtMs = this.isFlapping ? [] : this.#toldAtMs.filter((atMs) => nowMs - atMs < flappingLimits.windowMs);
   }
 
   /** Plans the message for people about an incident that has this problem as its cause, with or without victims. */
@@ -161,7 +162,7 @@ export class ProblemNews {
     this.#mayBeFormerVictim &&= this.isListed || problem.cause !== null;
     // The problem needs a message of its own if people know it only as a victim.
     const isPromoted = this.isListed && this.#mayBeFormerVictim && (groupsIncidents || problem.cause === null);
-    const isLasting = this.#isFlapping && this.#firedForMs >= flappingLimits.lastingMs[this.severity];
+    const isLasting = this.isFlapping && this.#firedForMs >= flappingLimits.lastingMs[this.severity];
     if (isLasting) wanted.push(keys.lasting);
     // A weak or claimed link must not mute a victim, so people get an update for such a victim.
     const doubtful = victims.filter((victim) => victim.isAlerting && victim.finding.certainty === 'possible');

@@ -1,5 +1,5 @@
 /** The incidents that this node has logged, together with those in the signed histories of the nodes. */
-import { ProblemError, type RouteHandlers } from '@starling/contract';
+import { type IncidentResponse, ProblemError, type RouteHandlers } from '@starling/contract';
 import { causeOf, describeIncident, endOf, findIncident, type LoggedIncident } from '@starling/features';
 import type { Now } from '@starling/gossip';
 import type { FindingsReader, NetworkReader } from '../network-reader.js';
@@ -8,6 +8,7 @@ import { readQueryTime } from './time-query.js';
 
 /** An answer has at most this many incidents; the newest are kept. */
 const maxIncidents = 5_000;
+const maxVictims = 1_000;
 
 export function incidentHandlers(
   view: NetworkReader,
@@ -40,8 +41,34 @@ export function incidentHandlers(
           `${view.asOf().name} does not know this incident. Ask another node, or list the incidents with GET /v1/incidents.`,
         );
       const { meaning, advice } = causeOf(incident.finding.cause);
-      return { asOf: view.asOf(), incident: describeIncident(incident, clock.now().wallMs), meaning, advice };
+      const { wallMs } = clock.now();
+      const whole = wholeIncident(logged, id, wallMs) ?? wholeIncident(logged, incident.finding.incident, wallMs);
+      return {
+        asOf: view.asOf(),
+        incident: describeIncident(incident, wallMs),
+        meaning,
+        advice,
+        ...(whole && { whole }),
+      };
     },
+  };
+}
+
+function wholeIncident(
+  logged: readonly LoggedIncident[],
+  id: string | undefined,
+  nowMs: number,
+): IncidentResponse['whole'] {
+  const members = logged.filter(({ finding }) => id !== undefined && finding.incident === id);
+  const cause = members.find(({ finding }) => finding.role === 'cause');
+  if (cause === undefined) return undefined;
+  const victims = members.filter((member) => member !== cause).slice(0, maxVictims);
+  const { meaning, advice } = causeOf(cause.finding.cause);
+  return {
+    cause: describeIncident(cause, nowMs),
+    affected: victims.map((victim) => describeIncident(victim, nowMs)),
+    meaning,
+    advice,
   };
 }
 

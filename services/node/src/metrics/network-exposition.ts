@@ -1,5 +1,6 @@
 /** Nodes and their metrics in the Prometheus text format. */
 import { type Finding, type NodeSummary, printable } from '@starling/contract';
+import { incidentLabelOf } from '@starling/features';
 import { raisesAlert } from './finding-selection.js';
 import {
   familyName,
@@ -219,7 +220,7 @@ const steadySummaries: ReadonlyMap<string, string> = new Map([
   ['network-cut', 'some nodes that run cannot reach each other'],
 ]);
 
-/** No label may change while a problem lasts: that would end its alert and begin another. So the sentence is no label. */
+/** A label that changes ends the finding's alert and begins another. So the sentence is no label. */
 function findingFamily(texts: Texts, { findings = [], lastKnown = [], nameOf }: ExpositionOptions): Family {
   const family = new Family(texts, 'starling_finding', '1 for each finding; absent once it is resolved');
   for (const finding of [...findings, ...lastKnown]) {
@@ -233,6 +234,11 @@ function findingFamily(texts: Texts, { findings = [], lastKnown = [], nameOf }: 
       subject: subject.type,
       summary: steady === undefined ? `${printable(name)} ${phrase}` : `${printable(name)}: ${steady}`,
       quiet: String(!raisesAlert(finding)),
+      // Only a finding that shares its incident gets these labels, so a lone finding keeps the series of earlier releases.
+      ...(finding.incident !== undefined && {
+        incident: incidentLabelOf(finding.causeKey ?? finding.key),
+        role: finding.role ?? 'cause',
+      }),
     });
     family.add(formatLabels({ node: name, id: node }), labels, 1);
   }

@@ -48,14 +48,11 @@ export class Anomalies {
   }
 
   #reportKeyUse(id: NodeId, use: KeyUse, now: Now): void {
-    const name = this.#table.timeline.displayName(id);
-    const texts = {
-      unclear: `Others have newer records of ${name} than its own: its data directory was restored, or another process uses its key.`,
-      shared: `Two processes use the key of ${name}: stop one of them.`,
-      single: `The key of ${name} is no longer used by two processes.`,
-    } as const;
-    if (use === 'single') this.#table.timeline.add('recovered', id, texts[use], now, { conditions: ['key-shared'] });
-    else this.#table.timeline.add('equivocation', id, texts[use], now);
+    // A conflict that proves nothing is no finding, so the incident log has no event for it.
+    if (use === 'unclear') {
+      const text = `Others have newer records of ${this.#table.timeline.displayName(id)} than its own: its data directory was restored, or another process uses its key.`;
+      this.#table.timeline.add('equivocation', id, text, now);
+    }
     this.#table.options.onKeyUseChanged?.(id, use);
     this.#table.notifyChanged(id);
   }
@@ -63,13 +60,7 @@ export class Anomalies {
   #compareClocks(now: Now): void {
     const isAlive = (id: NodeId) => this.#table.nodes.get(id)?.state === 'alive';
     for (const { id, offsetMs } of this.#clocks.compare(isAlive, now.monotonicMs)) {
-      const seconds = Math.round(offsetMs / 1_000);
-      const clock = `The clock of ${this.#table.timeline.displayName(id)}`;
-      const offset = `${Math.abs(seconds)} s ${seconds > 0 ? 'ahead of' : 'behind'} the others`;
-      if (seconds === 0)
-        this.#table.timeline.add('recovered', id, `${clock} is correct again.`, now, { conditions: ['clock'] });
-      else this.#table.timeline.add('clock', id, `${clock} is ${offset}.`, now);
-      this.#table.options.onClockChanged?.(id, seconds);
+      this.#table.options.onClockChanged?.(id, Math.round(offsetMs / 1_000));
       this.#table.notifyChanged(id);
     }
   }

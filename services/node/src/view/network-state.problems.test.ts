@@ -47,13 +47,9 @@ describe('the key of a node', () => {
       apply(viewsCompared);
     }
     expect([view.node(other)?.isKeyShared, view.detail(other)?.isKeyShared]).toEqual([true, true]);
-    expect(timelineTexts().slice(1)).toEqual(['Two processes use the key of plover: stop one of them.']);
     now.monotonicMs += keyConflictWindowMs;
     apply(viewsCompared, viewsCompared);
     expect(view.node(other)).not.toHaveProperty('isKeyShared');
-    expect(timelineTexts().slice(2)).toEqual(['The key of plover is no longer used by two processes.']);
-    // The event must name the problem that ended, or the web UI would show all of the node's problems as over.
-    expect(view.timeline().at(-1)?.conditions).toEqual(['key-shared']);
     expect(keyUses).toEqual(['bb shared', 'bb single']);
   });
 
@@ -61,7 +57,7 @@ describe('the key of a node', () => {
     rise(1, 100);
     for (let i = 2; i < 9; i++) rise(i, 2);
     rise(20, 7);
-    expect(timelineTexts()).toEqual([]);
+    expect(keyUses).toEqual([]);
   });
 
   it('is reported at once when the node signed two records with one sequence number, and not again for each', () => {
@@ -77,7 +73,7 @@ describe('the key of a node', () => {
       { ...proof },
       { type: 'bundle-rejected', origin: other, via: third, verdict: 'reject', reason: 'equivocation' },
     );
-    expect(timelineTexts()).toEqual(['Two processes use the key of plover: stop one of them.']);
+    expect(keyUses).toEqual(['bb shared']);
   });
 
   it('is unclear to the node itself after one conflict, which a restored data directory causes too', () => {
@@ -86,7 +82,7 @@ describe('the key of a node', () => {
     expect(view.self()).not.toHaveProperty('isKeyShared');
     for (let i = 0; i < 5; i++) apply({ ...conflict, repeated: true });
     expect(keyUses).toEqual(['aa unclear', 'aa shared']);
-    expect(view.timeline()).toHaveLength(2);
+    expect(timelineTexts()).toEqual([expect.stringContaining('was restored')]);
   });
 });
 
@@ -136,7 +132,7 @@ describe('a node without peers', () => {
   });
 });
 
-it('shows the conditions that a node reports, when they begin and end, and none of its previous life', () => {
+it('shows the conditions that a node reports, and none of its previous life', () => {
   const full = {
     id: 'filesystem-full:/data',
     severity: 'critical' as const,
@@ -153,15 +149,6 @@ it('shows the conditions that a node reports, when they begin and end, and none 
   expect(view.node(other)?.conditions).toEqual([{ ...shown, since: new Date(sinceMs).toISOString() }]);
   report(2, []);
   expect(view.node(other)).not.toHaveProperty('conditions');
-  expect(view.timeline()).toMatchObject([
-    { type: 'condition', text: 'plover: /data is 98.0 % full.', conditions: [full.id] },
-    {
-      type: 'recovered',
-      text: 'Resolved: plover. The problem was: /data is 98.0 % full.',
-      conditions: [full.id],
-      severity: 'critical',
-    },
-  ]);
   report(3, [full]);
   apply(core.merge({ origin: other, via: third, incarnation: 2, sequence: 1, descriptor }, now.monotonicMs));
   expect(view.node(other)).not.toHaveProperty('conditions');

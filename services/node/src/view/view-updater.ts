@@ -1,14 +1,6 @@
 /** Updates this node's picture of the network from the events of the gossip engine. */
-import { type Absence, type Agreement, printable, resolvedText } from '@starling/contract';
-import {
-  type Condition,
-  conditionsKind,
-  type RecordKind,
-  recordKinds,
-  withdrawalOf,
-  withdrawalsKind,
-  withdrawalTexts,
-} from '@starling/features';
+import { type Absence, type Agreement } from '@starling/contract';
+import { type Condition, conditionsKind, type RecordKind, recordKinds } from '@starling/features';
 import { type EngineEvent, equalBytes, type NodeId, type Now, type RejectionReason } from '@starling/gossip';
 import { Anomalies } from './anomalies.js';
 import { printableReason } from './event-timeline.js';
@@ -148,7 +140,7 @@ export class ViewUpdater {
       const sample = node.metrics.sampleOf(kind, payload);
       if (sample !== null) this.#recent.add(origin, sample.metrics, sample.values, now.monotonicMs - ageMs);
       const featureKind = featureKinds.get(kind);
-      if (featureKind !== undefined) this.#onFeatureRecord(node, featureKind, payload, now);
+      if (featureKind !== undefined) this.#onFeatureRecord(node, featureKind, payload);
     }
     // Check whether two processes use this node key, but only for other nodes. For this node's own key, the gossip
     // engine does the check.
@@ -163,47 +155,19 @@ export class ViewUpdater {
     this.#table.notifyChanged(origin, isDescribed ? 'description' : hasNewState ? 'state' : 'record');
   }
 
-  #onFeatureRecord(node: NodeRecord, kind: RecordKind, payload: Uint8Array, now: Now): void {
+  #onFeatureRecord(node: NodeRecord, kind: RecordKind, payload: Uint8Array): void {
     const value = kind.decode(payload);
     node.records.setReadable(kind.name, value !== null);
     if (value === null) {
       this.unreadable[kind.name] = (this.unreadable[kind.name] ?? 0) + 1;
-      // If a node's alerts cannot be decoded, clear them without a "resolved" event, because their state is unknown.
+      // If a node's alerts cannot be decoded, clear them. The tracker then treats them as unknown.
       if (kind === conditionsKind) node.conditions = [];
       return;
     }
-    if (kind === conditionsKind) this.#updateConditions(node, value as readonly Condition[], now);
+    if (kind === conditionsKind) node.conditions = value as readonly Condition[];
+    if (kind.showsFault?.(value) === true) this.#table.notifyChanged(node.id, 'state');
     for (const { kind: wanted, listener } of this.#recordListeners)
       if (wanted === kind.number) listener(node.id, value);
-  }
-
-  #updateConditions(node: NodeRecord, current: readonly Condition[], now: Now): void {
-    const without = (conditions: readonly Condition[], others: readonly Condition[]): readonly Condition[] =>
-      conditions.filter(({ id }) => !others.some((other) => other.id === id));
-    const previous = node.conditions;
-    node.conditions = current;
-    const report = (type: 'condition' | 'recovered', changed: readonly Condition[], beginning?: string): void => {
-      for (const severity of ['critical', 'warning'] as const) {
-        const conditions = changed.filter((condition) => condition.severity === severity);
-        if (conditions.length === 0) continue;
-        const texts = printable(conditions.map(({ text }) => text).join('; '));
-        const problem = `${node.name}: ${texts}`;
-        const end = beginning === undefined ? resolvedText(node.name, texts) : `${beginning}: ${problem}`;
-        const sentence = type === 'condition' ? problem : end;
-        const ids = conditions.map(({ id }) => id);
-        this.#table.timeline.add(type, node.id, `${sentence}.`, now, { conditions: ids, severity });
-      }
-    };
-    report('condition', without(current, previous));
-    const ended = without(previous, current);
-    if (ended.length === 0) return;
-    const reasons = new Map(ended.map(({ id }) => [id, withdrawalOf(id, node.records.read(withdrawalsKind))]));
-    for (const reason of new Set(reasons.values()))
-      report(
-        'recovered',
-        ended.filter(({ id }) => reasons.get(id) === reason),
-        reason && withdrawalTexts[reason],
-      );
   }
 
   #updateIsolation(now: Now): void {

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The incidents of the last month, newest first. */
 import { computed, ref } from 'vue';
-import { printable } from '@starling/contract';
+import { joinIncidents, printable } from '@starling/contract';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { describeDuration } from '../../domain/incident-text.js';
 import { useIncidentList } from '../../stores/incidents.js';
@@ -16,8 +16,8 @@ const filter = ref('');
 
 const matching = computed(() => {
   const words = filter.value.toLowerCase().split(/\s+/);
-  return (answer.value?.incidents ?? []).filter(({ finding }) =>
-    words.every((word) => `${finding.sentence} ${finding.cause}`.toLowerCase().includes(word)),
+  return joinIncidents(answer.value?.incidents ?? []).filter(({ finding, affected }) =>
+    words.every((word) => `${finding.sentence} ${finding.cause} ${affected}`.toLowerCase().includes(word)),
   );
 });
 const startOf = (start: string): string => formatDateTime(new Date(answer.value?.pageMsOf(start) ?? 0).toISOString());
@@ -47,6 +47,7 @@ const startOf = (start: string): string => formatDateTime(new Date(answer.value?
               describeDuration(incident)
             }}</component></span
           >
+          <span v-if="incident.affected !== ''" class="affected secondary">{{ printable(incident.affected) }}</span>
         </li>
       </ol>
       <p v-if="matching.length === 0" class="secondary rest">No incident matches the filter.</p>
@@ -76,6 +77,9 @@ li {
 }
 .what {
   overflow-wrap: anywhere;
+}
+.affected {
+  grid-column: 2 / -1;
 }
 .what:not(:hover) {
   color: inherit;

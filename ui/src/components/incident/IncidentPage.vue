@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /** The page of one incident: what happened, where and when, what changed before, who was notified, what to do, and the chart. */
 import { computed } from 'vue';
-import { describeChangesBefore, printable } from '@starling/contract';
+import { describeChangesBefore, joinIncident, printable } from '@starling/contract';
 import { formatCount, formatDateTime } from '../../domain/format.js';
 import { describeDuration, describeNotification, fillAdvice, splitCode } from '../../domain/incident-text.js';
 import { nameOf } from '../../domain/network-view.js';
@@ -27,7 +27,10 @@ const { answer, error } = useIncident(props.id);
 
 const shown = computed(() => {
   if (answer.value === null) return null;
-  const { incident, meaning, advice, pageMsOf } = answer.value;
+  const { whole, pageMsOf } = answer.value;
+  const { meaning, advice } = whole ?? answer.value;
+  const victims = whole?.affected ?? [];
+  const incident = joinIncident(whole?.cause ?? answer.value.incident, victims);
   const { finding, start, end } = incident;
   const { value: view } = network.newest;
   const untilMs = end === null ? null : pageMsOf(end);
@@ -35,6 +38,7 @@ const shown = computed(() => {
     id: incident.id,
     outcome: incident.outcome,
     incident,
+    victims,
     finding,
     fromMs: pageMsOf(start),
     untilMs,
@@ -94,6 +98,15 @@ const timeText = (atMs: number): string => formatDateTime(new Date(atMs).toISOSt
           <template v-if="shown.untilMs !== null">to {{ timeText(shown.untilMs) }}</template>
           ({{ describeDuration(shown.incident) }})
         </dd>
+        <template v-if="shown.victims.length > 0">
+          <dt>Affected</dt>
+          <dd>
+            <p v-for="victim in shown.victims.slice(0, maxNames)" :key="victim.id">
+              {{ printable(victim.finding.sentence) }} <span class="secondary">({{ describeDuration(victim) }})</span>
+            </p>
+            <p v-if="shown.victims.length > maxNames">and {{ formatCount(shown.victims.length - maxNames) }} more</p>
+          </dd>
+        </template>
         <dt>What changed</dt>
         <dd>
           <p v-for="change in shown.changes" :key="change">{{ change }}</p>

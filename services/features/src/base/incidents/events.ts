@@ -6,7 +6,7 @@ import type { LoggedIncident } from './incident.js';
 
 /**
  * Maps some finding ids to a dedicated type of timeline event: a `missing` node gives a `failed` event, for example.
- * The node sends events of these types to clients directly. All other findings give a `condition` event.
+ * All other findings give a `condition` event.
  */
 const ownTypes: ReadonlyMap<string, TimelineEvent['type']> = new Map([
   ['missing', 'failed'],
@@ -22,6 +22,12 @@ export function startTypeOf({ finding }: LoggedIncident): TimelineEvent['type'] 
   return (finding.isCondition ? undefined : ownTypes.get(finding.id)) ?? 'condition';
 }
 
+/** Returns true if the incident is about a node that went down or was cut off. */
+export function isAboutPresence(incident: LoggedIncident): boolean {
+  const type = startTypeOf(incident);
+  return type === 'cut-off' || (type !== 'condition' && isAbsence(incident.finding));
+}
+
 /**
  * Returns an incident's timeline events: its start, and its end if the problem was resolved or is no longer monitored.
  */
@@ -34,7 +40,7 @@ export function eventsOfIncident(incident: LoggedIncident): TimelineEvent[] {
   if (type === 'suspect' && outcome !== 'open' && outcome !== 'resolved') return [];
   // If the event is about a node going down or coming back, leave out its list of alerts (`conditions`). API clients
   // rely on this: they read a `recovered` event without that list as "the node is back".
-  const isPresence = type === 'cut-off' || (type !== 'condition' && isAbsence(finding));
+  const isPresence = isAboutPresence(incident);
   const isOfNetwork = subject.type !== 'node' || causeOf(finding.cause).class === 'network';
   const common = {
     node: finding.node || null,
