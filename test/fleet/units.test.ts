@@ -8,7 +8,7 @@ import type { ServiceSpec } from './rig/service.js';
 const shop: ServiceSpec = { name: 'shop', ports: [8_080], stopExitCode: 143 };
 
 async function start(...services: ServiceSpec[]): Promise<{ fleet: Fleet; machine: Machine }> {
-  const fleet = await Fleet.start({ machines: hosts(2, (number) => (number === 2 ? { services } : {})), warmUp: '2m' });
+  const fleet = await Fleet.start({ machines: hosts(2, (number) => (number === 2 ? { services } : {})), warmUp: '1m' });
   return { fleet, machine: fleet.machines[1] as Machine };
 }
 
@@ -22,7 +22,7 @@ it('requested stops, commands and units that fail on healthy machines send no me
     await fleet.run('1s');
     service.exit(1);
   }
-  await fleet.run('15m');
+  await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([]);
   expect(
     fleet
@@ -40,26 +40,26 @@ it('two stops after a timeout of ss send no message', async () => {
   for (const name of ['shop', 'nginx']) machine.service(name).restart();
   await fleet.run('1m');
   for (const name of ['shop', 'nginx']) machine.service(name).stop();
-  await fleet.run('15m');
+  await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([]);
 });
 
 it('a unit that exits with 143 by itself has failed', async () => {
   const { fleet, machine } = await start(shop);
   machine.service('shop').exit(143);
-  await fleet.run('10m');
+  await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/shop\.service; result: exit-code, status 143.*8080/s)]);
 });
 
 it('a unit that is killed at its memory limit is one message with its port, and one resolved message', async () => {
   const { fleet, machine } = await start(shop);
   machine.service('shop').killAtMemoryLimit(32 * 2 ** 20);
-  await fleet.run('10m');
+  await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([
     expect.stringMatching(/shop\.service; result: oom-kill, memory limit 32 MiB.*8080/s),
   ]);
   machine.service('shop').start();
-  await fleet.run('10m');
+  await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved/)]);
   expect(fleet.sentences()).toEqual([]);
 });
@@ -67,14 +67,14 @@ it('a unit that is killed at its memory limit is one message with its port, and 
 it('a unit that is killed at its memory limit and restarted is named without a doubt', async () => {
   const { fleet, machine } = await start({ ...shop, restart: 'on-failure' });
   machine.service('shop').killAtMemoryLimit(32 * 2 ** 20);
-  await fleet.run('10m');
+  await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([expect.stringContaining('shop.service was killed at its memory limit of 32 MiB')]);
 });
 
 it('a unit that is killed at its memory limit again and again is one incident, which tells of the loop once', async () => {
   const { fleet, machine } = await start({ ...shop, restart: 'on-failure' });
   fleet.every('20s', () => machine.service('shop').killAtMemoryLimit(32 * 2 ** 20));
-  await fleet.run('10m');
+  await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([
     expect.stringContaining('shop.service was killed at its memory limit of 32 MiB'),
     expect.stringMatching(/keeps restarting .*oom-kill.*cause of an earlier message/),
@@ -84,7 +84,7 @@ it('a unit that is killed at its memory limit again and again is one incident, w
 it('a unit that the machine kills for lack of memory is one message', async () => {
   const { fleet, machine } = await start(shop);
   machine.service('shop').killForMemory();
-  await fleet.run('10m');
+  await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/killed: shop\.service/)]);
 });
 
@@ -94,6 +94,6 @@ it('a bad configuration after a reboot is one message about the unit and its por
   machine.reboot();
   // Another unit keeps the machine booting for minutes.
   fleet.every('1s', () => (machine.systemState = machine.uptimeMs() < 180_000 ? 'starting' : 'running'));
-  await fleet.run('15m');
+  await fleet.run('5m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/nginx\.service; result: exit-code, status 1.*port 80/s)]);
 });

@@ -439,6 +439,12 @@ describe('a port of a container', () => {
     expect(await machine.run(600, () => runOnce(machine))).toEqual([gone8080]);
   });
 
+  it('does not count as stalled, although a connection that NAT has missed waits for ever', async () => {
+    const machine = await startDocker();
+    machine.listen(8080, { cgroup: docker, waiting: [40_001] });
+    expect(await machine.run(600)).toEqual([]);
+  });
+
   it('is not replaced by the port of another container', async () => {
     const machine = await startDocker();
     machine.listen(9090, { cgroup: docker });

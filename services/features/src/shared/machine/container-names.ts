@@ -44,14 +44,35 @@ export class PublishedPorts {
     return this.#containers.find(({ path }) => `${group}/`.startsWith(`${path}/`))?.name;
   }
 
-  /** Returns the names of the Podman containers whose helpers run in a cgroup. These helpers hold the published ports. */
-  podmanContainersOf(group: string): string[] {
-    return podmanNames(this.#files, this.#helpersIn(group));
-  }
-
-  /** Returns the names of the containers that root runs with Podman. */
-  rootfulContainers(): string[] {
-    return this.#containers.flatMap(({ path, name }) => (path.startsWith('/machine.slice/libpod-') ? name : []));
+  /**
+   * Returns the name of the Podman container that has published a socket of the given cgroup and user, or undefined if Podman
+   * has not opened the socket, or null if the container has not started yet. Only root could see which process holds a socket,
+   * so some names are a guess.
+   */
+  podmanContainerOf(group: string, uid: string): string | null | undefined {
+    const files = this.#files;
+    const helpers = /^\/./.test(group) ? this.#helpersIn(group) : [];
+    // Below a systemd unit, `conmon` stays in the cgroup of the socket. Otherwise `conmon` gets a scope of its own.
+    const names = podmanNames(files, helpers);
+    if (names.length > 0) return names.length === 1 ? names[0] : 'podman';
+    const containersBelow = (parent: string): Workload[] =>
+      this.#containers.filter(
+        ({ path, directory }) =>
+          path.startsWith(parent) && files.stat(directory.replace('/libpod-', '/libpod-conmon-')) !== null,
+      );
+    // `sudo podman` opens the socket in the login session, which may have ended since.
+    if (uid === '0' && /^unreachable|\/session-\w+\.scope$/.test(group)) {
+      const [first, second] = containersBelow('/machine.slice/libpod-');
+      return first && `probably ${second === undefined ? first.name : 'podman'}`;
+    }
+    if (!/\/podman-\d+\.scope$/.test(group)) return undefined;
+    const candidates = containersBelow(`/user.slice/user-${uid}.slice/`);
+    // Rootless Podman leaves its network helpers in a scope of their own. They start just before their container.
+    const helpedAt = startTicksOf(files, helpers[0]);
+    const delayOf = ({ directory }: Workload): number =>
+      startTicksOf(files, processesIn(files, directory)[0]) - helpedAt;
+    const [first] = candidates.filter((container) => delayOf(container) >= 0).sort((a, b) => delayOf(a) - delayOf(b));
+    return first === undefined ? null : `${candidates.length === 1 ? '' : 'probably '}${first.name}`;
   }
 
   /**
@@ -78,7 +99,7 @@ export class PublishedPorts {
   }
 }
 
-/** Returns the container names in the command lines of those processes that are `conmon`. */
+/** Returns the container names in the command lines of the `conmon` processes among `ids`. */
 function podmanNames(files: Files, ids: readonly string[]): string[] {
   const names = ids.flatMap((id) => (programOf(files, id) === 'conmon' ? (optionOf(files, id, '-n') ?? []) : []));
   return names.filter((name) => /^[\w.-]{1,253}$/.test(name)).map((name) => `container ${publicUnitName(name)}`);
@@ -92,6 +113,17 @@ function processesIn(files: Files, directory: string): string[] {
 
 function idsIn(files: Files, directory: string): string[] {
   return files.read(`${directory}/cgroup.procs`).match(/^[1-9]\d*$/gm) ?? [];
+}
+
+function startTicksOf(files: Files, id: string | undefined): number {
+  return id === undefined
+    ? Number.NaN
+    : Number(
+        files
+          .read(`/proc/${id}/stat`)
+          .replace(/^.*\) /s, '')
+          .split(' ')[19],
+      );
 }
 
 function programOf(files: Files, id: string): string {

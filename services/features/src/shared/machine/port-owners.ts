@@ -46,6 +46,7 @@ const genericProgram = /^(?:systemd$|node$|python|java|ruby|perl|php|dotnet|beam
 /** The systemd units of container runtimes, which listen on behalf of all their containers. */
 const containerRuntime = /^(?:docker|snap\.docker\.dockerd|podman|containerd)\.service$/;
 
+const podmanHelper = /^(?:conmon|rootlessport|pasta|slirp4netns)/;
 const containerGroup = /docker|libpod|machine\.slice/;
 
 /** The default range of user ids for login accounts, from login.defs(5). */
@@ -85,7 +86,8 @@ export async function findOwners(
       // assume that one service has switched ports.
       const isOfRuntime = isContainerRuntime(unit) || program === 'docker-proxy';
       const docker = isOfRuntime ? published.dockerContainerOf(group, port) : undefined;
-      const podman = podmanContainerOf(published, line, group, uid);
+      const mayBePodman = program === undefined || podmanHelper.test(program);
+      const podman = mayBePodman ? published.podmanContainerOf(/ cgroup:(\S*)/.exec(line)?.[1] ?? '', uid) : undefined;
       const container = docker ?? podman ?? published.containerIn(group);
       const owner =
         container?.replace(/^(.+) \((.+)\)$/, '$2 in $1') ??
@@ -107,21 +109,15 @@ export async function findOwners(
         ...(origin === 'session' && isOfOtherGroup && { isConfigured: false }),
       };
       const isUnmanagedContainer = isOfRuntime || (isOfOtherGroup && isOfContainer);
-      const isGuess = socketUnits === null || (output !== '' && line === '') || workloads === null || docker === null;
+      const isGuess =
+        socketUnits === null ||
+        (output !== '' && line === '') ||
+        workloads === null ||
+        docker === null ||
+        podman === null;
       return [inode, { traits, isGuess, origin, isUnmanagedContainer, isHeld }];
     }),
   );
-}
-
-/** Returns the name of the Podman container that has published a socket, if there is such a container. */
-function podmanContainerOf(published: PublishedPorts, line: string, group: string, uid: string): string | undefined {
-  const helped = group === '' || group === '/' ? [] : published.podmanContainersOf(group);
-  if (helped.length > 0) return helped.length === 1 ? helped[0] : 'podman';
-  // `sudo podman run` opens the socket in the login session, and passes it to a `conmon` elsewhere. Only root can follow that.
-  const isOfRootSession =
-    uid === '0' && / cgroup:(?:\/user\.slice\/|unreachable)/.test(line) && !line.includes('users:(');
-  const rootful = isOfRootSession ? published.rootfulContainers() : [];
-  return rootful.length === 0 ? undefined : `probably ${rootful.length === 1 ? rootful[0] : 'podman'}`;
 }
 
 function originOf(group: string, unit: string, uid: number): PortOwner['origin'] {
