@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Scheduler, Task } from '@starling/features/node';
 import { type Descriptor, type Input, type MetricDefinition, metricId } from '@starling/gossip';
 import type { RankedReading as Reading } from './telemetry/reading.js';
-import { selectSeries } from './telemetry/selection.js';
+import { selectionKeyOf, selectSeries } from './telemetry/selection.js';
 
 export interface SamplerOptions {
   /** Metrics that change each second. */
@@ -50,6 +50,7 @@ export class Sampler {
   #slowReadAtMs = Number.NEGATIVE_INFINITY;
   #plannedSlowReading: Task | undefined;
   #omitted: Readonly<Record<string, string>> = {};
+  #selectionKey: readonly unknown[] = [];
 
   constructor(options: SamplerOptions) {
     this.#options = options;
@@ -112,9 +113,18 @@ export class Sampler {
 
   #sampleAll(fast: readonly Reading[], given: readonly Reading[]): Input[] {
     const { identity, judge, onOmitted, idsWithCondition } = this.#options;
-    const { descriptor, slow, omitted } = selectSeries(identity, fast, given, idsWithCondition?.() ?? []);
+    const urgentIds = idsWithCondition?.() ?? [];
+    const key = selectionKeyOf(identity, fast, given, urgentIds);
+    const isSameSelection =
+      key.length === this.#selectionKey.length && key.every((part, i) => part === this.#selectionKey[i]);
+    // A selection that omits series has to count them again, because the counts are part of the slow readings.
+    const { descriptor, slow, omitted } =
+      isSameSelection && this.#descriptor !== null && Object.keys(this.#omitted).length === 0
+        ? { descriptor: this.#descriptor, slow: given, omitted: this.#omitted }
+        : selectSeries(identity, fast, given, urgentIds);
     if (!isDeepStrictEqual(Object.keys(omitted), Object.keys(this.#omitted))) onOmitted(omitted);
     this.#omitted = omitted;
+    this.#selectionKey = key;
     const isChanged = !isDeepStrictEqual(descriptor, this.#descriptor);
     this.#descriptor = descriptor;
     judge([...fast, ...slow], true);

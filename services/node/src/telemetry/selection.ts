@@ -56,6 +56,19 @@ export function selectSeries(
   };
 }
 
+/** Returns everything on which the descriptor depends. Comparing this list is much cheaper than selecting again. */
+export function selectionKeyOf(
+  identity: Identity,
+  fast: readonly RankedReading[],
+  slow: readonly RankedReading[],
+  idsWithCondition: readonly string[],
+): unknown[] {
+  const key: unknown[] = [JSON.stringify([identity, idsWithCondition]), fast.length];
+  for (const { metric, rank } of [...fast, ...slow])
+    key.push(metricId(metric), metric.unit, metric.type, metric.exponent, rank);
+  return key;
+}
+
 /** Keeps as many of the first readings as a descriptor can contain. */
 function fit(
   readings: readonly RankedReading[],

@@ -1,5 +1,6 @@
 /** Keeps the state and the age of each source, logs changes, and turns both into series for rules and other nodes. */
 import { createHash } from 'node:crypto';
+import type { MetricDefinition } from '@starling/gossip';
 import type { Log } from '@starling/runtime';
 import { gauge, type RankedReading, rounding } from './reading.js';
 import type { SourceReport } from './source.js';
@@ -10,6 +11,8 @@ export interface SourceState extends SourceReport {
 }
 
 interface Tracked {
+  /** These objects are kept, so that their ids are computed only once. */
+  readonly metrics: Readonly<Record<'failed' | 'unmeasured' | 'age', MetricDefinition>>;
   readonly report: SourceReport;
   readonly succeededAtMs: number;
   /** Failed readings in a row. */
@@ -49,24 +52,22 @@ export class SourceStates {
   /** A source that is well costs the network nothing, except for the age of a file. */
   readings(wallMs: number): readonly RankedReading[] {
     const counts = new Map<string, number>();
-    const reading = (name: string, unit: string, attributes: Record<string, string>, isPublished: boolean) => {
-      const count = (counts.get(name) ?? 0) + Number(isPublished);
-      counts.set(name, count);
+    const reading = (metric: MetricDefinition, isPublished: boolean) => {
+      const count = (counts.get(metric.name) ?? 0) + Number(isPublished);
+      counts.set(metric.name, count);
       const rank = !isPublished ? 'local' : count <= maxLeading ? 'machine' : 'detail';
-      return { metric: gauge(name, unit, rounding.whole, attributes), rank } as const;
+      return { metric, rank } as const;
     };
     return [...this.#tracked.values()].flatMap((tracked): readonly RankedReading[] => {
-      const { kind, name, state, reason = '' } = tracked.report;
-      const attributes = { kind, source: shorten(name, maxNameBytes) };
-      const listed = { ...attributes, reason: shorten(reason, maxReasonBytes) };
-      const { failed } = tracked;
-      const cause = state === 'failed' ? { reason: listed.reason } : {};
+      const { kind, state, reason = '' } = tracked.report;
+      const { failed, metrics } = tracked;
+      const cause = state === 'failed' ? { reason: shorten(reason, maxReasonBytes) } : {};
       const isAgePublished = failed === 1 || kind === 'file';
       return [
-        { ...reading('starling.source.failed', '', attributes, failed === 1), value: failed, ...cause },
+        { ...reading(metrics.failed, failed === 1), value: failed, ...cause },
         state === 'unmeasured'
-          ? { ...reading('starling.source.unmeasured', '', listed, true), value: 1 }
-          : { ...reading('starling.source.age', 's', attributes, isAgePublished), value: ageOf(tracked, wallMs) },
+          ? { ...reading(metrics.unmeasured, true), value: 1 }
+          : { ...reading(metrics.age, isAgePublished), value: ageOf(tracked, wallMs) },
       ];
     });
   }
@@ -87,8 +88,19 @@ export class SourceStates {
     const isWell = state === 'ok' || state === 'unmeasured';
     const failed = isWell ? 0 : failures >= failuresToReport ? 1 : previous?.failed;
     const succeededAtMs = state === 'ok' ? wallMs : (previous?.succeededAtMs ?? wallMs);
-    return { report, succeededAtMs, failures, failed, loggedReason };
+    const metrics = previous !== undefined && previous.report.reason === reason ? previous.metrics : metricsOf(report);
+    return { report, succeededAtMs, failures, failed, loggedReason, metrics };
   }
+}
+
+function metricsOf({ kind, name, reason = '' }: SourceReport): Tracked['metrics'] {
+  const attributes = { kind, source: shorten(name, maxNameBytes) };
+  const listed = { ...attributes, reason: shorten(reason, maxReasonBytes) };
+  return {
+    failed: gauge('starling.source.failed', '', rounding.whole, attributes),
+    unmeasured: gauge('starling.source.unmeasured', '', rounding.whole, listed),
+    age: gauge('starling.source.age', 's', rounding.whole, attributes),
+  };
 }
 
 /** For `sources` of a reading. */

@@ -207,6 +207,11 @@ export class ConditionMonitor {
   }
 }
 
+/** Each full measurement needs the definition of every rule. */
+const definitions = new WeakMap<Rule, string>();
+
 function definitionOf(rule: Rule): string {
-  return JSON.stringify(Object.entries(rule).sort(([a], [b]) => (a < b ? -1 : 1)));
+  const definition = definitions.get(rule) ?? JSON.stringify(Object.entries(rule).sort(([a], [b]) => (a < b ? -1 : 1)));
+  definitions.set(rule, definition);
+  return definition;
 }
