@@ -41,8 +41,8 @@ const stages = [
     package: { projects: ['package'], workers: 2, onRequest: true },
     bench: { projects: ['bench'], workers: 1, onRequest: true },
   },
-  // These tests mostly wait, so many files run at once.
-  { incidents: { projects: ['incidents'], workers: 9, onRequest: true } },
+  // These tests mostly wait, but they measure times, so only four files run at once.
+  { incidents: { projects: ['incidents'], workers: 4, onRequest: true } },
 ];
 
 const tool = (...path) => join(root, 'node_modules', ...path);

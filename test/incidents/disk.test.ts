@@ -2,8 +2,7 @@ import { expect } from 'vitest';
 import { Fleet, incident } from './fleet/fleet.js';
 
 incident('a full disk is one message, and its end is another', async () => {
-  // The hosts also see the disks of the real machine, which may be nearly full.
-  const fleet = await Fleet.start({ hosts: 3, rules: { 'filesystem-full': { above: 0.99, critical: 0.995 } } });
+  const fleet = await Fleet.start({ hosts: 3 });
 
   await fleet.host(2).fillDisk();
   await fleet.untilFindings([/^host-2: \/srv is [\d.]+ % full/]);

@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ExpectationsResponse } from '@starling/contract';
 import { describe, expect } from 'vitest';
-import { expectationCauses } from '../../services/features/src/expectations/causes.js';
 import { eventually } from '../support/eventually.js';
 import { findProgram, isInstalled } from '../support/installed.mjs';
 import { Fleet, incident } from './fleet/fleet.js';
@@ -54,8 +53,7 @@ describe.skipIf(!['nginx', 'dnsmasq', 'mkfs.xfs'].every(isInstalled))('expectati
       if (host.name !== 'host-4') services.set(host.name, await startNginx(host, 443));
       else services.set(host.name, await serve(host, 53, [findProgram('dnsmasq') ?? '', ...dnsmasq]));
     };
-    const rules = Object.fromEntries(Object.keys(expectationCauses).map((name) => [name, {}]));
-    const fleet = await Fleet.start({ hosts: 4, senders: [1], rules, prepare });
+    const fleet = await Fleet.start({ hosts: 4, senders: [1], prepare });
     const [admin, killed, frozen, resolving] = [1, 2, 3, 4].map((number) => fleet.host(number)) as [
       Host,
       Host,

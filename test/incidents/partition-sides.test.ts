@@ -8,11 +8,9 @@ import { dropBetween, packets, zoneOf } from './fleet/network-faults.js';
 incident(
   'the gateway shows a death and a full disk beyond a partition, and leaves only a node that has failed',
   async () => {
-    // The hosts also see the disks of the real machine, which may be nearly full.
-    const rules = { 'filesystem-full': { above: 0.99, critical: 0.995 } };
     // The two survivors must be peers. Otherwise each may be left alone, and a node without peers considers nobody failed.
     const settings = { STARLING_CONNECTION_RATIO: '1' };
-    const fleet = await Fleet.start({ hosts: 6, senders: [], rules, settings });
+    const fleet = await Fleet.start({ hosts: 6, senders: [], settings });
     const fallback = async () => (await fleet.get<GatewayStatus>(paths.gateway))?.fallback;
 
     const findPeer = async () => {

@@ -37,8 +37,6 @@ const tools = {
   promtool: { projects: ['integration', 'chart'], unpack: 'prometheus' },
   ps: { projects: ['integration', 'machine', 'package', 'incidents'], apt: 'procps' },
   'stress-ng': { projects: ['machine', 'incidents'], apt: 'stress-ng' },
-  vde_switch: { projects: ['incidents'], apt: 'vde-switch' },
-  wirefilter: { projects: ['incidents'], apt: 'vde-wirefilter' },
 };
 
 /**

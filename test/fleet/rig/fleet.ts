@@ -13,8 +13,6 @@ import { type ReplicatedEntry, signEntry } from '@starling/features';
 import type { ProbeRequest } from '@starling/features/node';
 import { packPolicy, policyEntryKey, policyKind, readPolicy } from '@starling/features/policy';
 import { type Random, seededRandom } from '@starling/gossip';
-import { routeHandlers } from '../../../services/node/src/api/api.js';
-import { jsonPieces } from '../../../services/node/src/api/json-body.js';
 import { cluster } from '../../simulator/src/toy-crypto.js';
 import { createKey, type Key } from './keys.js';
 import { Machine, type MachineSpec } from './machine.js';
@@ -49,9 +47,12 @@ export interface ApiRequest {
   readonly query?: Readonly<Record<string, string>>;
   /** The machine whose node answers. The default is the first machine whose node runs. */
   readonly from?: string | undefined;
+  /** A health check does not end idle mode. */
+  readonly isHealthCheck?: boolean;
 }
 
-type Answer<Id extends keyof RouteHandlers> = Awaited<ReturnType<RouteHandlers[Id]>>;
+/** Takes the answer out of a handler's union with a promise. `Awaited` exceeds the compiler's limits on large answers. */
+type Answer<Id extends keyof RouteHandlers> = Exclude<ReturnType<RouteHandlers[Id]>, Promise<unknown>>;
 
 export class Fleet {
   readonly spec: FleetSpec;
@@ -120,6 +121,11 @@ export class Fleet {
     return this.timeline.after(delay, act);
   }
 
+  /** Resolves after the delay, for an act of several steps that runs beside `run`. */
+  sleep(delay: Duration): Promise<void> {
+    return new Promise((resolve) => this.after(delay, resolve));
+  }
+
   every(interval: Duration, act: () => unknown): void {
     this.after(interval, () => {
       this.every(interval, act);
@@ -166,7 +172,7 @@ export class Fleet {
 
   /** Returns the present findings of a node. The call does not end idle mode. */
   findings(from?: string): readonly Finding[] {
-    return this.#answering(from).node.api?.findings.current() ?? [];
+    return this.answering(from).node.api?.findings.current() ?? [];
   }
 
   sentences(from?: string): string[] {
@@ -176,8 +182,13 @@ export class Fleet {
   /** Returns the messages and findings, for the text of a failed test. */
   describe(): string {
     const messages = this.messages.map(({ atMs, text }) => `${new Date(epochMs + atMs).toISOString()} ${text}`);
-    const sentences = this.machines.some(({ node }) => node.api !== undefined) ? this.sentences() : [];
-    return ['Messages:', ...messages, 'Findings:', ...sentences].join('\n');
+    const answering = this.machines.filter(({ name }) => this.isAnswering(name));
+    const views = new Map(answering.map(({ name }) => [this.sentences(name).join('\n'), name]));
+    return [
+      'Messages:',
+      ...messages,
+      ...[...views].map(([sentences, name]) => `Findings of ${name}:\n${sentences}`),
+    ].join('\n');
   }
 
   /** Calls a route of the HTTP API by its operation id. Like a real request, the call ends idle mode. */
@@ -190,16 +201,14 @@ export class Fleet {
     return this.#request(id, request) as never;
   }
 
-  #request(id: keyof RouteHandlers, { params = {}, query = {}, from }: ApiRequest): Promise<unknown> {
-    return this.#inNode(from, async ({ node: { api } }) => {
-      if (api === undefined) throw new Error('The node has stopped.');
-      api.onRead?.();
-      const handler = routeHandlers(api)[id] as (request: object) => object | Promise<object>;
-      return JSON.parse([...jsonPieces(await handler({ params, query }))].join('')) as unknown;
+  #request(id: keyof RouteHandlers, { params = {}, query = {}, from, isHealthCheck }: ApiRequest): Promise<unknown> {
+    return this.#inNode(from, async ({ node }) => {
+      if (isHealthCheck !== true) node.api?.onRead?.();
+      return JSON.parse(await node.answer(id, { params, query })) as unknown;
     });
   }
 
-  /** Returns the text of a node's /metrics. */
+  /** Returns the text of a node's /metrics. A scrape does not end idle mode. */
   metrics(from?: string): Promise<string> {
     return this.#complete(this.#inNode(from, async ({ node }) => (await node.metricsPort?.registry.metrics()) ?? ''));
   }
@@ -218,14 +227,20 @@ export class Fleet {
     return this.#request('applyPolicy', { query: { entry }, from }) as never;
   }
 
-  #answering(name: string | undefined): Machine {
-    const machine = this.machines.find((one) => one.node.api !== undefined && (name ?? one.name) === one.name);
+  /** Whether the node of this machine runs. Without a name, whether any node runs. */
+  isAnswering(name?: string): boolean {
+    return this.machines.some((machine) => answersAs(machine, name));
+  }
+
+  /** Returns the named machine, or the first machine whose node runs. */
+  answering(name?: string): Machine {
+    const machine = this.machines.find((one) => answersAs(one, name));
     if (machine === undefined) throw new Error(`No node runs on ${name ?? 'any machine'}.`);
     return machine;
   }
 
   #inNode<Value>(from: string | undefined, work: (machine: Machine) => Promise<Value>): Promise<Value> {
-    const machine = this.#answering(from);
+    const machine = this.answering(from);
     return new Promise((resolve) => machine.node.process?.after(0, () => resolve(work(machine))));
   }
 
@@ -237,6 +252,10 @@ export class Fleet {
     if (!isSettled) throw new Error('The node has not answered within a minute.');
     return promise;
   }
+}
+
+function answersAs(machine: Machine, name: string | undefined): boolean {
+  return machine.node.api !== undefined && (name ?? machine.name) === machine.name;
 }
 
 function addressOf(number: number): string {

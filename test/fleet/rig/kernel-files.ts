@@ -47,8 +47,8 @@ export function addKernelFiles(machine: Machine): void {
   write('/proc/stat', () => {
     const line = (name: string, share: number): string => {
       const ticks = (cpuSeconds: number): number => Math.floor(100 * cpuSeconds * share);
-      const idleSeconds = machine.cpus * seconds() - counters.cpuSeconds;
-      return `${name} ${ticks(0.8 * counters.cpuSeconds)} 0 ${ticks(0.2 * counters.cpuSeconds)} ${ticks(idleSeconds)} 0 0 0 0 0 0\n`;
+      const idleSeconds = machine.cpus * seconds() - counters.cpuSeconds - counters.stolenSeconds;
+      return `${name} ${ticks(0.8 * counters.cpuSeconds)} 0 ${ticks(0.2 * counters.cpuSeconds)} ${ticks(idleSeconds)} 0 0 0 ${ticks(counters.stolenSeconds)} 0 0\n`;
     };
     const cpus = Array.from({ length: machine.cpus }, (_, cpu) => line(`cpu${cpu}`, 1 / machine.cpus));
     return line('cpu ', 1) + cpus.join('') + statTail;
@@ -93,6 +93,8 @@ export function addKernelFiles(machine: Machine): void {
   const otherMounts = recorded('/proc/self/mountinfo').replace(/^.* - ext4 .*\n/gm, '');
   write('/proc/self/mountinfo', () => [...machine.mounts.values()].map(mountLine).join('') + otherMounts);
   write('/proc/net/tcp', () => header('/proc/net/tcp') + tcpSockets(machine).map(socketLine).join(''));
+  files.link('/proc/self/ns/pid', 'pid:[4026531836]');
+  files.write('/proc/1/stat', (debian.process['stat'] ?? '').replace(/^.*\)/, '1 (systemd)'));
   files.write('/proc/net/tcp6', header('/proc/net/tcp6'));
   files.write('/proc/net/sockstat6', recorded('/proc/net/sockstat6').replace(/inuse \d+/, 'inuse 0'));
   files.write('/proc/sys/kernel/random/boot_id', () => `${machine.bootId}\n`);

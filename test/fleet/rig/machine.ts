@@ -59,6 +59,7 @@ export class Machine {
   readonly connections: (() => readonly TcpSocket[])[] = [];
 
   // A test may change the following fields at any time.
+  /** Call `network.onChanged` after a change. */
   address: string;
   cpus = 4;
   memoryBytes = 8 * gigabyte;
@@ -69,11 +70,15 @@ export class Machine {
   /** The share of the time in which processes wait for each resource. */
   readonly pressure = { cpu: 0, memory: 0, io: 0.01 };
 
+  /** The share of the CPU time that the hypervisor withholds. */
+  steal = 0;
+
   isOn = false;
   systemState: 'starting' | 'running' | 'stopping' = 'starting';
   bootId = '';
   readonly counters = {
     cpuSeconds: 0,
+    stolenSeconds: 0,
     writtenBytes: 0,
     oomKills: 0,
     stalls: 0,
@@ -167,8 +172,8 @@ export class Machine {
     this.systemState = 'starting';
     this.#bootedAtMs = this.timeline.nowMs;
     this.bootId = this.randomHex(32).replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
-    const waitedSeconds = { cpu: 0, memory: 0, io: 0 };
-    Object.assign(this.counters, { cpuSeconds: 0, writtenBytes: 0, oomKills: 0, stalls: 0, waitedSeconds });
+    Object.assign(this.counters, { cpuSeconds: 0, stolenSeconds: 0, writtenBytes: 0, oomKills: 0, stalls: 0 });
+    this.counters.waitedSeconds = { cpu: 0, memory: 0, io: 0 };
     this.#step(duration, () => {
       for (const service of this.services.values()) if ((service.spec.startedBy ?? 'boot') === 'boot') service.start();
       this.#step('3s', () => (this.systemState = 'running'));
@@ -223,7 +228,8 @@ export class Machine {
     this.#accountedAtMs = this.timeline.nowMs;
     if (seconds === 0 || !this.isOn) return;
     const { counters } = this;
-    const cpuShare = Math.min(1, this.cpus / this.busyCpus);
+    counters.stolenSeconds += this.steal * this.cpus * seconds;
+    const cpuShare = Math.min(1, ((1 - this.steal) * this.cpus) / this.busyCpus);
     for (const { process, usage, cpu, writtenBytesPerSecond, leakedBytesPerSecond } of this.services.values()) {
       if (process === null) continue;
       for (const total of [usage, counters]) {

@@ -2,10 +2,12 @@
  * The Starling node of a made-up machine. It starts through the real `startNode`. Only its sockets, its certificates and the
  * signatures of its gossip are made up.
  */
+import type { RouteHandlers } from '@starling/contract';
 import { openMachine, TimerScheduler } from '@starling/features/node';
 import { seededRandom } from '@starling/gossip';
 import { createLog } from '@starling/runtime';
-import type { ApiOptions } from '../../../services/node/src/api/api.js';
+import { type ApiOptions, routeHandlers } from '../../../services/node/src/api/api.js';
+import { jsonPieces } from '../../../services/node/src/api/json-body.js';
 import { clusterTagOf } from '../../../services/node/src/certificates/credential.js';
 import type { NodeCertificates } from '../../../services/node/src/certificates/certificates.js';
 import { type RunningNode, startNode } from '../../../services/node/src/compose.js';
@@ -56,6 +58,7 @@ export class NodeService extends Service {
       STARLING_DATA_DIR: '/var/lib/starling',
       STARLING_CERTIFICATE_DIR: '/etc/starling',
       STARLING_TRUST_DIR: '/etc/starling',
+      STARLING_TEXTFILES: textFileFolder,
       STARLING_OPERATOR_KEYS: machine.fleet.operator.id,
       ...(zone !== undefined && { STARLING_LABELS: `zone=${zone}` }),
       ...(isSender === true && { STARLING_NOTIFY: 'slack:http://chat.example/,http://webhook.example/' }),
@@ -104,15 +107,23 @@ export class NodeService extends Service {
   }
 
   /** Deletes the data directory of a stopped node, so that the node starts with a new key. */
-  wipe(): void {
+  wipe({ keepsCertificate = false } = {}): void {
     this.storedFiles.clear();
-    this.key = createKey(this.machine.network.random);
+    this.key = { ...createKey(this.machine.network.random), ...(keepsCertificate && { leaf: this.key.leaf }) };
     this.#incarnation = 0;
     this.#keyCreatedAtMs = null;
   }
 
+  /** Resolves to the JSON with which the node answers a request to a route. */
+  async answer(id: keyof RouteHandlers, request: { readonly params: object; readonly query: object }): Promise<string> {
+    if (this.api === undefined) throw new Error(`The node of ${this.machine.name} does not run.`);
+    const handler = routeHandlers(this.api)[id] as (request: object) => object | Promise<object>;
+    return [...jsonPieces(await handler(request))].join('');
+  }
+
   protected override onStarted(process: VirtualProcess): void {
     const { machine } = this;
+    process.after(this.certificate.notAfterMs - machine.wallMs() + 1, () => machine.network.onChanged());
     // The node recognizes its own ports by its open files.
     process.after(201, () => {
       for (const [port, inode] of this.listeners) machine.files.link(`/proc/self/fd/${port}`, `socket:[${inode}]`);
@@ -176,7 +187,7 @@ export class NodeService extends Service {
     const { machine, key } = this;
     const uri = `spiffe://${cluster}/node/${key.id}`;
     const clusterTag = clusterTagOf(cluster);
-    const credential = toyCredential(key, { clusterTag });
+    const credential = toyCredential(key, { clusterTag, notAfterS: Math.floor(this.certificate.notAfterMs / 1_000) });
     const roots = { fingerprints: [toyCredentialFacts(credential)?.rootFingerprint] };
     const certificates = { ...this.certificate, credential, uri, roots } as unknown as NodeCertificates;
     const close = async (): Promise<void> => undefined;

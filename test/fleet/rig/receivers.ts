@@ -19,6 +19,7 @@ export interface Delivery {
 export interface WebhookBody {
   readonly text: string;
   readonly status: string;
+  readonly sender: string;
   readonly findings: readonly Finding[];
 }
 
@@ -29,11 +30,14 @@ export class Receivers {
   /** The senders that reach no receiver. */
   readonly blockedSenders = new Set<string>();
   responseMs = 50;
+  onDelivery: ((delivery: Delivery) => unknown) | undefined;
 
   transportOf({ name, timeline }: Machine, process: VirtualProcess): ReceiverTransport {
     const deliver = async (type: string, { hostname: host }: URL, body: string): Promise<void> => {
       const isFailing = this.failing.has(host) || this.blockedSenders.has(name);
-      if (!isFailing) this.deliveries.push({ atMs: timeline.nowMs, sender: name, type, host, body });
+      const delivery = { atMs: timeline.nowMs, sender: name, type, host, body };
+      if (!isFailing) this.deliveries.push(delivery);
+      if (!isFailing) this.onDelivery?.(delivery);
       await process.sleep(this.responseMs);
       if (isFailing) throw new DeliveryError('HTTP status 503');
     };

@@ -92,9 +92,11 @@ export class Timeline {
   async #settle(): Promise<void> {
     // Node.js runs a tick only after all pending promise callbacks, and needs no system call for a tick.
     await new Promise((resolve) => process.nextTick(resolve));
-    if (this.#loading > 0)
-      do await realSetImmediate();
-      while (process.getActiveResourcesInfo().some((resource) => /^(?:FSReq|CloseReq)/.test(resource)));
+    while (
+      this.#loading > 0 &&
+      process.getActiveResourcesInfo().some((resource) => /^(?:FSReq|CloseReq)/.test(resource))
+    )
+      await realSetImmediate();
     this.#current = null;
     if (++this.#eventCount % eventsPerTurn === 0) await realSetImmediate();
   }

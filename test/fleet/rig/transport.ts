@@ -4,6 +4,7 @@ import type { Address, Channel, ConnectionEndCause, ConnectionId, PeerCertificat
 import { Echo, increaseOf, isEcho } from '../../../services/node/src/transport/echo.js';
 import { transportLimits } from '../../../services/node/src/transport/transport-limits.js';
 import {
+  closedWithoutReason,
   closeReasons,
   type ConnectionStatistics,
   type Transport,
@@ -26,7 +27,9 @@ interface End {
   readonly id: ConnectionId;
   readonly echo: Echo;
   readonly peer: FleetTransport;
-  peerId: ConnectionId;
+  readonly peerId: ConnectionId;
+  /** The addresses of both ends at the handshake. The connection dies if a machine gets another address. */
+  readonly addresses: string;
   traffic: PacketCount;
   trafficAtLastReading: PacketCount;
   /** When the last message of this end arrives. A close arrives after that message. */
@@ -35,7 +38,6 @@ interface End {
 }
 
 export class FleetTransport implements Transport {
-  readonly address: Address;
   readonly #machine: Machine;
   readonly #process: VirtualProcess;
   readonly #certificate: PeerCertificate;
@@ -45,11 +47,14 @@ export class FleetTransport implements Transport {
   #isOpen = true;
 
   constructor(machine: Machine, process: VirtualProcess, certificate: PeerCertificate, listener: TransportListener) {
-    this.address = `${machine.address}:${gossipPort}`;
     this.#machine = machine;
     this.#process = process;
     this.#certificate = certificate;
     this.#listener = listener;
+  }
+
+  get address(): Address {
+    return `${this.#machine.address}:${gossipPort}`;
   }
 
   dial(address: Address): ConnectionId {
@@ -81,14 +86,16 @@ export class FleetTransport implements Transport {
     this.#process.after(0, () => this.#listener.onClosed(connection, reason, null));
     const { peer, peerId, lastArrivalMs } = end;
     const delayMs = Math.max(0, lastArrivalMs - this.#machine.timeline.nowMs) + latencyMs;
-    if (this.#lossTo(peer) < 1) peer.#process.after(delayMs, () => peer.#drop(peerId, reason, null));
+    if (this.#lossTo(peer) < 1)
+      peer.#process.after(delayMs, () => peer.#drop(peerId, `${closedWithoutReason}: ${reason}`, null));
     else peer.checkPaths();
   }
 
   /** Starts the timeout of each connection whose peer no longer answers. */
   checkPaths(): void {
     for (const end of this.#ends.values()) {
-      const isDead = (): boolean => !end.peer.#ends.has(end.peerId) || this.#lossTo(end.peer) === 1;
+      const isDead = (): boolean =>
+        !end.peer.#ends.has(end.peerId) || this.#hasMoved(end) || this.#lossTo(end.peer) === 1;
       if (end.isTimingOut || !isDead()) continue;
       end.isTimingOut = true;
       this.#process.after(unansweredMs + keepAliveMs * this.#machine.network.random(), () => {
@@ -152,7 +159,9 @@ export class FleetTransport implements Transport {
   #lossTo(peer: FleetTransport): number {
     const { network, timeline } = this.#machine;
     const isListening = peer.#isOpen && peer.#process.isAlive && peer.#process.pausedUntilMs <= timeline.nowMs;
-    if (!isListening || peer.address !== `${peer.#machine.address}:${gossipPort}`) return 1;
+    if (!isListening) return 1;
+    if ([this.#machine, peer.#machine].some((machine) => machine.node.certificate.notAfterMs < machine.wallMs()))
+      return 1;
     return network.roundTrip(this.#machine, peer.#machine, gossipPort).loss;
   }
 
@@ -172,9 +181,13 @@ export class FleetTransport implements Transport {
     const traffic = { packets: 0, lost: 0 };
     const echo = new Echo(() => false);
     const end = { id, peer, peerId, echo, traffic, trafficAtLastReading: traffic };
-    this.#ends.set(id, { ...end, lastArrivalMs: 0, isTimingOut: false });
+    this.#ends.set(id, { ...end, addresses: this.address + peer.address, lastArrivalMs: 0, isTimingOut: false });
     const fields = { localFingerprint: this.#certificate.fingerprint, peer: peer.#certificate, maxDatagramBytes };
     return (direction, address) => this.#listener.onOpened({ connection: id, direction, address, ...fields });
+  }
+
+  #hasMoved({ addresses, peer }: End): boolean {
+    return addresses !== this.address + peer.address;
   }
 
   #sendEcho(end: End): void {
@@ -185,7 +198,7 @@ export class FleetTransport implements Transport {
     const { network, timeline } = this.#machine;
     const { peer, peerId } = end;
     const { loss, delayMs } = network.path(this.#machine, peer.#machine, gossipPort);
-    const isLost = loss > 0 && network.random() < loss;
+    const isLost = this.#hasMoved(end) || (loss > 0 && network.random() < loss);
     end.traffic = { packets: end.traffic.packets + 1, lost: end.traffic.lost + Number(isLost) };
     if (!isLost) {
       end.lastArrivalMs = Math.max(end.lastArrivalMs, timeline.nowMs + latencyMs + delayMs);

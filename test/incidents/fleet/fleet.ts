@@ -11,10 +11,9 @@ import { it, onTestFinished } from 'vitest';
 import { writeLeaf } from '../../integration/node-process.js';
 import type { ReceivedNotification } from '../../integration/notification-server.js';
 import { createTestAuthority, type TestAuthority } from '../../support/authority.js';
-import { noRules } from '../../support/cluster-process.js';
 import { eventually } from '../../support/eventually.js';
 import { sendRequest } from '../../support/http-response.js';
-import { Host } from './host.js';
+import { diskPath, Host } from './host.js';
 import { canMakeNamespaces, hangMs, Namespace, nextEvent } from './namespace.js';
 import { expectInPast } from './past.js';
 
@@ -25,7 +24,7 @@ export interface FleetOptions {
   readonly senders?: readonly number[];
   /** For every node. */
   readonly settings?: Readonly<Record<string, string>>;
-  /** Entries of the rules file; `{}` switches a default rule on. The others are off, since the hosts share a busy machine. */
+  /** Further entries of the rules file. */
   readonly rules?: Readonly<Record<string, object>>;
   /** Called before the first start of each host. */
   readonly prepare?: (host: Host) => void | Promise<void>;
@@ -41,6 +40,19 @@ const deadlineMs = 120_000;
 const requestMs = 15_000;
 /** Longer than a second sender waits for the first. */
 const repeatWindowMs = 10_000;
+
+/** These default rules read the CPUs and the memory of the real machine, or its waiting for disks, which other tests use. */
+const sharedRules = [
+  ...['cpu-busy', 'cpu-steal', 'cpu-throttled', 'temperature', 'io-pressure'],
+  ...['memory-used', 'memory-pressure', 'memory-limit', 'out-of-memory', 'running-out', 'swap-full', 'swap-thrashing'],
+];
+/** All other default rules are on. Those about space look only at the host's own disk. */
+const rulesOnSharedMachine = Object.fromEntries([
+  ...sharedRules.map((name) => [name, false] as const),
+  ...['filesystem-full', 'filesystem-filling', 'inodes-used'].map(
+    (name) => [name, { where: { mountpoint: diskPath } }] as const,
+  ),
+]) as object;
 
 /** A test that is skipped without root, iproute2, nftables, util-linux and e2fsprogs. */
 export const incident = it.skipIf(!canMakeNamespaces);
@@ -74,7 +86,7 @@ export class Fleet {
       }
     }, 2 * deadlineMs);
     writeFileSync(fleet.#path('ca.crt'), fleet.authority.root);
-    writeFileSync(fleet.#path('rules.json'), JSON.stringify({ ...JSON.parse(noRules), ...options.rules }));
+    writeFileSync(fleet.#path('rules.json'), JSON.stringify({ ...rulesOnSharedMachine, ...options.rules }));
     // Without an address of its own, a bridge changes it when a port goes down.
     await fleet.hub.run(`
       ip link add bridge0 address 02:00:00:00:00:fe type bridge
@@ -155,7 +167,7 @@ export class Fleet {
   }
 
   /** Waits until there are exactly these findings, by their sentences in alphabetical order. So nobody else is blamed. */
-  async untilFindings(sentences: readonly (string | RegExp)[], from?: Host, waitMs?: number): Promise<Finding[]> {
+  async untilFindings(sentences: readonly (string | RegExp)[], from?: Host): Promise<Finding[]> {
     const { asOf, findings = [] } = await this.#untilView(
       `the findings are [${sentences.join('; ')}]`,
       from,
@@ -163,7 +175,6 @@ export class Fleet {
         const found = (view.findings ?? []).map(({ sentence }) => sentence).sort();
         return found.length === sentences.length && found.every((sentence, i) => matches(sentence, sentences[i]));
       },
-      waitMs,
     );
     await this.#expectPastOf(this.hosts.find(({ name }) => name === asOf.name));
     return findings;
@@ -213,12 +224,7 @@ export class Fleet {
     }
   }
 
-  #untilView(
-    what: string,
-    from: Host | undefined,
-    isWanted: (view: NodesResponse) => boolean,
-    waitMs = deadlineMs,
-  ): Promise<NodesResponse> {
+  #untilView(what: string, from: Host | undefined, isWanted: (view: NodesResponse) => boolean): Promise<NodesResponse> {
     let view: NodesResponse | null = null;
     const describe = (): string =>
       view === null
@@ -227,7 +233,7 @@ export class Fleet {
           `Findings: ${view.findings?.map(({ sentence }) => sentence).join('; ')}`;
     const probe = async (): Promise<NodesResponse | null> =>
       (view = await this.view(from)) && isWanted(view) ? view : null;
-    return eventually(() => `${what}. ${describe()}`, probe, waitMs, 250);
+    return eventually(() => `${what}. ${describe()}`, probe, deadlineMs, 250);
   }
 
   async #startOutpost(): Promise<void> {

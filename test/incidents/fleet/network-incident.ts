@@ -4,12 +4,7 @@ import { eventually } from '../../support/eventually.js';
 import type { Fleet } from './fleet.js';
 
 /** Expects one finding and one message with this sentence, and after `repair` that all is well, one more message, and both events. */
-export async function expectIncident(
-  fleet: Fleet,
-  sentence: RegExp,
-  repair: () => Promise<unknown>,
-  findingDeadlineMs?: number,
-): Promise<void> {
+export async function expectIncident(fleet: Fleet, sentence: RegExp, repair: () => Promise<unknown>): Promise<void> {
   const before = fleet.messages.length;
   const texts = () => fleet.messages.slice(before).map(({ text }) => text);
   const untilMessages = (count: number) =>
@@ -24,7 +19,7 @@ export async function expectIncident(
     return ['condition', 'recovered'].map((wanted) => ofNetwork.filter(({ type }) => type === wanted).length);
   };
   const [, endedBefore = 0] = await countEvents();
-  await fleet.untilFindings([sentence], undefined, findingDeadlineMs);
+  await fleet.untilFindings([sentence]);
   await untilMessages(1);
   await repair();
   await fleet.untilWell();

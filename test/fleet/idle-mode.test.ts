@@ -1,0 +1,56 @@
+/** A network that nobody looks at saves CPU time, and still reports every fault. */
+import { expect } from 'vitest';
+import { sumOfMetric } from '../support/exposition.js';
+import type { Fleet } from './rig/fleet.js';
+import { hosts, nginx } from './rig/layouts.js';
+import { story } from './rig/story.js';
+
+async function scrape(fleet: Fleet, from: string, name: string, labels = ''): Promise<number> {
+  return sumOfMetric(await fleet.metrics(from), name, labels);
+}
+
+const intervalOf = (fleet: Fleet, from: string): Promise<number> =>
+  scrape(fleet, from, 'starling_sample_interval_seconds');
+
+story(
+  'an idle network reports a full disk and a power cut, and measures often for a reader',
+  { machines: hosts(3), warmUp: '3m' },
+  async ({ fleet, expectMessages }) => {
+    for (const { name } of fleet.machines) expect(await intervalOf(fleet, name)).toBe(15);
+
+    // Each scrape shows a later sample, although none was due.
+    const published = (): Promise<number> => scrape(fleet, 'host-3', 'starling_records_merged_total', 'own');
+    const before = await published();
+    for (let scrapes = 0; scrapes < 5; scrapes++) await fleet.run('2s').then(published);
+    expect(await published()).toBeGreaterThan(before + 1);
+
+    const disk = fleet.machine('host-2').mount('/srv');
+    disk.usedBytes = disk.sizeBytes;
+    await expectMessages([/host-2: \/srv is [\d.]+ % full/], '1m');
+    expect(await intervalOf(fleet, 'host-3')).toBe(15);
+    fleet.machine('host-2').cutPower();
+    await expectMessages([/host-2: missing because it stopped answering/], '30s');
+
+    const liveSamples = (): Promise<number> => scrape(fleet, 'host-1', 'starling_records_merged_total', 'live');
+    const liveBefore = await liveSamples();
+    for (let reads = 0; reads < 30; reads++) await fleet.api('listNodes').then(() => fleet.run('1s'));
+    expect(await liveSamples()).toBeGreaterThan(liveBefore + 12);
+    expect(await intervalOf(fleet, 'host-3')).toBe(1.5);
+  },
+);
+
+const check = (index: number) => [`site-${index}`, { url: `http://host-1/${index}`, every: '10s' }] as const;
+
+story(
+  'a network with ten passing checks becomes idle',
+  {
+    machines: hosts(3, () => ({ services: [nginx] })),
+    policy: { checks: Object.fromEntries(Array.from({ length: 10 }, (_, index) => check(index))) },
+    warmUp: '3m',
+  },
+  async ({ fleet }) => {
+    for (const { name } of fleet.machines) expect(await intervalOf(fleet, name)).toBe(15);
+    expect(await scrape(fleet, 'host-2', 'starling_check_up')).toBe(10);
+    expect(fleet.messages).toEqual([]);
+  },
+);

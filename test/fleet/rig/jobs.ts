@@ -1,0 +1,54 @@
+/** Runs a made-up command under `starling job`. The job's file has the real format. */
+import { identifyProcess } from '@starling/features';
+import type { JobOptions } from '../../../services/cli/src/jobs/job-options.js';
+import { formatJobState, parseJobState, withEnd, withStart } from '../../../services/cli/src/jobs/job-state.js';
+import type { Machine } from './machine.js';
+import { textFileFolder } from './node.js';
+import { connect } from './probes.js';
+import { type Duration, toMs } from './time.js';
+
+export interface JobSpec {
+  readonly name: string;
+  readonly every: Duration;
+  readonly duration: Duration;
+  /** Servers such as `db-1:6379`. The run fails if one of them accepts no connection at its end. */
+  readonly calls?: readonly string[];
+  readonly exitCode?: number;
+}
+
+/** Starts one run. A timer unit of the job's name runs for that time. */
+export function runJob(machine: Machine, { name, every, duration, calls = [], exitCode = 0 }: JobSpec): void {
+  const service = machine.services.get(name) ?? machine.install({ name, startedBy: 'timer' });
+  service.start();
+  if (service.process === null) return;
+  const path = `${textFileFolder}/starling-job-${name}.prom`;
+  const options = { schedule: (nowMs: number) => nowMs + toMs(every) } as JobOptions;
+  const read = () => parseJobState(machine.files.has(path) ? machine.files.read(path) : '');
+  const proc = {
+    read: (file: string) => machine.files.read(file),
+    readLink: (link: string) => machine.files.readLink(link),
+  };
+  const process = identifyProcess(service.pid, proc);
+  machine.files.write(path, formatJobState(name, withStart(read(), options, process, machine.wallMs())));
+  service.process.after(duration, () => {
+    const isReached = (server: string): boolean => {
+      const [host = '', port] = server.split(':');
+      return connect(machine, host, Number(port), 10_000).outcome === 'passed';
+    };
+    const end = { process, exitCode: calls.every(isReached) ? exitCode : 1, nowMs: machine.wallMs() };
+    machine.files.write(
+      path,
+      formatJobState(
+        name,
+        withEnd(read(), options, end, () => 'alive'),
+      ),
+    );
+    service.exit(0);
+  });
+}
+
+/** Runs the job now, and then at its interval. The job's fields are read at each run. */
+export function scheduleJob(machine: Machine, job: JobSpec): void {
+  runJob(machine, job);
+  machine.fleet.every(job.every, () => runJob(machine, job));
+}

@@ -1,0 +1,174 @@
+/** Ordinary administration. None of these acts may cause a message. A new harmless case is one more entry. */
+import type { Fleet } from '../rig/fleet.js';
+import { shopChecks } from '../rig/layouts.js';
+import { gigabyte, type Machine } from '../rig/machine.js';
+
+export interface Act {
+  /** The generator chooses one of these machines. */
+  readonly on: readonly string[];
+  readonly perWeek: number;
+  /** Takes time with `fleet.sleep`. No other act begins on the machine until the promise resolves. */
+  readonly run: (machine: Machine, fleet: Fleet) => void | Promise<void>;
+}
+
+const applications = ['app-1', 'app-2'];
+const all = ['ops-1', 'lb-1', ...applications, 'db-1', 'search-1'];
+
+export const acts: Readonly<Record<string, Act>> = {
+  'a deployment restarts an application': {
+    on: applications,
+    perWeek: 20,
+    run: async (machine, fleet) => {
+      await fleet.request('addMark', { query: { text: `deploy ${machine.randomHex(7)}` } });
+      machine.service('shop').restart();
+      await fleet.sleep('30s');
+    },
+  },
+  'a service needs two minutes to start': {
+    on: ['ops-1'],
+    perWeek: 3,
+    run: async (machine, fleet) => {
+      machine.service('reports').restart();
+      await fleet.sleep('150s');
+    },
+  },
+  'a service closes its port for a minute while it reloads': {
+    on: ['ops-1'],
+    perWeek: 3,
+    run: async (machine, fleet) => {
+      const { listeners } = machine.service('mailer');
+      listeners.clear();
+      await fleet.sleep('55s');
+      listeners.set(2_525, machine.nextNumber());
+    },
+  },
+  'a service is stopped for ten minutes': {
+    on: ['ops-1'],
+    perWeek: 2,
+    run: async (machine, fleet) => {
+      machine.service('mailer').stop();
+      await fleet.sleep('10m');
+      machine.service('mailer').start();
+      await fleet.sleep('1m');
+    },
+  },
+  'a service crashes once, and systemd restarts it': {
+    on: ['ops-1'],
+    perWeek: 2,
+    run: async (machine, fleet) => {
+      machine.service('mailer').kill();
+      await fleet.sleep('1m');
+    },
+  },
+  'a machine reboots into a new kernel': {
+    on: all,
+    perWeek: 6,
+    run: async (machine, fleet) => {
+      const kernel = `6.1.0-${Number(machine.kernel.split('-')[1]) + 1}-amd64`;
+      machine.upgradePackage('linux-image-amd64', machine.kernel, kernel);
+      machine.kernel = kernel;
+      machine.reboot(60_000 + 120_000 * fleet.random());
+      await fleet.sleep('6m');
+    },
+  },
+  'an upgrade restarts nginx': {
+    on: ['lb-1'],
+    perWeek: 2,
+    run: (machine) => {
+      machine.upgradePackage('nginx', '1.22.1-9', `1.22.1-9+deb12u${machine.nextNumber()}`);
+      machine.service('nginx').restart();
+    },
+  },
+  'an upgrade restarts the Starling node': {
+    on: all,
+    perWeek: 6,
+    run: async (machine, fleet) => {
+      machine.upgradePackage('starling', '0.3.0-1', `0.3.0-${machine.nextNumber()}`);
+      machine.node.restart();
+      await fleet.sleep('20s');
+    },
+  },
+  'a backup writes 8 GB, and deletes the previous backup': {
+    on: ['db-1'],
+    perWeek: 7,
+    run: async (machine, fleet) => {
+      const dump = machine.services.get('dump') ?? machine.install({ name: 'dump', startedBy: 'timer', cpu: 1 });
+      const { usedBytes } = machine.mount('/srv');
+      dump.start();
+      dump.writtenBytesPerSecond = machine.mount('/srv').grownBytesPerSecond = (8 * gigabyte) / 240;
+      machine.pressure.io = 0.4;
+      await fleet.sleep('4m');
+      dump.exit(0);
+      machine.pressure.io = 0.01;
+      Object.assign(machine.mount('/srv'), { usedBytes, grownBytesPerSecond: 0 });
+    },
+  },
+  'logrotate frees the disk, and rotates the log of dpkg': {
+    on: all,
+    perWeek: 42,
+    run: async (machine, fleet) => {
+      const logrotate = machine.services.get('logrotate') ?? machine.install({ name: 'logrotate', startedBy: 'timer' });
+      logrotate.start();
+      machine.files.rename('/var/log/dpkg.log', '/var/log/dpkg.log.1');
+      machine.files.write('/var/log/dpkg.log', '');
+      Object.assign(machine.mount('/'), { usedBytes: 12 * gigabyte, grownBytesPerSecond: gigabyte / 86_400 });
+      await fleet.sleep('5s');
+      logrotate.exit(0);
+    },
+  },
+  'a build keeps all CPUs busy for five minutes': {
+    on: ['search-1'],
+    perWeek: 5,
+    run: async (machine, fleet) => {
+      machine
+        .install({ name: 'run-u17', program: 'make', startedBy: 'transient', cpu: 8, memoryBytes: gigabyte })
+        .start();
+      await fleet.sleep('5m');
+      machine.uninstall('run-u17');
+      await fleet.sleep('2m');
+    },
+  },
+  'a temporary host comes and goes': {
+    on: ['app-2'],
+    perWeek: 7,
+    run: async (_machine, fleet) => {
+      const name = `worker-${fleet.machines.length}`;
+      const worker = fleet.add({ name, zone: 'zone-b', settings: { STARLING_EPHEMERAL: 'true' } });
+      await fleet.sleep('3m');
+      worker.shutDown();
+    },
+  },
+  'the policy changes': {
+    on: ['ops-1'],
+    perWeek: 3,
+    run: async (machine, fleet) => {
+      const home = { url: `http://shop.example/${machine.randomHex(4)}` };
+      await fleet.requestPolicy({ checks: { ...shopChecks, home } }, machine.name);
+    },
+  },
+  'a switch drops the packets of a machine for three seconds': {
+    on: all,
+    perWeek: 5,
+    run: async (machine, fleet) => {
+      const reconnect = fleet.network.isolate([machine.name]);
+      await fleet.sleep('3s');
+      reconnect();
+    },
+  },
+  'the resolver restarts': {
+    on: ['ops-1'],
+    perWeek: 2,
+    run: async (_machine, { network: { resolver }, timeline }) => {
+      const { loss } = resolver;
+      resolver.loss = 1;
+      timeline.after('5s', () => (resolver.loss = loss));
+    },
+  },
+  'somebody looks at the web UI': {
+    on: ['lb-1'],
+    perWeek: 10,
+    run: async ({ name }, fleet) => {
+      await fleet.request('listNodes', { from: name });
+    },
+  },
+};

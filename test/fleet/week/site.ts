@@ -1,0 +1,21 @@
+/** The fleet of the healthy week: the shop with all defaults, some services without checks, and two jobs. */
+import { Fleet } from '../rig/fleet.js';
+import { scheduleJob } from '../rig/jobs.js';
+import { shop } from '../rig/layouts.js';
+import type { ServiceSpec } from '../rig/service.js';
+
+/** No check probes these services, so only their units and ports can raise a finding. */
+const mailer: ServiceSpec = { name: 'mailer', uid: 35, ports: [2_525], restart: 'on-failure', restartDelay: '5s' };
+const reports: ServiceSpec = { name: 'reports', program: 'java', uid: 36, ports: [8_443], startup: '130s' };
+
+export async function startSite(seed: number): Promise<Fleet> {
+  const { machines } = shop();
+  const withServices = machines.map((spec) =>
+    spec.name === 'ops-1' ? { ...spec, services: [mailer, reports] } : spec,
+  );
+  const fleet = await Fleet.start(shop({ seed, machines: withServices, warmUp: '5m' }));
+  scheduleJob(fleet.machine('ops-1'), { name: 'orders', every: '15m', duration: '20s' });
+  scheduleJob(fleet.machine('db-1'), { name: 'backup', every: '1d', duration: '4m' });
+  await fleet.run('12m');
+  return fleet;
+}
