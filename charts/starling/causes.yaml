@@ -8,6 +8,24 @@ cluster-services:
 cluster-api-server:
   alert: StarlingClusterApiServer
   advice: On all machines, check the control plane and etcd. On one machine, check its route and firewall to the control plane.
+cluster-slow:
+  alert: StarlingClusterSlow
+  advice: For the API server, check the disks of etcd and the clients with most requests. For DNS, check the CPU limit of CoreDNS.
+cluster-unreliable:
+  alert: StarlingClusterUnreliable
+  advice: Look for one bad replica behind the Service, for packet loss, and for a full conntrack table.
+cluster-upstream-dns:
+  alert: StarlingClusterUpstreamDns
+  advice: Check the servers in `forward` of the Corefile. If the cluster has no outside DNS any more, restart the pods of Starling.
+cluster-kube-proxy:
+  alert: StarlingClusterKubeProxy
+  advice: Read the log of kube-proxy, and restart it. If you have removed kube-proxy, restart the pods of Starling.
+cluster-control-plane:
+  alert: StarlingClusterControlPlane
+  advice: "If nothing can be written, run `etcdctl alarm list`: etcd may be full. Otherwise read the log of the named component."
+cluster-egress:
+  alert: StarlingClusterEgress
+  advice: Look for a new NetworkPolicy in the namespace of Starling. If there is none, the whole control plane or its network is down.
 source-failed:
   alert: StarlingSourceFailed
   advice: The finding names the source and the reason. Repair the source, or remove it from the settings.

@@ -12,7 +12,7 @@ groups:
       - alert: StarlingFinding
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|link-slowed|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|job-interrupted|job-hanging|policy-invalid|silenced-everywhere|workload-down|rollout-stuck|pods-cannot-start"}
+            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|dependency-unreachable|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|job-interrupted|job-hanging|policy-invalid|silenced-everywhere|workload-down|rollout-stuck|pods-cannot-start"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
               starling:target_node:timestamp{job=~"starling|starling-network"}
@@ -210,6 +210,90 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: On all machines, check the control plane and etcd. On one machine, check its route and firewall to the control plane.
+      - alert: StarlingClusterSlow
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-slow"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: For the API server, check the disks of etcd and the clients with most requests. For DNS, check the CPU limit of CoreDNS.
+      - alert: StarlingClusterUnreliable
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-unreliable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for one bad replica behind the Service, for packet loss, and for a full conntrack table.
+      - alert: StarlingClusterUpstreamDns
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-upstream-dns"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the servers in `forward` of the Corefile. If the cluster has no outside DNS any more, restart the pods of Starling.
+      - alert: StarlingClusterKubeProxy
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-kube-proxy"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read the log of kube-proxy, and restart it. If you have removed kube-proxy, restart the pods of Starling.
+      - alert: StarlingClusterControlPlane
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-control-plane"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "If nothing can be written, run `etcdctl alarm list`: etcd may be full. Otherwise read the log of the named component."
+      - alert: StarlingClusterEgress
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="cluster-egress"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for a new NetworkPolicy in the namespace of Starling. If there is none, the whole control plane or its network is down.
       - alert: StarlingSourceFailed
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
@@ -587,7 +671,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check whether the service is frozen, overloaded or out of file descriptors. `ss -ltnp` shows the queue.
+          description: Check whether the service is frozen, crashing, overloaded or out of file descriptors. `ss -ltnp` shows its address and queue.
       - alert: StarlingUnitRestarting
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
@@ -686,6 +770,48 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.
+      - alert: StarlingDnsUnreliable
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-unreliable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for packet loss on the way to the name servers, and for a rate limit or overload there.
+      - alert: StarlingDnsSlow
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-slow"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check whether the first name server in /etc/resolv.conf is dead or overloaded.
+      - alert: StarlingDnsPublicNames
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dns-public-names"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the forwarders of the name servers, and their access to the internet.
       - alert: StarlingLinkSlowed
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
@@ -700,6 +826,20 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Check the cable and the switch port. To accept the new speed, run `starling retire <node> <interface>`.
+      - alert: StarlingDependencyUnreachable
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="dependency-unreachable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If other clients still reach the port, check the firewalls and routes of the named machines. If the server is gone on purpose, change or stop the client. The log of a client names an outside server.
       - alert: StarlingMachineNotReady
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (

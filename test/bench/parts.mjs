@@ -13,6 +13,7 @@ export const parts = [
   'past',
   'page',
   'memory',
+  'workloads',
   'scale',
   'simulator',
   'gossipsub',

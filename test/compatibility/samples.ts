@@ -18,7 +18,7 @@ import { journalFile } from '../../services/features/src/changes/stored-journal.
 import { stripSlots } from '../../services/features/src/shared/probes/strip.js';
 import { formatState, parseState } from '../../services/features/src/shared/state.js';
 import { votesFile } from '../../services/features/src/checks/saved-votes.js';
-import { parseSavedHealth } from '../../services/features/src/cluster-health/saved-health.js';
+import { healthFile } from '../../services/features/src/cluster-health/saved-health.js';
 import { expectationsFile } from '../../services/features/src/expectations/stored.js';
 import { dependenciesFile } from '../../services/features/src/dependencies/stored.js';
 import type { StoredFile } from '../../services/features/src/feature.js';
@@ -299,7 +299,7 @@ export const samples: Readonly<Record<string, Sample>> = {
       ],
     },
   ),
-  'cluster-health.json': textSample(JSON.stringify, parseSavedHealth, {
+  'cluster-health.json': textSample(JSON.stringify, (text) => parseState(healthFile, text), {
     endpoints: [{ host: '192.0.2.1', port: 6_443 }],
     hasNameResolved: true,
     failed: [{ part: 'dns', state: 'failed', sinceMs: timeMs, reason: 'no answer' }],

@@ -1,13 +1,18 @@
-/** Discovery by EndpointSlices alone, and the reason why Kubernetes removed the pod of an absent node. */
+/**
+ * Discovery by EndpointSlices alone, and the reason why Kubernetes removed the pod of an absent node. A node that is stopped on
+ * purpose leaves, and is never judged failed.
+ */
 import type { NodeSummary } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { kubectl } from './support/kubectl.js';
+import { kubectl, run } from './support/kubectl.js';
 import { asPod } from './support/pod-token.js';
 import { type Forward, portForward } from './support/port-forward.js';
 import {
   createNamespace,
+  failuresDeclared,
   install,
   metricOf,
+  nodesSeenBy,
   podNames,
   release,
   removeNamespace,
@@ -116,23 +121,47 @@ describe('the reason why a node is absent', () => {
     expect(log).not.toEqual([]);
   });
 
-  it('deleted', async () => {
+  it('deleted: the new pod joins as a new node', async () => {
     const { id } = await aliveIn(`${release}-1`);
     await inNamespace('delete', 'pod', `${release}-1`, '--wait=false');
     await waitForAbsence(id, 'deleted');
     await waitForNetwork(namespace, nodes);
+    expect((await aliveIn(`${release}-1`)).id).not.toBe(id);
+    expect(await failuresDeclared(namespace)).toBe(0);
   });
 
-  it('scaled down', async () => {
-    const { id } = await aliveIn(`${release}-3`);
+  it('scaled down, after a scale-up: every remaining node sees the removed nodes leave', async () => {
+    await inNamespace('scale', 'statefulset', release, '--replicas=5');
+    await waitForNetwork(namespace, 5, 120_000);
+    const removed = await Promise.all(podNames(5).slice(3).map(aliveIn));
     await inNamespace('scale', 'statefulset', release, '--replicas=3');
-    await waitForAbsence(id, 'scaled-down');
+    for (const { id } of removed) await waitForAbsence(id, 'scaled-down');
     await waitForNetwork(namespace, 3);
+    for (const pod of podNames(3)) {
+      const states = new Map((await nodesSeenBy(namespace, pod)).map(({ id, state }) => [id, state]));
+      expect(
+        removed.map(({ id }) => states.get(id)),
+        `as ${pod} sees them`,
+      ).toEqual(['left', 'left']);
+    }
+    expect(await failuresDeclared(namespace)).toBe(0);
   });
 
   it('updated', async () => {
     const { id } = await aliveIn(`${release}-2`);
     await inNamespace('rollout', 'restart', `statefulset/${release}`);
     await waitForAbsence(id, 'updated');
+    await waitForRollout(namespace);
   });
+});
+
+it('the Secret of the root is deleted: new nodes get certificates under the next root, and join the others', async () => {
+  await kubectl(['--namespace', namespace, 'delete', 'secret', `${release}-ca-a`]);
+  await waitUntil('cert-manager makes another root', async () =>
+    (await run('kubectl', ['--namespace', namespace, 'get', 'secret', `${release}-ca-a`])).status === 0 ? null : 'none',
+  );
+  await kubectl(['--namespace', namespace, 'delete', 'pod', `${release}-2`]);
+  // The kubelet updates the trusted roots in running pods within a minute and a half.
+  await waitForNetwork(namespace, 3, 150_000);
+  expect(await failuresDeclared(namespace)).toBe(0);
 });

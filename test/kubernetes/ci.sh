@@ -17,15 +17,22 @@ trap 'failed=$((failed + 1)); exit 1' INT TERM
 
 broken() { echo "$1"; failed=$((failed + 1)); exit 1; }
 
-"$cluster" up --machines 3 --with-monitoring || broken "no cluster"
+step() { echo "cluster stage, after $SECONDS s: $1"; }
+
 version=$(sed -n 's/^appVersion: "\(.*\)"/\1/p' charts/starling/Chart.yaml)
-for target in node ui; do
-  "$cluster" build -t "localhost/starling-$target:$version" --target "$target" . >"$results/build.log" 2>&1 || { tail -n 40 "$results/build.log"; broken "the image $target cannot be built"; }
-done
+build() { "$cluster" build -t "localhost/starling-$1:$version" --target "$1" . >"$results/build.log" 2>&1; }
+# The cluster mostly waits while it starts. An image that is finished before the cluster is up must be loaded again.
+{ build node && [ -e "$results/up" ]; } &
+first_build=$!
+"$cluster" up --machines 3 --with-monitoring || { wait; broken "no cluster"; }
+touch "$results/up"
+step "the cluster is up"
+{ wait "$first_build" || build node; } && build ui || { tail -n 40 "$results/build.log"; broken "the images cannot be built"; }
+step "the images are loaded"
 export STARLING_TEST_VALUES=$PWD/test/kubernetes/first-machine.yaml
 run_tests() { # name, then arguments of vitest; writes the report NAME.json
   local name=$1; shift
-  "$cluster" run -- npx vitest run --project kubernetes "$@" --reporter=default --reporter=json --outputFile.json="$results/$name.json"
+  "$cluster" run -- npx vitest run --project kubernetes --maxConcurrency 16 "$@" --reporter=verbose --reporter=json --outputFile.json="$results/$name.json"
 }
 add_results() { # name of a report; adds its results to the sums
   local counts
@@ -40,10 +47,17 @@ add_results() { # name of a report; adds its results to the sums
 # This file stops DNS, cert-manager and the API server for the whole cluster, so it runs alone.
 alone=test/kubernetes/health.test.ts
 STARLING_TEST_ALONE=true run_tests alone "$alone"
-# This file bounds the delay of records, which the pods of other files would lengthen on a machine with two cores.
-timed=test/kubernetes/rolling-restart.test.ts
-run_tests timed "$timed"
-run_tests rest --maxWorkers 3 --exclude "$alone" --exclude "$timed"
+step "the faults of the cluster are over"
+# This file first bounds the delay of records, which the pods of other files would lengthen on a machine with two cores.
+timed=test/kubernetes/install.test.ts
+STARLING_TEST_TIMED_DONE=$results/timed-done run_tests timed "$timed" >"$results/timed.log" 2>&1 &
+timed_run=$!
+while [ ! -e "$results/timed-done" ] && kill -0 "$timed_run" 2>/dev/null; do sleep 1; done
+step "the timed tests are over"
+run_tests rest --maxWorkers 4 --exclude "$alone" --exclude "$timed"
+wait "$timed_run"
+cat "$results/timed.log"
+step "all tests are over"
 for name in alone timed rest; do add_results "$name"; done
 
 [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]

@@ -1,5 +1,5 @@
 /**
- * Faults of DNS, Services, the API server and cert-manager, on one installation of the default DaemonSet. These faults would
+ * Faults of workloads and of the parts of the cluster, on one installation of the default DaemonSet. These faults would
  * hit every other test, so ci.sh runs this file alone. The file leaves the cluster with node-1 to node-3 in working order.
  */
 import { join } from 'node:path';
@@ -11,12 +11,17 @@ import {
   bypassKubeProxy,
   dropDns,
   fillDisk,
+  fillEtcd,
+  hangKubeProxy,
+  loseDnsQueries,
   type Repair,
   stopDeployments,
   stopForwarding,
+  useUpPodAddresses,
 } from './support/cluster-faults.js';
 import { chart, helm, kubectl, list, type Pod, run } from './support/kubectl.js';
-import { apply, machine, machinesSkipReason, shopPod } from './support/machines.js';
+import { lane } from './support/lane.js';
+import { apply, machine, machinesSkipReason, shopDeployment, shopPod } from './support/machines.js';
 import { type Forward, portForward } from './support/port-forward.js';
 import { release, removeNamespace, waitForRollout } from './support/release.js';
 import { waitUntil } from './support/wait-until.js';
@@ -27,6 +32,8 @@ const skipReason = machinesSkipReason || (isAlone ? '' : ' (skipped: STARLING_TE
 const three = ['node-1', 'node-2', 'node-3'];
 const repairs: Repair[] = [];
 const addedMachines: string[] = [];
+const onNode3 = lane();
+let repairCertManager: Repair | undefined;
 let chat: Chat;
 let forward: Forward | undefined;
 
@@ -108,7 +115,7 @@ function untilHealthy(names: readonly string[]): Promise<number> {
       const probes = Object.entries(node?.values ?? {}).filter(([id]) =>
         id.startsWith('starling.kubernetes.probe.failing'),
       );
-      return probes.length === 3 && probes.every(([, value]) => value === 0);
+      return probes.length >= 4 && probes.every(([, value]) => value === 0);
     };
     const left = [
       ...names.filter((name) => !works(name)),
@@ -157,6 +164,7 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     await waitForRollout(namespace, `deployment/${release}-ui`);
     await untilHealthy(three);
     await apply(
+      shopDeployment('pay', 'node-1', 2),
       shopPod('crasher', 'node-1', 'exit 1'),
       shopPod('slow', 'node-1', 'while :; do :; done', { resources: { limits: { cpu: '10m' } } }),
     );
@@ -166,7 +174,6 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     forward?.close();
     chat?.close();
     for (const repair of repairs.reverse()) await repair().catch(() => undefined);
-    // The pods of a removed machine would hold the namespace for a minute, so the namespace goes first.
     await Promise.all([removeNamespace(namespace), removeNamespace('shop')]);
     await Promise.all(addedMachines.map((name) => machine('remove', name).catch(() => undefined)));
   });
@@ -206,10 +213,36 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
       await repair();
     });
 
-    it('a machine without the rules of kube-proxy has one finding, and none about DNS', async () => {
-      const repair = await stage(bypassKubeProxy('node-3'));
-      await untilOnly(ofProbes('node-3'), /^node-3: Service addresses do not work/);
-      await untilMessage(/node-3.*Service addresses do not work/);
+    it(
+      'a machine without the rules of kube-proxy has one finding, and none about DNS',
+      onNode3(async () => {
+        const repair = await stage(bypassKubeProxy('node-3'));
+        await untilOnly(ofProbes('node-3'), /^node-3: Service addresses do not work/);
+        await untilMessage(/node-3.*Service addresses do not work/);
+        await repair();
+      }),
+    );
+
+    it(
+      'a kube-proxy that hangs and keeps its rules is found',
+      onNode3(async () => {
+        const repair = await stage(hangKubeProxy('node-3'));
+        await untilOnly(ofCause('cluster-kube-proxy'), /^node-3: kube-proxy no longer updates its rules/);
+        await repair();
+      }),
+    );
+
+    it('a workload that dies of a wrong image is one message, which names the rollout', async () => {
+      await kubectl(['--namespace', 'shop', 'set', 'image', 'deployment/pay', 'main=localhost/absent:1']);
+      await untilMessage(/shop\/pay: 0 of 2 pods are ready: the image cannot be pulled.*shop\/pay was rolled out/s);
+      expect(chat.texts.filter((text) => text.includes('shop/pay'))).toHaveLength(1);
+    });
+
+    it('a machine without a pod address is the cause, and the workload that cannot start there is its victim', async () => {
+      const repair = await stage(useUpPodAddresses('node-2'));
+      await apply(shopDeployment('cart', 'node-2', 1));
+      await untilMessage(/node-2: pods cannot start: no pod address is left; they start on the other machines/);
+      await untilOnly(({ name, role }) => name === 'shop/cart' && role === 'affected', /no pod address is left$/);
       await repair();
     });
 
@@ -251,13 +284,28 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     });
 
     it('a new machine that gets no certificate names cert-manager', async () => {
-      const repair = await stage(stopDeployments('cert-manager'));
+      repairCertManager = await stage(stopDeployments('cert-manager'));
       await addMachine('new-2');
       await untilOnly(
         ofCause('machine-without-node'),
         /^new-2: not monitored: its pod gets no certificate from cert-manager$/,
       );
-      await Promise.all([machine('remove', 'new-2'), repair()]);
+      await machine('remove', 'new-2');
+    });
+  });
+
+  // cert-manager is still stopped. Otherwise it would crash for lack of its lease, and delay the next files.
+  describe.concurrent('while etcd is full and DNS loses queries', () => {
+    it('the control plane cannot write, although the API server answers', async () => {
+      const repair = await stage(fillEtcd());
+      await untilMessage(/the control plane cannot write: no kubelet renews its lease/);
+      await repair();
+    });
+
+    it('cluster DNS is unreliable', async () => {
+      const repair = await stage(loseDnsQueries(30));
+      await untilMessage(/cluster DNS is unreliable on .* machines: \d+ % of the attempts fail/);
+      await repair();
     });
   });
 
@@ -265,7 +313,7 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     await untilOnly(ofCause('container-crash-loop'), /^node-1: .*shop\/crasher \(main\).* in a loop$/);
     await untilOnly(ofCause('container-throttled'), /^node-1: shop\/slow is throttled/);
     expect(chat.texts.filter((text) => /in a loop|throttled|has evicted/.test(text))).toEqual([]);
-    await untilHealthy(three);
+    await Promise.all([untilHealthy(three), repairCertManager?.()]);
   });
 
   describe.concurrent('while CoreDNS is down and node-3 has lost the API server', () => {
@@ -315,7 +363,9 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
 
   it('a machine with a broken pod network is up according to Kubernetes', async () => {
     const repair = await stage(stopForwarding('node-2'));
-    await untilOnly(ofCause('missing'), /^node-2: up according to Kubernetes, but its pods are unreachable$/);
+    const told = chat.texts.length;
+    await untilMessage(/node-2: up according to Kubernetes, but its pods are unreachable/);
+    expect(chat.texts.slice(told).filter((text) => text.includes('node-2: missing'))).toEqual([]);
     await repair();
   });
 

@@ -1,8 +1,22 @@
-/** `helm install` as in the README: five nodes, their certificates, the page, Prometheus. */
+/**
+ * `helm install` as in the README: five nodes, their certificates, a rolling restart, the web UI and Prometheus. The tests up to the
+ * rolling restart bound times, so ci.sh starts the other files only after them.
+ */
 import { createHash, X509Certificate } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
 import type { CertificateInfo, NodeResponse } from '@starling/contract';
+import { limits } from '@starling/gossip';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { type CertificateRequest, helm, kubectl, list, nodePods, type Pod, type Secret } from './support/kubectl.js';
+import {
+  type CertificateRequest,
+  helm,
+  isReady,
+  kubectl,
+  list,
+  nodePods,
+  type Pod,
+  type Secret,
+} from './support/kubectl.js';
 import { type Forward, portForward } from './support/port-forward.js';
 import { alertsOf, rulesOf, scrapeTargetsOf, monitoringSkipReason } from './support/prometheus.js';
 import {
@@ -18,11 +32,13 @@ import {
   waitForNetwork,
 } from './support/release.js';
 import { waitUntil } from './support/wait-until.js';
+import { NetworkWatch } from './support/watch.js';
 import { browserSkipReason, launchBrowser } from '../ui/browser.js';
 
 const namespace = 'starling-install';
 const nodes = 5;
 const completeWithinMs = 60_000;
+const gapBoundMs = 3 * limits.liveIntervalMs;
 const mebibyte = 1_048_576;
 const nodeMemoryBytes = 130 * mebibyte;
 const uiMemoryBytes = 100 * mebibyte;
@@ -95,11 +111,6 @@ describe('helm install', () => {
       return views.every((number) => number === 1) ? null : `views counted: ${views.join()}`;
     });
   });
-
-  it('prints the next commands, and `helm test` passes', async () => {
-    expect(notes).toContain(`kubectl --namespace ${namespace} port-forward svc/${release}-ui 8080:8080`);
-    expect(await helm(['test', release, '--namespace', namespace, '--timeout', '3m'])).toMatch(/Phase: +Succeeded/);
-  });
 });
 
 describe('certificates', () => {
@@ -152,22 +163,6 @@ describe('certificates', () => {
   });
 });
 
-describe.skipIf(browserSkipReason !== '')(`the page, by port-forward${browserSkipReason}`, () => {
-  it('shows every node live and verifies a record', async () => {
-    const browser = await launchBrowser();
-    try {
-      const page = await browser.newPage();
-      await page.goto(`${forward.origin}/?view=table`);
-      const row = (name: string) => page.locator(`[data-testid=node-row][data-node-name=${name}][data-state=alive]`);
-      for (const name of podNames(nodes)) await row(name).waitFor();
-      await row(`${release}-3`).click();
-      await page.locator('[data-testid=verified-badge][data-verdict=verified]').waitFor();
-    } finally {
-      await browser.close();
-    }
-  });
-});
-
 describe('memory at rest', () => {
   it.each([
     ['a node', 'component=node', nodeMemoryBytes],
@@ -205,7 +200,78 @@ describe.skipIf(monitoringSkipReason !== '')(`Prometheus${monitoringSkipReason}`
     });
     expect((await alertsOf(namespace)).filter(({ state }) => state === 'firing')).toEqual([]);
   });
+});
 
+describe('a rolling restart under load', () => {
+  afterAll(() => {
+    const marker = process.env['STARLING_TEST_TIMED_DONE'];
+    if (marker !== undefined) writeFileSync(marker, '');
+  });
+
+  it('judges no node failed, and never delays records by more than three intervals', async () => {
+    const load = startLoad(forward, 4);
+    // The first pod goes last: it sees all others go. The last one comes back first, and sees the rest.
+    const first = new NetworkWatch(forward, `${release}-0`);
+    let second: NetworkWatch | null = null;
+    try {
+      await first.opened();
+      const before = (await nodePods(namespace)).find(({ metadata }) => metadata.name === `${release}-4`)?.metadata.uid;
+      await kubectl(['--namespace', namespace, 'rollout', 'restart', `statefulset/${release}`]);
+      await waitUntil('the last pod is back', async () => {
+        const pod = (await nodePods(namespace)).find(({ metadata }) => metadata.name === `${release}-4`);
+        return pod !== undefined && pod.metadata.uid !== before && isReady(pod) ? null : 'the old one or none';
+      });
+      second = new NetworkWatch(forward, `${release}-4`);
+      await second.opened();
+      await waitForRollout(namespace);
+      await waitForNetwork(namespace, nodes);
+      for (const watch of [first, second]) {
+        const { name, milliseconds } = watch.longestGap();
+        process.stdout.write(
+          `figure: rolling restart seen from ${watch.from}: longest wait ${Math.round(milliseconds)} ms, for ${name}\n`,
+        );
+        expect(milliseconds, `wait for ${name} at ${watch.from}`).toBeLessThanOrEqual(gapBoundMs);
+        expect(
+          [...watch.states].filter((state) => state.endsWith(' failed')),
+          `seen from ${watch.from}`,
+        ).toEqual([]);
+        expect(
+          [...watch.states].some((state) => state.endsWith(' left')),
+          `${watch.from} saw nodes go`,
+        ).toBe(true);
+      }
+      expect(await failuresDeclared(namespace)).toBe(0);
+      expect(load.answered(), 'answers under load').toBeGreaterThan(100);
+    } finally {
+      load.end();
+      first.close();
+      second?.close();
+    }
+  });
+});
+
+it('prints the next commands, and `helm test` passes', async () => {
+  expect(notes).toContain(`kubectl --namespace ${namespace} port-forward svc/${release}-ui 8080:8080`);
+  expect(await helm(['test', release, '--namespace', namespace, '--timeout', '3m'])).toMatch(/Phase: +Succeeded/);
+});
+
+describe.skipIf(browserSkipReason !== '')(`the page, by port-forward${browserSkipReason}`, () => {
+  it('shows every node live and verifies a record', async () => {
+    const browser = await launchBrowser();
+    try {
+      const page = await browser.newPage();
+      await page.goto(`${forward.origin}/?view=table`);
+      const row = (name: string) => page.locator(`[data-testid=node-row][data-node-name=${name}][data-state=alive]`);
+      for (const name of podNames(nodes)) await row(name).waitFor();
+      await row(`${release}-3`).click();
+      await page.locator('[data-testid=verified-badge][data-verdict=verified]').waitFor();
+    } finally {
+      await browser.close();
+    }
+  });
+});
+
+describe.skipIf(monitoringSkipReason !== '')(`an alert of Prometheus${monitoringSkipReason}`, () => {
   it('fires when one identity is used twice', async () => {
     const thief = kubectl(['--namespace', namespace, 'exec', `${release}-4`, '--', 'sh', '-c', useIdentityTwice]);
     try {
@@ -226,3 +292,21 @@ describe.skipIf(monitoringSkipReason !== '')(`Prometheus${monitoringSkipReason}`
     }
   });
 });
+
+/** Starts clients that request /v1/nodes from the gateway in a loop. */
+function startLoad(forward: Forward, clients: number): { answered: () => number; end: () => void } {
+  const stop = new AbortController();
+  let answers = 0;
+  const ask = async (number: number) => {
+    while (!stop.signal.aborted) {
+      // A node that restarts is away for a moment; what matters is that the requests continue.
+      const answer = await fetch(`${forward.origin}/v1/nodes?target=${release}-${number}`, {
+        signal: stop.signal,
+      }).catch(() => null);
+      await answer?.arrayBuffer().catch(() => null);
+      if (answer?.ok === true) answers += 1;
+    }
+  };
+  for (let number = 0; number < clients; number++) void ask(number);
+  return { answered: () => answers, end: () => stop.abort() };
+}

@@ -1,10 +1,11 @@
-/** The default DaemonSet on three machines that fill up, hang, shut down, come and go. At the end, only node-1 is left. */
+/** The default DaemonSet on three machines that fill up, hang, shut down, come and go. At the end, node-3 is gone. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Finding, NodesResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Chat, openChat } from './support/chat.js';
-import { chart, isReady, kubectl, list, type Pod, run } from './support/kubectl.js';
+import { chart, helm, isReady, kubectl, list, type Pod, root, run } from './support/kubectl.js';
+import { lane } from './support/lane.js';
 import {
   apply,
   dropPackets,
@@ -52,12 +53,16 @@ function untilNodes(names: readonly string[]) {
   });
 }
 
-/** It is a finding, and people get a message with the text after the name. */
-async function untilTold(sentence: RegExp, message: RegExp) {
-  await until(`the finding ${sentence}`, async () => {
+function untilFinding(sentence: RegExp) {
+  return until(`the finding ${sentence}`, async () => {
     const { findings } = await network();
     return findings.some((finding) => sentence.test(finding.sentence)) ? null : sentencesOf(findings);
   });
+}
+
+/** Waits for a finding, and then for the message about that finding. */
+async function untilTold(sentence: RegExp, message: RegExp) {
+  await untilFinding(sentence);
   await untilMessage(message);
 }
 
@@ -95,6 +100,9 @@ async function findingsDuring(samples: number): Promise<string[]> {
   return [...seen];
 }
 
+const onNode2 = lane();
+const onNode3 = lane();
+
 describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkipReason}`, () => {
   beforeAll(async () => {
     chat = await openChat();
@@ -106,6 +114,7 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
       ...['--set-string', `image.registry=localhost,image.node.tag=${version},image.ui.tag=${version}`],
     ]);
     expect(installed.status, installed.stderr).toBe(0);
+    await removeNamespace('shop', true);
     await apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'shop' } });
     forward = await portForward(namespace, `svc/${release}-ui`, 8080);
     await untilNodes(three);
@@ -114,7 +123,7 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
     forward?.close();
     chat?.close();
     await Promise.all([removeNamespace(namespace), removeNamespace('shop')]);
-    await kubectl(['delete', 'persistentvolume', 'starling-test', '--ignore-not-found']);
+    await kubectl(['delete', 'persistentvolume', 'starling-test', '--ignore-not-found', '--wait=false']);
   });
 
   it('measures the file systems of the machine, which the node container cannot reach', async () => {
@@ -128,19 +137,25 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
     expect(visible.trim()).toBe('/host/etc /host/proc /host/sys /host/var /host/var/log');
   });
 
-  it.concurrent('a full PersistentVolume is named by its claim', async () => {
-    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data-postgres-0' } }];
-    const container = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
-    const pod = shopPod('postgres-0', 'node-3', 'cat /dev/zero >/data/table; sleep 3600', container, { volumes });
-    await apply(...(await shopVolume('data-postgres-0', 'node-3')), pod);
-    await untilTold(/^node-3: volume shop\/data-postgres-0 is (100|99\.\d) % full/, /volume shop\/data-postgres-0 is/);
-    await kubectl(['--namespace', 'shop', 'exec', 'postgres-0', '--', 'rm', '/data/table']);
-    await untilOver('filesystem-full');
-  });
+  it.concurrent(
+    'a full PersistentVolume is named by its claim',
+    onNode3(async () => {
+      const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data-postgres-0' } }];
+      const container = { volumeMounts: [{ name: 'data', mountPath: '/data' }] };
+      const pod = shopPod('postgres-0', 'node-3', 'cat /dev/zero >/data/table; sleep 3600', container, { volumes });
+      await apply(...(await shopVolume('data-postgres-0', 'node-3')), pod);
+      await untilTold(
+        /^node-3: volume shop\/data-postgres-0 is (100|99\.\d) % full/,
+        /volume shop\/data-postgres-0 is/,
+      );
+      await kubectl(['--namespace', 'shop', 'exec', 'postgres-0', '--', 'rm', '/data/table']);
+      await untilOver('filesystem-full');
+    }),
+  );
 
   it.concurrent(
-    'a pod that is killed at its limit is named with it, and no machine has run out of memory',
-    async () => {
+    'a pod that is killed at its limit is named with it, and no machine is blamed',
+    onNode2(async () => {
       // Only its first container eats memory.
       const script = '[ -e /state/killed ] && exec sleep 3600; touch /state/killed; exec tail /dev/zero';
       const container = {
@@ -148,79 +163,105 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
         volumeMounts: [{ name: 'state', mountPath: '/state' }],
       };
       await apply(shopPod('worker', 'node-2', script, container, { volumes: [{ name: 'state', emptyDir: {} }] }));
-      await untilTold(/^node-2: shop\/worker was (probably )?killed at its memory limit of 32 MiB/, /shop\/worker was/);
+      await untilFinding(/^node-2: shop\/worker was (probably )?killed at its memory limit of 32 MiB/);
       await findingsDuring(8);
+      expect(chat.texts.filter((text) => text.includes('shop/worker'))).toEqual([]);
       const findings = (await network()).findings.filter(({ cause }) => cause.includes('memory'));
       expect(findings.map(({ name, cause }) => `${name} ${cause}`)).toEqual(['node-2 memory-limit']);
-    },
+    }),
   );
 
-  it('a node that is killed, or whose pod is replaced, rejoins while it cannot reach the API server', async () => {
-    const repair = await dropPackets('node-2', 'tcp dport 6443');
-    const rejoins = async (disturb: (pod: string) => Promise<unknown>) => {
-      const before = await nodeOf('node-2');
-      await disturb((await podOn('node-2')).metadata.name);
-      await until('node-2 is back', async () => {
-        const { id, state, incarnation = 0 } = (await nodeOf('node-2')) ?? {};
-        return id === before?.id && state === 'alive' && incarnation > (before?.incarnation ?? 0) ? null : `${state}`;
-      });
-    };
-    try {
-      const kill = 'for p in /proc/[0-9]*; do grep -qs "dist/main[.]js" $p/cmdline && kill -9 ${p#/proc/}; done';
-      await rejoins((pod) => run('kubectl', ['--namespace', namespace, 'exec', pod, '--', 'sh', '-c', kill]));
-      await rejoins((pod) => inNamespace('delete', 'pod', pod));
-      expect((await nodeOf('node-2'))?.labels).not.toHaveProperty('zone');
-    } finally {
-      await repair();
-    }
-    await until('it has its zone', async () => ((await nodeOf('node-2'))?.labels['zone'] === 'zone-b' ? null : 'none'));
-  });
-
-  it.concurrent('a kubelet that hangs is told from a machine that is down', async () => {
-    await shellOn('node-3', 'kill -STOP $(cat /run/kubelet.pid)');
-    try {
-      await untilTold(
-        /^node-3: runs, but Kubernetes reports NotReady/,
-        /node-3.*runs, but Kubernetes reports NotReady/,
+  it.concurrent(
+    'a node that is killed, or whose pod is replaced, rejoins while it cannot reach the API server',
+    onNode2(async () => {
+      const repair = await dropPackets('node-2', 'tcp dport 6443');
+      const rejoins = async (disturb: (pod: string) => Promise<unknown>) => {
+        const before = await nodeOf('node-2');
+        await disturb((await podOn('node-2')).metadata.name);
+        await until('node-2 is back', async () => {
+          const { id, state, incarnation = 0 } = (await nodeOf('node-2')) ?? {};
+          return id === before?.id && state === 'alive' && incarnation > (before?.incarnation ?? 0) ? null : `${state}`;
+        });
+      };
+      try {
+        const kill = 'for p in /proc/[0-9]*; do grep -qs "dist/main[.]js" $p/cmdline && kill -9 ${p#/proc/}; done';
+        await rejoins((pod) => run('kubectl', ['--namespace', namespace, 'exec', pod, '--', 'sh', '-c', kill]));
+        await rejoins((pod) => inNamespace('delete', 'pod', pod));
+        expect((await nodeOf('node-2'))?.labels).not.toHaveProperty('zone');
+      } finally {
+        await repair();
+      }
+      await until('it has its zone', async () =>
+        (await nodeOf('node-2'))?.labels['zone'] === 'zone-b' ? null : 'none',
       );
-    } finally {
-      await shellOn('node-3', 'kill -CONT $(cat /run/kubelet.pid)');
-    }
-    await untilOver('machine-not-ready');
-  });
+    }),
+  );
 
-  it.concurrent('a cut between two machines names both', async () => {
-    await findingsDuring(7);
-    const { podIP } = (await podOn('node-3')).status as { podIP?: string };
-    const repair = await dropPackets('node-2', `ip saddr ${podIP}`, `ip daddr ${podIP}`);
-    try {
-      await untilTold(/^node-2 and node-3: cannot reach each other; both run/, /cannot reach each other/);
-    } finally {
-      await repair();
-    }
-    await untilOver('network-cut');
-  });
+  it.concurrent(
+    'a kubelet that hangs is told from a machine that is down',
+    onNode3(async () => {
+      await shellOn('node-3', 'kill -STOP $(cat /run/kubelet.pid)');
+      try {
+        await untilTold(
+          /^node-3: runs, but Kubernetes reports NotReady/,
+          /node-3.*runs, but Kubernetes reports NotReady/,
+        );
+      } finally {
+        await shellOn('node-3', 'kill -CONT $(cat /run/kubelet.pid)');
+      }
+      await untilOver('machine-not-ready');
+    }),
+  );
 
-  it('a new machine on which the pod does not start is named, with the reason', async () => {
-    const metadata = { name: 'full', namespace };
-    await apply({ apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard: { pods: 4 } } });
-    await machine('add', 'spot-1');
-    await untilTold(/^spot-1: not monitored: the DaemonSet has created no pod/, /spot-1.*not monitored/);
-    await inNamespace('delete', 'resourcequota', metadata.name);
-    // The controller would try again only after its back-off.
-    await inNamespace('annotate', 'daemonset', release, 'retry=now');
-    await untilNodes([...three, 'spot-1']);
-    await untilOver('machine-without-node');
-  });
+  describe.concurrent('while a fourth machine joins', () => {
+    // The quota would keep the replaced pod of node-2 from starting, so these tests wait for that machine too.
+    let adding: Promise<unknown> | undefined;
 
-  it('a machine that an autoscaler removes is retired without a finding or a message', async () => {
-    const told = chat.texts.length;
-    await scaleDown('spot-1');
-    await findingsDuring(4);
-    await machine('remove', 'spot-1');
-    expect(await findingsDuring(20)).toEqual([]);
-    await untilNodes(three);
-    expect(chat.texts.slice(told).filter((text) => text.includes('spot-1') && !text.includes('Resolved'))).toEqual([]);
+    it(
+      'a cut between two machines names both',
+      onNode2(async () => {
+        const metadata = { name: 'full', namespace };
+        await apply({ apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard: { pods: 4 } } });
+        adding = machine('add', 'spot-1');
+        await findingsDuring(7);
+        const { podIP } = (await podOn('node-3')).status as { podIP?: string };
+        const repair = await dropPackets('node-2', `ip saddr ${podIP}`, `ip daddr ${podIP}`);
+        try {
+          await untilTold(/^node-2 and node-3: cannot reach each other; both run/, /cannot reach each other/);
+        } finally {
+          await repair();
+        }
+        await untilOver('network-cut');
+      }),
+    );
+
+    it(
+      'a new machine on which the pod does not start is named, with the reason',
+      onNode2(async () => {
+        await adding;
+        await untilTold(/^spot-1: not monitored: the DaemonSet has created no pod/, /spot-1.*not monitored/);
+        await inNamespace('delete', 'resourcequota', 'full');
+        // The controller would try again only after its back-off.
+        await inNamespace('annotate', 'daemonset', release, 'retry=now');
+        await untilNodes([...three, 'spot-1']);
+        await untilOver('machine-without-node');
+      }),
+    );
+
+    it(
+      'a machine that an autoscaler removes is retired without a finding or a message',
+      onNode2(async () => {
+        const told = chat.texts.length;
+        await scaleDown('spot-1');
+        await findingsDuring(4);
+        await machine('remove', 'spot-1');
+        expect((await findingsDuring(20)).filter((sentence) => sentence.includes('spot-1'))).toEqual([]);
+        await untilNodes(three);
+        expect(chat.texts.slice(told).filter((text) => text.includes('spot-1') && !text.includes('Resolved'))).toEqual(
+          [],
+        );
+      }),
+    );
   });
 
   it('a machine that shuts down and keeps its Node is a finding after the grace time', async () => {
@@ -265,16 +306,17 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
     await untilMessage(/No longer watched, because [^:]*: node-3: shut down/);
   });
 
-  it('the last machine is not cut off when the other one is removed', async () => {
-    await scaleDown('node-2');
-    await findingsDuring(4);
-    const told = chat.texts.length;
-    await machine('remove', 'node-2');
-    expect(await findingsDuring(20)).toEqual([]);
-    await untilNodes(['node-1']);
-    expect((await network()).asOf).not.toHaveProperty('cutOffSince');
-    // The conditions of the removed machine end with this reason, which is no problem itself.
-    const problems = chat.texts.slice(told).map((text) => text.replaceAll(/No longer watched, because [^:]*:/g, ''));
-    expect(problems.filter((text) => /cut off|missing|shut down/.test(text))).toEqual([]);
+  it('the command in the manual deletes the keys from the machines after an uninstall', async () => {
+    const folder = `/var/lib/starling/${namespace}/${release}`;
+    const manual = readFileSync(join(root, 'docs', 'install-kubernetes.md'), 'utf8');
+    const command = (/^ {4}(for machine in .*)$/m.exec(manual)?.[1] ?? 'false')
+      .replace('--image=busybox', `--namespace ${namespace} --image=localhost/busybox:1`)
+      .replace('/var/lib/starling/starling/starling', folder);
+    const folders = () => Promise.all(['node-1', 'node-2'].map((name) => shellOn(name, `ls -d ${folder} || true`)));
+    await helm(['uninstall', release, '--namespace', namespace, '--wait']);
+    expect(await folders()).toEqual([`${folder}\n`, `${folder}\n`]);
+    const { status, stderr } = await run('sh', ['-ec', command]);
+    expect(status, stderr).toBe(0);
+    expect(await folders()).toEqual(['', '']);
   });
 });

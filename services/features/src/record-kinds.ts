@@ -25,3 +25,4 @@ export { recapDetailKind } from './history/recap-detail.js';
 export { monthKind, yearKind } from './history/long/record.js';
 export { workloadsKind } from './shared/kubernetes/workloads-record.js';
 export { portUnitsKind, suspicionsKind } from './expectations/evidence.js';
+export { clusterDetailsKind } from './cluster-health/details-record.js';

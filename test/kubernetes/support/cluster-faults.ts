@@ -15,6 +15,42 @@ export async function dropDns(machine: string): Promise<Repair> {
   return once(await dropPackets(machine, 'meta l4proto { tcp, udp } th dport 53'));
 }
 
+/** CoreDNS runs on node-1, so all pods lose this share of their queries. */
+export async function loseDnsQueries(percent: number): Promise<Repair> {
+  return once(await dropPackets('node-1', `udp dport 53 numgen random mod 100 lt ${percent}`));
+}
+
+export async function hangKubeProxy(machine: string): Promise<Repair> {
+  await shellOn(machine, 'kill -STOP $(pidof kube-proxy)');
+  return once(() => shellOn(machine, 'kill -CONT $(pidof kube-proxy)'));
+}
+
+/** Marks all free pod addresses of the machine `node-N` as used. */
+export async function useUpPodAddresses(machine: string): Promise<Repair> {
+  const address = `10.244.${machine.at(-1)}.$i`;
+  await shellOn(
+    machine,
+    `cd /run/ipam/pods; for i in $(seq 2 254); do [ -e ${address} ] || echo used >${address}; done`,
+  );
+  return once(() => shellOn(machine, 'cd /run/ipam/pods; rm $(grep -lx used 10.*)'));
+}
+
+/** Raises the alarm of a full etcd, under which reads work and all writes fail. The tests run on the machine of etcd. */
+export async function fillEtcd(): Promise<Repair> {
+  const call = async (path: string, body: object): Promise<unknown> => {
+    const answer = await fetch(`http://127.0.0.1:2379/v3/maintenance/${path}`, {
+      method: 'POST',
+      body: JSON.stringify(body),
+    });
+    if (!answer.ok) throw new Error(`etcd: ${await answer.text()}`);
+    return answer.json();
+  };
+  const { header } = (await call('status', {})) as { readonly header: { readonly member_id: string } };
+  const alarm = (action: string) => call('alarm', { action, alarm: 'NOSPACE', memberID: header.member_id });
+  await alarm('ACTIVATE');
+  return once(() => alarm('DEACTIVATE'));
+}
+
 /** Pods bypass the rules of kube-proxy, as if those rules were lost. */
 export async function bypassKubeProxy(machine: string): Promise<Repair> {
   const rule = `PREROUTING -d ${serviceAddresses} -j ACCEPT`;

@@ -58,6 +58,23 @@ export function shopPod(
   };
 }
 
+/** A Deployment in the namespace `shop` whose pods sleep on one machine. A rollout first removes the old pods. */
+export function shopDeployment(name: string, machineName: string, replicas: number): object {
+  const { spec } = shopPod(name, machineName, 'exec sleep 3600') as { readonly spec: object };
+  const labels = { app: name };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name, namespace: 'shop' },
+    spec: {
+      replicas,
+      strategy: { type: 'Recreate' },
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec },
+    },
+  };
+}
+
 /** A claim in the namespace `shop`, with a disk of 16 MiB that is mounted where a CSI driver would mount it. */
 export async function shopVolume(claim: string, nodeName: string): Promise<object[]> {
   const path = `/var/lib/kubelet/plugins/kubernetes.io/csi/test/${claim}/globalmount`;

@@ -21,15 +21,15 @@ export function assignments(set: readonly string[]): string[] {
 
 /** An empty namespace with what pods must keep to there; one of an earlier, interrupted run is removed before. */
 export async function createNamespace(namespace: string): Promise<void> {
-  await removeNamespace(namespace);
+  await removeNamespace(namespace, true);
   await kubectl(['create', 'namespace', namespace]);
   await kubectl(['label', 'namespace', namespace, 'pod-security.kubernetes.io/enforce=restricted']);
 }
 
 /** With whatever is installed there; also what the release has outside of it. */
-export async function removeNamespace(namespace: string): Promise<void> {
+export async function removeNamespace(namespace: string, waits = false): Promise<void> {
   await helm(['uninstall', release, '--namespace', namespace, '--ignore-not-found']).catch(() => undefined);
-  await kubectl(['delete', 'namespace', namespace, '--ignore-not-found', '--wait=true', '--timeout=120s']);
+  await kubectl(['delete', 'namespace', namespace, '--ignore-not-found', `--wait=${waits}`, '--timeout=120s']);
 }
 
 export function install(namespace: string, set: readonly string[], from = chart): Promise<string> {

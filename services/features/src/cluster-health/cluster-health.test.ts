@@ -5,78 +5,99 @@ import type { Finding, NodeStatus } from '@starling/contract';
 import { beforeEach, expect, it } from 'vitest';
 import { completeFinding, type FinderView, finderViewOf, runFinders } from '../finder.js';
 import type { ApiServerAnswer } from '../shared/kubernetes/api-server.js';
+import { TaskGroup } from '../shared/scheduler.js';
+import { parseState } from '../shared/state.js';
+import { MemoryDirectory, VirtualTime } from '../shared/virtual-time.fixture.js';
+import type { ClusterDetails } from './details-record.js';
 import { clusterHealthFindings, explainNotReady } from './findings.js';
 import { ClusterProber, maxRoundsPerSecond } from './prober.js';
 import { type ClusterHealth, clusterHealthKind } from './record.js';
 import { clusterCheckRows } from './rows.js';
-import { nothingSaved, parseSavedHealth } from './saved-health.js';
+import { healthFile } from './saved-health.js';
 
 type Fault = 'dns' | 'wrong-domain' | 'kube-proxy' | 'api-server' | 'overload' | 'cut-off' | 'not-ready';
 
 interface Machine {
   readonly faults: Set<Fault>;
-  prober: ClusterProber;
-  dueMs: number;
+  readonly files: Map<string, string>;
+  tasks?: TaskGroup;
   record?: ClusterHealth | undefined;
-  file?: string;
+  details?: ClusterDetails | undefined;
 }
 
 const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
-let nowMs: number;
+let time: VirtualTime;
 let nodeCount: number;
 let urgentRecords: number;
+let apiRequests: number;
 let machines: Map<string, Machine>;
 /** The keys of all findings that would have caused a notification. */
 let alerted: Set<string>;
 
 beforeEach(async () => {
-  nowMs = 1_800_000_000_000;
+  time = new VirtualTime(1_800_000_000_000);
   nodeCount = names.length;
   urgentRecords = 0;
   alerted = new Set();
+  machines = new Map(names.map((name) => [name, { faults: new Set(), files: new Map() }]));
   // Spread the machines' probe times over the whole interval.
-  machines = new Map(
-    names.map((name, i) => [name, { faults: new Set(), prober: startProber(name), dueMs: nowMs + i * 7_000 }]),
-  );
+  for (const name of names) {
+    await startProber(name);
+    await time.advance(7_000);
+  }
   await pass(60);
 });
 
 const machineOf = (name: string): Machine => machines.get(name) as Machine;
 
-function startProber(name: string, file?: string): ClusterProber {
-  const has = (...faults: Fault[]): boolean => faults.some((fault) => machineOf(name).faults.has(fault));
+async function startProber(name: string): Promise<void> {
+  const machine = machineOf(name);
+  const has = (...faults: Fault[]): boolean => faults.some((fault) => machine.faults.has(fault));
   const request = async (): Promise<ApiServerAnswer> => {
+    apiRequests += 1;
     if (has('kube-proxy', 'api-server', 'cut-off')) return { ok: false, stage: 'connect', reason: 'no answer' };
     if (has('overload')) return { ok: false, stage: 'answer', reason: 'status 429' };
     return { ok: true, endpoints: [{ host: '192.0.2.1', port: 6443 }] };
   };
-  return new ClusterProber({
+  machine.tasks?.cancelAll();
+  machine.tasks = new TaskGroup(time.scheduler, (error) => expect.unreachable(String(error)));
+  void new ClusterProber({
     probes: {
       queryDns: async () =>
         has('dns', 'kube-proxy', 'cut-off', 'wrong-domain')
           ? { ok: false, isAnswered: has('wrong-domain'), reason: 'no address' }
           : { ok: true },
-      connectsTo: async () => !has('api-server', 'cut-off'),
-      apiServer: { usesServiceAddress: true, request },
+      probe: async () => ({
+        outcome: has('api-server', 'cut-off') ? 'connect-timeout' : 'passed',
+        status: 0,
+        durationMs: 1,
+        certificate: null,
+      }),
     },
+    apiServer: { usesServiceAddress: true, request },
+    domain: 'cluster.local',
+    hostIp: null,
+    leases: () => null,
     network: { nodeCount: () => nodeCount, asOf: () => (has('cut-off') ? { cutOffSince: 'now' } : {}) },
-    publish: (_kind, value, options) => {
+    publish: (kind, value, options) => {
       urgentRecords += Number(options?.isUrgent);
-      machineOf(name).record = clusterHealthKind.decode(clusterHealthKind.encode(value as ClusterHealth)) ?? undefined;
+      machine[kind.name === clusterHealthKind.name ? 'record' : 'details'] = kind.decode(kind.encode(value)) as never;
     },
-    clock: { now: () => ({ monotonicMs: nowMs, wallMs: nowMs }) },
+    clock: time,
+    scheduler: machine.tasks,
     random: () => 1,
     windowMs: 60_000,
-    file: { write: async (text) => void (machineOf(name).file = text) },
-    saved: file === undefined ? nothingSaved : parseSavedHealth(file),
+    isNotifying: true,
+    saved: await new MemoryDirectory(time, machine.files).state(healthFile),
   });
 }
 
 function currentView(): FinderView {
   return finderViewOf({
-    asOf: { node: 'n1', name: 'n1', time: new Date(nowMs).toISOString() },
+    asOf: { node: 'n1', name: 'n1', time: new Date(time.now().wallMs).toISOString() },
     nodes: names.map((id) => ({ id, name: id, state: 'alive', labels: {} }) as NodeStatus),
-    record: (kind, id) => (kind.name === clusterHealthKind.name ? machineOf(id).record : undefined) as never,
+    record: (kind, id) =>
+      ({ 'cluster-health': machineOf(id).record, 'cluster-details': machineOf(id).details })[kind.name] as never,
   });
 }
 
@@ -87,15 +108,16 @@ function findings(): readonly Finding[] {
     .map((subject) =>
       completeFinding({ subject, cause: 'machine-not-ready', severity: 'critical', text: 'NotReady' }, view),
     );
-  return explainNotReady([...runFinders([clusterHealthFindings], view), ...notReady], view);
+  return explainNotReady([...runFinders([clusterHealthFindings], view), ...notReady]).filter(
+    ({ suspicion }) => suspicion === undefined,
+  );
 }
 
 const sentences = (): string[] => findings().map(({ sentence }) => sentence);
 
 async function pass(seconds: number): Promise<void> {
-  for (const endMs = nowMs + seconds * 1_000; nowMs < endMs; nowMs += 1_000) {
-    for (const machine of machines.values())
-      if (nowMs >= machine.dueMs) machine.dueMs = nowMs + (await machine.prober.runRound());
+  for (let second = 0; second < seconds; second++) {
+    await time.advance(1_000);
     for (const { key, isQuiet } of findings()) if (isQuiet !== true) alerted.add(key);
   }
 }
@@ -114,9 +136,9 @@ it.each<[Fault, readonly string[], string]>([
   ['api-server', ['n3'], 'n3: cannot reach the API server; the other machines can'],
   ['api-server', names, 'the API server is unavailable to all machines'],
   ['overload', names, 'the API server is unavailable to all machines'],
-])('the fault %s on %j is one alert from its start to its end, within 100 s', async (fault, on, sentence) => {
+])('the fault %s on %j is one alert from its start to its end, within 130 s', async (fault, on, sentence) => {
   const repair = stage(fault, on);
-  await pass(100);
+  await pass(130);
   expect(sentences()).toEqual([sentence]);
   await pass(200);
   repair();
@@ -137,6 +159,17 @@ it.each<Fault>(['dns', 'api-server'])(
   },
 );
 
+it.each([65, 79, 85, 95, 105, 115])(
+  'an API server that is away for %d s is never a fault of one machine',
+  async (seconds) => {
+    const repair = stage('api-server', names);
+    await pass(seconds);
+    repair();
+    await pass(120);
+    expect([...alerted].filter((key) => seconds < 90 || !key.startsWith('network/'))).toEqual([]);
+  },
+);
+
 it('a short outage everywhere does not disturb the finding of one machine', async () => {
   stage('dns', ['n2']);
   await pass(200);
@@ -150,7 +183,7 @@ it('a short outage everywhere does not disturb the finding of one machine', asyn
 
 it('a machine that is NotReady because it cannot reach the API server has one finding with that cause', async () => {
   stage('api-server', ['n3']);
-  await pass(100);
+  await pass(130);
   stage('not-ready', ['n3', 'n4']);
   await pass(1);
   expect(sentences()).toEqual([
@@ -174,14 +207,15 @@ it('a pod that is replaced during a fault keeps its finding and its diagnosis', 
   const before = findings();
   const machine = machineOf('n3');
   machine.record = undefined;
-  machine.prober = startProber('n3', machine.file);
+  await startProber('n3');
   expect(findings()).toEqual(before);
   await pass(100);
   expect(findings()).toEqual(before);
 });
 
 it('a name that never existed is no fault of DNS, but a name that has vanished is', async () => {
-  machineOf('n1').prober = startProber('n1');
+  machineOf('n1').files.clear();
+  await startProber('n1');
   stage('wrong-domain', ['n1', 'n2']);
   await pass(100);
   expect(sentences()).toEqual(['n2: pods cannot resolve names; the other machines can']);
@@ -189,25 +223,28 @@ it('a name that never existed is no fault of DNS, but a name that has vanished i
 
 it.each([500, 5_000, 20_000])('%d failing nodes together stay within the limit of rounds per second', async (count) => {
   nodeCount = count;
-  stage('dns', ['n1']);
-  const intervalMs = await machineOf('n1').prober.runRound();
-  expect((1_000 * count) / intervalMs).toBeLessThanOrEqual(maxRoundsPerSecond);
-  expect(machineOf('n1').record?.windowMs).toBeGreaterThan(1.5 * intervalMs);
+  stage('dns', names);
+  await time.advance(40_000);
+  apiRequests = 0;
+  const minIntervalMs = (1_000 * count) / maxRoundsPerSecond;
+  await time.advance(20 * minIntervalMs);
+  expect(apiRequests / names.length).toSatisfy((rounds: number) => rounds > 10 && rounds <= 20);
+  expect(machineOf('n1').record?.windowMs).toBeGreaterThan(1.6 * minIntervalMs);
 });
 
-it.each(['{', '{}', '{"endpoints":[{"host":"example.com","port":1}],"failed":[]}'])(
+it.each(['{', '{}', '{"endpoints":[{"host":"example.com","port":1}],"hasNameResolved":true,"failed":[]}'])(
   'the file %s is rejected',
   (text) => {
-    expect(() => parseSavedHealth(text)).toThrow();
+    expect(() => parseState(healthFile, text)).toThrow();
   },
 );
 
 it('the overview has a row for each part, whose strips grow without a new record', async () => {
-  nowMs += 3_600_000;
+  time.epochMs += 3_600_000;
   stage('dns', ['n2']);
   await pass(100);
   const { record } = machineOf('n2');
-  nowMs += 3_600_000;
+  time.epochMs += 3_600_000;
   await pass(60);
   expect(machineOf('n2').record).toBe(record);
   const rows = clusterCheckRows(currentView());

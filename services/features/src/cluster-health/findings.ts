@@ -1,146 +1,233 @@
 /** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
 import type { Finding } from '@starling/contract';
-import { completeFinding, type FinderView, type FindingDraft } from '../finder.js';
-import { hasFailedProbe, type Observation, observationsOf, failureStartOf } from './observations.js';
-import { clusterHealthKind, type ClusterPart, clusterParts } from './record.js';
+import { subjectId } from '../base/graph/subject.js';
+import { type FinderView, type FindingDraft, withText } from '../finder.js';
+import { type CommonFault, findCommonFault, type MachineFault } from '../shared/common-fault.js';
+import { groupBy } from '../shared/statistics.js';
+import { decideVerdict, reportDegradation, type Verdict } from '../shared/verdicts/verdict.js';
+import { allParts, leaseParts, type Part } from './details-record.js';
+import { hasFault, type Observation, observationsOf } from './observations.js';
+import { clusterParts } from './record.js';
 
 interface Wording {
   readonly cause: string;
-  /** The finding id to use when the fault affects a single machine. */
-  readonly id: string;
-  readonly onMachine: string;
-  /** The phrase added to one machine's finding if all other machines are fine, such as "the other machines can". */
-  readonly elsewhere: string;
   readonly subject: string;
-  /** The verb of a cluster-wide finding, such as "fails on" in "cluster DNS fails on 4 of 5 machines". */
-  readonly verb: string;
-  /**
-   * The Kubernetes workloads that usually provide this component, such as CoreDNS. A cluster-wide finding mentions
-   * their recent changes.
-   */
-  readonly workloads: string;
+  /** The text of a fault of most machines, which continues `subject`. A final space is followed by the count of machines. */
+  readonly common: string;
+  /** The text of a fault of one machine, and its addition if all other machines are fine. */
+  readonly onMachine?: readonly [text: string, elsewhere: string];
+  /** The workloads that usually provide the part. A finding about the cluster mentions their recent changes. */
+  readonly workloads?: string;
 }
 
 const notReady = 'machine-not-ready';
+const dnsWorkloads = 'kube-system/coredns kube-system/kube-dns kube-system/node-local-dns';
+const proxyWorkloads = 'kube-system/kube-proxy kube-system/cilium';
+const controlPlane = { cause: 'cluster-control-plane', subject: 'the control plane' } as const;
 
-const wordings: Readonly<Record<ClusterPart, Wording>> = {
+const wordings: Readonly<Record<Part, Wording>> = {
   dns: {
     cause: 'cluster-dns',
-    id: 'cluster-dns',
-    onMachine: 'pods cannot resolve names',
-    elsewhere: 'the other machines can',
     subject: 'cluster DNS',
-    verb: 'fails on',
-    workloads: 'kube-system/coredns kube-system/kube-dns kube-system/node-local-dns',
+    common: 'fails on ',
+    onMachine: ['pods cannot resolve names', 'the other machines can'],
+    workloads: dnsWorkloads,
   },
   services: {
     cause: 'cluster-services',
-    id: 'cluster-services',
-    onMachine: 'Service addresses do not work',
-    elsewhere: 'they work on the other machines',
     subject: 'Service addresses',
-    verb: 'do not work on',
-    workloads: 'kube-system/kube-proxy kube-system/cilium',
+    common: 'do not work on ',
+    onMachine: ['Service addresses do not work', 'they work on the other machines'],
+    workloads: proxyWorkloads,
   },
   'api-server': {
     cause: 'cluster-api-server',
-    // A Kubernetes machine that cannot reach the API server soon becomes NotReady. Use the id of the NotReady finding,
-    // so that both findings form one incident.
-    id: notReady,
-    onMachine: 'cannot reach the API server',
-    elsewhere: 'the other machines can',
     subject: 'the API server',
-    verb: 'is unavailable to',
-    workloads: '',
+    common: 'is unavailable to ',
+    onMachine: ['cannot reach the API server', 'the other machines can'],
   },
+  'upstream-dns': {
+    cause: 'cluster-upstream-dns',
+    subject: 'upstream DNS',
+    common: 'fails on ',
+    onMachine: ['pods cannot resolve names outside the cluster', 'the other machines can'],
+    workloads: dnsWorkloads,
+  },
+  'kube-proxy': {
+    cause: 'cluster-kube-proxy',
+    subject: 'kube-proxy',
+    common: 'no longer updates its rules on ',
+    onMachine: ['kube-proxy no longer updates its rules', 'it does on the other machines'],
+    workloads: proxyWorkloads,
+  },
+  writes: { ...controlPlane, common: 'cannot write: no kubelet renews its lease' },
+  scheduler: { ...controlPlane, common: 'cannot schedule pods: the scheduler does not renew its lease' },
+  controllers: { ...controlPlane, common: 'does not replace pods: the controller manager does not renew its lease' },
 };
 
+const phases = { failing: 'suspected', failed: 'confirmed', recovered: 'recovering' } as const;
+
 export function clusterHealthFindings(view: FinderView): FindingDraft[] {
-  if (!hasFailedProbe(view)) return [];
-  const observations = observationsOf(view);
-  const failed = observations.filter(({ state }) => state === 'failed');
-  return [...new Set(failed.map(({ scope }) => scope))].flatMap((scope) =>
-    clusterParts.flatMap((part) => {
-      const ofPart = observations.filter((observation) => observation.scope === scope && observation.part === part);
-      return findingsOfPart(wordings[part], ofPart, scope, Date.parse(view.asOf.time));
-    }),
+  if (!hasFault(view)) return [];
+  const nowMs = Date.parse(view.asOf.time);
+  return [...groupBy(observationsOf(view), ({ scope }) => scope)].flatMap(([scope, observations]) => {
+    const isNotifying = observations.filter((one) => one.isNotifying).length > observations.length / 2;
+    const findings = allParts.flatMap((part) => {
+      const all = observations.filter((observation) => observation.part === part);
+      const verdict = decideVerdict(all, { nowMs, roundMs: (all[0]?.windowMs ?? 0) / 2 });
+      // Released nodes already notify about the failures of the first three parts.
+      const isReleased = (clusterParts as readonly Part[]).includes(part);
+      return [
+        ...failures(part, all, verdict, nowMs).map((finding) => ({ ...finding, isQuiet: !isReleased && !isNotifying })),
+        ...degradations(part, all, verdict).map((finding) => ({ ...finding, isQuiet: !isNotifying })),
+      ];
+    });
+    return withEgress(findings, scope);
+  });
+}
+
+/** Reports one finding if most machines have lost a part, and otherwise one finding for each machine that has. */
+function failures(
+  part: Part,
+  all: readonly Observation[],
+  verdict: Verdict<Observation>,
+  nowMs: number,
+): FindingDraft[] {
+  const { cause, onMachine } = wordings[part];
+  const faults = all.flatMap(({ phase, sinceMs }): MachineFault | [] =>
+    phase === 'working' ? [] : { phase: phases[phase], sinceMs },
   );
+  const common = findCommonFault(faults, all.length);
+  const down = all.filter(({ state }) => state === 'down');
+  // One watcher whose Lease stands still has a hanging kubelet.
+  if (onMachine === undefined)
+    return common?.affected === all.length && down.length > 0 ? [commonFailure(part, down, common)] : [];
+  if (common?.isConfirmed === true && down.some(({ phase }) => phase === 'failed'))
+    return [commonFailure(part, down, common)];
+  // At the start and the end of a common fault, the machines disagree only because they probe at different moments.
+  const isPassing = all.length > 1 && (common !== null || verdict.state === 'up');
+  const ofMachines = down.flatMap(({ node, phase, sinceMs, reason, windowMs }): FindingDraft | [] => {
+    const isSuspected = phase === 'failing' || (isPassing && nowMs - sinceMs < 3 * windowMs);
+    if (isSuspected && common !== null) return [];
+    return {
+      subject: node.id,
+      about: subjectId('cluster', node.id, part),
+      cause,
+      // A machine that cannot reach the API server soon becomes NotReady, and both findings are one problem.
+      id: part === 'api-server' ? notReady : cause,
+      severity: part === 'kube-proxy' ? 'warning' : 'critical',
+      text: faults.length === 1 && all.length > 1 ? onMachine.join('; ') : onMachine[0],
+      since: new Date(sinceMs).toISOString(),
+      evidence: { reason },
+      suspicion: isSuspected ? 'early' : undefined,
+    };
+  });
+  return common === null || down.length === 0
+    ? ofMachines
+    : [...ofMachines, commonFailure(part, down, { ...common, isConfirmed: false })];
+}
+
+function commonFailure(part: Part, down: readonly Observation[], fault: CommonFault): FindingDraft {
+  const { cause, common } = wordings[part];
+  const isOfLease = (leaseParts as readonly Part[]).includes(part);
+  const { scope = '', reason = '' } = down[down.length >> 1] ?? {};
+  const finding = clusterFinding(part, common.endsWith(' ') ? common + fault.machines : common, fault.sinceMs);
+  return {
+    ...finding,
+    cause,
+    id: isOfLease ? `${cause}:${part}:${scope}` : `${cause}:${scope}`,
+    severity: part === 'kube-proxy' ? 'warning' : 'critical',
+    evidence: { ...finding.evidence, reason, affected: fault.affected, machines: fault.total },
+    suspicion: fault.isConfirmed ? undefined : 'early',
+  };
+}
+
+function clusterFinding(part: Part, phrase: string, sinceMs: number): Omit<FindingDraft, 'cause' | 'severity'> {
+  const { subject, workloads } = wordings[part];
+  return {
+    subject: { type: 'network', nodes: [], name: subject },
+    about: subjectId('cluster', '', part),
+    text: `${subject} ${phrase}`,
+    phrases: [phrase, phrase],
+    since: new Date(sinceMs).toISOString(),
+    evidence: workloads === undefined ? {} : { workloads },
+  };
+}
+
+/** Reports a part that is slow or unreliable. Machines that only suspect a loss give early evidence for failing checks. */
+function degradations(
+  part: Part,
+  all: readonly Observation[],
+  { state, affected, sinceMs }: Verdict<Observation>,
+): FindingDraft[] {
+  const lossy = all.filter(({ quality }) => quality.unreliable !== null);
+  const kind = state === 'slow' ? 'slow' : 'unreliable';
+  const places = state === 'slow' ? affected : lossy;
+  const [first] = places;
+  if (first === undefined || state === 'down') return [];
+  const isConfirmed = state === kind || (state === 'partial' && affected.every((place) => place.state === 'up'));
+  const { text, evidence } = reportDegradation(kind, places);
+  const where =
+    places.length === all.length && all.length > 1
+      ? 'all machines'
+      : places.length === 1
+        ? first.node.name
+        : `${places.length} of ${all.length} machines`;
+  const phrase =
+    kind === 'slow' ? `is slow for ${where}: ${text}` : `is unreliable on ${where}: ${text} of the attempts fail`;
+  const startMs = isConfirmed
+    ? (sinceMs ?? 0)
+    : Math.min(...places.map(({ quality }) => quality.unreliable?.sinceMs ?? 0));
+  const finding = clusterFinding(part, phrase, startMs);
+  return [
+    {
+      ...finding,
+      cause: `cluster-${kind}`,
+      id: `cluster-${kind}:${part}:${first.scope}`,
+      severity: 'warning',
+      evidence: { ...finding.evidence, ...evidence },
+      suspicion: isConfirmed ? undefined : 'early',
+    },
+  ];
 }
 
 /**
- * Reports a failure of Kubernetes DNS, Services or the API server. If most machines are affected, the result is one
- * cluster-wide finding; otherwise each affected machine gets its own. Machines that have only just failed or recovered
- * count as affected too, because machines probe at different moments.
+ * Replaces the silence of both DNS and the API server by one finding. CoreDNS goes on answering without the API server, so
+ * both rarely fail together, while a network policy in Starling's own namespace has exactly this effect.
  */
-function findingsOfPart(wording: Wording, all: readonly Observation[], scope: string, nowMs: number): FindingDraft[] {
-  const failed = all.filter(({ state }) => state === 'failed');
-  if (failed.length === 0) return [];
-  const isMajority = (count: number): boolean => count >= 2 && count > all.length / 2;
-  const affected = all.filter(({ state }) => state !== 'working');
-  const confirmed = affected.filter(({ state }) => state !== 'failing');
-  if (isMajority(confirmed.length)) {
-    const machines = affected.length === all.length ? 'all machines' : `${affected.length} of ${all.length} machines`;
-    // Use the median of the machines' start times as the start of the fault, so that one machine's wrong time has no
-    // effect.
-    const middle = [...confirmed].sort((a, b) => failureStartOf(a) - failureStartOf(b))[confirmed.length >> 1];
-    const { cause, subject, verb, workloads } = wording;
-    return [
-      {
-        subject: { type: 'network', nodes: [], name: subject },
-        cause,
-        id: `${cause}:${scope}`,
-        severity: 'critical',
-        text: `${subject} ${verb} ${machines}`,
-        phrases: [`${verb} ${machines}`, `${verb} ${machines}`],
-        since: middle && isoTime(failureStartOf(middle), nowMs),
-        evidence: {
-          reason: middle?.reason ?? '',
-          affected: affected.length,
-          machines: all.length,
-          ...(workloads !== '' && { workloads }),
-        },
-      },
-    ];
-  }
-  const isAlone = affected.length === 1 && all.length > 1;
-  return failed.map((observation) => ({
-    subject: observation.node.id,
-    cause: wording.cause,
-    id: wording.id,
-    severity: 'critical',
-    text: isAlone ? `${wording.onMachine}; ${wording.elsewhere}` : wording.onMachine,
-    since: isoTime(failureStartOf(observation), nowMs),
-    evidence: { reason: observation.reason },
-    isQuiet: isMajority(affected.length) && nowMs - failureStartOf(observation) < 2 * observation.windowMs,
-  }));
+function withEgress(findings: readonly FindingDraft[], scope: string): readonly FindingDraft[] {
+  const both = findings.filter(
+    ({ id, evidence }) =>
+      (id === `cluster-dns:${scope}` || id === `cluster-api-server:${scope}`) && evidence?.['reason'] === 'no answer',
+  );
+  const [dns, apiServer] = both;
+  if (dns === undefined || apiServer === undefined) return findings;
+  const phrase = 'reach neither DNS nor the API server; a network policy may block only them';
+  const egress: FindingDraft = {
+    subject: { type: 'network', nodes: [], name: 'the pods of Starling' },
+    about: subjectId('cluster', '', 'egress'),
+    cause: 'cluster-egress',
+    id: `cluster-egress:${scope}`,
+    severity: 'warning',
+    text: `the pods of Starling ${phrase}`,
+    since: dns.since,
+    suspicion: dns.suspicion && apiServer.suspicion,
+  };
+  // Two faults that began at different times are two faults.
+  const isTogether = Math.abs(Date.parse(dns.since ?? '') - Date.parse(apiServer.since ?? '')) < 20_000;
+  return isTogether ? [...findings.filter((finding) => !both.includes(finding)), egress] : findings;
 }
 
-function isoTime(timeMs: number, nowMs: number): string {
-  return new Date(Math.min(timeMs, nowMs)).toISOString();
-}
-
-/**
- * Joins the findings "NotReady" and "cannot reach the API server" of one machine, since the second causes the first.
- */
-export function explainNotReady(findings: readonly Finding[], view: FinderView): readonly Finding[] {
-  const { cause: apiCause } = wordings['api-server'];
+/** Joins the findings "NotReady" and "cannot reach the API server" of one machine, which share their key. */
+export function explainNotReady(findings: readonly Finding[]): readonly Finding[] {
   const nodesWith = (cause: string): ReadonlySet<string> =>
-    new Set(findings.filter((finding) => finding.cause === cause).map(({ node }) => node));
-  const withoutApi = nodesWith(apiCause);
+    new Set(findings.flatMap((finding) => (finding.cause === cause && finding.node !== '' ? finding.node : [])));
+  const withoutApi = nodesWith('cluster-api-server');
   if (withoutApi.size === 0) return findings;
   const notReadyNodes = nodesWith(notReady);
-  const hasFailed = (node: string): boolean =>
-    view
-      .record(clusterHealthKind, node)
-      ?.parts.some(({ part, state }) => part === 'api-server' && state === 'failed') === true;
   return findings.flatMap((finding) => {
-    const { node, cause, severity, since, evidence } = finding;
-    if (cause === apiCause && node !== '' && notReadyNodes.has(node)) return [];
-    if (cause !== notReady) return finding;
-    // In a finding about the whole Kubernetes cluster, `node` is the empty string.
-    if (node === '') return withoutApi.has('') ? [] : finding;
-    if (!withoutApi.has(node)) return withoutApi.has('') && hasFailed(node) ? [] : finding;
-    const text = 'runs, but Kubernetes reports NotReady: it cannot reach the API server';
-    return completeFinding({ subject: node, cause, severity, since, evidence, text }, view);
+    if (finding.cause === 'cluster-api-server' && notReadyNodes.has(finding.node)) return [];
+    if (finding.cause !== notReady || !withoutApi.has(finding.node)) return finding;
+    return withText(finding, 'runs, but Kubernetes reports NotReady: it cannot reach the API server');
   });
 }

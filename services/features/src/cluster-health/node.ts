@@ -1,24 +1,32 @@
 /**
- * Finds faults of cluster DNS, of Service routing and of the API server in Kubernetes (docs/kubernetes-health.md).
+ * Finds faults of the parts of a Kubernetes cluster, such as DNS and the API server (docs/kubernetes-health.md).
  *
  * From inside one pod, nobody can tell whether such a fault affects one machine or the whole cluster. Every node
- * therefore probes from its own pod: it sends one DNS query, and one request to the API server's Service address. If
- * that request cannot connect, the node tries the API server's direct address. Success there means that only Service
- * routing is broken. Each node publishes its results, and every node compares the results of all machines:
+ * therefore probes from its own pod (probe-round.ts), and three nodes also read the Leases of the control plane. Each node
+ * publishes its votes when they change. Every node combines the votes of all machines with the verdicts that checks use:
  *
  *     node-2: pods cannot resolve names; the other machines can
- *     cluster DNS fails on all machines
+ *     the API server is slow for all machines: 3.0 s instead of 20 ms
  */
+import type { NodeStatus } from '@starling/contract';
 import { readDuration, readOneOf, readText, setting } from '@starling/runtime';
 import type { Feature } from '../feature.js';
+import { watcherCount } from '../shared/kubernetes/agreement.js';
+import { machinesKind } from '../shared/kubernetes/machines-record.js';
+import { daemonSetSettings } from '../shared/kubernetes/settings.js';
 import { probeSettings } from '../shared/probes/settings.js';
+import { isOverloaded } from '../shared/verdicts/overload.js';
+import { clusterDetailsKind } from './details-record.js';
 import { clusterHealthFindings, explainNotReady } from './findings.js';
+import { clusterGraph } from './graph.js';
+import { Leases } from './leases.js';
 import { ClusterProber } from './prober.js';
 import { clusterCheckRows } from './rows.js';
-import { healthFile, nothingSaved, parseSavedHealth } from './saved-health.js';
+import { healthFile } from './saved-health.js';
 
 const settings = {
   ...probeSettings,
+  ...daemonSetSettings,
   kubernetesDomain: setting(
     'KUBERNETES_DOMAIN',
     null,
@@ -29,7 +37,7 @@ const settings = {
     'KUBERNETES_PROBE_WINDOW',
     '1m',
     readDuration(6_000, 3_600_000),
-    'With `KUBERNETES_DOMAIN`: how long the probes must fail before that is a finding. A node probes twice in this time, and six times while a probe fails.',
+    'With `KUBERNETES_DOMAIN`: how long the probes must fail before that is a finding. A node probes twice in this time, and up to twelve times while a probe fails.',
   ),
   kubernetesHostIp: setting(
     'KUBERNETES_HOST_IP',
@@ -48,45 +56,44 @@ const settings = {
 export const clusterHealthFeature: Feature<typeof settings> = {
   settings,
   start: async (context) => {
-    const { probes, kubernetesDomain, kubernetesProbeWindow: windowMs } = context.settings;
-    const presenting = { findings: clusterHealthFindings, review: explainNotReady, builtInChecks: clusterCheckRows };
-    if (!probes || kubernetesDomain === null) return presenting;
-    const file = context.storage(healthFile);
+    const { self, network, machine } = context;
+    const { probes, daemonSet, kubernetesDomain: domain } = context.settings;
+    const presenting = {
+      findings: clusterHealthFindings,
+      review: explainNotReady,
+      graph: clusterGraph,
+      builtInChecks: clusterCheckRows,
+    };
+    if (!probes || domain === null) return presenting;
+    const cluster = daemonSet === null ? null : machine.cluster(daemonSet);
+    const leases = cluster && new Leases(cluster, self.labels()['machine'] ?? self.name);
+    const isAhead = ({ id, state }: NodeStatus): boolean =>
+      id < self.id && state === 'alive' && network.record(machinesKind, id)?.scope === cluster?.scope;
     const prober = new ClusterProber({
       ...context,
-      probes: {
-        queryDns: () => context.probes.queryDns({ name: `kubernetes.default.svc.${kubernetesDomain}` }),
-        connectsTo: async ({ host, port }) => {
-          const target = { protocol: 'tcp', host, port, path: '' } as const;
-          return (await context.probes.probe({ target, timeoutMs: 2_500 })).outcome === 'passed';
-        },
-        apiServer: context.machine.apiServer ?? null,
-      },
-      windowMs,
-      file,
-      saved: (await file.read(parseSavedHealth)) ?? nothingSaved,
+      domain,
+      hostIp: context.settings.kubernetesHostIp,
+      apiServer: machine.apiServer ?? null,
+      windowMs: context.settings.kubernetesProbeWindow,
+      isNotifying: context.settings.kubernetesPartialFaults === 'notify',
+      saved: await context.state(healthFile),
+      // A node that is cut off has the lowest id that it can see, but must not add to the load of the API server.
+      leases: () =>
+        leases !== null &&
+        network.asOf().cutOffSince === undefined &&
+        network.statuses().filter(isAhead).length < watcherCount
+          ? leases
+          : null,
     });
-    let timer: NodeJS.Timeout | undefined;
-    let isStopped = false;
-    const schedule = (delayMs: number): void => {
-      if (!isStopped) timer = setTimeout(() => context.guard(probe), delayMs).unref();
-    };
-    const probe = async (): Promise<void> => {
-      let delayMs = windowMs;
-      try {
-        delayMs = await prober.runRound();
-      } finally {
-        schedule(delayMs);
-      }
-    };
-    // Delay the first probe randomly, since the pods of a rollout all start together.
-    schedule((windowMs / 12) * (1 + context.random()));
+    network.onRecord(clusterDetailsKind, (_node, { parts }) => {
+      for (const { part, quality } of parts) if (quality.unreliable !== null) prober.suspect(part);
+    });
     return {
       ...presenting,
       readings: () => prober.readings(),
-      stop: () => {
-        isStopped = true;
-        clearTimeout(timer);
+      onReadings: (readings) => void (prober.isOverloaded = isOverloaded(readings)),
+      lookForCause: (subjects) => {
+        if (subjects.some(({ type }) => type === 'cluster')) prober.hurry();
       },
     };
   },

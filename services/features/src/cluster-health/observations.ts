@@ -1,37 +1,63 @@
-/** Collects what the live nodes have published about cluster DNS, Service addresses and the Kubernetes API server. */
+/** Collects what the live nodes have published about the parts of their Kubernetes clusters. */
 import type { NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder.js';
 import { machinesKind } from '../shared/kubernetes/machines-record.js';
-import { type ClusterHealth, clusterHealthKind, type PublishedPart } from './record.js';
+import { emptyStrip } from '../shared/probes/strip.js';
+import { localQuality, type Place } from '../shared/verdicts/verdict.js';
+import { allParts, clusterDetailsKind, type Part } from './details-record.js';
+import { type ClusterHealth, clusterHealthKind, clusterParts, type PublishedPart } from './record.js';
 
-export interface Observation extends PublishedPart, Pick<ClusterHealth, 'windowMs' | 'atMs'> {
+/** The vote of one machine about one part. Its `sinceMs` and `quality` are by the clock of this node. */
+export interface Observation
+  extends Place, Pick<PublishedPart, 'reason' | 'strip'>, Pick<ClusterHealth, 'windowMs' | 'atMs'> {
+  readonly part: Part;
+  readonly phase: PublishedPart['state'];
   readonly node: NodeStatus;
   /** Identifies the node's Kubernetes cluster, since one Starling network can span several clusters. */
   readonly scope: string;
+  readonly isNotifying: boolean;
 }
 
-/**
- * Returns true if any live node reports a failure of cluster DNS, Services or the API server. This is much cheaper than
- * calling `observationsOf`.
- */
-export function hasFailedProbe({ nodes, record }: FinderView): boolean {
+/** Returns true if any live node reports a fault. This is much cheaper than calling `observationsOf`. */
+export function hasFault({ nodes, record }: FinderView): boolean {
   return nodes.some(
     ({ id, state }) =>
-      state === 'alive' && record(clusterHealthKind, id)?.parts.some((part) => part.state === 'failed'),
+      state === 'alive' &&
+      (record(clusterHealthKind, id)?.parts.some((part) => part.state !== 'working') === true ||
+        record(clusterDetailsKind, id)?.parts.some(
+          (part) => part.state !== 'working' || part.quality.slow || part.quality.unreliable,
+        )),
   );
 }
 
 export function observationsOf(view: FinderView): Observation[] {
   return view.nodes.flatMap((node) => {
-    const record = node.state === 'alive' ? view.record(clusterHealthKind, node.id) : undefined;
-    if (record === undefined) return [];
-    const { windowMs, atMs, parts } = record;
+    const health = node.state === 'alive' ? view.record(clusterHealthKind, node.id) : undefined;
+    if (health === undefined) return [];
+    const { windowMs, atMs } = health;
+    const { isNotifying = false, parts = [] } = view.record(clusterDetailsKind, node.id) ?? {};
     const scope = view.record(machinesKind, node.id)?.scope ?? '';
-    return parts.map((part) => ({ node, scope, windowMs, atMs, ...part }));
+    const toLocal = (unixMs: number): number => view.localTime(node.id, unixMs);
+    return allParts.flatMap((part): Observation | [] => {
+      const published = health.parts.find((one) => one.part === part);
+      const details = parts.find((one) => one.part === part);
+      const vote = (clusterParts as readonly Part[]).includes(part) ? published : details;
+      if (vote === undefined) return [];
+      const { state: phase, sinceMs } = vote;
+      return {
+        part,
+        phase,
+        state: phase === 'failing' || phase === 'failed' ? 'down' : 'up',
+        sinceMs: toLocal(sinceMs || (details?.sinceMs ?? 0)),
+        quality: localQuality(details?.quality, toLocal),
+        reason: published?.reason ?? '',
+        strip: published?.strip ?? emptyStrip,
+        node,
+        scope,
+        isNotifying,
+        windowMs,
+        atMs,
+      };
+    });
   });
-}
-
-/** Returns when a probe began to fail, corrected for the clock offset of the reporting node. */
-export function failureStartOf({ sinceMs, node }: Observation): number {
-  return sinceMs - 1_000 * (node.clockOffsetSeconds ?? 0);
 }

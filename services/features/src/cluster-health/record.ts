@@ -16,7 +16,7 @@ export type ClusterPart = (typeof clusterParts)[number];
  * - `failed`: the probes have failed for a whole window.
  * - `recovered`: the probes pass again after a failure, but not yet for half a window.
  */
-const partStates = ['working', 'failing', 'failed', 'recovered'] as const;
+export const partStates = ['working', 'failing', 'failed', 'recovered'] as const;
 
 export interface PartHealth {
   readonly part: ClusterPart;

@@ -3,7 +3,7 @@
  * it.
  */
 import { isIP } from 'node:net';
-import type { StoredFileOptions } from '../feature.js';
+import { type StateDeclaration, stored } from '../shared/state.js';
 import { maxEndpoints, type ProbeKnowledge } from './probe-round.js';
 import { clusterParts, type PartHealth } from './record.js';
 
@@ -11,24 +11,25 @@ export interface SavedHealth extends ProbeKnowledge {
   readonly failed: readonly PartHealth[];
 }
 
-export const healthFile: StoredFileOptions = {
+export const healthFile: StateDeclaration<SavedHealth> = {
   name: 'cluster-health.json',
   maxBytes: 16_384,
   content: 'state of the Kubernetes probes',
+  schema: stored.object({
+    endpoints: stored.list(
+      stored.object({ host: stored.text, port: { type: 'integer', minimum: 1, maximum: 65_535 } }),
+    ),
+    hasNameResolved: stored.boolean,
+    failed: stored.list(
+      stored.object({ part: stored.text, state: stored.text, sinceMs: stored.time, reason: stored.text }),
+    ),
+  }),
+  fromStored: ({ endpoints, hasNameResolved, failed }) =>
+    endpoints.every(({ host }) => isIP(host) !== 0)
+      ? {
+          endpoints: endpoints.slice(0, maxEndpoints),
+          hasNameResolved,
+          failed: failed.filter(({ part, state }) => clusterParts.includes(part) && state === 'failed'),
+        }
+      : null,
 };
-
-export const nothingSaved: SavedHealth = { endpoints: [], hasNameResolved: false, failed: [] };
-
-/** @throws Error if the file is damaged */
-export function parseSavedHealth(text: string): SavedHealth {
-  const { endpoints, hasNameResolved, failed } = JSON.parse(text) as SavedHealth;
-  const isValid =
-    endpoints.every(({ host, port }) => isIP(host) !== 0 && Number.isInteger(port) && port > 0 && port < 65_536) &&
-    failed.every(({ sinceMs, reason }) => Number.isSafeInteger(sinceMs) && sinceMs >= 0 && typeof reason === 'string');
-  if (!isValid) throw new Error('The file is damaged');
-  return {
-    endpoints: endpoints.slice(0, maxEndpoints),
-    hasNameResolved: hasNameResolved === true,
-    failed: failed.filter(({ part, state }) => clusterParts.includes(part) && state === 'failed'),
-  };
-}

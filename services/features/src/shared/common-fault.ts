@@ -19,6 +19,7 @@ export interface CommonFault {
   /** The median of the machines' start times, so that one wrong clock has no effect. */
   readonly sinceMs: number;
   readonly affected: number;
+  readonly total: number;
   /** Such as `all machines` or `4 of 5 machines`. */
   readonly machines: string;
 }
@@ -43,6 +44,7 @@ export function findCommonFault(
     isConfirmed: isMost(faults.filter(({ phase }) => phase !== 'suspected').length),
     sinceMs: startsMs[affected >> 1] ?? 0,
     affected,
+    total,
     machines: `${affected >= total ? 'all' : share} machines`,
   };
 }

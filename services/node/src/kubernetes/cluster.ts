@@ -142,7 +142,7 @@ export function machineOf({ metadata, spec, status }: V1Node): ClusterMachine {
   };
 }
 
-/** A list gives the time as a date, and a watch gives it as a text. A bookmark of a watch has no involved object. */
+/** A bookmark of a watch has no involved object. */
 export function evictionOf({
   involvedObject,
   source,

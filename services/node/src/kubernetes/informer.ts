@@ -13,7 +13,7 @@ import {
 import type { Random } from '@starling/gossip';
 import { ApiServerError } from '../errors.js';
 import { type KubernetesClient, toApiServerError } from './client.js';
-import { requestWatch } from './watch-request.js';
+import { requestPage, requestWatch } from './watch-request.js';
 
 export interface InformerOptions<Source extends KubernetesObject, T> {
   readonly client: KubernetesClient;
@@ -88,7 +88,7 @@ export class Informer<Source extends KubernetesObject, T> {
     this.#listWatch = new ListWatch(
       path,
       this.#watchOf(client),
-      () => this.#list(),
+      () => this.#list(path),
       false,
       labelSelector,
       fieldSelector,
@@ -125,31 +125,25 @@ export class Informer<Source extends KubernetesObject, T> {
     void this.#listWatch.stop();
   }
 
-  async #list() {
-    const { client, apiVersion, kind, namespace, fieldSelector, labelSelector } = this.#options;
-    const { retains } = this.#options;
+  async #list(path: string): Promise<KubernetesListObject<Kept<T>>> {
+    const { client, fieldSelector, labelSelector, retains } = this.#options;
     const { maxObjects, pageObjects } = this.#limits;
-    if (retains !== undefined && this.#isListed) return this.#resume(retains);
-    const [pretty, exact, exported] = [undefined, undefined, undefined];
-    const selection = [apiVersion, kind, namespace, pretty, exact, exported, fieldSelector, labelSelector] as const;
+    if (retains !== undefined && this.#isListed) {
+      const { metadata = {} } = await requestPage(client.config, path, { limit: 1 });
+      return { metadata, items: this.#listWatch.list().filter(({ value }) => retains(value)) };
+    }
     const items: Kept<T>[] = [];
     // A page may be short or empty, although more follow.
     for (let next: string | undefined; ;) {
-      const { items: page, metadata = {} } = await client.objects.list<Source>(...selection, pageObjects, next);
+      const query = { fieldSelector, labelSelector, limit: pageObjects, continue: next };
+      const { items: page, metadata = {} } = await requestPage<Source>(client.config, path, query);
       items.push(...page.map((item) => this.#keep(item)).filter(({ value }) => retains?.(value) ?? true));
       if (retains !== undefined) items.splice(maxObjects);
       // An incomplete copy would look complete.
       if (items.length > maxObjects) throw new ApiServerError(0, `there are more than ${maxObjects} objects`);
-      next = metadata._continue;
-      if (!next) return { apiVersion, kind: `${kind}List`, items, metadata };
+      next = (metadata as { readonly continue?: string }).continue;
+      if (!next) return { items, metadata };
     }
-  }
-
-  async #resume(retains: (value: T) => boolean): Promise<KubernetesListObject<Kept<T>>> {
-    const { client, apiVersion, kind, namespace } = this.#options;
-    const unset = [undefined, undefined, undefined, undefined, undefined] as const;
-    const { metadata = {} } = await client.objects.list<Source>(apiVersion, kind, namespace, ...unset, 1);
-    return { metadata, items: this.#listWatch.list().filter(({ value }) => retains(value)) };
   }
 
   /** A watch with bookmarks, so that the version of a quiet collection does not expire. */

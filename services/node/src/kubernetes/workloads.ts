@@ -21,7 +21,7 @@ export interface WatchOptions extends Pick<InformerOptions<V1Pod, unknown>, 'now
 }
 
 /** A page of workloads is parsed at once, so small pages keep the peak of the memory low. */
-const workloadLimits = { maxObjects: 20_000, pageObjects: 50 };
+const workloadLimits = { maxObjects: 20_000, pageObjects: 20 };
 const maxWarnings = 5_000;
 /** A container that exits with 0 sooner than this has done no work, and counts as crashed. */
 const minWorkMs = 5_000;
@@ -160,7 +160,7 @@ export function daemonSetOf({ metadata, status }: V1DaemonSet): ClusterWorkload 
   };
 }
 
-/** Returns null for an event that names no obstacle of a pod. A list gives times as dates, and a watch gives them as text. */
+/** Returns null for an event that names no obstacle of a pod. */
 export function warningOf(event: Partial<CoreV1Event>): ClusterWarning | null {
   const { involvedObject, reason = '', message = '', source, series, lastTimestamp, eventTime, metadata } = event;
   const kind = involvedObject?.kind ?? '';

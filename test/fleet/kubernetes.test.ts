@@ -1,0 +1,281 @@
+/** The faults and the ordinary acts of a Kubernetes cluster of three machines, with all default times. */
+import { describe, expect, it } from 'vitest';
+import { isThorough } from '../support/repetitions.js';
+import { MadeUpCluster, type PodFault } from './rig/cluster.js';
+
+type Act = (cluster: MadeUpCluster) => unknown;
+
+const policy = { checks: { pay: 'http://pay.shop.svc.cluster.local/health' } };
+
+/** Starts a cluster with a checked workload on node-1 and node-2, and an unchecked workload on all machines. */
+function start(settings: Record<string, string> = {}, prepare: Act = () => undefined): Promise<MadeUpCluster> {
+  return MadeUpCluster.start({ policy, settings }, (cluster) => {
+    cluster.deploy('shop/pay', 2, { recreates: true });
+    cluster.deploy('shop/web', 3);
+    prepare(cluster);
+  });
+}
+
+const onAll = (machines: Set<string>, { machineNames }: MadeUpCluster): void =>
+  machineNames.forEach((name) => machines.add(name));
+
+function blockStarts(cluster: MadeUpCluster, fault: PodFault): void {
+  cluster.machineFaults.set('node-2', fault);
+  const web = cluster.workload('shop/web');
+  web.pods = web.pods.filter(({ machine }) => machine === 'node-1');
+}
+
+const faults: readonly (readonly [title: string, stage: Act, message: RegExp])[] = [
+  ['etcd is full', (cluster) => (cluster.isEtcdFull = true), /the control plane cannot write/],
+  ['the scheduler is dead', (cluster) => (cluster.isSchedulerDead = true), /the control plane cannot schedule pods/],
+  [
+    'DNS loses 30 % of the queries',
+    (cluster) => (cluster.dnsLoss = 0.3),
+    /cluster DNS is unreliable on .* machines: \d+ %/,
+  ],
+  ['DNS takes a second', (cluster) => (cluster.dnsDelayMs = 1_000), /cluster DNS is slow for all machines: 1.0 s/],
+  [
+    'the API server takes 3 s',
+    (cluster) => (cluster.apiDelayMs = 3_000),
+    /the API server is slow for all machines: 3.0 s instead of 20 ms/,
+  ],
+  [
+    'the API server is down',
+    (cluster) => onAll(cluster.withoutApiServer, cluster),
+    /the API server is unavailable to all machines/,
+  ],
+  [
+    'one machine loses the API server',
+    (cluster) => cluster.withoutApiServer.add('node-3'),
+    /node-3: .*cannot reach the API server/,
+  ],
+  ['upstream DNS is dead', (cluster) => (cluster.upstreamDns = 'fails'), /upstream DNS fails on all machines/],
+  [
+    'kube-proxy hangs',
+    (cluster) => cluster.hungKubeProxies.add('node-3'),
+    /node-3: kube-proxy no longer updates its rules/,
+  ],
+  [
+    'one machine loses its Services',
+    (cluster) => cluster.withoutServices.add('node-3'),
+    /node-3: Service addresses do not work/,
+  ],
+  [
+    'a machine has no pod address',
+    (cluster) => blockStarts(cluster, 'no address'),
+    /node-2: pods cannot start: no pod address is left; they start on the other machines/,
+  ],
+  [
+    'a machine cannot pull images',
+    (cluster) => blockStarts(cluster, 'wrong image'),
+    /node-2: pods cannot start: the image cannot be pulled/,
+  ],
+  [
+    'a machine cannot mount volumes',
+    (cluster) => blockStarts(cluster, 'volume'),
+    /node-2: pods cannot start: a volume cannot be mounted/,
+  ],
+  [
+    'a webhook is dead',
+    (cluster) => {
+      cluster.isWebhookDead = true;
+      cluster.replacePods('shop/web');
+    },
+    /Kubernetes cannot start pods: an admission webhook does not answer.*shop\/web/s,
+  ],
+  [
+    'a checked workload gets a wrong image',
+    (cluster) => cluster.rollOut('shop/pay', 'wrong image'),
+    /shop\/pay: 0 of 2 pods are ready: the image cannot be pulled.*shop\/pay was rolled out.*Affected: pay/s,
+  ],
+  [
+    'a probe fails',
+    (cluster) => cluster.replacePods('shop/web', 'failing probe'),
+    /shop\/web: 0 of 3 pods are ready: the readiness probe fails/,
+  ],
+  [
+    'a Secret is missing',
+    (cluster) => cluster.replacePods('shop/web', 'missing Secret'),
+    /shop\/web: 0 of 3 pods are ready: a Secret or ConfigMap is missing/,
+  ],
+  [
+    'a quota is used up',
+    (cluster) => cluster.replacePods('shop/web', 'quota'),
+    /shop\/web: 0 of 3 pods are ready: a quota forbids/,
+  ],
+  [
+    'all replicas crash',
+    (cluster) => cluster.replacePods('shop/web', 'crash'),
+    /shop\/web: 0 of 3 pods are ready: the containers crash/,
+  ],
+  [
+    'CoreDNS is scaled to zero',
+    (cluster) => (cluster.workload('kube-system/coredns').replicas = 0),
+    /cluster DNS fails on all machines.*kube-system\/coredns stopped.*Affected: pay/s,
+  ],
+  [
+    'CoreDNS crashes',
+    (cluster) => cluster.replacePods('kube-system/coredns', 'crash'),
+    /kube-system\/coredns: its only pod is not ready.*Affected: .*pay/s,
+  ],
+  ['the machine of CoreDNS loses power', ({ fleet }) => fleet.machine('node-1').cutPower(), /node-1: missing/],
+  [
+    'the pod network of a machine breaks',
+    ({ fleet }) => fleet.network.isolate(['node-3']),
+    /node-3: up according to Kubernetes, but its pods are unreachable/,
+  ],
+  [
+    'the egress of Starling is denied',
+    (cluster) => (cluster.isEgressDenied = true),
+    /the pods of Starling reach neither DNS nor the API server; a network policy may/,
+  ],
+];
+
+/** Only a thorough run has the other rows, whose kinds the real cluster and these rows cover. */
+const everydayFaults = /takes 3 s|upstream|cannot pull|webhook|replicas crash/;
+
+it.each(faults.filter(([title]) => isThorough || everydayFaults.test(title)))(
+  'one message within three minutes says that %s',
+  async (_title, stage, message) => {
+    const cluster = await start();
+    const { fleet } = cluster;
+    // The usual duration of a request is learned from five probes.
+    if (message.source.includes('API server is slow')) await fleet.run('90s');
+    stage(cluster);
+    await fleet.run('3m');
+    // A node that has lost the network cannot reach the receiver either.
+    const texts = (): string[] =>
+      fleet.messages.flatMap(({ sender, text }) =>
+        text.includes('node-3: cut off') && sender === 'node-3' ? [] : text,
+      );
+    expect(texts(), fleet.describe()).toEqual([
+      expect.stringMatching(new RegExp(`^\\w+: ${message.source}`, message.flags)),
+    ]);
+    await fleet.run(isThorough ? '3m' : '1s');
+    expect(texts(), fleet.describe()).toHaveLength(1);
+  },
+);
+
+it('a workload that recovers is resolved once, also if the watchers restart during its fault', async () => {
+  const cluster = await start();
+  const { fleet } = cluster;
+  cluster.replacePods('shop/web', 'missing Secret');
+  await fleet.run('2m');
+  expect(fleet.takeTexts()).toHaveLength(1);
+  for (const { node } of fleet.machines) {
+    node.restart();
+    await fleet.run('20s');
+  }
+  await fleet.run('2m');
+  expect(fleet.takeTexts()).toEqual([]);
+  cluster.replacePods('shop/web');
+  await fleet.run('3m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved: shop\/web.*0 of 3 pods are ready/)]);
+});
+
+describe('no message is sent', () => {
+  it('for rollouts, slow starts, drains, a short outage of the API server and a worker that exits with 0', async () => {
+    const cluster = await start({}, (early) => {
+      early.deploy('shop/worker', 1, { fault: 'exit 0' });
+      early.deploy('shop/jvm', 1, { recreates: true, startTime: '100s' });
+    });
+    const { fleet } = cluster;
+    cluster.rollOut('shop/web');
+    cluster.rollOut('shop/jvm');
+    await fleet.run('3m');
+    onAll(cluster.withoutApiServer, cluster);
+    await fleet.run('79s');
+    cluster.withoutApiServer.clear();
+    await fleet.run('2m');
+    cluster.drain('node-3');
+    await fleet.run('30s');
+    fleet.machine('node-3').cutPower();
+    await fleet.run('3m');
+    fleet.machine('node-3').boot();
+    await fleet.run('1m');
+    const cordoned = await fleet.api('listChanges');
+    cluster.cordoned.clear();
+    await fleet.run('2m');
+    expect(fleet.takeTexts()).toEqual([]);
+    expect(fleet.sentences().filter((sentence) => sentence.includes('shop/'))).toEqual([]);
+    const texts = cordoned.changes.map(({ text }) => text).filter((text) => /shop|cordon/.test(text));
+    expect(texts.sort()).toEqual([
+      'node-3 was cordoned or drained',
+      'shop/jvm was rolled out',
+      'shop/web was rolled out',
+    ]);
+    expect((await fleet.api('listChanges')).changes.map(({ text }) => text)).toContain('node-3 was uncordoned');
+  });
+
+  it.runIf(isThorough)('for workloads that never were available and a stuck rollout, which are shown', async () => {
+    const cluster = await start({ STARLING_WORKLOAD_NAMESPACES: '!team-*' });
+    const { fleet } = cluster;
+    cluster.deploy('shop/new', 2, { fault: 'wrong image' });
+    cluster.deploy('shop/big', 1, { fault: 'no room' });
+    cluster.deploy('team-a/hidden', 1, { fault: 'wrong image' });
+    cluster.rollOut('shop/web', 'crash');
+    await fleet.run('11m');
+    expect(fleet.takeTexts()).toEqual([]);
+    expect(
+      fleet
+        .sentences()
+        .filter((sentence) => /^shop\/(?:new|big)|^team|deadline|machines$/.test(sentence))
+        .sort(),
+    ).toEqual([
+      'shop/big: its only pod is not ready: no machine can take the pods',
+      'shop/new: 0 of 2 pods are ready: the image cannot be pulled',
+      'shop/web: its containers crash in a loop on 3 machines',
+      'shop/web: the rollout has passed its deadline: the containers crash',
+    ]);
+  });
+
+  it('for the new kinds of findings after an upgrade', async () => {
+    const cluster = await start({ STARLING_WORKLOADS: 'show', STARLING_KUBERNETES_PARTIAL_FAULTS: 'show' });
+    cluster.replacePods('shop/web', 'missing Secret');
+    cluster.hungKubeProxies.add('node-3');
+    await cluster.fleet.run('150s');
+    expect(
+      cluster.fleet
+        .findings()
+        .map(({ cause }) => cause)
+        .sort(),
+    ).toEqual(['cluster-kube-proxy', 'workload-down']);
+    expect(cluster.fleet.takeTexts()).toEqual([]);
+  });
+
+  it('in a cluster without kube-proxy, outside DNS and the right to list workloads, whose scope line is true', async () => {
+    const cluster = await start({}, (early) =>
+      Object.assign(early, { hasKubeProxy: false, upstreamDns: 'fails', mayListWorkloads: false }),
+    );
+    const { fleet } = cluster;
+    expect([fleet.sentences(), fleet.takeTexts()]).toEqual([[], []]);
+    expect((await fleet.api('getScope')).text).toMatch(/Not watched: .*Kubernetes workloads \(no right to list them\)/);
+    cluster.mayListWorkloads = true;
+    await fleet.run('30s');
+    expect((await fleet.api('getScope')).text).toMatch(/^Watched: [^.]*Kubernetes workloads\./);
+  });
+
+  it('when an autoscaler removes all machines but one, which is not cut off', async () => {
+    const cluster = await MadeUpCluster.start({ machineCount: 2, warmUp: '1m' });
+    const { fleet } = cluster;
+    cluster.beingRemoved.add('node-2');
+    await fleet.run('30s');
+    fleet.machine('node-2').cutPower();
+    cluster.deleted.add('node-2');
+    await fleet.run('2m');
+    const { nodes, asOf } = await fleet.api('listNodes');
+    expect([nodes.map(({ name }) => name), asOf.cutOffSince, fleet.takeTexts()]).toEqual([['node-1'], undefined, []]);
+  });
+});
+
+it.runIf(isThorough)('the requests of six nodes stay within their limits while 200 workloads are dead', async () => {
+  const cluster = await MadeUpCluster.start({ machineCount: 6, warmUp: '1m' });
+  for (let i = 0; i < 200; i++) cluster.deploy(`shop/app${i}`, 1, { fault: 'missing Secret' });
+  const before = { ...cluster.requests };
+  await cluster.fleet.run('2m');
+  const perMinute = (kind: keyof typeof before): number => (cluster.requests[kind] - before[kind]) / 2;
+  expect(perMinute('pod')).toSatisfy((count: number) => count > 0 && count <= 3 * 3 * 30);
+  expect(perMinute('lease')).toBeLessThanOrEqual(18);
+  expect(perMinute('service')).toBeLessThanOrEqual(3);
+  expect(cluster.fleet.sentences()).toContain('further workloads: 170 more have no ready pod or a stuck rollout');
+});

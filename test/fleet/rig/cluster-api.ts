@@ -1,0 +1,145 @@
+/** Connects the node of a machine to a made-up cluster: its API server, its DNS, its Services and its kube-proxy. */
+import type { ApiServerProbe, Cluster, ClusterSnapshot, Probes } from '@starling/features/node';
+import type { NodeBase } from '../../../services/node/src/wiring/base.js';
+import type { MadeUpCluster } from './cluster.js';
+import type { Machine } from './machine.js';
+import type { VirtualProcess } from './time.js';
+
+type DnsResult = Awaited<ReturnType<Probes['queryDns']>>;
+
+const dnsTryMs = 2_000;
+const apiTimeoutMs = 4_000;
+const apiServerAddress = '192.0.2.100';
+
+export function withCluster(
+  base: NodeBase,
+  cluster: MadeUpCluster,
+  machine: Machine,
+  process: VirtualProcess,
+): NodeBase {
+  const kubernetesApi = {
+    apiServerProbe: () => apiServerOf(cluster, machine, process),
+    readMachineLabels: async () => ({}),
+    volumeClaims: () => () => undefined,
+    cluster: () => apiOf(cluster, machine),
+  };
+  return { ...base, probes: probesOf(base.probes, cluster, machine, process), kubernetesApi: kubernetesApi as never };
+}
+
+function hasServices(cluster: MadeUpCluster, { name }: Machine): boolean {
+  return !cluster.isEgressDenied && !cluster.withoutServices.has(name);
+}
+
+function hasApi(cluster: MadeUpCluster, machine: Machine): boolean {
+  return hasServices(cluster, machine) && !cluster.withoutApiServer.has(machine.name);
+}
+
+/** Kubernetes sends requests to the pods of a dead machine until it has noticed the death. */
+function serves(cluster: MadeUpCluster, service: string, { network }: Machine): boolean {
+  const ready = cluster.workloads.get(service)?.pods.filter(({ isReady }) => isReady) ?? [];
+  return network.machines.get(ready[Math.floor(network.random() * ready.length)]?.machine ?? '')?.isOn === true;
+}
+
+function apiServerOf(cluster: MadeUpCluster, machine: Machine, process: VirtualProcess): ApiServerProbe {
+  return {
+    usesServiceAddress: true,
+    request: async () => {
+      cluster.requests.probe += 1;
+      const isReached = hasApi(cluster, machine);
+      await process.sleep(isReached ? cluster.apiDelayMs : apiTimeoutMs);
+      return isReached
+        ? { ok: true, endpoints: [{ host: apiServerAddress, port: 6_443 }] }
+        : { ok: false, stage: 'connect', reason: 'no answer' };
+    },
+  };
+}
+
+function probesOf(others: Probes, cluster: MadeUpCluster, machine: Machine, process: VirtualProcess): Probes {
+  const resolve = async (name: string): Promise<DnsResult> => {
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const isLost = machine.network.random() < (machine.resolverLoss || cluster.dnsLoss);
+      const isAnswered = !isLost && hasServices(cluster, machine) && serves(cluster, 'kube-system/coredns', machine);
+      await process.sleep(isAnswered ? cluster.dnsDelayMs : dnsTryMs);
+      if (!isAnswered) continue;
+      if (name.includes('.svc')) return { ok: true };
+      return { ok: false, isAnswered: cluster.upstreamDns === 'works', reason: 'server failure (SERVFAIL)' };
+    }
+    return { ok: false, isAnswered: false, reason: 'no answer' };
+  };
+  return {
+    queryDns: (query) => (/\.svc\.|\.invalid/.test(query.name) ? resolve(query.name) : others.queryDns(query)),
+    probe: async (request) => {
+      const { host, port } = request.target;
+      const [, name, namespace] = /^(.+)\.(.+)\.svc/.exec(host) ?? [];
+      const startMs = cluster.fleet.nowMs;
+      let outcome: Awaited<ReturnType<Probes['probe']>>['outcome'];
+      if (cluster.isEgressDenied) outcome = name === undefined ? 'connect-timeout' : 'dns-timeout';
+      else if (host === apiServerAddress)
+        outcome = cluster.withoutApiServer.has(machine.name) ? 'connect-timeout' : 'passed';
+      else if (port === 10_256 && !cluster.hasKubeProxy) outcome = 'refused';
+      else if (port === 10_256) outcome = cluster.hungKubeProxies.has(machine.name) ? 'response-timeout' : 'passed';
+      else if (name === undefined) return others.probe(request);
+      else if (!(await resolve(host)).ok) outcome = 'dns-timeout';
+      else outcome = serves(cluster, `${namespace}/${name}`, machine) ? 'passed' : 'refused';
+      await process.sleep(
+        outcome.endsWith('timeout') ? Math.max(1, request.timeoutMs - (cluster.fleet.nowMs - startMs)) : 5,
+      );
+      return {
+        outcome,
+        status: outcome === 'passed' ? 200 : 0,
+        durationMs: cluster.fleet.nowMs - startMs,
+        certificate: null,
+      };
+    },
+  };
+}
+
+function apiOf(cluster: MadeUpCluster, machine: Machine): Cluster {
+  const answer = async <Value>(kind: keyof MadeUpCluster['requests'], read: () => Value): Promise<Value> => {
+    cluster.requests[kind] += 1;
+    if (!hasApi(cluster, machine)) throw new Error('no answer from the API server');
+    return read();
+  };
+  const snapshot = (): ClusterSnapshot => ({
+    machines: cluster.machineNames.map((name) => ({
+      name,
+      isBeingRemoved: cluster.beingRemoved.has(name),
+      isCordoned: cluster.cordoned.has(name),
+      notReady: cluster.isNotReady(name) ? 'Kubelet stopped posting node status.' : null,
+    })),
+    pods: cluster.machineNames.map((name) => ({ machine: name, uid: name, problem: null, isRunning: true })),
+    desiredPods: cluster.machineNames.length,
+  });
+  const stop = (): void => undefined;
+  return {
+    scope: 'made-up',
+    open: () =>
+      answer('watch', () => ({
+        desiredPods: cluster.machineNames.length,
+        watch: () => ({ snapshot: () => (hasApi(cluster, machine) ? snapshot() : null), stop }),
+        watchWorkloads: () => ({
+          snapshot: () => {
+            if (!cluster.mayListWorkloads) return 'forbidden';
+            return hasApi(cluster, machine)
+              ? { workloads: cluster.statuses(), warnings: [...cluster.warnings.values()] }
+              : null;
+          },
+          readPod: (pod) => answer('pod', () => cluster.podState(pod)),
+          podsBehind: (service) =>
+            answer('service', () => {
+              const pods = cluster.workloads.get(service.replace('kube-dns', 'coredns'))?.pods ?? [];
+              return pods.flatMap((pod) => (pod.isPending ? [] : { pod: pod.name, machine: pod.machine }));
+            }),
+          stop,
+        }),
+      })),
+    hasMachine: async (name) => cluster.machineNames.includes(name),
+    leaseRenewal: (name, namespace) =>
+      answer('lease', () => {
+        if (namespace === undefined) return String(cluster.renewedAtMs(name));
+        const isStopped = cluster.isEtcdFull || (cluster.isSchedulerDead && name === 'kube-scheduler');
+        return isStopped ? 'stopped' : String(cluster.fleet.nowMs);
+      }),
+    awaitsCertManager: async () => false,
+  };
+}

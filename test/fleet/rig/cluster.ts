@@ -1,0 +1,276 @@
+/**
+ * A made-up Kubernetes cluster under a fleet. A small controller moves its pods, and repeats the warning events that a real
+ * cluster sent for the same faults (test/support/recorded-cluster.ts).
+ */
+import type { ClusterWarning, ClusterWorkload, PodState } from '@starling/features/node';
+import { warningOf } from '../../../services/node/src/kubernetes/workloads.js';
+import { recorded } from '../../support/recorded-cluster.js';
+import { withCluster } from './cluster-api.js';
+import { Fleet, type FleetSpec } from './fleet.js';
+import type { Machine } from './machine.js';
+import { type Duration, epochMs, toMs } from './time.js';
+
+/** For each fault of a pod, the recorded workload that had it. */
+const recordings = {
+  'wrong image': 'pay',
+  'missing Secret': 'secret',
+  'failing probe': 'probe',
+  'no room': 'huge',
+  'no address': 'noip',
+  volume: 'web',
+  crash: 'crash',
+  'exit 0': 'worker',
+  quota: 'limited',
+  webhook: 'api',
+} as const;
+
+export type PodFault = keyof typeof recordings;
+
+export interface Pod {
+  readonly name: string;
+  readonly revision: number;
+  /** The fault of the template from which the pod was made. */
+  readonly fault: PodFault | undefined;
+  readonly machine: string;
+  readonly createdAtMs: number;
+  isReady: boolean;
+  isPending: boolean;
+}
+
+export interface Workload {
+  readonly name: string;
+  replicas: number;
+  revision: number;
+  fault?: PodFault | undefined;
+  /** With `true`, a rollout first removes all old pods. */
+  recreates?: boolean;
+  startTime?: Duration;
+  pods: Pod[];
+  rolledOutAtMs: number;
+}
+
+const tickMs = 2_000;
+const notReadyAfterMs = 45_000;
+const deadlineMs = 600_000;
+const letters = 'bcdfghjklmnpqrstvwxz';
+const events = recorded('Event') as unknown as Parameters<typeof warningOf>[0][];
+
+export class MadeUpCluster {
+  fleet!: Fleet;
+  readonly workloads = new Map<string, Workload>();
+  readonly warnings = new Map<string, ClusterWarning>();
+  /** The number of requests to the API server, by their kind. */
+  readonly requests = { probe: 0, lease: 0, pod: 0, service: 0, watch: 0 };
+
+  // A test may change the following fields at any time. The sets hold names of machines.
+  readonly cordoned = new Set<string>();
+  readonly beingRemoved = new Set<string>();
+  readonly deleted = new Set<string>();
+  readonly withoutApiServer = new Set<string>();
+  readonly withoutServices = new Set<string>();
+  readonly hungKubeProxies = new Set<string>();
+  readonly hungKubelets = new Set<string>();
+  /** The fault that each new pod meets on a machine. */
+  readonly machineFaults = new Map<string, PodFault>();
+  hasKubeProxy = true;
+  upstreamDns: 'works' | 'fails' = 'works';
+  dnsLoss = 0;
+  dnsDelayMs = 2;
+  apiDelayMs = 20;
+  isEtcdFull = false;
+  isSchedulerDead = false;
+  isWebhookDead = false;
+  isEgressDenied = false;
+  mayListWorkloads = true;
+
+  readonly #renewedAtMs = new Map<string, number>();
+  #podCount = 0;
+
+  /** Starts a fleet of `machineCount` machines, with CoreDNS on node-1. `prepare` changes the cluster before the first boot. */
+  static async start(
+    { machineCount = 3, settings, ...spec }: Partial<FleetSpec> & { readonly machineCount?: number } = {},
+    prepare: (cluster: MadeUpCluster) => void = () => undefined,
+  ): Promise<MadeUpCluster> {
+    const cluster = new MadeUpCluster();
+    cluster.deploy('kube-system/coredns', 1);
+    prepare(cluster);
+    const attach = (machine: Machine): void => {
+      if (machine.name === 'node-1') machine.fleet.every(tickMs, () => cluster.#tick());
+      cluster.fleet = machine.fleet;
+      machine.node.adapt = (base, process) => withCluster(base, cluster, machine, process);
+    };
+    await Fleet.start({
+      warmUp: '1m',
+      ...spec,
+      machines: Array.from({ length: machineCount }, (_, i) => `node-${i + 1}`).map((name) => ({
+        name,
+        isSender: true,
+        settings: { STARLING_MACHINE: name },
+        prepare: attach,
+      })),
+      settings: {
+        STARLING_DAEMON_SET: 'starling/starling',
+        STARLING_KUBERNETES_DOMAIN: 'cluster.local',
+        STARLING_KUBERNETES_HOST_IP: '192.0.2.1',
+        STARLING_KUBERNETES_PARTIAL_FAULTS: 'notify',
+        STARLING_WORKLOADS: 'notify',
+        STARLING_CONTAINERS: 'show',
+        ...settings,
+      },
+    });
+    return cluster;
+  }
+
+  get machineNames(): string[] {
+    return this.fleet.machines.flatMap(({ name }) => (this.deleted.has(name) ? [] : name));
+  }
+
+  deploy(name: string, replicas: number, options: Partial<Workload> = {}): Workload {
+    const workload = { name, replicas, revision: 1, pods: [], rolledOutAtMs: this.fleet?.nowMs ?? 0, ...options };
+    this.workloads.set(name, workload);
+    return workload;
+  }
+
+  workload(name: string): Workload {
+    const workload = this.workloads.get(name);
+    if (workload === undefined) throw new Error(`The cluster has no workload ${name}.`);
+    return workload;
+  }
+
+  rollOut(name: string, fault?: PodFault): void {
+    const workload = this.workload(name);
+    Object.assign(workload, { fault, revision: workload.revision + 1, rolledOutAtMs: this.fleet.nowMs });
+  }
+
+  /** Deletes the pods of a workload. The new pods have the fault, as after a change of a ConfigMap. */
+  replacePods(name: string, fault?: PodFault): void {
+    Object.assign(this.workload(name), { fault, pods: [] });
+  }
+
+  drain(machine: string): void {
+    this.cordoned.add(machine);
+    for (const workload of this.workloads.values())
+      workload.pods = workload.pods.filter((pod) => pod.machine !== machine);
+  }
+
+  /** Returns when the kubelet of the machine last renewed its lease. */
+  renewedAtMs(machine: string): number {
+    return this.#renewedAtMs.get(machine) ?? 0;
+  }
+
+  isNotReady(machine: string): boolean {
+    return !this.isEtcdFull && this.fleet.nowMs - this.renewedAtMs(machine) > notReadyAfterMs;
+  }
+
+  statuses(): ClusterWorkload[] {
+    return [...this.workloads.values()].map(({ name, replicas, pods, revision, rolledOutAtMs }) => {
+      const isRollingOut = pods.some((pod) => pod.revision !== revision);
+      return {
+        name,
+        kind: 'Deployment',
+        desired: replicas,
+        ready: pods.filter(({ isReady }) => isReady).length,
+        isRollingOut,
+        isPastDeadline: isRollingOut && this.fleet.nowMs - rolledOutAtMs > deadlineMs,
+        revision: String(revision),
+      };
+    });
+  }
+
+  podState(name: string): PodState | null {
+    const pod = [...this.workloads.values()].flatMap(({ pods }) => pods).find((one) => one.name === name);
+    const lastEnd = pod?.fault === 'crash' ? 'crashed' : pod?.fault === 'exit 0' ? 'finished' : null;
+    return pod === undefined ? null : { machine: pod.machine, isPending: pod.isPending, lastEnd };
+  }
+
+  #tick(): void {
+    if (this.isEtcdFull) return;
+    for (const { name, isOn } of this.fleet.machines)
+      if (isOn && !this.hungKubelets.has(name) && !this.withoutApiServer.has(name))
+        this.#renewedAtMs.set(name, this.fleet.nowMs - (this.fleet.nowMs % 10_000));
+    for (const workload of this.workloads.values()) {
+      this.#reconcile(workload);
+      for (const pod of workload.pods) this.#runPod(pod, workload);
+    }
+  }
+
+  #reconcile(workload: Workload): void {
+    const { name, revision, replicas, fault } = workload;
+    const current = workload.pods.filter((pod) => pod.revision === revision).slice(0, replicas);
+    const isDone = workload.recreates === true || current.filter(({ isReady }) => isReady).length >= replicas;
+    workload.pods = [...current, ...workload.pods.filter((pod) => pod.revision !== revision && !isDone)];
+    const replicaSet = `${name}-${String(4 + (revision % 6)).repeat(9)}`;
+    const machines = this.machineNames.filter((machine) => !this.cordoned.has(machine));
+    for (let index = current.length; index < replicas; index++) {
+      if (this.isWebhookDead || fault === 'quota')
+        return this.#warn(this.isWebhookDead ? 'webhook' : 'quota', replicaSet, '');
+      const suffix = [...(this.#podCount++).toString(20).padStart(5, '0')].map(
+        (digit) => letters[Number.parseInt(digit, 20)],
+      );
+      const machine = fault === 'no room' ? '' : (machines[index % machines.length] ?? '');
+      const createdAtMs = this.fleet.nowMs;
+      workload.pods.push({
+        name: `${replicaSet}-${suffix.join('')}`,
+        revision,
+        fault,
+        machine,
+        createdAtMs,
+        isReady: false,
+        isPending: true,
+      });
+    }
+  }
+
+  #runPod(pod: Pod, { startTime = '6s' }: Workload): void {
+    const ageMs = this.fleet.nowMs - pod.createdAtMs;
+    // A kube-proxy without the API server keeps its rules, so all pods still serve while no machine reaches the API server.
+    if (pod.machine !== '' && this.isNotReady(pod.machine) && this.withoutApiServer.size < this.machineNames.length) {
+      const atMs = epochMs + this.fleet.nowMs;
+      if (pod.isReady)
+        this.warnings.set(pod.name, { object: pod.name, kind: 'Pod', machine: '', obstacle: 'machine-lost', atMs });
+      pod.isReady = false;
+      return;
+    }
+    const fault = (pod.isPending ? this.machineFaults.get(pod.machine) : undefined) ?? pod.fault;
+    const hasStarted = ageMs >= toMs(startTime);
+    const restarts = fault === 'crash' || fault === 'exit 0';
+    pod.isPending = !restarts && fault !== 'failing probe' && (fault !== undefined || ageMs < tickMs);
+    // A container runs for 2 s or for 40 s, and the kubelet waits twice as long before each restart.
+    const runMs = fault === 'crash' ? tickMs : 40_000;
+    let restartCount = 0;
+    let leftMs = ageMs;
+    for (
+      let cycleMs = runMs + 10_000;
+      restarts && leftMs >= cycleMs;
+      cycleMs = runMs + Math.min(300_000, 10_000 * 2 ** ++restartCount)
+    )
+      leftMs -= cycleMs;
+    pod.isReady = restarts ? leftMs < runMs : fault === undefined && hasStarted;
+    if (restarts) this.#linkLog(pod, restartCount);
+    if (!pod.isReady && !(pod.isPending && fault === undefined))
+      this.#warn(fault ?? 'failing probe', pod.name, pod.machine);
+  }
+
+  #linkLog({ name, machine }: Pod, restartCount: number): void {
+    const folder = name.replace('/', '_');
+    this.fleet
+      .machine(machine)
+      .files.link(
+        `/var/log/containers/${folder}.log`,
+        `/var/log/pods/${folder}_${Buffer.from(name).toString('hex')}/main/${restartCount}.log`,
+      );
+  }
+
+  #warn(fault: PodFault, object: string, machine: string): void {
+    const isOfPod = fault !== 'quota' && fault !== 'webhook';
+    const warning = events
+      .filter(
+        ({ involvedObject }) =>
+          involvedObject?.name?.startsWith(`${recordings[fault]}-`) && (involvedObject.kind === 'Pod') === isOfPod,
+      )
+      .map(warningOf)
+      .find((one) => one !== null);
+    if (warning === undefined) throw new Error(`No event was recorded for the fault "${fault}".`);
+    this.warnings.set(`${object} ${fault}`, { ...warning, object, machine, atMs: epochMs + this.fleet.nowMs });
+  }
+}
