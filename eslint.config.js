@@ -41,12 +41,27 @@ const coreLayers = [
   above: layers.slice(i + 1).flatMap((layer) => layer.map((pattern) => pattern.replace(/(\/\*\*\/\*)?\.ts$/, ''))),
 }));
 
+const foldersIn = (path) =>
+  readdirSync(new URL(path, import.meta.url), { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? entry.name : [],
+  );
+
 /** Adapters of the node: each folder but `wiring`, which joins them. */
-const adapters = readdirSync(new URL('services/node/src', import.meta.url), { withFileTypes: true })
-  .filter((entry) => entry.isDirectory() && entry.name !== 'wiring')
-  .map(({ name }) => name);
+const adapters = foldersIn('services/node/src').filter((name) => name !== 'wiring');
 /** The driver carries out the requests of the engine on the transport. */
 const isAllowedImport = (adapter, other) => adapter === other || (adapter === 'driver' && other === 'transport');
+
+const features = 'services/features/src';
+/** The features of the top layer, which build on `shared` and `base` and do not import one another. */
+const topFeatures = foldersIn(features).filter((name) => name !== 'shared' && name !== 'base');
+/** The features that others build on, lowest first. Each may import only its predecessors, so there is no cycle. */
+const baseFeatures = ['conditions', 'policy', 'graph', 'incidents'].map((name) => `base/${name}`);
+/** The folders of the features, each with the folders that it must not import. */
+const featureLayers = [
+  ['shared', ['base', ...topFeatures]],
+  ...baseFeatures.map((folder, i) => [folder, [...baseFeatures.slice(i + 1), ...topFeatures]]),
+  ...topFeatures.map((folder) => [folder, topFeatures.filter((other) => other !== folder)]),
+];
 
 export default tseslint.config(
   { ignores: ['**/dist/**', '**/node_modules/**', '**/*.d.ts', 'test-results/**'] },
@@ -135,6 +150,45 @@ export default tseslint.config(
       ],
     },
   })),
+  {
+    files: [`${features}/**/*.ts`],
+    ignores: ['**/*.{test,fixture}.ts'],
+    rules: {
+      'import-x/no-restricted-paths': [
+        'error',
+        {
+          zones: featureLayers.map(([folder, forbidden]) => ({
+            target: `${features}/${folder}`,
+            from: forbidden.map((other) => `${features}/${other}`),
+            message: 'A feature imports only the layers below it. Move the shared thing down, or use a hook.',
+          })),
+        },
+      ],
+    },
+  },
+  {
+    files: [`${features}/**/*.ts`],
+    // These files implement the interfaces through which the features reach the machine and the network.
+    ignores: [
+      '**/*.{test,fixture}.ts',
+      `${features}/shared/{machine,probes}/**`,
+      `${features}/notifications/*-client.ts`,
+    ],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector:
+            'CallExpression[callee.name=/^set(Timeout|Interval)$/], MemberExpression[object.name=/^(Date|performance)$/][property.name="now"], ImportDeclaration[source.value=/^node:timers/]',
+          message: 'Use the scheduler and the clock of the context, so that the feature runs in virtual time.',
+        },
+        {
+          selector: 'ImportDeclaration[importKind="value"][source.value=/^node:(fs|child_process|os|dns|dgram|http)/]',
+          message: 'Use the machine or the probes of the context, which a test can replace.',
+        },
+      ],
+    },
+  },
   {
     files: [
       'services/features/src/**/{record,findings}.ts',
