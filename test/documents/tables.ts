@@ -239,7 +239,7 @@ Node:
 
 ${exitCodesTable()}
 
-A node exits with 1 after a second signal, or when it did not stop within 5 s. The gateway uses 0, 69 and 78 as above, and 1
+A node exits with 1 after a second signal, or when it did not stop within 25 s. The gateway uses 0, 69 and 78 as above, and 1
 for a bug. \`starling help\` lists those of the command line.`,
   );
 }

@@ -77,13 +77,17 @@ function assembleProgram(program, { tarball, processor, scratch }) {
 }
 
 function assembleDebian(folder, program, processor) {
-  for (const path of ['DEBIAN', 'usr/bin', 'usr/lib/systemd/system', 'usr/share/doc/starling'])
+  for (const path of ['DEBIAN', 'usr/bin', 'usr/lib/systemd/system/system.slice.d', 'usr/share/doc/starling'])
     mkdirSync(join(folder, path), { recursive: true });
   renameSync(program, join(folder, 'usr/lib/starling'));
   symlinkSync('../lib/starling/bin/starling', join(folder, 'usr/bin/starling'));
   cpSync(join(root, 'LICENSE'), join(folder, 'usr/share/doc/starling/copyright'));
   for (const unit of ['starling-node.service', 'starling-gateway.service'])
     cpSync(join(import.meta.dirname, unit), join(folder, 'usr/lib/systemd/system', unit));
+  cpSync(
+    join(import.meta.dirname, 'system-slice.conf'),
+    join(folder, 'usr/lib/systemd/system/system.slice.d/00-starling.conf'),
+  );
   for (const script of ['preinst', 'postinst', 'prerm', 'postrm']) {
     cpSync(join(import.meta.dirname, script), join(folder, 'DEBIAN', script));
     chmodSync(join(folder, 'DEBIAN', script), 0o755);

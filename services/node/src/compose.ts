@@ -27,7 +27,7 @@ import { MetricsEndpoint } from './wiring/metrics-endpoint.js';
 import { systemPlatform } from './wiring/platform.js';
 
 export interface RunningNode {
-  /** Tells the peers that this node leaves, then stops everything, in less than 5 s. */
+  /** Tells the peers that this node leaves, then stops everything. */
   stop(): Promise<void>;
 }
 

@@ -8,8 +8,11 @@ import { exitCodes, StartError } from './errors.js';
 import { readSettings, settingDefinitions, withoutSecrets } from './settings.js';
 import { V8Tuning } from './v8-tuning.js';
 
-/** The process exits after this time even if the node has not stopped; leaving takes less than 2 s, milliseconds. */
-const stopTimeoutMs = 5_000;
+/**
+ * The process exits after this time even if the node has not stopped. A stop usually takes less than 2 s, but a machine
+ * that shuts down can be very slow. The packaged unit and the chart allow 30 s.
+ */
+const stopTimeoutMs = 25_000;
 
 /** A request for a file that takes longer at the exit is taken to hang, milliseconds. */
 const fileTimeoutMs = 1_000;
@@ -47,7 +50,12 @@ async function main(): Promise<void> {
     stopping: stopping.signal,
   });
   const grace = closeWithGrace(
-    { delay: stopTimeoutMs, logger: false, skip: [...skippedSignals] },
+    {
+      delay: stopTimeoutMs,
+      onTimeout: () => log.error('The node did not stop in time, and exits now'),
+      logger: false,
+      skip: [...skippedSignals],
+    },
     async ({ err, signal }) => {
       if (err) {
         log.error({ err }, 'Unexpected error; the node stops');

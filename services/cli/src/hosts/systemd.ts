@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { writeFileAtomically } from '../files.js';
+import { makeFolder, writeFileAtomically } from '../files.js';
 import { packageRoot } from '../installation.js';
 import { CommandError } from '../usage.js';
 import { type HostProgram, readIfPresent, systemMetricsFolder } from './host-folder.js';
@@ -11,6 +11,7 @@ import { type HostProgram, readIfPresent, systemMetricsFolder } from './host-fol
 const debianRoot = '/usr/lib/starling';
 const cliFolder = join(packageRoot, 'services', 'cli');
 const script = join(cliFolder, 'bin', 'starling.mjs');
+const sliceFile = '/etc/systemd/system/system.slice.d/00-starling.conf';
 const writtenMark = '# Written by "starling join". Change it with "systemctl edit".\n';
 
 /** @throws CommandError */
@@ -62,6 +63,10 @@ export function startUnit(program: HostProgram, hasChanged: boolean): void {
     packageRoot === debianRoot
       ? removeWrittenUnit(program)
       : writeFileAtomically(unitFile(program), unitText(program), 0o644);
+  if (program === 'node' && packageRoot !== debianRoot) {
+    makeFolder(dirname(sliceFile), 0o755);
+    writeFileAtomically(sliceFile, readFileSync(join(cliFolder, 'packaging', 'system-slice.conf'), 'utf8'), 0o644);
+  }
   run('systemctl', 'daemon-reload');
   run('systemctl', isNew && packageRoot === debianRoot ? 'reenable' : 'enable', unitOf(program));
   // A unit that waits for its next attempt counts as started.
@@ -71,7 +76,7 @@ export function startUnit(program: HostProgram, hasChanged: boolean): void {
 
 /** @throws CommandError with the end of the log if the program has ended */
 export function checkUnit(program: HostProgram): void {
-  if (stateOf(program) === 'running') return;
+  if (['start-pre', 'start', 'running'].includes(stateOf(program))) return;
   const log = run('journalctl', '--no-pager', '--output=cat', '--lines=12', `--unit=${unitOf(program)}`);
   const lines = log.split('\n').filter((line) => !line.startsWith('{'));
   throw new CommandError(`${unitOf(program)} does not start. The end of its log:\n${lines.join('\n')}`);
@@ -89,6 +94,7 @@ export function removeUnit(program: HostProgram): void {
 function removeWrittenUnit(program: HostProgram): boolean {
   const isWritten = readIfPresent(unitFile(program)).startsWith(writtenMark);
   if (isWritten) rmSync(unitFile(program));
+  if (isWritten && program === 'node') rmSync(sliceFile, { force: true });
   return isWritten;
 }
 

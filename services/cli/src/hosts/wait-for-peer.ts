@@ -6,7 +6,8 @@ import { commandExitCodes } from '../usage.js';
 import type { HostFolder } from './host-folder.js';
 import { checkSeed, seedTargetsOf } from './seed-check.js';
 
-const startMs = 60_000;
+/** A node usually answers within seconds. A busy or emulated machine takes minutes, and its unit runs meanwhile. */
+const startMs = { usual: 20_000, longest: 600_000 } as const;
 const firstWaitMs = 2_000;
 const secondWaitMs = 15_000;
 const pollMs = 200;
@@ -28,14 +29,21 @@ export async function waitForPeer(host: HostFolder, checkRunning: () => void): P
   };
   const hasPeer = (peers: string[] | null): boolean => (peers?.length ?? 0) > 0;
   const { STARLING_NAME: name, STARLING_SEEDS: seeds = '' } = host.settings('node');
-  await poll(startMs, () => true);
+  const startedAtMs = performance.now();
+  await poll(startMs.usual, () => true).catch(() => {
+    process.stdout.write(`${name} is still starting. Waiting for up to ${startMs.longest / 60_000} minutes.\n`);
+    checkRunning();
+    return poll(startMs.longest, () => true);
+  });
+  const startDurationMs = performance.now() - startedAtMs;
   let peers = await poll(firstWaitMs, hasPeer);
   const own = host.clientCertificate();
   const verdicts = hasPeer(peers) ? [] : await Promise.all(seedTargetsOf(seeds).map((seed) => checkSeed(seed, own)));
   const states = new Set(verdicts.map(({ state }) => state));
   const isFirst = states.has('self') && !states.has('accepted') && !states.has('rejected');
   // Where only UDP passes, a seed that seems absent may still answer.
-  peers = await poll(isFirst || states.has('rejected') ? 0 : secondWaitMs, hasPeer);
+  // A host that was slow to start is slow to connect too.
+  peers = await poll(isFirst || states.has('rejected') ? 0 : Math.max(secondWaitMs, startDurationMs), hasPeer);
   if (hasPeer(peers)) {
     process.stdout.write(`${name} has joined, and is connected to ${listOf(peers)}.\n`);
     return commandExitCodes.done;
