@@ -182,6 +182,9 @@ cut-off:
 connection-flapping:
   alert: StarlingConnectionFlapping
   advice: Check whether another device uses the IP address of the machine (`arping -D`). Then check its cable, switch port or wireless link.
+overloaded:
+  alert: StarlingOverloaded
+  advice: "Look at `top` and `vmstat 1` on the machine: at its largest consumers, at swapping, and at time stolen by the hypervisor."
 name-shared:
   alert: StarlingNameShared
   advice: Give each machine its own host name, or set `STARLING_NAME`.

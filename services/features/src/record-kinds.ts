@@ -19,6 +19,7 @@ export { silencesKind } from './silences/record.js';
 export { revocationsAppliedKind, revocationsKind } from './revocations/record.js';
 export { outagesKind } from './membership/flapping.js';
 export { checkQualityKind, hostedChecksKind, votesKind } from './checks/record.js';
+export { stallsKind } from './membership/overload.js';
 export { policyKind, policyStatusKind } from './base/policy/record.js';
 export { journalKind } from './changes/record.js';
 export { recapDetailKind } from './history/recap-detail.js';

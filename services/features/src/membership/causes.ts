@@ -10,7 +10,7 @@ export const membershipCauses: Causes = {
     effect: 'stops',
     phrases: ['is missing', 'are missing'],
     meaning:
-      'A node stopped reporting without a clean shutdown. The node or its machine is down, or has lost its network.',
+      'A node stopped reporting without a clean shutdown. The node or its machine is down, or has lost its network. If a hypervisor pauses your machines, delay the message with `missing: { notifyAfter: 2m }` in the policy.',
     advice:
       'Check whether the machine runs, then read the log of its node. If the machine is gone for good, run `starling forget <node>`.',
   },
@@ -57,6 +57,18 @@ export const membershipCauses: Causes = {
       'A node that keeps running has lost all its peers at least twice within minutes. The finding resolves after five minutes without an outage.',
     advice:
       'Check whether another device uses the IP address of the machine (`arping -D`). Then check its cable, switch port or wireless link.',
+  },
+  overloaded: {
+    class: 'machine',
+    about: ['machine'],
+    effect: 'impairs',
+    isDiagnosis: true,
+    isSymptom: true,
+    phrases: ['is overloaded', 'are overloaded'],
+    meaning:
+      'The process of a node stalled for seconds at least three times in five minutes, so its machine lacks CPU time or memory. The finding replaces timeouts of its collectors, a flapping connection, and absences of up to two minutes.',
+    advice:
+      'Look at `top` and `vmstat 1` on the machine: at its largest consumers, at swapping, and at time stolen by the hypervisor.',
   },
   'name-shared': {
     class: 'monitoring',

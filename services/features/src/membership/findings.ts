@@ -2,7 +2,7 @@
  * Findings about nodes that are absent, have a wrong clock, use the same key as another process, or publish unreadable
  * records.
  */
-import { formatSpan, listOf, type NodeStatus } from '@starling/contract';
+import { type Finding, formatSpan, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
 
 type Details = Pick<FindingDraft, 'severity' | 'text' | 'id' | 'since' | 'evidence' | 'isQuiet'>;
@@ -46,6 +46,21 @@ export function plannedAbsences({ nodes }: FinderView, shutdownGraceMs: number):
   return nodes.flatMap((node) => {
     const finding = node.ageSeconds * 1_000 < shutdownGraceMs ? shutdownFinding(node, 0) : null;
     return finding === null ? [] : { ...finding, text: 'was shut down', suspicion: 'planned' };
+  });
+}
+
+/** Applies the policy's delay: a machine that is missing or cut off is shown at once, but causes a message only later. */
+export function withDelayedAbsences(
+  findings: readonly Finding[],
+  { asOf }: FinderView,
+  delayMs: number,
+): readonly Finding[] {
+  if (delayMs === 0) return findings;
+  return findings.map((finding) => {
+    const isRecent = finding.since !== null && Date.parse(asOf.time) - Date.parse(finding.since) < delayMs;
+    return isRecent && (finding.cause === 'missing' || finding.cause === 'cut-off')
+      ? { ...finding, isQuiet: true }
+      : finding;
   });
 }
 

@@ -2,6 +2,7 @@ import type { EngineEvent, RejectionReason } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import type { FeatureContext } from '../feature.js';
 import { finderViewOf } from '../finder.js';
+import { VirtualTime } from '../shared/virtual-time.fixture.js';
 import { membershipFeature } from './node.js';
 import { rejectionMemoryMs } from './rejections.js';
 
@@ -11,6 +12,7 @@ it('rejections that a healthy network never has are a finding until ten minutes 
     settings: {},
     self: { id: 'a' },
     clock: { now: () => now },
+    scheduler: new VirtualTime().scheduler,
   } as FeatureContext<never>);
   const reject = (reason: RejectionReason) =>
     feature.onEvent?.({ type: 'bundle-rejected', reason } as EngineEvent, now);

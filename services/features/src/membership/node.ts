@@ -3,16 +3,24 @@
  *
  * The failure detector of the gossip core marks each node as alive, suspect, failed or left. This feature turns these
  * states into findings, such as "web-1: missing because it stopped answering". For the node itself, the feature also
- * follows the connections: it says why the peers reject the node, counts how often the node loses all its peers, and
- * measures whether another node has the same name.
+ * follows the connections: it says why the peers reject the node, counts how often the node loses all its peers and how
+ * often its process stalls, and measures whether another node has the same name.
  */
-import type { RejectionReason } from '@starling/gossip';
+import { limits, type RejectionReason } from '@starling/gossip';
 import { readBoolean, readDuration, setting } from '@starling/runtime';
-import type { Feature } from '../feature.js';
+import type { Feature, FeatureContext } from '../feature.js';
 import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-up.js';
-import { defaultShutdownGraceMs, membershipFindings, plannedAbsences } from './findings.js';
+import { defaultShutdownGraceMs, membershipFindings, plannedAbsences, withDelayedAbsences } from './findings.js';
 import { flappingFindings, flappingGraph, outagesKind } from './flapping.js';
 import { OutageCounter } from './outage-counter.js';
+import {
+  overloadFindings,
+  overloadGraph,
+  type Stall,
+  stallLimits,
+  stallsKind,
+  withOverloadSymptoms,
+} from './overload.js';
 import { describeRefusal } from './refusals.js';
 import { rejectionFindings, rejectionMemoryMs, type RejectionSeries } from './rejections.js';
 import { sharedNameReadings } from './shared-name.js';
@@ -34,8 +42,18 @@ const settings = {
 
 export const membershipFeature: Feature<typeof settings> = {
   settings,
-  start: ({ settings: { shutdownGraceMs, isEphemeral }, self, clock, network, publish, retireSelf }) => {
+  start: ({
+    settings: { shutdownGraceMs, isEphemeral },
+    self,
+    clock,
+    scheduler,
+    network,
+    publish,
+    policy,
+    retireSelf,
+  }) => {
     if (isEphemeral) retireSelf();
+    publishStalls({ clock, scheduler, publish });
     /** The records that this node has rejected recently, counted by reason. `lastMs` is on the monotonic clock. */
     const rejections = new Map<RejectionReason, RejectionSeries & { readonly lastMs: number }>();
     const isRecent = ({ lastMs }: { readonly lastMs: number }): boolean =>
@@ -56,12 +74,19 @@ export const membershipFeature: Feature<typeof settings> = {
           ),
           ...plannedAbsences(view, shutdownGraceMs),
           ...flapping,
+          ...overloadFindings(view),
           ...catchingUpFindings(view),
           ...rejectionFindings(self.id, [...rejections.values()].filter(isRecent)),
         ];
       },
-      graph: flappingGraph,
-      review: withoutAbsencesWhileCatchingUp,
+      graph: (view) => {
+        const parts = [flappingGraph(view), overloadGraph(view)];
+        return { needsOf: (subject) => parts.flatMap((part) => part.needsOf?.(subject) ?? []) };
+      },
+      review: (findings, view) => {
+        const present = withOverloadSymptoms(withoutAbsencesWhileCatchingUp(findings, view));
+        return withDelayedAbsences(present, view, policy()?.missing.notifyAfterMs ?? 0);
+      },
       reviewStage: 'filter',
       readings: () => sharedNameReadings(self, network.statuses()),
       onEvent: (event, now) => {
@@ -79,3 +104,17 @@ export const membershipFeature: Feature<typeof settings> = {
     };
   },
 };
+
+/** Publishes when a periodic task ran seconds too late. The task shares the wake-ups of the keep-alives. */
+function publishStalls({ clock, scheduler, publish }: Pick<FeatureContext, 'clock' | 'scheduler' | 'publish'>): void {
+  let stalls: readonly Stall[] = [];
+  let previousRunMs: number | undefined;
+  scheduler.every(limits.quietCheckMs, () => {
+    const { monotonicMs, wallMs } = clock.now();
+    const durationMs = monotonicMs - (previousRunMs ?? monotonicMs) - limits.quietCheckMs;
+    previousRunMs = monotonicMs;
+    if (durationMs < stallLimits.minMs || durationMs > stallLimits.maxMs) return;
+    stalls = [...stalls, { atMs: wallMs, durationMs }].slice(-stallLimits.maxPublished);
+    publish(stallsKind, stalls, { isUrgent: true });
+  });
+}

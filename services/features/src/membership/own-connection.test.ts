@@ -7,7 +7,7 @@ import { finderViewOf, runFinders } from '../finder.js';
 import { Graph } from '../base/graph/graph.js';
 import { groupFindings } from '../base/graph/grouping.js';
 import { membershipFindings } from './findings.js';
-import { flappingFindings, flappingGraph, noOutages, type Outages } from './flapping.js';
+import { flappingFindings, flappingGraph, noOutages, type Outages, outagesKind } from './flapping.js';
 import { membershipFeature } from './node.js';
 
 /** Starts the membership feature of a node `host` in virtual time. Its only peers are `a` and `b`. */
@@ -21,6 +21,8 @@ function startHost() {
       { id: 'b', name: 'b', state: 'alive', incarnation: state.incarnation },
     ] as NodeStatus[];
   const feature = membershipFeature.start({
+    scheduler: { every: () => {} },
+    policy: () => null,
     settings: { shutdownGraceMs: 300_000, isEphemeral: false },
     self: { id: 'host', name: 'host' },
     clock: { now },
@@ -46,7 +48,8 @@ function startHost() {
     const view = finderViewOf({
       asOf: { node: 'a', name: 'a', time: new Date(state.nowMs).toISOString(), ...viewer },
       nodes: nodes(host),
-      record: <Value>(_kind: unknown, node: string) => (node === 'host' ? (state.outages as Value) : undefined),
+      record: <Value>(kind: unknown, node: string) =>
+        kind === outagesKind && node === 'host' ? (state.outages as Value) : undefined,
     });
     return withoutInhibited(feature.review(runFinders([feature.findings], view), view));
   };

@@ -15,6 +15,7 @@ import { PolicyReport } from './section.js';
 import { checksSection } from './sections/checks.js';
 import { historySection } from './sections/history.js';
 import { jobsSection } from './sections/jobs.js';
+import { missingSection } from './sections/missing.js';
 import { rulesSection } from './sections/rules.js';
 import { isSelected } from './selector.js';
 
@@ -24,6 +25,7 @@ export const policySections = {
   checks: checksSection,
   history: historySection,
   jobs: jobsSection,
+  missing: missingSection,
 } as const;
 
 type SectionName = keyof typeof policySections;
