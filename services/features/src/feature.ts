@@ -83,7 +83,7 @@ export interface FeatureContext<Settings = unknown> {
    * Returns the explanations that all features append to an alert's text, such as the process that uses the most
    * memory.
    */
-  readonly explanations: (rule: string, metric: MetricDefinition) => readonly string[];
+  readonly explanations: (rule: string, metric: MetricDefinition, hasBegun?: boolean) => readonly string[];
   /**
    * Makes the whole network forget the given nodes. Running nodes cannot be forgotten: a node must have failed or left.
    * If this node has no peers, a silent node can be forgotten too.
@@ -263,8 +263,9 @@ export interface RunningFeature {
   readonly builtInChecks?: FeatureContext['builtInChecks'];
   /**
    * Returns an explanation to append to the text of one of this machine's alerts, such as the process that caused it.
+   * The hook is called repeatedly while the alert fires, and `hasBegun` is true in the first call.
    */
-  readonly explainCondition?: (rule: string, metric: MetricDefinition) => string | undefined;
+  readonly explainCondition?: (rule: string, metric: MetricDefinition, hasBegun?: boolean) => string | undefined;
   /**
    * Looks up a threshold rule. The one feature that owns the rules provides this hook, and others call it as
    * `context.rule`.

@@ -93,7 +93,7 @@ export async function startIsolated(
     lookForCause: (subjects) => attempt(() => feature.lookForCause?.(subjects)),
     readings: () => attempt(() => feature.readings?.()) ?? [],
     historyReadings: () => attempt(() => feature.historyReadings?.()) ?? [],
-    explainCondition: (rule, metric) => attempt(() => feature.explainCondition?.(rule, metric)),
+    explainCondition: (...condition) => attempt(() => feature.explainCondition?.(...condition)),
     onReadings: (readings, isComplete) => attempt(() => feature.onReadings?.(readings, isComplete)),
     onEvent: (event, now) => attempt(() => feature.onEvent?.(event, now)),
     stop: async () => {

@@ -1,4 +1,5 @@
 /** Reads properties of a machine, such as its kernel version, and detects changes between two readings. */
+import { orUnknown } from '../shared/machine/errors.js';
 import type { Machine } from '../shared/machine/machine.js';
 import { type JournalEntry, makeChange } from './record.js';
 
@@ -17,7 +18,7 @@ export function readSystemFacts(
   return {
     bootId: machine.bootId,
     kernel: machine.read('/proc/sys/kernel/osrelease').trim() || machine.host.system.release,
-    system: /^PRETTY_NAME=["']?([^"'\n]+)/m.exec(machine.read('/etc/os-release'))?.[1] ?? '',
+    system: /^PRETTY_NAME=["']?([^"'\n]+)/m.exec(orUnknown(() => machine.read('/etc/os-release')) ?? '')?.[1] ?? '',
   };
 }
 

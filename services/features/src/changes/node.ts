@@ -13,7 +13,6 @@
  * If several machines have the same fault, the finding also says what sets them apart from the healthy machines, such
  * as their kernel version (shared-facts.ts).
  */
-import { metricId } from '@starling/gossip';
 import { readBoolean, setting } from '@starling/runtime';
 import { orUnknown } from '../shared/machine/errors.js';
 import { scanIntervalMs } from '../shared/machine/machine.js';
@@ -39,14 +38,6 @@ const settings = {
     'Keeps and publishes a journal of what changes on this machine, such as upgrades and restarts. With `false`, the node still takes marks and names the changes of other machines.',
   ),
 } as const;
-
-/** When a rule fires, the machine is scanned for recent changes. This is the minimum time between two such scans. */
-const minScanGapMs = 2_000;
-/**
- * The hook `explainCondition` is called repeatedly while an alert fires. If the calls pause for longer than this, the
- * alert is assumed to have resolved.
- */
-const conditionGapMs = 40_000;
 
 export const changesFeature: Feature<typeof settings> = {
   settings,
@@ -115,12 +106,6 @@ export const changesFeature: Feature<typeof settings> = {
     context.scheduler.every(scanIntervalMs, scan);
     await save();
 
-    /**
-     * When the hook `explainCondition` was last called for each alert, by the monotonic clock. Keyed by rule and
-     * metric.
-     */
-    const explainedAtMs = new Map<string, number>();
-    let scannedAtMs = Number.NEGATIVE_INFINITY;
     const policyChanges = watchPolicyChanges(context.policy);
     return {
       review: (findings, view, graph) => withPrecedingChanges(findings, view, graph, policyChanges.has),
@@ -132,17 +117,8 @@ export const changesFeature: Feature<typeof settings> = {
       }),
       // When an alert begins to fire, look at once for recent changes on this machine, such as an upgrade. Other nodes
       // then receive the changes together with the alert, and can mention the changes in the notification.
-      explainCondition: (rule, metric) => {
-        const nowMs = clock.now().monotonicMs;
-        const key = `${rule} ${metricId(metric)}`;
-        const hasBegun = nowMs - (explainedAtMs.get(key) ?? Number.NEGATIVE_INFINITY) > conditionGapMs;
-        if (hasBegun)
-          for (const [other, atMs] of explainedAtMs) if (nowMs - atMs > conditionGapMs) explainedAtMs.delete(other);
-        explainedAtMs.set(key, nowMs);
-        if (hasBegun && nowMs - scannedAtMs >= minScanGapMs) {
-          scannedAtMs = nowMs;
-          void update(true, readLists());
-        }
+      explainCondition: (_rule, _metric, hasBegun) => {
+        if (hasBegun === true) void update(true, readLists());
         return undefined;
       },
       onReadings: (_readings, isComplete) => {

@@ -71,7 +71,7 @@ describe.each([1, 2] as const)('with cgroups v%i', (version) => {
     tree.setGroup(pod, { cpuSeconds: 25, io: 200 * MiB });
     tree.setProcess(7, 'make', '/', { cpuSeconds: 8 });
     expect(monitor.top?.cpu).toEqual([]);
-    expect(monitor.explain('system.cpu.utilization', at(12))).toBe('most: shop/web-1, 1.50 CPUs');
+    expect(monitor.explain('system.cpu.utilization', at(12), true)).toBe('most: shop/web-1, 1.50 CPUs');
     expect(monitor.top?.cpu[1]).toEqual({ name: 'process make', value: 0.4 });
     expect(monitor.explain('starling.pressure.io.some', at(12))).toBe('most: shop/web-1, 20.0 MiB/s');
     expect(monitor.explain('system.cpu.utilization', at(20))).toBe('most: shop/web-1, 1.50 CPUs');

@@ -15,11 +15,6 @@ import type { Machine } from '../shared/machine/machine.js';
  * Minimum time between two scans of the workloads. Rates need time to be measured, and several alerts may fire at once.
  */
 export const minIntervalMs = 2_000;
-/**
- * The method `explain` is called repeatedly while an alert fires. If the calls pause for longer than this, the next
- * call is assumed to be for a new alert.
- */
-const conditionGapMs = 120_000;
 /** Below this memory utilization, an OOM kill is more likely due to a workload's own limit than to a full machine. */
 const plentyOfMemory = 0.8;
 
@@ -39,7 +34,6 @@ export class ConsumerMonitor {
    */
   readonly #scanner: Scanner | null;
   readonly #kills = new KillLog();
-  readonly #explainedAtMs = new Map<string, number>();
   readonly #meter: UsageMeter;
   readonly #growth = new MemoryGrowth();
   #top: TopConsumers | null = null;
@@ -96,11 +90,9 @@ export class ConsumerMonitor {
   /**
    * Returns the phrase that names the culprit for an alert on this metric, such as `most: shop/postgres-0, 11.0 GiB`.
    */
-  explain(metric: string, now: Now): string | undefined {
+  explain(metric: string, now: Now, hasBegun = false): string | undefined {
     const [, resource] = resourcePatterns.find(([pattern]) => pattern.test(metric)) ?? [];
     if (resource === undefined) return undefined;
-    const hasBegun = now.monotonicMs - (this.#explainedAtMs.get(metric) ?? -Infinity) > conditionGapMs;
-    this.#explainedAtMs.set(metric, now.monotonicMs);
     if (hasBegun) this.scan(now);
     // For an OOM kill alert, name the killed workload. The workload that uses the most memory now may be unrelated.
     if (metric.endsWith('oom_kills')) return this.#kills.describeVictim();

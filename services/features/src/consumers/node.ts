@@ -58,10 +58,10 @@ export const consumersFeature: Feature<typeof settings> = {
         ...(units?.readings() ?? []),
         ...notices,
       ],
-      explainCondition: (_rule, { name, attributes: { unit = '', resource } }) => {
+      explainCondition: (_rule, { name, attributes: { unit = '', resource } }, hasBegun) => {
         if (name === failedUnitMetric) return units?.explain(unit);
         if (name === 'starling.time_left' && resource === 'memory') return monitor.explainGrowth();
-        return monitor.explain(name, clock.now());
+        return monitor.explain(name, clock.now(), hasBegun);
       },
     };
   },

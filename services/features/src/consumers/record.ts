@@ -1,9 +1,8 @@
 /** The wire format of a machine's largest users of CPU, memory and disk I/O (record kind 1030, PROTOCOL 4.16). */
-import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
+import { codecOf, type Field, field } from '../shared/fields.js';
 
-export const resources = ['cpu', 'memory', 'io'] as const;
-export type Resource = (typeof resources)[number];
+export type Resource = 'cpu' | 'memory' | 'io';
 
 export interface Consumer {
   /** The name of a pod (`namespace/name`), a systemd unit, a container or a process. */
@@ -16,39 +15,21 @@ export interface Consumer {
 export type TopConsumers = { readonly measuredMs: number } & Readonly<Record<Resource, readonly Consumer[]>>;
 
 export const maxConsumers = 5;
-const maxNameBytes = 64;
-const maxTimeMs = 8.64e15;
-/** Usage is sent as an integer. Before rounding, the usage of each resource is multiplied by this factor. */
-const resolution: Readonly<Record<Resource, number>> = { cpu: 1_000, memory: 1, io: 1 };
 
-function encode(top: TopConsumers): Uint8Array {
-  const writer = new Writer().varint(top.measuredMs);
-  for (const resource of resources) {
-    const consumers = top[resource].slice(0, maxConsumers);
-    writer.u8(consumers.length);
-    for (const { name, value } of consumers)
-      writer.text(truncateText(name, maxNameBytes)).varint(Math.round(value * resolution[resource]));
-  }
-  return writer.finish();
-}
-
-function decode(payload: Uint8Array): TopConsumers | null {
-  const reader = new Reader(payload);
-  const readList = (resource: Resource): Consumer[] =>
-    Array.from({ length: reader.varintUpTo(maxConsumers) }, () => ({
-      name: reader.text(maxNameBytes),
-      value: reader.varint() / resolution[resource],
-    }));
-  const measuredMs = reader.varintUpTo(maxTimeMs);
-  const top = { measuredMs, cpu: readList('cpu'), memory: readList('memory'), io: readList('io') };
-  return reader.failed ? null : top;
+/** Usage is sent as an integer. Before rounding, the usage is multiplied by `resolution`. */
+function consumerList(resolution: number): Field<readonly Consumer[]> {
+  const value = field.mapped(
+    field.integer(),
+    (usage: number) => usage * resolution,
+    (sent) => sent / resolution,
+  );
+  return field.list(field.object({ name: field.text(64), value }), maxConsumers);
 }
 
 export const consumersKind: RecordKind<TopConsumers> = {
   name: 'consumers',
   number: 1030,
   summary: 'The five largest consumers of CPU, memory and disk I/O on a watched machine.',
-  maxBytes: 8 + resources.length * (1 + maxConsumers * (1 + maxNameBytes + 8)),
   examples: [
     {
       measuredMs: 1_795_521_600_000,
@@ -60,7 +41,8 @@ export const consumersKind: RecordKind<TopConsumers> = {
       io: [],
     },
   ],
-  encode,
-  decode,
+  ...codecOf(
+    field.object({ measuredMs: field.time, cpu: consumerList(1_000), memory: consumerList(1), io: consumerList(1) }),
+  ),
   toJson: ({ measuredMs, ...lists }) => ({ measured: new Date(measuredMs).toISOString(), ...lists }),
 };

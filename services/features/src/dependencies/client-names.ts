@@ -1,5 +1,6 @@
 /** Names the clients of an edge by their systemd units, and recognizes clients that are no services. */
 import type { Machine } from '../shared/machine/machine.js';
+import { publicUnitName } from '../shared/machine/unit-names.js';
 import { type Edge, isEarned } from './edges.js';
 import { dependencyLimits } from './record.js';
 import { readOwnedSockets } from './ss.js';
@@ -45,7 +46,7 @@ export class ClientNames {
       this.#lookUpsLeft.set(edge, own.length > 0 && units !== null ? 0 : leftOf(edge) - 1);
       const lasting = own.flatMap(({ controlGroup }) => (isIncidental(controlGroup) ? [] : unitOf(controlGroup)));
       if (own.length > 0 && !isEarned(edge)) edge.isIncidental = lasting.length === 0;
-      const names = [...new Set(lasting)].sort().slice(0, dependencyLimits.unitsPerUse);
+      const names = [...new Set(lasting.map(publicUnitName))].sort().slice(0, dependencyLimits.unitsPerUse);
       if (names.some((name) => name !== '')) edge.units = names;
     }
   }

@@ -88,7 +88,7 @@ export class ExpectationMonitor {
     const containerLoops = new ContainerLoops();
     if (kinds.includes('port'))
       systemd.onRunChange((unit) => {
-        containerLoops.onRunChange(unit);
+        containerLoops.onRunChange(unit, machine.clock.now().monotonicMs);
         void units.onRunChange(unit).catch(ifUnread);
       });
     this.#options = options;

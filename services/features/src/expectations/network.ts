@@ -1,5 +1,6 @@
 /** Observes the default routes and the speeds of the network links. */
 import { ifUnread } from '../shared/machine/errors.js';
+import { Sustained } from '../shared/sustained.js';
 import { earnMs, type Entry, type Sighting } from './ledger.js';
 import type { Machine } from '../shared/machine/machine.js';
 import type { Observer } from './observer.js';
@@ -67,7 +68,7 @@ const variableLink = /\/(?:virtual|usb\d*|virtio\d+|(?:VMBUS|MSFT1000):\d+)\//;
 const slowLinkMs = 60_000;
 
 export function linkObserver(machine: Machine): Observer {
-  const slowSinceMs = new Map<string, number>();
+  const slownesses = new Map<string, Sustained>();
   return {
     kind: 'link',
     observe: async (known, nowMs) => {
@@ -81,10 +82,9 @@ export function linkObserver(machine: Machine): Observer {
         // A link without a carrier has no speed. Old drivers then report 65,535 or 2^32 - 1.
         const hasSpeed = speed > 0 && speed !== 65_535 && speed < 2 ** 31;
         if (!hasSpeed && best === 0) continue;
-        const sinceMs = hasSpeed && speed < best ? (slowSinceMs.get(name) ?? nowMs) : null;
-        if (sinceMs === null) slowSinceMs.delete(name);
-        else slowSinceMs.set(name, sinceMs);
-        const isConfirmed = sinceMs !== null && nowMs - sinceMs >= slowLinkMs;
+        const slowness = slownesses.get(name) ?? new Sustained();
+        slownesses.set(name, slowness);
+        const isConfirmed = slowness.update(hasSpeed && speed < best, nowMs, { forMs: slowLinkMs });
         const fault = isConfirmed ? `runs at ${formatSpeed(speed)} instead of ${formatSpeed(best)}` : undefined;
         const isWell = hasSpeed && speed >= best;
         sightings.push({ name, earnMs: 0, level: hasSpeed ? speed : undefined, fault: isWell ? null : fault });

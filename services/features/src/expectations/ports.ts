@@ -49,7 +49,7 @@ export class PortObserver implements Observer {
   }
 
   describeAbsence(name: string): string {
-    return `has stopped listening${this.#options.containerLoops.explains(name) ? '; a container keeps restarting' : ''}`;
+    return `has stopped listening${this.#isOfCrashingContainer(name) ? '; a container keeps restarting' : ''}`;
   }
 
   async observe(known: readonly Readonly<Entry>[], nowMs: number, inventory: Inventory): Promise<Sighting[] | null> {
@@ -87,7 +87,7 @@ export class PortObserver implements Observer {
   }
 
   async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, AbsenceVerdict>> {
-    const { machine, units, containerLoops } = this.#options;
+    const { machine, units } = this.#options;
     const { systemd } = machine;
     const onlyEnded = units.endedServices.length === 1 ? units.endedServices[0] : undefined;
     const guesses = this.#guessedUnits;
@@ -102,7 +102,7 @@ export class PortObserver implements Observer {
         // During a boot or a shutdown, every unit that has not failed looks as if it had been stopped on purpose.
         const hasFailed = answer?.ActiveState === 'failed' && !wasStoppedOnRequest(answer);
         const properties = isInTransition && !hasFailed ? undefined : answer;
-        if (containerLoops.explains(entry.name)) return [entry.name, 'unexplained'];
+        if (this.#isOfCrashingContainer(entry.name)) return [entry.name, 'unexplained'];
         if (this.#isAmbiguous(entry, properties, isInTransition)) return [entry.name, 'ambiguous'];
         if (unit !== undefined && properties !== undefined)
           return [entry.name, this.#verdictOf(entry, unit, properties)];
@@ -127,6 +127,10 @@ export class PortObserver implements Observer {
     // A container's port may have been closed by `docker stop`, so the reason is ambiguous. But a port that was open
     // before a reboot and has not come back is a fault.
     return isContainer && (state === 'stopped' || (bootId === this.#options.machine.bootId && !isInTransition));
+  }
+
+  #isOfCrashingContainer(port: string): boolean {
+    return this.#options.containerLoops.explains(port, this.#options.machine.clock.now().monotonicMs);
   }
 
   #verdictOf(entry: Entry, unit: string, properties: UnitProperties): AbsenceVerdict {

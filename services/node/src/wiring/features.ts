@@ -110,7 +110,7 @@ function featureContext(
     nodesWithout: (kindOrCapability) => engine.nodesWithout(kindOrCapability),
     rule: (rule) => running.find((feature) => feature.rule !== undefined)?.rule?.(rule),
     policy: () => running.find((feature) => feature.policy !== undefined)?.policy?.() ?? null,
-    explanations: (rule, metric) => running.flatMap((feature) => feature.explainCondition?.(rule, metric) ?? []),
+    explanations: (...condition) => running.flatMap((feature) => feature.explainCondition?.(...condition) ?? []),
     retire: (nodes) => memory.dismiss(nodes),
     retireSelf: () => driver.retireWithFarewell(),
     // The engine knows the keys of nodes, but never counts this node as revoked.

@@ -44,7 +44,7 @@ export interface SavedConditions {
 export interface MonitorOptions {
   readonly saved?: SavedConditions | null;
   /** Returns explanations to append to an alert's text, such as the name of the process that uses the most memory. */
-  readonly explain?: (rule: string, metric: MetricDefinition) => readonly string[];
+  readonly explain?: (rule: string, metric: MetricDefinition, hasBegun: boolean) => readonly string[];
 }
 
 /**
@@ -152,7 +152,9 @@ export class ConditionMonitor {
     });
     const sorted = worstFirst([...this.rules.flatMap((rule) => rule.conditions()), ...notices], [...previous.keys()]);
     const all = new Map(sorted.map((condition) => [condition.id, condition]));
-    const current = withOverflow([...all.values()]).map((condition) => this.#explained(condition));
+    const current = withOverflow([...all.values()]).map((condition) =>
+      this.#explained(condition, !previous.has(condition.id)),
+    );
     const begun = [...all.values()].filter(
       ({ id, severity }) => !previous.has(id) || (severity === 'critical' && previous.get(id)?.severity !== severity),
     );
@@ -199,11 +201,11 @@ export class ConditionMonitor {
     return isNoData || faultMetrics.has(watched.rule.metric) ? null : 'unmeasured';
   }
 
-  #explained(condition: Condition): Condition {
+  #explained(condition: Condition, hasBegun: boolean): Condition {
     const rule = ruleOf(condition);
     const metric = this.#rules.get(rule)?.metricOf(condition.metric);
     if (metric === undefined) return condition;
-    return { ...condition, text: [condition.text, ...this.#explain(rule, metric)].join('; ') };
+    return { ...condition, text: [condition.text, ...this.#explain(rule, metric, hasBegun)].join('; ') };
   }
 }
 
