@@ -117,6 +117,11 @@ node:
       name: ""
       # -- The key in that ConfigMap
       key: ca.crt
+    secrets:
+      # -- Your Secret with the secret request headers of checks, as in docs/checks.md
+      name: ""
+      # -- The key in that Secret
+      key: secrets.yaml
   notify:
     # -- Addresses to which the nodes send notifications: `https://...`, or with a prefix such as `teams:` or `alertmanager:`, as in docs/notifications.md. The chart keeps them in a Secret
     addresses: []

@@ -240,6 +240,10 @@ of the security context. An installed DaemonSet without such a user stays so, be
 - name: STARLING_CHECKS_CA_FILE
   value: /etc/starling/checks-ca/{{ default "ca.crt" $checks.caConfigMap.key }}
 {{- end }}
+{{- if ($checks.secrets).name }}
+- name: STARLING_CHECKS_SECRETS_FILE
+  value: /etc/starling/checks-secrets/{{ default "secrets.yaml" $checks.secrets.key }}
+{{- end }}
 {{- $notify := .Values.node.notify }}
 {{- if or $notify.addresses $notify.secret.name }}
 - name: STARLING_NOTIFY
@@ -472,6 +476,9 @@ spec:
         {{- if (($node.checks).caConfigMap).name }}
         - {name: checks-ca, mountPath: /etc/starling/checks-ca, readOnly: true}
         {{- end }}
+        {{- if (($node.checks).secrets).name }}
+        - {name: checks-secrets, mountPath: /etc/starling/checks-secrets, readOnly: true}
+        {{- end }}
         {{- if $node.notify.headersSecret.name }}
         - {name: notify-headers, mountPath: /etc/starling/notify-headers, readOnly: true}
         {{- end }}
@@ -518,6 +525,10 @@ spec:
     {{- with (($node.checks).caConfigMap).name }}
     - name: checks-ca
       configMap: {name: {{ . | quote }}}
+    {{- end }}
+    {{- with (($node.checks).secrets).name }}
+    - name: checks-secrets
+      secret: {secretName: {{ . | quote }}}
     {{- end }}
     {{- with $node.notify.headersSecret.name }}
     - name: notify-headers

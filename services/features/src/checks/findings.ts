@@ -7,20 +7,14 @@ import type { FinderView, FindingDraft } from '../finder.js';
 import { isSelected } from '../base/policy/selector.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { isUnreached, outcomes } from '../shared/probes/outcomes.js';
+import { expiringFromMs } from '../shared/probes/certificate-dates.js';
 import type { CertificateDates } from '../shared/probes/probes.js';
 import { reportDegradation, type Verdict } from '../shared/verdicts/verdict.js';
 import { hostedChecksKind } from './record.js';
 import type { VerdictMemory } from './verdict-memory.js';
 import { type CheckPlace, type CheckVerdict, localVerdictOf, roundMsOf } from './verdicts.js';
-import { describeFault, leadingFailureOf, summarizeVerdict } from './wording.js';
+import { describeFault, describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 
-/**
- * Warn when less than this fraction of a TLS certificate's lifetime is left. The limit is a fraction, because a fixed
- * number of days would always warn about short-lived certificates. ACME clients normally renew earlier, when a third is
- * left.
- */
-const expiringShare = 0.15;
-const maxExpiringMs = 30 * 86_400_000;
 /**
  * How long a check's result may lag behind the death or return of the checked machine, in addition to one check
  * interval.
@@ -53,8 +47,8 @@ export function checkFindings(
   ];
 }
 
-export function isExpiring({ notBeforeMs, notAfterMs }: CertificateDates, nowMs: number): boolean {
-  return notAfterMs - nowMs < Math.min(maxExpiringMs, expiringShare * (notAfterMs - notBeforeMs));
+export function isExpiring(certificate: CertificateDates, nowMs: number): boolean {
+  return nowMs > expiringFromMs(certificate);
 }
 
 function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: VerdictMemory): FindingDraft[] {
@@ -122,7 +116,8 @@ function localFindings(check: ServiceCheck, place: CheckPlace, view: FinderView,
   if (state === 'up' || isStarting) return findings;
   const draft = { subject: node.id, id: `check:${check.name}` };
   if (sinceMs === null) {
-    const text = `the check ${check.name} has no fresh result`;
+    const reason = vote?.outcome === 'secret-missing' ? `: ${describeVote(check, vote)}` : '';
+    const text = `the check ${check.name} has no fresh result${reason}`;
     const phrases = ['has a check without a result', 'have checks without results'] as const;
     const evidence = evidenceOf(check);
     return [

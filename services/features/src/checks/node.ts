@@ -13,6 +13,8 @@
  * Unchanged results are sent along with the node's regular measurements, so passing checks cause no extra messages.
  */
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
+import type { ServiceCheck } from '../base/policy/check-definition.js';
+import type { ProbeResult } from '../shared/probes/probes.js';
 import { policyStatusKind } from '../base/policy/record.js';
 import { type Feature, type FeatureContext, FeatureStartError } from '../feature.js';
 import { type FinderView, finderViewOf } from '../finder.js';
@@ -24,6 +26,7 @@ import { OwnChecks } from './own-checks.js';
 import { checkReadings } from './readings.js';
 import { addCheckMetrics, type OwnVerdict, reportCheck } from './report.js';
 import { votesFile } from './saved-votes.js';
+import { findSecret } from './secrets.js';
 
 const settings = {
   ...checkSettings,
@@ -33,6 +36,12 @@ const settings = {
     readText(/^[^\0]+$/, 'a path'),
     'File with private certificate authorities (PEM) that checks trust, besides those of the system.',
   ),
+  checksSecretsFile: setting(
+    'CHECKS_SECRETS_FILE',
+    null,
+    readText(/^[^\0]+$/, 'a path'),
+    'File with secret request headers of checks, each with the hosts that may receive it (docs/checks.md). A change needs no restart.',
+  ),
 } as const;
 
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
@@ -41,10 +50,9 @@ export const checksFeature: Feature<typeof settings> = {
   settings,
   async start(context) {
     const { self, network } = context;
-    const authorities = authoritiesOf(context);
     const checks = new OwnChecks({
       ...context,
-      probe: (check) => context.probes.probe({ ...check, authorities }),
+      probe: proberOf(context),
       ownAddresses: () => ownAddresses(context),
       saved: await context.state(votesFile),
     });
@@ -78,6 +86,32 @@ export const checksFeature: Feature<typeof settings> = {
     };
   },
 };
+
+/**
+ * Returns the function that probes a check with this node's certificate authorities and secrets.
+ * @throws FeatureStartError
+ */
+function proberOf(context: Context): (check: ServiceCheck) => Promise<ProbeResult> {
+  const {
+    probes,
+    machine,
+    log,
+    settings: { checksSecretsFile: path },
+  } = context;
+  const authorities = authoritiesOf(context);
+  const loggedReasons = new Map<string, string>();
+  return async (check) => {
+    if (check.secret === undefined) return probes.probe({ ...check, authorities });
+    const text = path === null ? null : await machine.host.readAsync(path).catch(() => null);
+    const secret = text === null ? null : await findSecret(text, check);
+    if (secret?.ok === true) return probes.probe({ ...check, authorities, secretHeadersFor: secret.value });
+    const reason = secret?.reason ?? (path === null ? 'the setting is missing' : 'the file cannot be read');
+    if (loggedReasons.get(check.name) !== reason)
+      log.warn(`The check ${check.name} lacks its secret ${check.secret}. STARLING_CHECKS_SECRETS_FILE: ${reason}`);
+    loggedReasons.set(check.name, reason);
+    return { outcome: 'secret-missing', status: 0, durationMs: 0, certificate: null };
+  };
+}
 
 /** @throws FeatureStartError */
 function authoritiesOf({ settings: { checksCaFile } }: Context): string | undefined {

@@ -2,7 +2,7 @@
 import type { Now } from '@starling/gossip';
 import type { FeatureContext } from '../feature.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
-import { isFailure, isResolverFailure } from '../shared/probes/outcomes.js';
+import { isConclusive, isFailure, isResolverFailure } from '../shared/probes/outcomes.js';
 import type { ProbeResult } from '../shared/probes/probes.js';
 import type { Task as ScheduledTask } from '../shared/scheduler.js';
 import { Attempts, raisedIntervalMs } from '../shared/verdicts/attempts.js';
@@ -148,9 +148,9 @@ export class Prober {
       durationMs: isOverloaded() ? null : durationMs - resolutionMs,
       failuresForDown: isResolverFailure(outcome) && check.target.protocol !== 'dns' ? 3 : 2,
     };
-    if (outcome !== 'pending') attempts.add(attempt, start);
+    if (isConclusive(outcome)) attempts.add(attempt, start);
     const now = clock.now();
-    const isRaised = outcome !== 'pending' && attempts.takeExtraAttempt(now);
+    const isRaised = isConclusive(outcome) && attempts.takeExtraAttempt(now);
     const regularDelayMs = Math.max(staggerMs, start.monotonicMs + check.intervalMs - now.monotonicMs);
     this.#schedule(task, isRaised ? Math.min(raisedIntervalMs, check.intervalMs) : regularDelayMs);
     if (!hasFailed || attempts.isDown) this.#record(task, result, attempts.failingSinceMs ?? start.wallMs);
@@ -160,7 +160,7 @@ export class Prober {
   #record(task: Task, result: ProbeResult, startedAtMs: number): void {
     const { wallMs } = this.#options.clock.now();
     const before = task.vote;
-    const isFailing = result.outcome === 'pending' ? null : isFailure(result.outcome);
+    const isFailing = isConclusive(result.outcome) ? isFailure(result.outcome) : null;
     const strip = shiftStrip(before.strip, task.stripAtMs, wallMs);
     task.vote = {
       outcome: result.outcome,
@@ -188,7 +188,7 @@ function qualityOf({ check, attempts: { quality }, lastFailure }: Task): CheckQu
 function createTask(check: ServiceCheck, earlier: EarlierVote | undefined, nowMs: number): Task {
   const sameCheck = earlier?.vote.check === check.id ? earlier.vote : undefined;
   const isRecent = earlier !== undefined && Math.abs(nowMs - earlier.atMs) <= maxGapMs;
-  const hasResult = sameCheck !== undefined && sameCheck.outcome !== 'pending' && isRecent;
+  const hasResult = sameCheck !== undefined && isConclusive(sameCheck.outcome) && isRecent;
   const quality = sameCheck && earlier?.quality?.quality;
   return {
     check,

@@ -3,6 +3,7 @@
  * measurements, which have no room for 100 checks.
  */
 import type { FeatureContext, Reading } from '../feature.js';
+import { isConclusive } from '../shared/probes/outcomes.js';
 import { votesKind } from './record.js';
 import { findVote } from './verdicts.js';
 
@@ -24,7 +25,7 @@ export function checkReadings({
     return [
       {
         metric: { ...gauge, name: 'starling.check.up', unit: '1', exponent: 0 },
-        value: vote.outcome === 'pending' ? undefined : Number(hasPassed),
+        value: isConclusive(vote.outcome) ? Number(hasPassed) : undefined,
       },
       {
         metric: { ...gauge, name: 'starling.check.duration', unit: 's', exponent: -3 },

@@ -35,6 +35,7 @@ export class VerdictMemory {
   isStarting(verdict: CheckVerdict): boolean {
     const { check, state, places } = verdict;
     if (state !== 'unknown' || places.length === 0) return false;
+    if (places.some(({ vote }) => vote?.outcome === 'secret-missing')) return false;
     const { wasFaulty, sinceMs } = this.#remember(verdict);
     return !wasFaulty && this.#nowMs - sinceMs < firstVotesMs + 3 * check.timeoutMs;
   }

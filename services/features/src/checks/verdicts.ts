@@ -7,7 +7,7 @@ import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import type { Assignment } from './assignment.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
-import { isFailure, isUnreached } from '../shared/probes/outcomes.js';
+import { isConclusive, isFailure, isUnreached } from '../shared/probes/outcomes.js';
 import type { CertificateDates } from '../shared/probes/probes.js';
 import { raisedIntervalMs } from '../shared/verdicts/attempts.js';
 import {
@@ -71,7 +71,7 @@ export function verdictsOf(assignment: Assignment, view: FinderView): CheckVerdi
     const vote = record && findVote(record, check);
     const votedAtMs = record?.atMs ?? 0;
     const isFresh = Math.abs(view.ageMs(node.id, votedAtMs)) <= maxVoteAgeMs;
-    const hasResult = vote !== undefined && vote.outcome !== 'pending' && isFresh;
+    const hasResult = vote !== undefined && isConclusive(vote.outcome) && isFresh;
     // If this node has lost contact with all other nodes, its own network is probably down. Its failed probes then
     // prove nothing about the service.
     const isCutOff = node.id === view.asOf.node && view.asOf.cutOffSince !== undefined && !check.isOnEachNode;

@@ -20,6 +20,8 @@ export function describeVote(check: ServiceCheck, { outcome, status, certificate
     timeout: formatDuration(check.timeoutMs),
     status: String(status),
     contains: check.contains ?? '',
+    absent: check.absent ?? '',
+    secret: check.secret ?? '',
     notBefore: dateOf(certificate?.notBeforeMs),
     notAfter: dateOf(certificate?.notAfterMs),
   };
@@ -75,7 +77,9 @@ export function summarizeVerdict(verdict: CheckVerdict, nameOf: NameOf): string 
   if (state === 'partial')
     return `fails only from ${listOf(affected.map((place) => describePlace(place, verdict, nameOf)))}`;
   if (state !== 'unknown') return `${state} ${preposition} ${share(affected.length)}`;
-  if (places.length > 0) return `unknown, with results from ${share(passing + failing.length)}`;
+  const lacking = places.find(({ vote }) => vote?.outcome === 'secret-missing');
+  const reason = lacking?.vote ? `; on ${nameOf(lacking.node.id)}, ${describeVote(check, lacking.vote)}` : '';
+  if (places.length > 0) return `unknown, with results from ${share(passing + failing.length)}${reason}`;
   const selector = describeSelector(check.on);
   return `unknown, because no running node ${selector === '' ? '' : `with ${selector} `}can probe it`;
 }

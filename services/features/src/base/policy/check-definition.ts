@@ -3,8 +3,10 @@ import { createHash } from 'node:crypto';
 import { isLoopbackName } from '@starling/contract';
 import { formatDuration, readDuration, suggestName } from '@starling/runtime';
 import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from './document.js';
+import { readHeaders } from './check-headers.js';
 import { type DeclaredNeed, readNeeds } from './needs.js';
 import { type NodeSelector, readSelector } from './selector.js';
+import { checkTypes } from '../../shared/probes/check-types.js';
 import { type CheckTarget, parseTarget, urlExamples } from '../../shared/probes/target.js';
 import type { QualityLimits } from '../../shared/verdicts/attempts.js';
 
@@ -20,7 +22,13 @@ export interface ServiceCheck {
   /** The HTTP statuses that pass; null for 200 to 299. */
   readonly statuses: readonly number[] | null;
   readonly contains: string | null;
+  readonly absent?: string;
   readonly followsRedirects: boolean;
+  /** Request headers, with lower-case names. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The name of an entry in the nodes' file of secrets. */
+  readonly secret?: string;
+  readonly skipsVerification?: boolean;
   readonly timeoutMs: number;
   readonly intervalMs: number;
   /** Selects the nodes that may run this check. */
@@ -42,7 +50,11 @@ export const checkFields = [
   'url',
   'status',
   'contains',
+  'absent',
   'redirects',
+  'headers',
+  'secret',
+  'verify',
   'timeout',
   'every',
   'on',
@@ -87,6 +99,7 @@ export function readCheck(name: string, node: DocumentNode): ServiceCheck {
     contains: readText(fields, 'contains')?.normalize() ?? null,
     followsRedirects: readSwitch(fields, 'redirects'),
     timeoutMs: readTime(fields, 'timeout', 10, 30_000) ?? 5_000,
+    ...readOptionalFields(fields),
   };
   return {
     ...probe,
@@ -102,19 +115,58 @@ export function readCheck(name: string, node: DocumentNode): ServiceCheck {
   };
 }
 
-export function doubtsAboutCheck({ target, isOnEachNode }: ServiceCheck): string[] {
-  return isLoopbackName(target.host) && !isOnEachNode
-    ? [`${target.host} is a different machine for each prober. For a local service, add "each": true`]
-    : [];
+export function doubtsAboutCheck({ url, target, isOnEachNode, headers = {} }: ServiceCheck): string[] {
+  const doubts = Object.keys(headers)
+    .filter((name) => /key|token|secret|password/.test(name))
+    .map((name) => `every node can read the header ${name} in the policy. For a credential, use "secret"`);
+  if (isLoopbackName(target.host) && !isOnEachNode)
+    doubts.push(`${target.host} is a different machine for each prober. For a local service, add "each": true`);
+  if (target.host === '' && /^dns:\/\/[^/]/i.test(url))
+    doubts.push(
+      `it asks each machine's resolver for the name ${target.path}. To ask that server, write dns://${target.path}/NAME`,
+    );
+  return doubts;
 }
 
 /** Rejects options that do not apply to the check's protocol. Silently ignoring them would mislead the user. */
 function rejectForeignFields(fields: Fields, { protocol }: CheckTarget): void {
-  if (protocol.startsWith('http')) return;
-  for (const field of protocol === 'dns' ? ['status', 'redirects'] : ['status', 'redirects', 'contains']) {
+  const fieldsOfType: readonly string[] = checkTypes[protocol].fields;
+  for (const field of Object.values(checkTypes).flatMap((type) => type.fields)) {
     const value = fields.get(field);
-    if (value !== undefined) throw new InvalidValue(`"${field}" does not apply to a ${protocol} check`, value);
+    if (value !== undefined && !fieldsOfType.includes(field))
+      throw new InvalidValue(`"${field}" does not apply to a ${protocol} check`, value);
   }
+}
+
+/** Returns only the fields that are set, so that a check without them has the id that release 0.2.0 computes. */
+function readOptionalFields(fields: Fields): Pick<ServiceCheck, 'absent' | 'headers' | 'secret' | 'skipsVerification'> {
+  const absent = readText(fields, 'absent')?.normalize();
+  const secret = readText(fields, 'secret');
+  const headersNode = fields.get('headers');
+  const headers = headersNode && readHeaders(headersNode);
+  if (secret !== null && !checkNamePattern.test(secret))
+    throw new InvalidValue(
+      '"secret" must be the name of an entry in STARLING_CHECKS_SECRETS_FILE',
+      fields.get('secret') as DocumentNode,
+    );
+  if (headersNode !== undefined && Object.keys(headers ?? {}).some((name) => name.endsWith('authorization')))
+    throw new InvalidValue(
+      'every node can read the policy, so send the header Authorization with "secret"',
+      headersNode,
+    );
+  // A shared proxy or CDN would pass the secret to the site that the header names.
+  if (
+    headersNode !== undefined &&
+    secret !== null &&
+    Object.keys(headers ?? {}).some((name) => /(?:^|-)host$|^forwarded$/.test(name))
+  )
+    throw new InvalidValue('a check with "secret" cannot name another host in a header', headersNode);
+  return {
+    ...(absent !== undefined && { absent }),
+    ...(headers !== undefined && { headers }),
+    ...(secret !== null && { secret }),
+    ...(fields.has('verify') && !readSwitch(fields, 'verify') && { skipsVerification: true }),
+  };
 }
 
 function readText(fields: Fields, field: string): string | null {

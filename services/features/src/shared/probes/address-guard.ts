@@ -4,7 +4,7 @@
  */
 import { BlockList, isIP } from 'node:net';
 
-const forbiddenIpv4: readonly (readonly [network: string, prefix: number])[] = [
+const forbiddenIpv4: Networks = [
   // Linux routes a connection to 0.0.0.0 to the local machine.
   ['0.0.0.0', 8],
   // Link-local addresses include the metadata services of most clouds.
@@ -17,7 +17,7 @@ const forbiddenIpv4: readonly (readonly [network: string, prefix: number])[] = [
   ['255.255.255.255', 32],
 ];
 
-const forbiddenIpv6: readonly (readonly [network: string, prefix: number])[] = [
+const forbiddenIpv6: Networks = [
   ['::', 128],
   ['fe80::', 10],
   // The metadata services of AWS and Google Cloud.
@@ -26,25 +26,46 @@ const forbiddenIpv6: readonly (readonly [network: string, prefix: number])[] = [
   ['ff00::', 8],
 ];
 
+type Networks = readonly (readonly [network: string, prefix: number])[];
+
+const privateIpv4: Networks = [
+  ['10.0.0.0', 8],
+  ['100.64.0.0', 10],
+  ['127.0.0.0', 8],
+  ['172.16.0.0', 12],
+  ['192.168.0.0', 16],
+  ['198.18.0.0', 15],
+];
+const privateIpv6: Networks = [
+  ['::1', 128],
+  ['fc00::', 7],
+];
+
 let forbidden: BlockList | undefined;
+let internal: BlockList | undefined;
+
+/** Returns true for a loopback or private IP address, to which a public site must not redirect a check. */
+export function isPrivateAddress(address: string): boolean {
+  return (internal ??= createBlockList(privateIpv4, privateIpv6)).check(address, isIP(address) === 4 ? 'ipv4' : 'ipv6');
+}
 
 /** Returns true if a service check may connect to this resolved IP address. Anything but an IP address is rejected. */
 export function isAllowedAddress(address: string): boolean {
   const family = isIP(address);
   if (family === 0 || address.includes('%')) return false;
-  return !(forbidden ??= createBlockList()).check(address, family === 4 ? 'ipv4' : 'ipv6');
+  return !(forbidden ??= createBlockList(forbiddenIpv4, forbiddenIpv6)).check(address, family === 4 ? 'ipv4' : 'ipv6');
 }
 
 /**
  * Node.js's `BlockList` does not recognize an IPv4 address that is embedded in a NAT64 address, so block that form
  * explicitly.
  */
-function createBlockList(): BlockList {
+function createBlockList(ipv4: Networks, ipv6: Networks): BlockList {
   const list = new BlockList();
-  for (const [network, prefix] of forbiddenIpv4) {
+  for (const [network, prefix] of ipv4) {
     list.addSubnet(network, prefix, 'ipv4');
     list.addSubnet(`64:ff9b::${network}`, 96 + prefix, 'ipv6');
   }
-  for (const [network, prefix] of forbiddenIpv6) list.addSubnet(network, prefix, 'ipv6');
+  for (const [network, prefix] of ipv6) list.addSubnet(network, prefix, 'ipv6');
   return list;
 }

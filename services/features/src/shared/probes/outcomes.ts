@@ -32,6 +32,16 @@ export const outcomes = {
   'content-timeout': { phase: 'content', text: 'the content did not arrive within {timeout}' },
   'content-cut': { phase: 'content', text: 'the content breaks off' },
   'content-missing': { phase: 'content', text: 'the content lacks "{contains}"' },
+  'no-tls': { phase: 'tls', text: 'the port does not begin with TLS; it may need STARTTLS, which checks do not speak' },
+  'tls-version': { phase: 'tls', text: 'the server offers only outdated TLS versions or ciphers' },
+  'tls-client-certificate': { phase: 'tls', text: 'the server demands a client certificate' },
+  'certificate-self-signed': { phase: 'tls', text: 'the TLS certificate is self-signed; "verify: false" accepts that' },
+  'bad-response': { phase: 'status', text: 'the HTTP response is malformed, or its headers exceed 256 KiB' },
+  'private-redirect': { phase: 'status', text: 'HTTP status {status} redirects from a public to a private address' },
+  'content-encoding': { phase: 'content', text: 'the content cannot be decompressed' },
+  'content-unwanted': { phase: 'content', text: 'the content has "{absent}"' },
+  // A node that cannot send the secret has not tested the service, so this outcome is no failure.
+  'secret-missing': { phase: null, text: 'STARLING_CHECKS_SECRETS_FILE has no secret {secret} for this URL' },
 } as const satisfies Readonly<Record<string, { readonly phase: Phase | null; readonly text: string }>>;
 
 export type ProbeOutcome = keyof typeof outcomes;
@@ -40,6 +50,11 @@ export const outcomeCodes = Object.keys(outcomes) as readonly ProbeOutcome[];
 
 export function isFailure(outcome: ProbeOutcome): boolean {
   return outcomes[outcome].phase !== null;
+}
+
+/** Returns true if a probe has tested the service, whether it passed or failed. */
+export function isConclusive(outcome: ProbeOutcome): boolean {
+  return outcome === 'passed' || isFailure(outcome);
 }
 
 /** Returns true if a probe failed at DNS or at connecting. The probing node's own network may then be at fault. */

@@ -4,10 +4,12 @@ import { createServer as createHttpServer, type RequestListener } from 'node:htt
 import { createServer as createHttpsServer } from 'node:https';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createSecureContext } from 'node:tls';
+import { gzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createTestAuthority, type LeafOptions } from '../../../../../test/support/authority.js';
 import { validPolicy } from '../../base/policy/policy.fixture.js';
-import { maxBodyBytes, runProbe, type ProbeTools } from './probe.js';
+import { maxBodyBytes, maxRedirects } from './http-exchange.js';
+import { runProbe, type ProbeTools } from './probe.js';
 import type { ProbeResult } from './probes.js';
 
 const authority = await createTestAuthority();
@@ -21,6 +23,7 @@ async function run(definition: object, changes: Partial<ProbeTools> = {}): Promi
     secureContext: () => trusted,
     resolveHost: async () => ['127.0.0.1'],
     isAllowedAddress: () => true,
+    isPrivateAddress: () => true,
     ...changes,
   });
 }
@@ -60,7 +63,7 @@ describe('HTTP', () => {
     expect(await outcomeOf({ url: `${origin}/200`, status: 401 })).toBe('wrong-status');
   });
 
-  it('a redirect is followed only on request, at most five times, and only to HTTP', async () => {
+  it('a redirect is followed only on request, a limited number of times, and only to HTTP', async () => {
     const paths: string[] = [];
     const origin = await serve(({ url = '' }, response) => {
       paths.push(url);
@@ -71,7 +74,7 @@ describe('HTTP', () => {
     expect(await outcomeOf({ url: `${origin}/old`, redirects: true })).toBe('passed');
     expect(await outcomeOf({ url: `${origin}/file`, redirects: true })).toBe('bad-redirect');
     expect(await outcomeOf({ url: `${origin}/loop`, redirects: true })).toBe('bad-redirect');
-    expect(paths).toEqual(['/old', '/old', '/new', '/file', ...Array<string>(6).fill('/loop')]);
+    expect(paths).toEqual(['/old', '/old', '/new', '/file', ...Array<string>(maxRedirects + 1).fill('/loop')]);
   });
 
   it('the text is found across chunks, and only in the first mebibyte of an endless body', async () => {
@@ -92,10 +95,45 @@ describe('HTTP', () => {
     expect(await outcomeFrom((socket) => socket.write('SSH-2.0-test\r\n'))).toBe('no-http');
   });
 
-  it('a body that breaks off fails in the phase of the content', async () => {
-    const answer = 'HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf';
-    const address = await listen(createServer((socket) => socket.once('data', () => socket.end(answer))));
-    expect(await outcomeOf({ url: `http://${address}`, contains: 'ok' })).toBe('content-cut');
+  it('a text that must be absent fails the check, also after the text that must be present', async () => {
+    const origin = await serve((_, response) => response.end('{"shop":"ok","db":"broken"}'));
+    expect(await outcomeOf({ url: origin, contains: 'ok', absent: 'broken' })).toBe('content-unwanted');
+    expect(await outcomeOf({ url: origin, contains: 'ok', absent: 'error' })).toBe('passed');
+  });
+
+  it('the limit of the body counts unpacked bytes', async () => {
+    const body = gzipSync(`${' '.repeat(8 * maxBodyBytes)}late`);
+    const origin = await serve((_, response) => response.writeHead(200, { 'content-encoding': 'gzip' }).end(body));
+    expect(await outcomeOf({ url: origin, contains: 'late' })).toBe('content-missing');
+  });
+
+  it('the headers Host and Cookie, and the cookies of a site, do not follow a redirect to another host', async () => {
+    const seen: unknown[] = [];
+    const origin = await serve(({ url, headers: { host, cookie, accept }, socket }, response) => {
+      seen.push([host?.split(':')[0], cookie, accept]);
+      const location = { '/': '/again', '/again': `http://other.test:${socket.localPort}/end` }[url ?? ''];
+      const cookies = ['a=1', 'b=2; Path=/admin', 'c=3; Secure', 'd=4; Domain=other.test', 'e=5; Max-Age=0'];
+      response.writeHead(location ? 302 : 200, { 'set-cookie': cookies, ...(location && { location }) }).end();
+    });
+    const headers = { Host: 'shop.test', Cookie: 'consent=yes', Accept: 'text/html' };
+    expect(await outcomeOf({ url: origin, redirects: true, headers })).toBe('passed');
+    expect(seen).toEqual([
+      ['shop.test', 'consent=yes', 'text/html'],
+      ['shop.test', 'consent=yes; a=1', 'text/html'],
+      ['other.test', undefined, 'text/html'],
+    ]);
+  });
+
+  it('a public site cannot redirect a check to a private address', async () => {
+    const paths: string[] = [];
+    const origin = await serve(({ url = '' }, response) => {
+      paths.push(url);
+      response.writeHead(302, { location: '/admin/flush' }).end();
+    });
+    // Only the address of the first connection counts as public.
+    const isPrivateAddress = (): boolean => paths.length > 0;
+    expect(await outcomeOf({ url: origin, redirects: true }, { isPrivateAddress })).toBe('private-redirect');
+    expect(paths).toEqual(['/']);
   });
 });
 
@@ -175,7 +213,28 @@ describe('TLS', () => {
     expect(await outcomeOf({ url: `https://${misnamed.address}` })).toBe('certificate-name');
     expect([...foreign.requests, ...misnamed.requests]).toEqual([]);
     const plain = await serve((_, response) => response.end());
-    expect(await outcomeOf({ url: plain.replace('http', 'https') })).toBe('tls-failed');
+    expect(await outcomeOf({ url: plain.replace('http', 'https') })).toBe('no-tls');
+  });
+
+  it('a check without verification accepts any issuer and name, but still watches the dates', async () => {
+    const other = await createTestAuthority('Other root');
+    const notAfter = wholeSeconds(0.1);
+    const foreign = await serveTls({ ips: ['127.0.0.2'], notAfter }, other);
+    const result = await run({ url: `https://${foreign.address}`, verify: false });
+    expect(result).toMatchObject({ outcome: 'passed', certificate: { notAfterMs: notAfter.getTime() } });
+    const expired = await serveTls({ notBefore: wholeSeconds(-9), notAfter: wholeSeconds(-2) }, other);
+    expect(await outcomeOf({ url: `tls://${expired.address}`, verify: false })).toBe('certificate-expired');
+  });
+
+  it('of the certificates along the redirects, the result has the one that needs renewal first', async () => {
+    const notAfter = wholeSeconds(0.2);
+    const { address } = await serveTls({ notBefore: wholeSeconds(-89), notAfter });
+    const leaf = await authority.issue([], { ips: ['127.0.0.1'], notAfter: wholeSeconds(0.1) });
+    const first = await listen(
+      createHttpsServer(leaf, (_, response) => response.writeHead(301, { location: `https://${address}` }).end()),
+    );
+    const { certificate } = await run({ url: `https://${first}`, redirects: true });
+    expect(certificate?.notAfterMs).toBe(notAfter.getTime());
   });
 });
 
@@ -190,7 +249,9 @@ describe('DNS', () => {
       const isKnown = query.includes('shop');
       const code = isKnown ? 0 : query.includes('broken') ? 2 : 3;
       const header = [...query.subarray(0, 2), 0x81, 0x80 | code, 0, 1, 0, Number(isKnown), 0, 0, 0, 0];
-      const answer = isKnown ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 60, 0, 4, 10, 0, 0, 17] : [];
+      const type = question.at(-3) ?? 1;
+      const data = type === 15 ? [0, 10, 0xc0, 12] : [10, 0, 0, 17];
+      const answer = isKnown ? [0xc0, 12, 0, type, 0, 1, 0, 0, 0, 60, 0, 4, ...data] : [];
       socket.send(Uint8Array.of(...header, ...question, ...answer), port, address);
     });
     onTestFinished(() => void socket.close());
@@ -202,6 +263,10 @@ describe('DNS', () => {
     const server = await serveDns();
     expect(await outcomeOf({ url: `${server}/shop.test`, contains: '10.0.0.17' })).toBe('passed');
     expect(await outcomeOf({ url: `${server}/shop.test`, contains: '10.0.0.1' })).toBe('content-missing');
+    expect(await outcomeOf({ url: `${server}/shop.test`, absent: '10.0.0.17' })).toBe('content-unwanted');
+    expect(await outcomeOf({ url: `${server}/shop.münchen.test` })).toBe('passed');
+    for (const contains of ['10 shop.test.', 'shop.test.', 'SHOP.test'])
+      expect(await outcomeOf({ url: `${server}/shop.test?type=MX`, contains })).toBe('passed');
     expect(await outcomeOf({ url: `${server}/other.test` })).toBe('name-unknown');
     expect(await outcomeOf({ url: `${server}/broken.test` })).toBe('dns-failed');
     expect(await outcomeOf({ url: `${server}/mute.test`, timeout: '50ms' })).toBe('dns-timeout');

@@ -1,14 +1,14 @@
 /**
- * Carries out one probe. Each probe opens a new connection, so that it sees a renewed certificate and a dead listener.
+ * Carries out one probe: its timeout, name resolution, connection and TLS. check-types.ts names what is then exchanged.
+ * Each probe opens a new connection, so that it sees a renewed certificate and a dead listener.
  */
-import { type IncomingMessage, request } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate, type SecureContext, type TLSSocket } from 'node:tls';
-import { formatHostPort } from '@starling/runtime';
-import { parseTarget, type CheckTarget } from './target.js';
+import { expiringFromMs } from './certificate-dates.js';
+import { checkTypes } from './check-types.js';
 import type { ProbeOutcome } from './outcomes.js';
 import type { CertificateDates, ProbeRequest, ProbeResult } from './probes.js';
-import { createResolver } from './resolve-host.js';
+import type { CheckTarget } from './target.js';
 
 export interface ProbeTools {
   readonly userAgent: string;
@@ -16,12 +16,8 @@ export interface ProbeTools {
   readonly secureContext: (authorities: string | undefined) => SecureContext;
   readonly resolveHost: (host: string, signal: AbortSignal) => Promise<readonly string[]>;
   readonly isAllowedAddress: (address: string) => boolean;
+  readonly isPrivateAddress: (address: string) => boolean;
 }
-
-/** A check searches only this many bytes of the response body for the expected text (`contains`). */
-export const maxBodyBytes = 1_048_576;
-const maxRedirects = 5;
-const redirectStatuses: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 
 /** For each step of a probe, the result to report on a timeout and the result to report on an unrecognized error. */
 const steps = {
@@ -30,30 +26,34 @@ const steps = {
   tls: { timeout: 'tls-timeout', error: 'tls-failed' },
   response: { timeout: 'response-timeout', error: 'no-http' },
   content: { timeout: 'content-timeout', error: 'content-cut' },
+  // A body of unknown length may be an endless stream, so it need not end.
+  stream: { timeout: 'passed', error: 'content-cut' },
 } as const satisfies Readonly<Record<string, Record<'timeout' | 'error', ProbeOutcome>>>;
 
-const outcomesByErrorCode: ReadonlyMap<string, ProbeOutcome> = new Map([
-  ['dns ENOTFOUND', 'name-unknown'],
-  ['dns ENODATA', 'name-unknown'],
-  ['dns ETIMEOUT', 'dns-timeout'],
-  ['dns ECONNREFUSED', 'dns-timeout'],
-  ['dns EAI_AGAIN', 'dns-timeout'],
-  ['connect ECONNREFUSED', 'refused'],
-  ['connect ETIMEDOUT', 'connect-timeout'],
-  ['connect EHOSTUNREACH', 'unreachable'],
-  ['connect ENETUNREACH', 'unreachable'],
-]);
+/** Each pattern is matched against the step and the error code, such as `connect ECONNREFUSED`. */
+const outcomesOfErrors: readonly (readonly [RegExp, ProbeOutcome])[] = [
+  // The probing machine is short of resources, which says nothing about the checked service.
+  [/ (?:EMFILE|ENFILE|ENOMEM|ENOBUFS)$/, 'pending'],
+  [/^dns (?:ENOTFOUND|ENODATA)$/, 'name-unknown'],
+  [/^dns (?:ETIMEOUT|ECONNREFUSED|EAI_AGAIN)$/, 'dns-timeout'],
+  [/^connect ECONNREFUSED$/, 'refused'],
+  [/^connect ETIMEDOUT$/, 'connect-timeout'],
+  [/^connect (?:EHOSTUNREACH|ENETUNREACH)$/, 'unreachable'],
+  [/^tls ERR_SSL_(?:WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/, 'no-tls'],
+  [/^tls ERR_SSL_(?:UNSUPPORTED_PROTOCOL|TLSV1_ALERT_PROTOCOL_VERSION|DH_KEY_TOO_SMALL)$/, 'tls-version'],
+  [/ ERR_SSL_\w+_ALERT_CERTIFICATE_REQUIRED$/, 'tls-client-certificate'],
+  [/^response (?:HPE_(?!INVALID_CONSTANT)|ERR_HTTP2_ERROR)/, 'bad-response'],
+  [/^content (?:Z_|ERR__ERROR_|ERR_BROTLI|ZSTD_)/, 'content-encoding'],
+];
 
 const outcomesByCertificateError: ReadonlyMap<string, ProbeOutcome> = new Map([
   ['CERT_HAS_EXPIRED', 'certificate-expired'],
   ['CERT_NOT_YET_VALID', 'certificate-early'],
   ['ERR_TLS_CERT_ALTNAME_INVALID', 'certificate-name'],
+  ['DEPTH_ZERO_SELF_SIGNED_CERT', 'certificate-self-signed'],
 ]);
 
-/** These errors mean that the probing machine is short of resources, so they say nothing about the checked service. */
-const localErrorCodes: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS']);
-
-class ProbeFailure extends Error {
+export class ProbeError extends Error {
   readonly outcome: ProbeOutcome;
 
   constructor(outcome: ProbeOutcome) {
@@ -62,117 +62,128 @@ class ProbeFailure extends Error {
   }
 }
 
-/** Probes a service once. The promise resolves within the check's timeout, and never rejects. */
-export function runProbe(check: ProbeRequest, options: ProbeTools): Promise<ProbeResult> {
+/** Probes a service once. The promise resolves within the request's timeout, and never rejects. */
+export function runProbe(request: ProbeRequest, tools: ProbeTools): Promise<ProbeResult> {
   // Load the CA certificates before starting the stopwatch, so that the loading time is not counted as response time.
-  if (check.target.protocol === 'https' || check.target.protocol === 'tls') options.secureContext(check.authorities);
-  return new Probe(check, options).run();
+  if (checkTypes[request.target.protocol].hasTls) tools.secureContext(request.authorities);
+  return new Probe(request, tools).run();
 }
 
-class Probe {
-  readonly #check: ProbeRequest;
-  readonly #options: ProbeTools;
-  /** This controller is aborted when the probe ends, which cancels its pending DNS queries. */
+export class Probe {
+  readonly request: ProbeRequest;
+  readonly tools: ProbeTools;
+  step: keyof typeof steps = 'dns';
+  status = 0;
   readonly #end = new AbortController();
   /**
    * The socket to destroy when the probe ends: the TLS socket if there is TLS, otherwise the TCP socket. A TLS socket
    * closes its TCP socket by itself. Destroying the TCP socket first, from a TLS callback, crashes Node.js 20.
    */
   #socket: Socket | null = null;
-  #step: keyof typeof steps = 'dns';
-  #status = 0;
   #certificate: CertificateDates | null = null;
+  #resolutionMs = 0;
+  #hasReachedPublicAddress = false;
 
-  constructor(check: ProbeRequest, options: ProbeTools) {
-    this.#check = check;
-    this.#options = options;
+  constructor(request: ProbeRequest, tools: ProbeTools) {
+    this.request = request;
+    this.tools = tools;
+  }
+
+  /** The signal is aborted when the probe ends. */
+  get ended(): AbortSignal {
+    return this.#end.signal;
   }
 
   async run(): Promise<ProbeResult> {
+    const { target, timeoutMs } = this.request;
     const startedAtMs = performance.now();
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise<ProbeOutcome>((resolve) => {
-      timer = setTimeout(() => resolve(steps[this.#step].timeout), this.#check.timeoutMs).unref();
+      timer = setTimeout(() => resolve(steps[this.step].timeout), timeoutMs).unref();
     });
-    const outcome = await Promise.race([this.#probeTarget().catch((error) => this.#outcomeOf(error)), timeout]);
-    clearTimeout(timer);
-    this.#end.abort();
-    this.#socket?.destroy();
+    const exchange = checkTypes[target.protocol].exchange(this).catch((error: unknown) => this.#outcomeOf(error));
+    const outcome = await Promise.race([exchange, timeout]);
     const durationMs = Math.round(performance.now() - startedAtMs);
-    return { outcome, status: this.#status, durationMs, certificate: this.#certificate };
-  }
-
-  async #probeTarget(): Promise<ProbeOutcome> {
-    const { target } = this.#check;
-    if (target.protocol === 'dns') return this.#queryDns(target);
-    if (target.protocol === 'http' || target.protocol === 'https') return this.#get(target);
-    await this.#open(target);
-    return 'passed';
-  }
-
-  #outcomeOf(error: unknown): ProbeOutcome {
-    if (error instanceof ProbeFailure) return error.outcome;
-    // If a host has several IP addresses, Node.js reports one error for each address.
-    const errors = (error instanceof AggregateError ? error.errors : [error]) as NodeJS.ErrnoException[];
-    const codes = errors.map(({ code = '' }) => code);
-    if (codes.some((code) => localErrorCodes.has(code))) return 'pending';
-    const [known] = codes.flatMap((code) => outcomesByErrorCode.get(`${this.#step} ${code}`) ?? []);
-    return known ?? steps[this.#step].error;
+    clearTimeout(timer);
+    this.#end.abort(null);
+    this.#socket?.destroy();
+    const resolutionMs = Math.round(this.#resolutionMs);
+    return { outcome, status: this.status, durationMs, resolutionMs, certificate: this.#certificate };
   }
 
   /**
    * Resolves a host and drops forbidden addresses. The probe connects only to the returned addresses, so a second DNS
    * answer cannot redirect it to a forbidden address.
    */
-  async #allowedAddressesOf(host: string): Promise<readonly string[]> {
-    this.#step = 'dns';
-    const addresses = await this.#options.resolveHost(host, this.#end.signal);
-    this.#end.signal.throwIfAborted();
-    const allowed = addresses.filter((address) => this.#options.isAllowedAddress(address));
-    if (allowed.length === 0) throw new ProbeFailure('address-forbidden');
-    return allowed;
+  async allowedAddressesOf(host: string): Promise<readonly string[]> {
+    const { resolveHost, isAllowedAddress, isPrivateAddress } = this.tools;
+    const startedAtMs = performance.now();
+    this.step = 'dns';
+    const addresses = await resolveHost(host, this.ended);
+    this.#resolutionMs += performance.now() - startedAtMs;
+    this.ended.throwIfAborted();
+    const allowed = addresses.filter((address) => isAllowedAddress(address));
+    if (allowed.length === 0) throw new ProbeError('address-forbidden');
+    const reachable = this.#hasReachedPublicAddress ? allowed.filter((address) => !isPrivateAddress(address)) : allowed;
+    if (reachable.length === 0) throw new ProbeError('private-redirect');
+    return reachable;
   }
 
-  async #open({ protocol, host, port }: CheckTarget): Promise<Socket> {
-    const addresses = await this.#allowedAddressesOf(host);
-    this.#step = 'connect';
+  /**
+   * Closes the previous connection, and connects to the target, with TLS if its type has TLS.
+   * @param protocols the protocols to offer by ALPN
+   */
+  async open({ protocol, host, port }: CheckTarget, protocols: readonly string[] = []): Promise<Socket> {
+    this.#socket?.destroy();
+    const addresses = (await this.allowedAddressesOf(host)).map((address) => ({ address, family: isIP(address) }));
+    this.step = 'connect';
     const socket = connect({
       host,
       port,
-      lookup: (_host, _options, callback) =>
-        setImmediate(
-          callback,
-          null,
-          addresses.map((address) => ({ address, family: isIP(address) })),
-        ),
+      lookup: (_host, _options, callback) => setImmediate(callback, null, addresses),
       autoSelectFamily: true,
       // Allow each IP address a third of the timeout. Node.js's default of 250 ms is too short for a distant host.
-      autoSelectFamilyAttemptTimeout: Math.max(10, Math.round(this.#check.timeoutMs / 3)),
+      autoSelectFamilyAttemptTimeout: Math.max(10, Math.round(this.request.timeoutMs / 3)),
     });
     await this.#whenReady(socket, 'connect');
-    return protocol === 'https' || protocol === 'tls' ? this.#secure(socket, host) : socket;
+    if (this.request.followsRedirects === true)
+      this.#hasReachedPublicAddress ||= !this.tools.isPrivateAddress(socket.remoteAddress ?? '');
+    return checkTypes[protocol].hasTls ? this.#secure(socket, host, protocols) : socket;
   }
 
-  async #secure(plain: Socket, host: string): Promise<TLSSocket> {
-    this.#step = 'tls';
+  #outcomeOf(error: unknown): ProbeOutcome {
+    if (error instanceof ProbeError) return error.outcome;
+    // If a host has several IP addresses, Node.js reports one error for each address.
+    const errors = (error instanceof AggregateError ? error.errors : [error]) as (NodeJS.ErrnoException | null)[];
+    const keys = errors.map((one) => `${this.step} ${one?.code ?? ''}`);
+    return outcomesOfErrors.find(([pattern]) => keys.some((key) => pattern.test(key)))?.[1] ?? steps[this.step].error;
+  }
+
+  async #secure(plain: Socket, host: string, protocols: readonly string[]): Promise<TLSSocket> {
+    this.step = 'tls';
     // Complete the TLS handshake even if the certificate is invalid, so that its expiry date can be read. The
     // certificate is verified afterwards, before any request is sent.
     const socket = connectTls({
       socket: plain,
       host,
       ...(isIP(host) === 0 && { servername: host.replace(/\.$/, '') }),
-      secureContext: this.#options.secureContext(this.#check.authorities),
+      ...(protocols.length > 0 && { ALPNProtocols: [...protocols] }),
+      secureContext: this.tools.secureContext(this.request.authorities),
       rejectUnauthorized: false,
     });
     await this.#whenReady(socket, 'secureConnect');
-    const failure = socket.authorized
+    const leaf = socket.getPeerCertificate(true);
+    const nowMs = Date.now();
+    const verificationFailure = socket.authorized
       ? null
       : (outcomesByCertificateError.get(String(socket.authorizationError)) ?? 'certificate-untrusted');
-    // Report the certificate dates of the first TLS host. The certificate of a redirect's target replaces these dates
-    // only if it fails verification.
-    if (this.#certificate === null || failure !== null)
-      this.#certificate = decisiveDates(socket.getPeerCertificate(true), failure, Date.now());
-    if (failure !== null) throw new ProbeFailure(failure);
+    const failure = this.request.skipsVerification === true ? dateFailureOf(leaf, nowMs) : verificationFailure;
+    // A visitor needs every certificate along the redirects, so report the certificate that needs renewal first.
+    const dates = decisiveDates(leaf, failure, nowMs);
+    const known = this.#certificate;
+    if (known === null || failure !== null || (dates !== null && expiringFromMs(dates) < expiringFromMs(known)))
+      this.#certificate = dates;
+    if (failure !== null) throw new ProbeError(failure);
     return socket;
   }
 
@@ -180,80 +191,11 @@ class Probe {
     this.#socket = socket;
     return new Promise((resolve, reject) => socket.once(event, resolve).on('error', reject));
   }
-
-  async #get(firstTarget: CheckTarget): Promise<ProbeOutcome> {
-    const { statuses, followsRedirects = false, contains = null } = this.#check;
-    let target = firstTarget;
-    for (let redirects = 0; ; redirects++) {
-      const response = await this.#request(target);
-      const status = (this.#status = response.statusCode ?? 0);
-      const isExpected = statuses?.includes(status) ?? (status >= 200 && status < 300);
-      if (isExpected) return contains === null ? 'passed' : this.#findInBody(response, contains);
-      if (!followsRedirects || !redirectStatuses.has(status)) return 'wrong-status';
-      const next = redirectTargetOf(target, response.headers.location);
-      if (next === null || redirects === maxRedirects) return 'bad-redirect';
-      response.destroy();
-      target = next;
-    }
-  }
-
-  async #request(target: CheckTarget): Promise<IncomingMessage> {
-    const socket = await this.#open(target);
-    this.#step = 'response';
-    const headers = { host: urlOf(target).host, 'user-agent': this.#options.userAgent, accept: '*/*' };
-    return new Promise((resolve, reject) => {
-      request({ method: 'GET', path: target.path, headers, createConnection: () => socket }, resolve)
-        .on('error', reject)
-        .end();
-    });
-  }
-
-  async #findInBody(response: IncomingMessage, text: string): Promise<ProbeOutcome> {
-    this.#step = 'content';
-    const wanted = Buffer.from(text);
-    let window = Buffer.alloc(0);
-    let remainingBytes = maxBodyBytes;
-    for await (const chunk of response as AsyncIterable<Buffer>) {
-      // Keep the end of the previous chunk, since the expected text may span two chunks.
-      window = Buffer.concat([window.subarray(-wanted.length), chunk.subarray(0, remainingBytes)]);
-      if (window.includes(wanted)) return 'passed';
-      remainingBytes -= chunk.length;
-      if (remainingBytes <= 0) break;
-    }
-    return 'content-missing';
-  }
-
-  async #queryDns({ host, port, path: name, dnsType = 'A' }: CheckTarget): Promise<ProbeOutcome> {
-    const servers = host === '' ? [] : await this.#allowedAddressesOf(host);
-    const resolver = createResolver(this.#end.signal);
-    if (servers.length > 0) resolver.setServers(servers.map((server) => formatHostPort({ host: server, port })));
-    const records = (await resolver.resolve(name, dnsType)) as readonly (string | object)[];
-    if (records.length === 0) return 'name-unknown';
-    const { contains = null } = this.#check;
-    return contains === null || records.some((record) => recordContains(record, contains))
-      ? 'passed'
-      : 'content-missing';
-  }
 }
 
-/**
- * Returns true if a DNS record contains the expected text. An IP address must match exactly, since 10.0.0.1 is a
- * substring of 10.0.0.17. The parts of a TXT record are joined first.
- */
-function recordContains(record: string | object, wanted: string): boolean {
-  if (Array.isArray(record)) return record.join('').includes(wanted);
-  const text = typeof record === 'string' ? record : Object.values(record).join(' ');
-  return isIP(wanted) === 0 ? text.toLowerCase().includes(wanted.toLowerCase()) : text === wanted.toLowerCase();
-}
-
-function urlOf({ protocol, host, port, path }: CheckTarget): URL {
-  return new URL(`${protocol}://${formatHostPort({ host, port })}${path}`);
-}
-
-function redirectTargetOf(from: CheckTarget, location: string | undefined): CheckTarget | null {
-  const base = urlOf(from).href;
-  const target = location !== undefined && URL.canParse(location, base) && parseTarget(new URL(location, base).href);
-  return typeof target === 'object' && target.protocol.startsWith('http') ? target : null;
+function dateFailureOf(leaf: DetailedPeerCertificate, nowMs: number): ProbeOutcome | null {
+  if (Date.parse(leaf.valid_to) <= nowMs) return 'certificate-expired';
+  return Date.parse(leaf.valid_from) > nowMs ? 'certificate-early' : null;
 }
 
 /**

@@ -20,8 +20,16 @@ export interface ProbeRequest {
   readonly statuses?: readonly number[] | null;
   /** Text that the body or a DNS record must contain. */
   readonly contains?: string | null;
+  /** Text that neither the body nor a DNS record may contain. */
+  readonly absent?: string | null;
   readonly followsRedirects?: boolean;
-  /** Certificate authorities (PEM) to trust besides those of the system. */
+  /** Request headers, with lower-case names. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** Returns the secret request headers for one target. A redirect may lead to a target that gets none. */
+  readonly secretHeadersFor?: (target: CheckTarget) => Readonly<Record<string, string>> | null;
+  /** True to accept a certificate from any issuer and for any name. Its dates must still be valid. */
+  readonly skipsVerification?: boolean;
+  /** Certificate authorities (PEM) to trust besides the system's CAs. */
   readonly authorities?: string | undefined;
 }
 

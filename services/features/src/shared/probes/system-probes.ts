@@ -1,20 +1,25 @@
 /** Implements `Probes` with the sockets and the name service of this machine. */
+import { constants } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
-import { isAllowedAddress } from './address-guard.js';
+import { isAllowedAddress, isPrivateAddress } from './address-guard.js';
 import { queryDns } from './dns.js';
-import { runProbe } from './probe.js';
+import { type ProbeTools, runProbe } from './probe.js';
 import type { Probes } from './probes.js';
 import { resolveHost } from './resolve-host.js';
 import { trustedContext } from './trusted-context.js';
 
-export function openSystemProbes(version: string): Probes {
+export function openSystemProbes(version: string, replacements: Partial<ProbeTools> = {}): Probes {
   // The trusted CA certificates take memory, so they are loaded only when the first probe needs TLS.
   const contexts = new Map<string | undefined, SecureContext>();
   const secureContext = (authorities: string | undefined): SecureContext => {
-    const context = contexts.get(authorities) ?? trustedContext({ environment: process.env, authorities });
+    // Browsers accept servers without secure renegotiation (RFC 5746), which OpenSSL 3 rejects by default.
+    const secureOptions = constants.SSL_OP_LEGACY_SERVER_CONNECT;
+    const context =
+      contexts.get(authorities) ?? trustedContext({ environment: process.env, authorities, secureOptions });
     contexts.set(authorities, context);
     return context;
   };
-  const tools = { userAgent: `Starling/${version} (check)`, secureContext, resolveHost, isAllowedAddress };
+  const userAgent = `Starling/${version} (check)`;
+  const tools = { userAgent, secureContext, resolveHost, isAllowedAddress, isPrivateAddress, ...replacements };
   return { probe: (request) => runProbe(request, tools), queryDns };
 }

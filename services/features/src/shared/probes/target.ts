@@ -1,11 +1,13 @@
 /** Parses the URL that a probe asks for. */
 import { isIP } from 'node:net';
+import { domainToASCII } from 'node:url';
 import { isAllowedAddress } from './address-guard.js';
+import { checkTypes } from './check-types.js';
 
 export const dnsTypes = ['A', 'AAAA', 'CNAME', 'MX', 'NS', 'SRV', 'TXT'] as const;
 
 export interface CheckTarget {
-  readonly protocol: 'http' | 'https' | 'tcp' | 'tls' | 'dns';
+  readonly protocol: keyof typeof checkTypes;
   /**
    * The target's host name, or its IP address without brackets. A DNS check names its server here, or leaves the field
    * empty to use the machine's resolvers.
@@ -17,13 +19,6 @@ export interface CheckTarget {
   readonly dnsType?: (typeof dnsTypes)[number];
 }
 
-const defaultPorts: Readonly<Record<CheckTarget['protocol'], number>> = {
-  http: 80,
-  https: 443,
-  tls: 443,
-  dns: 53,
-  tcp: 0,
-};
 export const urlExamples = 'https://shop.example/health, tcp://db-1:5432, tls://mail.example:993 or dns:shop.example';
 
 /** Parses a check's URL, or returns an error message. The message never quotes the URL, which may contain a secret. */
@@ -38,7 +33,7 @@ export function parseTarget(text: string): CheckTarget | string {
   const host = URL.canParse(httpUrl) ? new URL(httpUrl).hostname.replace(/^\[|\]$/g, '') : '';
   if (isIP(host) !== 0 && !isAllowedAddress(host))
     return 'names a link-local, multicast or metadata address, which checks never contact';
-  const port = url.port === '' ? defaultPorts[protocol] : Number(url.port);
+  const port = url.port === '' ? checkTypes[protocol].defaultPort : Number(url.port);
   if (protocol === 'dns') return parseDnsTarget(url, host, port);
   if (host === '') return `needs a host, as in ${urlExamples}`;
   if (port === 0) return 'needs a port, as in tcp://db-1:5432';
@@ -51,7 +46,7 @@ export function parseTarget(text: string): CheckTarget | string {
 function parseDnsTarget(url: URL, host: string, port: number): CheckTarget | string {
   const path = url.pathname.replace(/^\//, '');
   const server = path === '' ? '' : host;
-  const name = path === '' ? host : path;
+  const name = path === '' ? host : path.includes('%') ? domainToASCII(path) : path;
   if (!/^[\w.-]+$/.test(name) || isIP(name) !== 0 || (path === '' && url.port !== ''))
     return 'needs a name to ask for, as in dns:shop.example or dns://10.0.0.2/shop.example';
   const dnsType = dnsTypes.find((type) => `?TYPE=${type}` === (url.search || '?type=A').toUpperCase());
@@ -60,5 +55,5 @@ function parseDnsTarget(url: URL, host: string, port: number): CheckTarget | str
 }
 
 function isProtocol(text: string): text is CheckTarget['protocol'] {
-  return Object.hasOwn(defaultPorts, text);
+  return Object.hasOwn(checkTypes, text);
 }

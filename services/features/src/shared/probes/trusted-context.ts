@@ -6,6 +6,8 @@ export interface TrustOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Further certificate authorities, as PEM. */
   readonly authorities?: string | undefined;
+  /** Options of OpenSSL, from `crypto.constants`. */
+  readonly secureOptions?: number;
 }
 
 /** The connect timeout for each IP address of a host. Node.js's default of 250 ms is too short for a distant host. */
@@ -23,10 +25,10 @@ const systemBundles = [
 ];
 
 /** Returns a TLS context that trusts the CAs built into Node.js, the system's CAs, and any CAs given in the options. */
-export function trustedContext({ environment, authorities }: TrustOptions): SecureContext {
+export function trustedContext({ environment, authorities, secureOptions }: TrustOptions): SecureContext {
   const system = firstReadable([environment['SSL_CERT_FILE'], ...systemBundles]);
   const extra = firstReadable([environment['NODE_EXTRA_CA_CERTS']]);
-  return createSecureContext({ ca: [rootCertificates, system, extra, authorities ?? []].flat() });
+  return createSecureContext({ ca: [rootCertificates, system, extra, authorities ?? []].flat(), secureOptions });
 }
 
 function firstReadable(paths: readonly (string | undefined)[]): string[] {

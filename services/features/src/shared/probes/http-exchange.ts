@@ -1,0 +1,170 @@
+/** The GET request of an HTTP check, with its redirects. It accepts what curl and browsers accept. */
+import { type IncomingHttpHeaders, request } from 'node:http';
+import type { Socket } from 'node:net';
+import { Duplex, type Readable } from 'node:stream';
+import type { TLSSocket } from 'node:tls';
+import { formatHostPort } from '@starling/runtime';
+import { CookieJar } from './cookie-jar.js';
+import { TextSearch, unpackBody } from './http-body.js';
+import type { ProbeOutcome } from './outcomes.js';
+import type { Probe } from './probe.js';
+import { type CheckTarget, parseTarget } from './target.js';
+
+/** A check reads at most this many bytes of a body, counted after decompression. */
+export const maxBodyBytes = 1_048_576;
+export const maxRedirects = 20;
+/** The limit of Chromium. */
+const maxHeaderBytes = 262_144;
+/** A check without a text waits this long for a body of unknown length to end or to break off. */
+const maxStreamMs = 1_000;
+const redirectStatuses: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
+
+type RequestHeaders = Record<string, string>;
+
+interface Response {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  /** An HTTP/2 stream has `rstCode`. */
+  readonly body: Readable & { readonly rstCode?: number };
+}
+
+export async function exchangeHttp(probe: Probe): Promise<ProbeOutcome> {
+  const { statuses, followsRedirects = false } = probe.request;
+  const cookies = new CookieJar();
+  let { target } = probe.request;
+  for (let redirects = 0; ; redirects++) {
+    const socket = await probe.open(target, ['h2', 'http/1.1']);
+    probe.step = 'response';
+    const get = (socket as TLSSocket).alpnProtocol === 'h2' ? getByHttp2 : getByHttp1;
+    const response = await get(socket, target, headersOf(probe, target, cookies));
+    const { status, headers, body } = response;
+    body.on('error', () => undefined);
+    probe.status = status;
+    if (statuses?.includes(status) ?? (status >= 200 && status < 300)) return readBody(probe, response);
+    if (!followsRedirects || !redirectStatuses.has(status)) return 'wrong-status';
+    const next = redirectTargetOf(target, headers.location);
+    if (next === null || redirects === maxRedirects) return 'bad-redirect';
+    cookies.add(headers['set-cookie'] ?? [], target);
+    target = next;
+  }
+}
+
+function headersOf({ request: check, tools }: Probe, target: CheckTarget, cookies: CookieJar): RequestHeaders {
+  // As in curl, the headers `Host` and `Cookie` of the check do not follow a redirect to another host.
+  const { host: _host, cookie: _cookie, ...general } = check.headers ?? {};
+  const headers: RequestHeaders = {
+    host: urlOf(target).host,
+    'user-agent': tools.userAgent,
+    accept: '*/*',
+    ...(target.host === check.target.host ? check.headers : general),
+    ...check.secretHeadersFor?.(target),
+  };
+  const pairs = [headers['cookie'] ?? [], cookies.pairsFor(target)].flat();
+  return pairs.length === 0 ? headers : { ...headers, cookie: pairs.join('; ') };
+}
+
+function getByHttp1(socket: Socket, { path }: CheckTarget, headers: RequestHeaders): Promise<Response> {
+  // Lenient parsing is safe here: a probe reads one response on a connection of its own, so nothing can be smuggled.
+  const options = {
+    path,
+    headers,
+    insecureHTTPParser: true,
+    maxHeaderSize: maxHeaderBytes,
+    createConnection: () => withRepairedHead(socket),
+  };
+  return new Promise((resolve, reject) => {
+    request(options, (body) => resolve({ status: body.statusCode ?? 0, headers: body.headers, body }))
+      .on('error', reject)
+      .end();
+  });
+}
+
+/** Passes a connection through, but drops the header lines that browsers skip and that even lenient Node.js rejects. */
+function withRepairedHead(socket: Socket): Duplex {
+  const stream = new Duplex({
+    read: () => socket.resume(),
+    write: (chunk: Buffer, _, done) => socket.write(chunk, done),
+  });
+  /** The bytes received so far, until the head is complete. */
+  let head: string | null = '';
+  const repair = (chunk: Buffer): Buffer | null => {
+    if (head === null) return chunk;
+    const searchedLength = Math.max(0, head.length - 2);
+    const text = head + chunk.toString('latin1');
+    const blankLine = text.slice(searchedLength).search(/\n\r?\n/);
+    const isIncomplete = blankLine < 0 && 'HTTP/'.startsWith(text.slice(0, 5)) && text.length <= maxHeaderBytes;
+    head = isIncomplete ? text : null;
+    if (blankLine < 0) return isIncomplete ? null : Buffer.from(text, 'latin1');
+    const [statusLine = '', ...lines] = text.slice(0, searchedLength + blankLine).split(/\n(?![ \t])/);
+    const validLines = new Set(lines.filter((line) => /^[\w!#$%&'*+.^`|~-]+:/.test(line)));
+    return Buffer.from([statusLine, ...validLines].join('\n') + text.slice(searchedLength + blankLine), 'latin1');
+  };
+  socket.on('data', (chunk: Buffer) => {
+    const repaired = repair(chunk);
+    if (repaired !== null && !stream.push(repaired)) socket.pause();
+  });
+  socket.on('end', () => stream.push(null)).on('error', (error) => stream.destroy(error));
+  return stream;
+}
+
+function getByHttp2(socket: Socket, target: CheckTarget, { host, ...headers }: RequestHeaders): Promise<Response> {
+  return new Promise((resolve, reject) => {
+    // Load the module only when a server chooses HTTP/2.
+    const session = process.getBuiltinModule('node:http2').connect(urlOf(target).origin, {
+      createConnection: () => socket,
+      maxHeaderListPairs: 2_000,
+      settings: { enablePush: false, maxHeaderListSize: maxHeaderBytes },
+    });
+    socket.once('error', reject);
+    session.on('error', reject);
+    const body = session.request({ ...headers, ':authority': host, ':path': target.path });
+    body.on('error', reject).on('close', () => reject(new Error('The server closed the stream without a response.')));
+    body.on('response', (received) => resolve({ status: received[':status'] ?? 0, headers: received, body }));
+  });
+}
+
+async function readBody(probe: Probe, { headers, body }: Response): Promise<ProbeOutcome> {
+  const { contains = null, absent = null } = probe.request;
+  const searchFor = (text: string | null): TextSearch | null =>
+    text === null ? null : new TextSearch(text, headers['content-type'] ?? '');
+  const wanted = searchFor(contains);
+  const unwanted = searchFor(absent);
+  const isLengthStated = headers['content-length'] !== undefined;
+  let timer: NodeJS.Timeout | undefined;
+  return new Promise<ProbeOutcome>((resolve, reject) => {
+    const noteProgress = (): void => {
+      if (isLengthStated || wanted?.isFound === false || unwanted !== null) return;
+      probe.step = 'stream';
+      timer ??= setTimeout(resolve, maxStreamMs, 'passed').unref();
+    };
+    const read = async (): Promise<ProbeOutcome> => {
+      probe.step = 'content';
+      noteProgress();
+      const content = (wanted ?? unwanted) === null ? body : await unpackBody(body, headers['content-encoding'] ?? '');
+      let remainingBytes = maxBodyBytes;
+      for await (const chunk of content as AsyncIterable<Buffer>) {
+        for (const search of [wanted, unwanted]) search?.add(chunk.subarray(0, remainingBytes));
+        if (unwanted?.isFound === true) return 'content-unwanted';
+        noteProgress();
+        remainingBytes -= chunk.length;
+        if (remainingBytes <= 0) break;
+      }
+      // Node.js ends an HTTP/2 body without an error if the server cancels the stream or drops the connection.
+      if (remainingBytes > 0 && (body.rstCode ?? 0) > 0) return 'content-cut';
+      return wanted?.isFound === false ? 'content-missing' : 'passed';
+    };
+    read().then(resolve, reject);
+  }).finally(() => clearTimeout(timer));
+}
+
+function urlOf({ protocol, host, port, path }: CheckTarget): URL {
+  return new URL(`${protocol}://${formatHostPort({ host, port })}${path}`);
+}
+
+function redirectTargetOf(from: CheckTarget, header: string | undefined): CheckTarget | null {
+  // Node.js reads headers as Latin-1, but servers send a location with other characters as UTF-8.
+  const location = header?.replaceAll(/[\x80-\xff]+/g, (bytes) => Buffer.from(bytes, 'latin1').toString());
+  const base = urlOf(from).href;
+  const target = location !== undefined && URL.canParse(location, base) && parseTarget(new URL(location, base).href);
+  return typeof target === 'object' && target.protocol.startsWith('http') ? target : null;
+}
