@@ -16,6 +16,11 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        # The images and packages ship 24. The npm package also supports 20.
+        node: [20, 24]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,7 +29,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: ${{ matrix.node }}
       # Root is needed to install tools, and for the network namespaces of the test hosts.
       - name: Run the tests
         env:

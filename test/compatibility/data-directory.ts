@@ -1,11 +1,10 @@
 /** What a node must still know after it has opened the data directory of a release. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type { EventsResponse, HistoryResponse, RecordResponse, SelfResponse, NodesResponse } from '@starling/contract';
 import { expect } from 'vitest';
 import { deadlineMs } from './programs.js';
-import { betaHistoryModule } from './released-build.js';
+import { importReleased } from './released-build.js';
 
 /** Returns the body of a response of the API; null unless the status is 200. */
 export type Get = <T>(path: string) => Promise<T | null>;
@@ -25,9 +24,9 @@ const poll = { timeout: deadlineMs, interval: 250 };
 
 /** Lets the code of 0.1.0-beta record an hour in which the CPU was ever busier, without waiting for it. */
 export async function recordHour(dataDir: string): Promise<void> {
-  const { openHistory } = (await import(pathToFileURL(betaHistoryModule).href)) as {
+  const { openHistory } = await importReleased<{
     openHistory: (options: object) => Promise<{ record: (readings: object[]) => void; close: () => Promise<void> }>;
-  };
+  }>('0.1.0-beta', 'history');
   let [content, second] = ['', 0];
   const startMs = Date.now() - 3_600_000;
   const history = await openHistory({

@@ -1,35 +1,55 @@
 /** Nodes, gateways and command lines of the releases and of today, in one network. The tests build on one another. */
-import { readdirSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import type { NodeResponse, NodesResponse, SnapshotMessage } from '@starling/contract';
+import type {
+  ChecksResponse,
+  NodeResponse,
+  NodesResponse,
+  PeersResponse,
+  RevocationsResponse,
+  SnapshotMessage,
+} from '@starling/contract';
+import { revocationsKind } from '@starling/features';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.js';
+import { formatProgress, planEntries } from '../../services/cli/src/hosts/revocation-plan.js';
 import { disagreementOf, failedIn } from '../integration/local-nodes.js';
-import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
+import { cluster, type NodeProcess, ProcessNetwork, requestApi } from '../integration/node-process.js';
 import type { ReceivedNotification } from '../integration/notification-server.js';
 import { expectRecordedHour, expectWhole, recordedMetric, recordHour } from './data-directory.js';
 import { deadlineMs, fillQueues, getJson, queueSettings, readStream, run, startGateway, today } from './programs.js';
 import { programsOf } from './released-build.js';
 import { gossipingReleases, lastRelease, skipReason } from './releases.js';
 
-const programs = { beta: programsOf('0.1.0-beta'), old: programsOf(lastRelease), new: today };
+const programs = {
+  beta: programsOf('0.1.0-beta'),
+  old: programsOf('0.1.0'),
+  last: programsOf(lastRelease),
+  new: today,
+};
 type Version = keyof typeof programs;
 const directions = [
   ['beta', 'new'],
   ['old', 'new'],
+  ['last', 'new'],
   ['new', 'beta'],
   ['new', 'old'],
+  ['new', 'last'],
 ] as const;
-const senders = ['beta-1', 'old-1', 'new-1'];
+const senders = ['beta-1', 'old-1', 'last-1', 'new-1'];
 const reason = skipReason(...gossipingReleases);
+const title = `0.1.0-beta ("beta"), 0.1.0 ("old") and ${lastRelease} ("last") beside today's ("new")${reason}`;
 const poll = { timeout: deadlineMs, interval: 250 };
 
 let network: ProcessNetwork;
+let operator: OperatorFolder;
 const nodes = new Map<string, NodeProcess>();
 const node = (name: string) => nodes.get(name) as NodeProcess;
 const view = (name: string) => node(name).get<NodesResponse>('/v1/nodes');
-const gateways = { beta: '', old: '', new: '' };
+const gateways = { beta: '', old: '', last: '', new: '' };
 
 /** What the webhook accepted about the queues of `old-1`, such as "begun a by new-1". */
 const notifications: string[] = [];
@@ -47,9 +67,12 @@ const webhook = createServer((request, response) => {
   });
 });
 
+const service = createServer((_request, response) => response.end());
+
 async function start(name: string, version: Version, settings: Record<string, string> = {}): Promise<void> {
   const seeds = [...nodes.values()].map(({ address }) => address);
-  const program = await network.prepare(name, seeds, { ...queueSettings(network, name), ...settings });
+  const keys = version === 'beta' ? {} : { STARLING_OPERATOR_KEYS: operator.signer().id };
+  const program = await network.prepare(name, seeds, { ...queueSettings(network, name), ...keys, ...settings });
   await recordHour(program.dataDir);
   nodes.set(name, network.run({ ...program, script: programs[version].node }));
 }
@@ -64,20 +87,24 @@ function ended(code: number, text: string | RegExp) {
   return { code, output: expect.stringMatching(text) as string };
 }
 
-describe.skipIf(reason !== '')(`0.1.0-beta ("beta") and ${lastRelease} ("old") beside today's ("new")${reason}`, () => {
+describe.skipIf(reason !== '')(title, () => {
   beforeAll(async () => {
     network = await ProcessNetwork.open();
     await new Promise<void>((resolve) => webhook.listen(0, '127.0.0.1', resolve));
+    await new Promise<void>((resolve) => service.listen(0, '127.0.0.1', resolve));
     const notify = { STARLING_NOTIFY: `http://127.0.0.1:${(webhook.address() as AddressInfo).port}` };
+    operator = new OperatorFolder(join(network.folder, 'operator'));
+    await operator.create(cluster, ['web-1:9740']);
     await start('old-1', 'old', notify);
     await start('new-1', 'new', notify);
+    await start('last-1', 'last', notify);
     await start('beta-1', 'beta', notify);
     await start('new-2', 'new');
   });
 
   afterAll(async () => {
     await network.close();
-    webhook.close().closeAllConnections();
+    for (const server of [webhook, service]) server.close().closeAllConnections();
   });
 
   it('old and new nodes form one network and agree on its state', async () => {
@@ -129,10 +156,10 @@ describe.skipIf(reason !== '')(`0.1.0-beta ("beta") and ${lastRelease} ("old") b
   });
 
   it.each(directions)('the %s command line works against %s nodes', async (cli, other) => {
-    const status = ended(3, /Queue a is full[^]*beta-1[^]*new-2[^]*old-1/);
-    expect(await starling(cli, cli, other, 'status')).toEqual(status);
+    const status = ended(3, /Queue a is full[^]*beta-1[^]*last-1[^]*new-2[^]*old-1/);
     const command = (...args: string[]) => starling(cli, other, other, ...args);
     const trust = node('old-1').program.trustDir;
+    expect(await starling(cli, cli, other, 'status')).toEqual(status);
     expect(await command('status')).toEqual(status);
     expect(await command('verify', `${other}-1`, '--history', '--trust', trust)).toEqual(ended(0, /verified[^]*▁.*█/));
     expect(await command('history', `${other}-1`, '--csv')).toEqual(ended(0, recordedMetric));
@@ -140,28 +167,70 @@ describe.skipIf(reason !== '')(`0.1.0-beta ("beta") and ${lastRelease} ("old") b
     expect(await command('notify', 'test')).toEqual(ended(0, 'webhook'));
   });
 
+  it.each([
+    ['last', 'new'],
+    ['new', 'last'],
+  ] as const)(
+    'the %s command line applies a policy, and reads checks, incidents and changes, through %s nodes',
+    async (cli, other) => {
+      const command = (...args: string[]) => starling(cli, other, other, ...args);
+      const file = join(network.folder, 'policy.yaml');
+      const { port } = service.address() as AddressInfo;
+      writeFileSync(file, `checks:\n  shop-${cli}: { url: "http://127.0.0.1:${port}", every: 1s }\n`);
+      const applied = await command('apply', file, '--dir', operator.path);
+      expect(applied).toEqual(ended(3, 'applied by 3 of 5; too old: beta-1, old-1'));
+      // Each version counts the votes of the other version.
+      const checks = async () => (await node(`${other}-1`).get<ChecksResponse>('/v1/checks'))?.checks;
+      const votes = Array<object>(3).fill({ state: 'up' });
+      await expect.poll(checks, poll).toMatchObject([{ name: `shop-${cli}`, state: 'up', places: votes }]);
+      expect(await command('checks')).toEqual(ended(0, `shop-${cli}`));
+      expect(await command('incidents')).toEqual(ended(0, 'Queue a is full'));
+      expect(await command('mark', `deploy-${cli}`)).toEqual(ended(0, 'Marked'));
+      const changes = async () => JSON.stringify(await node(`${cli}-1`).get('/v1/changes'));
+      await expect.poll(changes, poll).toContain(`deploy-${cli}`);
+    },
+  );
+
+  it("today's apply names what a node of the last release would skip, and signs only with --force", async () => {
+    const file = join(network.folder, 'policy.yaml');
+    writeFileSync(file, 'x-shared: {}\n');
+    const apply = (...flags: string[]) =>
+      starling('new', 'new', 'new', 'apply', file, '--dir', operator.path, ...flags);
+    expect(await apply()).toEqual(ended(1, /on last-1 will skip the section x-shared[^]*Nothing was changed/));
+    expect(await apply('--force')).toEqual(ended(3, /last-1: section x-shared: [^]*applied in part: last-1/));
+    writeFileSync(file, '{}');
+    expect(await apply()).toEqual(ended(3, 'applied by 3 of 5'));
+  });
+
   it("today's status names the nodes of the releases", async () => {
     const { output } = await starling('new', 'new', 'new', 'status');
     // The prereleases report the version 0.1.0 too.
-    expect(output).toMatch(/\nVersions are mixed: [\d.]+ on 2 nodes; 0\.1\.0 on beta-1 and old-1\.\n/);
+    expect(output).toMatch(
+      /\nVersions are mixed: [\d.]+ on 2 nodes; 0\.2\.0 on last-1; 0\.1\.0 on beta-1 and old-1\.\n/,
+    );
   });
 
   it('senders of all versions send each notification once, and each continues what another sent', async () => {
     await expect.poll(() => notifications, poll).not.toEqual([]);
     const first = notifications[0]?.split(' ').at(-1) ?? '';
-    const [second = '', third = ''] = senders.filter((name) => name !== first);
+    const [second = '', third = '', fourth = ''] = senders.filter((name) => name !== first);
     // A sender reports the end of a problem only if it knows that another sender has reported the beginning.
     acceptedSenders = [second];
     fillQueues(node('old-1'), { a: 0, b: 2 });
     await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(3);
     acceptedSenders = [third];
-    fillQueues(node('old-1'), { a: 0, b: 0 });
-    await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(4);
+    fillQueues(node('old-1'), { a: 0, b: 0, c: 2 });
+    await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(5);
+    acceptedSenders = [fourth];
+    fillQueues(node('old-1'), { a: 0, b: 0, c: 0 });
+    await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(6);
     expect([...notifications].sort()).toEqual([
       `begun a by ${first}`,
       `begun b by ${second}`,
+      `begun c by ${third}`,
       `ended a by ${second}`,
       `ended b by ${third}`,
+      `ended c by ${fourth}`,
     ]);
   });
 
@@ -184,6 +253,27 @@ describe.skipIf(reason !== '')(`0.1.0-beta ("beta") and ${lastRelease} ("old") b
     }
   });
 
+  it('a beta node is named as too old for a revocation, and is not banned for the records that it still relays', async () => {
+    await start('stolen', 'new');
+    const current = node('new-1');
+    const names = async () => (await current.nodes()).map(({ name }) => name);
+    await expect.poll(names, poll).toContain('stolen');
+    const wanted = [{ name: 'stolen', node: await node('stolen').id(), key: null, atMs: Date.now() }];
+    const signer = operator.signer();
+    const entries = planEntries(wanted, { cluster, signer, listId: 'test', present: [], nowMs: Date.now() });
+    const path = `/v1/revocations?entry=${Buffer.from(revocationsKind.encode(entries)).toString('base64url')}`;
+    await requestApi(current.program.apiPort, path, network.client, { method: 'POST' });
+    const progress = async () => formatProgress((await current.get('/v1/revocations')) as RevocationsResponse);
+    await expect.poll(progress, poll).toBe('applied by 4 of 5; too old: beta-1');
+
+    const rejectedBefore = await current.rejectedCount('revoked');
+    await expect.poll(() => current.rejectedCount('revoked'), poll).toBeGreaterThan(rejectedBefore);
+    expect(await names()).not.toContain('stolen');
+    expect((await current.get<PeersResponse>('/v1/peers'))?.peers.map(({ name }) => name)).toContain('beta-1');
+    await node('stolen').kill('SIGTERM');
+    nodes.delete('stolen');
+  });
+
   it('a beta node that is upgraded keeps its identity, history, missing nodes and forgotten nodes', async () => {
     await start('old-2', 'old');
     await start('beta-2', 'beta');
@@ -201,7 +291,8 @@ describe.skipIf(reason !== '')(`0.1.0-beta ("beta") and ${lastRelease} ("old") b
 
     const { id, incarnation } = (await node('beta-1').self()).node;
     // No other node remains from which the upgraded node could learn anything.
-    for (const name of ['new-1', 'old-1', 'beta-1']) await node(name).kill('SIGTERM');
+    await Promise.all(senders.filter((name) => name !== 'beta-1').map((name) => node(name).kill('SIGTERM')));
+    await node('beta-1').kill('SIGTERM');
     const { program } = node('beta-1');
     fillQueues(node('beta-1'), {});
     const upgraded = network.run({ ...program, script: today.node });

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { commits, gossipingReleases, isInHistory, type Release, unpack } from './releases.js';
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'starling-releases');
@@ -31,8 +32,17 @@ export function programsOf(release: Release): Programs {
   };
 }
 
-/** The module with which 0.1.0-beta writes the file `history`. */
-export const betaHistoryModule = join(folderOf('0.1.0-beta'), 'services', 'node', 'dist', 'history.js');
+/** The modules of the releases that tests import, by name. Paths begin in `services/node/src`. */
+const modules: Partial<Record<Release, Record<string, string>>> = {
+  '0.1.0-beta': { history: 'history/history.ts' },
+  '0.2.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/policy/index.ts' },
+};
+
+export async function importReleased<Module>(release: Release, name: string): Promise<Module> {
+  return (await import(
+    pathToFileURL(join(folderOf(release), 'services', 'node', 'dist', `${name}.js`)).href
+  )) as Module;
+}
 
 /** The global setup of vitest. */
 export async function setup(): Promise<void> {
@@ -56,10 +66,13 @@ async function buildIn(folder: string, release: Release): Promise<void> {
   unpack(release, folder);
   const options = ['--omit=dev', '--ignore-scripts', '--prefer-offline', '--no-audit', '--no-fund', '--loglevel=error'];
   execFileSync('npm', ['ci', ...options, ...services.map((name) => `--workspace=services/${name}`)], { cwd: folder });
-  for (const name of services)
-    await bundle(join(folder, 'services', name), name === 'node' && release === '0.1.0-beta');
+  for (const name of services) await bundle(join(folder, 'services', name), name === 'node' ? modules[release] : {});
+  const loader = `exports.load = () => import('./bundle.js');\n`;
   const files = {
     'services/cli/dist/starling.js': `import { main } from './bundle.js';\nprocess.exitCode = await main(process.argv.slice(2));\n`,
+    // From 0.2.0 on, `starling node` and `starling gateway` start their programs through this file.
+    'services/node/dist/bundle.cjs': loader,
+    'services/gateway/dist/bundle.cjs': loader,
     // The gateway does not start without a page, and no test opens the released one.
     'ui/dist/index.html': '<!doctype html>\n',
   };
@@ -70,9 +83,11 @@ async function buildIn(folder: string, release: Release): Promise<void> {
 }
 
 /** Bundles with the options of the release's own `bundle.mjs`. */
-async function bundle(service: string, withHistory: boolean): Promise<void> {
+async function bundle(service: string, entries: Record<string, string> = {}): Promise<void> {
   const { build } = await import('vite');
-  const main = join(service, 'src', 'main.ts');
+  const input = Object.entries({ bundle: 'main.ts', ...entries }).map(
+    ([name, path]) => [name, join(service, 'src', path)] as const,
+  );
   await build({
     root: service,
     configFile: false,
@@ -84,7 +99,7 @@ async function bundle(service: string, withHistory: boolean): Promise<void> {
       minify: false,
       ssr: true,
       rollupOptions: {
-        input: { bundle: main, ...(withHistory && { history: join(service, 'src', 'history', 'history.ts') }) },
+        input: Object.fromEntries(input),
         treeshake: { moduleSideEffects: (id) => !id.includes('/@kubernetes/client-node/') },
         output: { entryFileNames: '[name].js', chunkFileNames: 'chunk-[name].js' },
       },

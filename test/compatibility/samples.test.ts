@@ -1,4 +1,5 @@
 /** The stored files keep their format, and every stored file has a fixture. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { lastRelease } from './releases.js';
@@ -13,6 +14,16 @@ it.each(Object.entries({ ...samples, ...operatorSamples }))(
     const message = 'The format has changed. Once a release has the file, such a change needs a tested migration';
     await expect(file.text, message).toMatchFileSnapshot(join(fixtures, 'samples', name));
     expect(await sample.read(file)).toEqual(sample.expected);
+  },
+);
+
+it.each(filesIn(join(fixtures, lastRelease, 'samples')))(
+  `%s is read whole as ${lastRelease} wrote it`,
+  async (name) => {
+    const sample = { ...samples, ...operatorSamples }[name];
+    const file = fileInMemory();
+    await file.write(readFileSync(join(fixtures, lastRelease, 'samples', name), 'utf8'));
+    expect(await sample?.read(file)).toEqual(sample?.expectedFromRelease ?? sample?.expected ?? 'a sample');
   },
 );
 

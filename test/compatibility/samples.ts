@@ -49,6 +49,8 @@ export interface Sample {
   readonly read: (file: StoredFile) => Promise<unknown>;
   /** What `read` must return. */
   readonly expected: unknown;
+  /** What `read` must return for the sample of the last release, if today's sample has gained fields. */
+  readonly expectedFromRelease?: unknown;
 }
 
 const timeMs = Date.UTC(2027, 0, 15, 8);

@@ -5,7 +5,14 @@
 import { chmodSync, cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { EventsResponse, RevocationsResponse, SelfResponse, SilencesResponse } from '@starling/contract';
+import type {
+  ChangesResponse,
+  PolicyResponse,
+  EventsResponse,
+  RevocationsResponse,
+  SelfResponse,
+  SilencesResponse,
+} from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it, onTestFailed, onTestFinished, vi } from 'vitest';
 import { HostFolder } from '../../services/cli/src/hosts/host-folder.js';
 import { OperatorFolder } from '../../services/cli/src/hosts/operator-folder.js';
@@ -77,6 +84,21 @@ describe.each(releases.filter((version) => existsSync(join(fixtures, version, 'w
         { isAfterCrash: true },
       ]);
       expect(filesIn(site.folder).join()).not.toContain('damaged');
+      if (existsSync(join(fixture, 'web-1/data/policy.json'))) await expectNewerData();
+    }
+
+    /** Checks the files that 0.1.0 did not have yet. */
+    async function expectNewerData(): Promise<void> {
+      expect(await node.get<PolicyResponse>('/v1/policy')).toMatchObject({
+        source: 'signed',
+        error: null,
+        text: expect.stringContaining('queue-stuck') as string,
+      });
+      const marks = async () =>
+        (await node.get<ChangesResponse>('/v1/changes'))?.changes.map(({ text }) => text).join();
+      await expect.poll(marks, poll).toContain('deploy-42');
+      const { incidents } = readJson<{ incidents: { id: string }[] }>(fixture, 'web-1/data/incidents-recent.json');
+      for (const { id } of incidents) expect(await node.get(`/v1/incidents/${id}`), id).not.toBeNull();
     }
 
     beforeAll(async () => {
@@ -181,20 +203,16 @@ describe.each(releases.filter((version) => existsSync(join(fixtures, version, 'w
       ).toEqual([]);
     });
 
-    const reason = skipReason(lastRelease);
+    const reason = skipReason(version);
     // This test fails when today's programs write a file in a format that the release cannot read.
-    if (version === lastRelease)
-      it.skipIf(reason !== '')(
-        `still open in ${lastRelease} after today's programs have changed them${reason}`,
-        async () => {
-          const released = programsOf(lastRelease);
-          node = await site.startNode(released, 'web-1');
-          await expectLastingData(facts.incarnation + 1);
-          const list = await site.starling(released, `invitations --dir operator --url ${node.url}`);
-          expect(list).toMatch(/\nweb-4 +revoked [^]*\nweb-5 +revoked /);
-          await site.starling(released, `revoke web-3 --dir operator --url ${node.url}`);
-          await site.starling(released, 'join web-5.invitation --dir web-5');
-        },
-      );
+    it.skipIf(reason !== '')(`still open in ${version} after today's programs have changed them${reason}`, async () => {
+      const released = programsOf(version);
+      node = await site.startNode(released, 'web-1');
+      await expectLastingData(facts.incarnation + 1);
+      const list = await site.starling(released, `invitations --dir operator --url ${node.url}`);
+      expect(list).toMatch(/\nweb-4 +revoked [^]*\nweb-5 +revoked /);
+      await site.starling(released, `revoke web-3 --dir operator --url ${node.url}`);
+      await site.starling(released, 'join web-5.invitation --dir web-5');
+    });
   },
 );

@@ -2,20 +2,31 @@
  * Every entry of `surface.txt` still exists. New entries do not fail the test: `npm run docs` adds them to the file, and never
  * removes one.
  */
+import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { problems, schemas } from '@starling/contract';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { type NodeResponse, type NodesResponse, type NodeSummary, problems, schemas } from '@starling/contract';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import * as commands from '../../services/cli/src/commands/index.js';
 import { exitCodes } from '../../services/node/src/errors.js';
 import { type NodeProcess, ProcessNetwork } from '../integration/node-process.js';
 import { runInProcess } from '../support/command-in-process.js';
 import { eventually } from '../support/eventually.js';
-import { deadlineMs, fillQueues, type Gateway, getJson, queueSettings, run, startGateway, today } from './programs.js';
-import { root } from './releases.js';
+import {
+  deadlineMs,
+  fillQueues,
+  type Gateway,
+  getJson,
+  queueSettings,
+  readStream,
+  run,
+  startGateway,
+  today,
+} from './programs.js';
+import { commits, isInHistory, lastRelease, root } from './releases.js';
 import {
   commandsOf,
   fieldsOfSchema,
@@ -47,6 +58,7 @@ const conditional: [RegExp, boolean][] = [
 
 let network: ProcessNetwork;
 let node: NodeProcess;
+let second: NodeProcess;
 let gateway: Gateway;
 /** Bodies by path. */
 const received = new Map<string, unknown>();
@@ -66,8 +78,11 @@ beforeAll(async () => {
     STARLING_NOTIFY: `${url}/webhook,alertmanager:${url}`,
   });
   fillQueues(node, { a: 2 });
-  await network.start('second', [node.address], queueSettings(network, 'second'));
-  gateway = await startGateway(network, today.gateway, [node]);
+  second = await network.start('second', [node.address], {
+    ...queueSettings(network, 'second'),
+    STARLING_DEPRECATED_FIELDS: 'false',
+  });
+  gateway = await startGateway(network, today.gateway, [node, second]);
   const isComplete = async () => (await node.self()).node.conditions !== undefined && (await node.nodes()).length === 2;
   await eventually('a peer and a condition', isComplete, deadlineMs);
 });
@@ -183,4 +198,89 @@ it('the list is sorted, has every type of entry, and no other', () => {
   const list = readList();
   expect(list).toEqual([...new Set(list)].sort());
   expect([...new Set(list.map((entry) => entry.split(' ')[0]))]).toEqual(Object.keys(parts));
+});
+
+it.skipIf(!isInHistory(lastRelease))(`the list has every entry that it had in ${lastRelease}`, () => {
+  const path = `${commits[lastRelease]}:test/compatibility/surface.txt`;
+  const released = execFileSync('git', ['show', path], { cwd: root, encoding: 'utf8' }).split('\n');
+  const listed = new Set(readList());
+  expect(released.filter((entry) => entry !== '' && !listed.has(entry))).toEqual([]);
+});
+
+// The second node has the deprecated fields switched off.
+describe('what programs written against 0.1.0-alpha read', () => {
+  interface Message {
+    readonly type: string;
+    readonly nodes: readonly NodeSummary[];
+  }
+
+  const number = expect.any(Number) as number;
+  const poll = { timeout: deadlineMs, interval: 250 };
+  const exposition = async ({ program }: NodeProcess) =>
+    (await fetch(`http://127.0.0.1:${program.metricsPort}/metrics/network`)).text();
+
+  beforeAll(() =>
+    eventually(
+      'the values of the other node',
+      async () => (await node.node('second'))?.slowSampleTime,
+      deadlineMs,
+    ).then(() => undefined),
+  );
+
+  it.each(['/v1/self', '/v1/nodes/second'])('%s has the old keys, `verified` and `node.metrics`', async (path) => {
+    const read = async () => (await getJson<NodeResponse>(gateway.url + path)) as NodeResponse;
+    await expect.poll(async () => (await read()).node.values['process.cpu.utilization'], poll).toBeGreaterThan(0);
+    const { node, metrics } = await read();
+    expect(node.verified).toBe(true);
+    expect(node.values['system.memory.usage']).toBeGreaterThan(0);
+    expect(node.values['system.memory.usage']).toBe(node.values['system.memory.usage{system.memory.state="used"}']);
+    expect(node.metrics).toContainEqual({ name: 'system.memory.usage', unit: 'By', type: 'gauge' });
+    expect(Object.keys(node.values).filter((id) => metrics[id] === undefined)).toEqual([]);
+    expect(metrics['system.memory.usage']?.deprecated).toBe(true);
+    expect(metrics['system.memory.utilization']?.deprecated).toBeUndefined();
+  });
+
+  it('/v1/nodes and the stream have whole nodes', async () => {
+    const whole = { verified: true, hops: number, values: { 'system.memory.usage': number } };
+    expect((await getJson<NodesResponse>(`${gateway.url}/v1/nodes`))?.nodes).toMatchObject([whole, whole]);
+    const messages = await readStream<Message>(`${gateway.url}/v1/stream`);
+    expect(messages.find(({ type }) => type === 'snapshot')).toMatchObject({
+      nodes: [whole, whole],
+      counts: { failed: 0 },
+      details: { [await second.id()]: { equivocated: false, certificate: { binding: 'first-come' } } },
+    });
+    const arrivals = expect.arrayContaining([
+      { origin: await second.id(), via: await second.id(), hops: 1 },
+    ]) as unknown[];
+    const changes = async () =>
+      (await readStream<Message>(`${gateway.url}/v1/stream`)).find(({ type }) => type === 'changes');
+    await expect.poll(changes, poll).toMatchObject({ nodes: [whole, whole], arrivals, recordsMerged: 1 });
+  });
+
+  it('/metrics/network has starling_node_value with its old labels', async () => {
+    const labels = `metric="system.memory.usage",unit="By",node="${await second.id()}",name="second"`;
+    expect(await exposition(node)).toMatch(new RegExp(`^starling_node_value\\{${labels}\\} [1-9]\\d+$`, 'm'));
+  });
+
+  it('?from= selects the node that answers', async () => {
+    expect((await getJson<NodesResponse>(`${gateway.url}/v1/nodes?from=second`))?.asOf.name).toBe('second');
+  });
+
+  it.each(['deprecated=false', 'target=second'])('the fields are absent with ?%s', async (query) => {
+    const bodies = [
+      ...(await Promise.all(
+        ['self', 'nodes', 'nodes/first'].map((path) => getJson(`${gateway.url}/v1/${path}?${query}`)),
+      )),
+      await readStream(`${gateway.url}/v1/stream?${query}`),
+    ];
+    for (const body of bodies) {
+      expect(JSON.stringify(body)).toContain('system.memory.utilization');
+      expect(JSON.stringify(body)).not.toMatch(/"(?:verified|details|arrivals|process\.cpu\.utilization)"/);
+    }
+  });
+
+  it('the setting also removes starling_node_value', async () => {
+    expect(await exposition(second)).toContain('starling_node_up');
+    expect(await exposition(second)).not.toContain('starling_node_value');
+  });
 });

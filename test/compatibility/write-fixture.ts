@@ -15,13 +15,14 @@ import { deadlineMs } from './programs.js';
 import { folderOf, type Programs, programsOf } from './released-build.js';
 import { lastRelease } from './releases.js';
 import { type RunningNode, Site, type SiteFacts } from './site.js';
-import { fixtures } from './stored-files.js';
+import { declaredDataFiles, filesIn, fixtures } from './stored-files.js';
 
 const poll = { timeout: 2 * deadlineMs, interval: 250 };
 
 it(`${lastRelease} writes its fixture`, async () => {
   const fixture = join(fixtures, lastRelease);
-  expect(existsSync(fixture), `${fixture} exists, and the fixture of a release is never written again`).toBe(false);
+  const message = `${fixture} exists, and the fixture of a release is never written again`;
+  expect(existsSync(join(fixture, 'stored.json')), message).toBe(false);
   const programs = programsOf(lastRelease);
   const site = await Site.open(mkdtempSync(join(tmpdir(), 'starling-fixture-')), 0);
   onTestFinished(async () => {
@@ -40,10 +41,23 @@ it(`${lastRelease} writes its fixture`, async () => {
   const filter = (path: string): boolean => !lstatSync(path).isSocket();
   for (const name of ['operator', 'web-1', 'web-1.invitation'])
     cpSync(site.file(name), join(fixture, name), { recursive: true, filter });
+  copyFrozenFiles(fixture);
   const { id, incarnation } = self;
   const facts: SiteFacts = { time: new Date().toISOString(), id, incarnation, missing, forgotten, queueFullSince };
   writeFileSync(join(fixture, 'stored.json'), `${JSON.stringify(facts, null, 2)}\n`);
 });
+
+/**
+ * Copies the vectors and the samples of the release, which its own tests compared with its code. The samples also stand in for
+ * the files that a node writes only in a cluster, or about the machine that runs this script.
+ */
+function copyFrozenFiles(fixture: string): void {
+  const tests = join(folderOf(lastRelease), 'test');
+  cpSync(join(tests, 'vectors', 'payloads.json'), join(fixture, 'payloads.json'));
+  cpSync(join(tests, 'compatibility', 'fixtures', 'samples'), join(fixture, 'samples'), { recursive: true });
+  for (const name of filesIn(join(fixture, 'samples')).filter((file) => declaredDataFiles().includes(file)))
+    cpSync(join(fixture, 'samples', name), join(fixture, 'web-1', 'data', name), { force: false });
+}
 
 /** The authority replaces an older authority, because only then does the operator's folder have all of its files. */
 async function inviteHosts(site: Site, programs: Programs): Promise<void> {
@@ -64,16 +78,22 @@ async function runFirstTime(site: Site, programs: Programs): Promise<Pick<SiteFa
   const node = await site.startNode(programs, 'web-1');
   const missing = await site.startNode(programs, 'web-2', node);
   const forgotten = await site.startNode(programs, 'web-3', node);
+  const revoked = await site.startNode(programs, 'web-4', node);
   const states = async () => (await node.get<NodesResponse>('/v1/nodes'))?.nodes.map(({ state }) => state).sort();
-  await expect.poll(states, poll).toEqual(['alive', 'alive', 'alive']);
+  await expect.poll(states, poll).toEqual(['alive', 'alive', 'alive', 'alive']);
   await expect.poll(() => site.notifications, poll).toContain('begun Queue a is full');
-  await site.starling(programs, `revoke web-4 --dir operator --url ${node.url}`);
   await site.starling(programs, 'silence web-2 --for 7d --reason repair --dir web-1');
+  // No node has the label of the check, so that no node that opens the fixture sends a probe.
+  const policy =
+    'rules:\n  queue-stuck: { metric: queue_length, above: 100 }\nchecks:\n  shop: { url: "https://shop.example", on: { zone: b } }\n';
+  writeFileSync(site.file('policy.yaml'), policy);
+  await site.starling(programs, `apply policy.yaml --dir operator --url ${node.url}`);
+  await site.starling(programs, 'mark deploy-42 --dir web-1');
   // With one peer left, web-1 does not conclude that it is cut off itself.
-  await forgotten.stop('SIGKILL');
-  await expect.poll(states, poll).toEqual(['alive', 'alive', 'failed']);
-  await missing.stop('SIGKILL');
-  await expect.poll(states, poll).toEqual(['alive', 'failed', 'failed']);
+  await Promise.all([forgotten.stop('SIGKILL'), missing.stop('SIGKILL')]);
+  await expect.poll(states, poll).toEqual(['alive', 'alive', 'failed', 'failed']);
+  await revoked.stop();
+  await site.starling(programs, `revoke web-4 --dir operator --url ${node.url}`);
   await site.starling(programs, 'forget web-3 --dir web-1');
   await node.stop();
   return { missing: missing.self.id, forgotten: forgotten.self.id };

@@ -1,0 +1,49 @@
+/** Policies of the last release keep working, and `starling apply` knows which newer items that release cannot read. */
+import * as today from '@starling/features/policy';
+import { describe, expect, it } from 'vitest';
+import { importReleased } from './released-build.js';
+import { lastRelease, skipReason } from './releases.js';
+
+type Reader = Pick<typeof today, 'readPolicy' | 'policySchema'>;
+
+const reason = skipReason(lastRelease);
+
+async function isValidFor({ readPolicy }: Reader, policy: object): Promise<boolean> {
+  const read = await readPolicy(JSON.stringify(policy));
+  return read.ok && read.value.errors.length === 0;
+}
+
+/** Returns one policy for each default rule, which switches the rule off. */
+function policiesAboutRules({ policySchema }: Reader): object[] {
+  const { properties } = policySchema() as { properties: { rules: { properties: object } } };
+  return Object.keys(properties.rules.properties).map((name) => ({ rules: { [name]: false } }));
+}
+
+describe.skipIf(reason !== '')(`the policy reader of ${lastRelease}${reason}`, () => {
+  it('has no default rule that today lacks', async () => {
+    for (const policy of policiesAboutRules(await importReleased<Reader>(lastRelease, 'policy')))
+      expect(await isValidFor(today, policy), JSON.stringify(policy)).toBe(true);
+  });
+
+  it('rejects exactly the items of which starling apply warns', async () => {
+    const released = await importReleased<Reader>(lastRelease, 'policy');
+    const on = { zone: 'a' };
+    const check = { url: 'http://a', status: 200, contains: 'a', redirects: true, timeout: '1s', every: '1m', on };
+    const rule = { metric: 'a', measure: 'mean', above: 1, critical: 2, over: '1m', keep: '1m', optional: true, on };
+    const policies = [
+      { $schema: 'a', history: ['a'], checks: { a: { ...check, each: true, machine: 'a' }, b: 'tcp://b:1' } },
+      { rules: { a: [{ ...rule, where: on, except: on, text: 'a', enabled: true }], b: { metric: 'b', below: 1 } } },
+      { 'x-shared': {} },
+      { checks: { a: { url: 'http://a', needs: 'b' }, b: 'http://b' } },
+      ...policiesAboutRules(today),
+    ];
+    for (const policy of policies) {
+      const text = JSON.stringify(policy);
+      const newItems = await today.findItemsAfterRelease(text);
+      expect([await isValidFor(today, policy), await isValidFor(released, policy)], text).toEqual([
+        true,
+        newItems.length === 0,
+      ]);
+    }
+  });
+});
