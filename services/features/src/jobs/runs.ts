@@ -30,12 +30,13 @@ export function identifyProcess(pid: number, proc: ProcFiles): string {
 
 /** The result is unknown for a process in another container, and on a machine that hides the processes of other users. */
 export function livenessOf(identity: string, proc: ProcFiles): Liveness {
-  const [, pid = '', startTicks, namespace, bootId] = /^(\d+)\/(\d+)\/(\d+)\/([\w-]+)$/.exec(identity) ?? [];
+  const [, pid = '', startTicks, namespace, bootId] = /^(\d+)\/(\d*)\/(\d+)\/([\w-]+)$/.exec(identity) ?? [];
   const presentBootId = bootIdOf(proc);
   if (pid === '' || presentBootId === '') return 'unknown';
   if (bootId !== presentBootId) return 'dead';
   if (namespace !== ownNamespaceOf(proc)) return 'unknown';
-  if (startTicksOf(pid, proc) === startTicks) return 'alive';
+  // The start is empty if the wrapper was killed while its run was being recorded.
+  if (startTicks !== '' && startTicksOf(pid, proc) === startTicks) return 'alive';
   return startTicksOf('1', proc) === '' ? 'unknown' : 'dead';
 }
 
