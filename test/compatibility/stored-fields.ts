@@ -115,6 +115,7 @@ interface ListedFields {
     | 'queues.announcement'
     | 'queues.announcement.counts'
     | 'queues.announcement.durationSeconds'
+    | 'queues.announcement.except'
     | 'queues.announcement.finding'
     | 'queues.announcement.incident'
     | 'queues.announcement.incident.affected'
@@ -134,6 +135,10 @@ interface ListedFields {
     | 'queues.queuedAtMs';
   'a finding in notifications.json':
     | 'about'
+    | 'acknowledged'
+    | 'acknowledged.by'
+    | 'acknowledged.comment'
+    | 'acknowledged.time'
     | 'awaitsCause'
     | 'cause'
     | 'causeKey'

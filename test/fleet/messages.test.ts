@@ -1,5 +1,6 @@
 /** What people know after any sequence of outages, and while senders and hosts come and go. */
 import { expect, it } from 'vitest';
+import { isThorough } from '../support/repetitions.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts, nginx } from './rig/layouts.js';
 
@@ -13,41 +14,44 @@ function startFleet(seed = 1): Promise<Fleet> {
     machines: hosts(3, (number) => (number === 3 ? { services: [nginx] } : {})),
     policy: { checks: { shop: { url: 'http://host-3/' } } },
     seed,
-    warmUp: '2m',
+    warmUp: '30s',
   });
 }
 
-it.each([1, 2])('damping hides no outage that lasts, and every outage is resolved (seed %i)', async (seed) => {
-  const fleet = await startFleet(seed);
-  const service = fleet.machine('host-3').service('nginx');
-  const pick = (choices: readonly number[]): number => choices[Math.floor(fleet.random() * choices.length)] ?? 0;
-  const lastText = (): string => fleet.messages.at(-1)?.text ?? '';
-  // The first outages are short, so that the later ones meet a problem that counts as flapping.
-  const outagesMs = [
-    50_000,
-    50_000,
-    50_000,
-    ...Array.from({ length: 3 }, () => pick([15_000, 60_000, 200_000])),
-    200_000,
-  ];
-  for (const [i, outageMs] of outagesMs.entries()) {
-    const startMs = fleet.nowMs;
-    const sender = fleet.machine(`host-${pick([1, 2])}`).node;
-    if (i > 2 && fleet.random() < 0.3) fleet.after(pick([1_000, 20_000]), () => sender.restart());
-    service.failureShare = 1;
-    await fleet.run(Math.min(outageMs, trueWhileDownMs));
-    if (outageMs >= trueWhileDownMs) {
-      expect(lastText(), fleet.describe()).toMatch(/^Critical: shop: down/);
-      expect(fleet.messages.at(-1)?.atMs, fleet.describe()).toBeGreaterThan(startMs);
-      await fleet.run(outageMs - trueWhileDownMs);
+it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1])(
+  'damping hides no outage that lasts, and every outage is resolved (seed %i)',
+  async (seed) => {
+    const fleet = await startFleet(seed);
+    const service = fleet.machine('host-3').service('nginx');
+    const pick = (choices: readonly number[]): number => choices[Math.floor(fleet.random() * choices.length)] ?? 0;
+    const lastText = (): string => fleet.messages.at(-1)?.text ?? '';
+    // The first outages are short, so that the later ones meet a problem that counts as flapping.
+    const outagesMs = [
+      50_000,
+      50_000,
+      50_000,
+      ...Array.from({ length: 3 }, () => pick([15_000, 60_000, 200_000])),
+      200_000,
+    ];
+    for (const [i, outageMs] of outagesMs.entries()) {
+      const startMs = fleet.nowMs;
+      const sender = fleet.machine(`host-${pick([1, 2])}`).node;
+      if (i > 2 && fleet.random() < 0.3) fleet.after(pick([1_000, 20_000]), () => sender.restart());
+      service.failureShare = 1;
+      await fleet.run(Math.min(outageMs, trueWhileDownMs));
+      if (outageMs >= trueWhileDownMs) {
+        expect(lastText(), fleet.describe()).toMatch(/^Critical: shop: down/);
+        expect(fleet.messages.at(-1)?.atMs, fleet.describe()).toBeGreaterThan(startMs);
+        await fleet.run(outageMs - trueWhileDownMs);
+      }
+      service.failureShare = 0;
+      await fleet.run(pick([50_000, 70_000, 120_000]));
     }
-    service.failureShare = 0;
-    await fleet.run(pick([50_000, 70_000, 120_000]));
-  }
-  await fleet.run(trueWhileUpMs - 50_000);
-  expect(lastText(), fleet.describe()).toMatch(/^Resolved: shop/);
-  expect(fleet.takeTexts()).toContainEqual(expect.stringContaining('It comes and goes'));
-});
+    await fleet.run(trueWhileUpMs - 50_000);
+    expect(lastText(), fleet.describe()).toMatch(/^Resolved: shop/);
+    expect(fleet.takeTexts()).toContainEqual(expect.stringContaining('It comes and goes'));
+  },
+);
 
 it('the alert about a service ends when its ephemeral host leaves', async () => {
   const fleet = await Fleet.start({ machines: hosts(3, (number) => (number === 3 ? { services: [nginx] } : {})) });

@@ -9,3 +9,4 @@ export * from './routes/changes.js';
 export * from './routes/checks.js';
 export * from './routes/policy.js';
 export * from './routes/graph.js';
+export * from './routes/on-call.js';

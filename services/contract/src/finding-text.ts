@@ -21,6 +21,10 @@ export function resolvedText(subject: string, problem: string): string {
   return `Resolved: ${subject}. The problem was: ${problem}`;
 }
 
+export function describeAcknowledgement({ by, comment }: NonNullable<Finding['acknowledged']>): string {
+  return `Acknowledged by ${by}${comment === '' ? '' : ` (${comment})`}`;
+}
+
 const maxNames = 3;
 /** Created at its first use, since it loads tables that take memory. */
 let collator: Intl.Collator | undefined;

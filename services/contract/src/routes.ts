@@ -84,7 +84,7 @@ export const apiRoutes = {
   listSilences: {
     method: 'GET',
     path: paths.silences,
-    summary: 'The silences that are in force',
+    summary: 'The silences that are in force or will begin',
     response: schemas.silencesResponse,
   },
   addSilence: {
@@ -96,6 +96,10 @@ export const apiRoutes = {
       label: { type: 'string', description: 'A label of nodes, as `key=value`' },
       rule: { type: 'string', description: 'Cause or id of findings, such as `filesystem-full` or `missing`' },
       for: { type: 'string', description: 'Required: how long it lasts, such as `30m`; at most `7d`' },
+      start: {
+        type: 'string',
+        description: 'When it begins: a delay such as `2h`, or a time with its offset. By default now',
+      },
       reason: { type: 'string', description: 'Why, in at most 256 bytes' },
     },
     response: schemas.silencesResponse,

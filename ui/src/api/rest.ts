@@ -24,6 +24,7 @@ import {
   type RevocationsResponse,
   type Session,
   type SilencesResponse,
+  type AcknowledgeResponse,
   type TrustResponse,
 } from '@starling/contract';
 
@@ -152,6 +153,8 @@ export const signOut = () => request<Session>(urlOf(paths.session, null), 'DELET
 export const fetchSilences = (from: string | null) => request<SilencesResponse>(urlOf(paths.silences, from));
 export const addSilence = (fields: Readonly<Record<string, string>>, from: string | null) =>
   request<SilencesResponse>(urlOf(paths.silences, from, fields), 'POST');
+export const acknowledge = (name: string, from: string | null) =>
+  request<AcknowledgeResponse>(urlOf('/v1/acknowledgements', from, { name }), 'POST');
 export const cancelSilence = (id: string, from: string | null) =>
   request<SilencesResponse>(urlOf(paths.cancelSilence(encodeURIComponent(id)), from), 'POST');
 export const fetchIncidents = (from: string | null, query: Readonly<Record<string, string>> = {}) =>

@@ -7,6 +7,7 @@ import { formatCount, formatSince } from '../domain/format.js';
 import { incidentIdOfFinding } from '../domain/logged-incidents.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
+import AcknowledgeButton from './AcknowledgeButton.vue';
 import ChangesBefore from './ChangesBefore.vue';
 import FindingLink from './incident/FindingLink.vue';
 import SeverityIcon from './SeverityIcon.vue';
@@ -17,6 +18,8 @@ const page = usePage();
 const opened = ref<string | null>(null);
 /** Thousands of names help nobody; the table has them all. */
 const maxNames = 200;
+/** Each acknowledgement takes room in the network's list of silences. */
+const maxAcknowledged = 10;
 
 /** Returns the finding of a row about a service, whose chart is on the page of its incident. */
 function serviceOf({ findings: [first, ...others] = [], nodes }: AttentionItem): Finding | undefined {
@@ -24,6 +27,16 @@ function serviceOf({ findings: [first, ...others] = [], nodes }: AttentionItem):
 }
 
 const isClickable = (item: AttentionItem): boolean => item.nodes.length > 0 || serviceOf(item) !== undefined;
+
+/** Only a critical incident has reminders, and a past moment or a silenced incident needs no acknowledgement. */
+function isAcknowledgeable({ severity, findings = [] }: AttentionItem): boolean {
+  const isWanted = findings.some(({ acknowledged, silence }) => acknowledged ?? (severity === 'critical' && !silence));
+  return (
+    isWanted &&
+    findings.length <= maxAcknowledged &&
+    findings.every(({ key }) => network.presentFindings.value.some((finding) => finding.key === key))
+  );
+}
 
 function open(item: AttentionItem) {
   const {
@@ -74,6 +87,7 @@ function open(item: AttentionItem) {
           :finding="finding"
           class="advice"
         />
+        <AcknowledgeButton v-if="isAcknowledgeable(item)" :causes="item.findings ?? []" class="on-call" />
         <ul v-if="opened === item.key" class="nodes">
           <li v-for="{ id, name } in item.nodes.slice(0, maxNames)" :key="id">
             <button type="button" class="link" @click="page.node = id">{{ name }}</button>
@@ -90,8 +104,12 @@ function open(item: AttentionItem) {
 <style scoped>
 [data-cause] {
   display: grid;
-  grid-template-columns: minmax(0, 1fr) auto;
+  grid-template-columns: minmax(0, 1fr) auto auto;
   align-items: baseline;
+}
+.on-call {
+  max-width: 320px;
+  padding-right: 16px;
 }
 .advice {
   padding: 6px 16px 6px 0;
@@ -170,6 +188,9 @@ button.item:hover {
   .traits {
     grid-area: 2 / 3;
     margin-right: 56px;
+  }
+  .on-call {
+    padding: 0 16px 6px 36px;
   }
   .advice {
     position: absolute;

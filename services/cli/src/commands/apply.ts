@@ -6,6 +6,7 @@ import {
   type NodesResponse,
   paths,
   type PolicyResponse,
+  type ReceiversResponse,
   printable,
   schemas,
 } from '@starling/contract';
@@ -29,6 +30,7 @@ import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import { describeDifference } from '../policy/difference.js';
 import { readPolicyFile } from '../policy/policy-file.js';
 import { formatPolicyProgress, isAppliedEverywhere } from '../policy/progress.js';
+import { doubtsAboutRoutes } from '../policy/route-doubts.js';
 import { CommandError, commandExitCodes } from '../usage.js';
 
 const confirmationMs = 10_000;
@@ -70,7 +72,7 @@ export const apply = defineCommand({
     const { nodes } = await fetchFrom<NodesResponse>(gateway, paths.nodes + queryFor(from), schemas.nodesResponse);
     const isUnchanged = before.received === policy.version;
     printLines(isUnchanged ? ['The policy is unchanged.'] : describeDifference(before.text ?? '', policy.text));
-    printDoubts([...policy.doubts, ...doubtsAboutNodes(policy, nodes)]);
+    printDoubts([...policy.doubts, ...doubtsAboutNodes(policy, nodes), ...(await routeDoubts(policy, gateway, from))]);
     const oldNames = nodes.flatMap(({ name, state, version }) =>
       state !== 'left' && version.startsWith('0.2.') ? name : [],
     );
@@ -133,11 +135,23 @@ function printLines(lines: readonly string[]): void {
   process.stdout.write(lines.map((line) => `${printable(line.replaceAll('\t', '  '))}\n`).join(''));
 }
 
+async function routeDoubts(policy: Policy, gateway: string, from: string | undefined): Promise<string[]> {
+  if (policy.routes.length === 0) return [];
+  const { path, response } = apiRoutes.listReceivers;
+  try {
+    return doubtsAboutRoutes(policy, await fetchFrom<ReceiversResponse>(gateway, path + queryFor(from), response));
+  } catch (error) {
+    return [`routes: the receivers are unknown, so their names are not checked: ${(error as Error).message}`];
+  }
+}
+
 /** A label or a name that no node has is usually a typing error. */
-function doubtsAboutNodes({ rules, checks }: Policy, nodes: NodesResponse['nodes']): string[] {
+function doubtsAboutNodes({ rules, checks, routes, windows }: Policy, nodes: NodesResponse['nodes']): string[] {
   const items = [
     ...rules.map(({ name, on }) => ({ subject: `rule ${name}`, on })),
     ...checks.map(({ name, on }) => ({ subject: `check ${name}`, on })),
+    ...routes.map(({ receiver, on }) => ({ subject: `route ${receiver}`, on })),
+    ...windows.map(({ name, on }) => ({ subject: `window ${name}`, on })),
     ...checks.flatMap(({ name, machine }) => (machine ? { subject: `check ${name}`, on: { name: [machine] } } : [])),
   ];
   return items

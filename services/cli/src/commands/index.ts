@@ -21,5 +21,6 @@ export { policy } from './policy.js';
 export { revoke } from './revoke.js';
 export { rules } from './rules.js';
 export { silenceCommand } from './silence.js';
+export { ackCommand } from './ack.js';
 export { status } from './status.js';
 export { verify } from './verify.js';

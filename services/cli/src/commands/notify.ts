@@ -1,5 +1,13 @@
 /** `starling notify test`: sends a sample message through a node. */
-import { type NotificationTestResponse, paths, printable, schemas } from '@starling/contract';
+import {
+  apiRoutes,
+  listOf,
+  type NotificationTestResponse,
+  paths,
+  printable,
+  type ReceiversResponse,
+  schemas,
+} from '@starling/contract';
 import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
 import { commandExitCodes } from '../usage.js';
@@ -8,11 +16,16 @@ export const notify = defineCommand({
   name: 'notify',
   group: 'Configuration',
   summary: 'send a test message to the notification addresses of a node',
-  examples: ['notify test --from node-1'],
+  examples: ['notify test --from node-1', 'notify test --dry-run'],
   arguments: { action: { help: 'the action "test"', required: true, choices: ['test'] } },
-  flags: queryFlags,
-  async run({ url, dir, from }): Promise<number> {
+  flags: { 'dry-run': { help: 'send nothing, and show which receiver gets what' }, ...queryFlags },
+  async run({ 'dry-run': isDryRun, url, dir, from }): Promise<number> {
     const query = queryFor(from);
+    if (isDryRun) {
+      const { path, response } = apiRoutes.listReceivers;
+      process.stdout.write(formatReceivers(await fetchFrom(await gatewayUrl(url, dir), path + query, response)));
+      return commandExitCodes.done;
+    }
     const answer = await fetchFrom<NotificationTestResponse>(
       await gatewayUrl(url, dir),
       `${paths.notificationTest}${query}`,
@@ -32,3 +45,13 @@ export const notify = defineCommand({
     return hasFailed ? commandExitCodes.error : commandExitCodes.done;
   },
 });
+
+export function formatReceivers({ receivers }: ReceiversResponse): string {
+  if (receivers.length === 0) return 'No node of release 0.3.0 or later has a receiver.\n';
+  const lines = receivers.flatMap(({ name, senders, routes, incidents }) => [
+    `${name} (${senders.length === 0 ? 'no sender has this receiver' : `on ${listOf(senders)}`})`,
+    ...(routes.length === 0 ? ['all incidents'] : routes).map((route) => `  gets ${route}`),
+    ...incidents.map((sentence) => `  now: ${sentence}`),
+  ]);
+  return lines.map((line) => `${printable(line)}\n`).join('');
+}

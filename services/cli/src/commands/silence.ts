@@ -14,6 +14,7 @@ export const silenceCommand = defineCommand({
   examples: [
     'silence host-2 --for 2h --reason "new disk"',
     'silence --label zone=b --rule missing --for 30m',
+    'silence db-1 --start 22:00 --for 1h',
     'silence list',
     'silence cancel 5f0c2a91',
   ],
@@ -23,6 +24,10 @@ export const silenceCommand = defineCommand({
   },
   flags: {
     for: { value: 'duration', help: 'how long it lasts, such as 30m or 2h; at most 7d' },
+    start: {
+      value: 'time',
+      help: 'when it begins: a delay such as 3h, or a local time such as 22:00 or "2027-01-03 02:00"',
+    },
     reason: { value: 'text', help: 'why, for the people who see it' },
     label: { value: 'key=value', help: 'only nodes with this label' },
     rule: { value: 'name', help: 'only this rule or cause, such as filesystem-full or missing' },
@@ -40,6 +45,7 @@ export const silenceCommand = defineCommand({
     // Older nodes read only one spelling of a duration.
     const durationMs = parseDuration(fields['for'] ?? '');
     if (durationMs !== null) fields['for'] = formatDuration(durationMs);
+    if (fields['start'] !== undefined) fields['start'] = withTimeZone(fields['start'], new Date());
     const path = action === 'cancel' ? paths.cancelSilence(encodeURIComponent(id ?? '')) : paths.silences;
     const answer = await fetchFrom<SilencesResponse>(
       await gatewayUrl(url, dir),
@@ -48,6 +54,8 @@ export const silenceCommand = defineCommand({
       action === 'list' ? 'GET' : 'POST',
     );
     process.stdout.write(json ? `${printableJson(answer)}\n` : formatSilences(action, answer));
+    if (fields['start'] !== undefined && !answer.silences.some((silence) => beginsLater(silence, answer.asOf.time)))
+      process.stderr.write('The silence has begun already: its start has passed, or the node is older than 0.3.0.\n');
     if (answer.doubt !== undefined) process.stderr.write(`${printable(answer.doubt)}\n`);
     if (action !== 'cancel' && answer.oldSenders.length > 0)
       process.stderr.write(
@@ -56,6 +64,20 @@ export const silenceCommand = defineCommand({
     return commandExitCodes.done;
   },
 });
+
+/** Converts a local time to UTC. A time without a date is the next such time. The node reads all other forms. */
+export function withTimeZone(text: string, now: Date): string {
+  const [, date, hours, minutes] = /^(?:(\d{4}-\d\d-\d\d)[ T])?([01]?\d|2[0-3]):([0-5]\d)$/.exec(text) ?? [];
+  const time = date === undefined ? new Date(now) : new Date(`${date}T12:00`);
+  time.setHours(Number(hours), Number(minutes), 0, 0);
+  if (date === undefined && time < now) time.setDate(time.getDate() + 1);
+  return Number.isNaN(time.getTime()) ? text : time.toISOString();
+}
+
+/** A silence that begins at once is dated by its signer, whose clock may be a little ahead. */
+function beginsLater({ since }: { readonly since: string }, now: string): boolean {
+  return Date.parse(since) > Date.parse(now) + 5_000;
+}
 
 type Action = 'add' | 'list' | 'cancel';
 
@@ -76,12 +98,13 @@ function checkUsage(action: Action, id: string | undefined, fields: Readonly<Rec
 
 export function formatSilences(action: Action, { asOf, silences }: SilencesResponse): string {
   if (silences.length === 0) return 'Nothing is silenced.\n';
-  const lines = silences.map(({ id, node, label, rule, reason, by, requestedBy, until, findings }) => {
+  const lines = silences.map(({ id, node, label, rule, reason, by, requestedBy, since, until, findings }) => {
     const subject = [node, label && `label ${label}`, rule && `rule ${rule}`]
       .filter((part) => part !== null)
       .join(', ');
     const matches = `${findings.length} ${findings.length === 1 ? 'finding' : 'findings'} now`;
-    const details = `${subject} until ${timeOf(until, asOf.time)}${reason === '' ? '' : `: ${reason}`} (${matches})`;
+    const start = beginsLater({ since }, asOf.time) ? ` from ${timeOf(since, asOf.time)}` : '';
+    const details = `${subject}${start} until ${timeOf(until, asOf.time)}${reason === '' ? '' : `: ${reason}`} (${matches})`;
     if (action === 'cancel') return [`Cancelled the silence of ${subject}. What is still wrong is announced.`];
     if (action === 'list')
       return [`${id}  ${details}, taken by ${by}${requestedBy === undefined ? '' : ` for ${requestedBy}`}`];

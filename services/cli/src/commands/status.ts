@@ -2,6 +2,7 @@
 import {
   apiRoutes,
   compareNames,
+  describeAcknowledgement,
   describeAffected,
   describeGroup,
   type Disagreement,
@@ -166,6 +167,13 @@ function linesOfCause(incidents: readonly FindingGroup[], now: string): string[]
     const sentence = describeGroup([cause, ...alike.map((incident) => incident.cause)], now);
     const details = [
       describeAffected(affected),
+      ...[cause, ...alike.map((incident) => incident.cause)]
+        .slice(0, maxLinesOfCause)
+        .map(({ name, acknowledged }) =>
+          acknowledged === undefined
+            ? ''
+            : `${describeAcknowledgement(acknowledged)}${alike.length > 0 ? `: ${name}` : ''}`,
+        ),
       affected.length > 0 && cause.awaitsCause === true ? 'No fault was found in what it needs.' : '',
     ].flatMap((line) => (line === '' ? [] : `${indent}${printable(line)}\n`));
     return `  ${(isQuiet ? 'note' : severity).padEnd(8)}  ${sentence}\n${details.join('')}`;

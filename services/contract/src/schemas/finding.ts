@@ -98,6 +98,14 @@ export const finding = object(
       }),
       description: 'Who was notified; absent until the answering node has learned of a delivery',
     },
+    acknowledged: {
+      ...object({
+        by: { type: 'string', description: 'The certificate that asked, such as `gateway/web-1`' },
+        comment: { type: 'string' },
+        time: { type: 'string', format: 'date-time' },
+      }),
+      description: 'Present on the cause of an incident that somebody has acknowledged',
+    },
     silence: {
       ...object({
         id: { type: 'string' },
@@ -111,6 +119,7 @@ export const finding = object(
   [
     'isQuiet',
     'about',
+    'acknowledged',
     'incident',
     'lastKnown',
     'role',

@@ -1,5 +1,6 @@
 /** Parses the configured notification addresses. They often contain secrets, so error messages never quote them. */
 import type { Result } from '@starling/gossip';
+import { receiverNamePattern } from '../shared/notification-records.js';
 import { isMailUrl } from './mail-address.js';
 import type { Receiver } from './receiver.js';
 import * as listedReceivers from './receivers/index.js';
@@ -8,7 +9,8 @@ export const receivers: readonly Receiver[] = Object.values(listedReceivers);
 
 export interface NamedAddress {
   /**
-   * A unique display name for the notification address, made of its service type and host. The name contains no secret.
+   * A unique display name for the notification address, made of the receiver's name or type, and its host. The name
+   * contains no secret.
    */
   readonly name: string;
   /**
@@ -26,16 +28,21 @@ export interface Sink extends NamedAddress {
  * The prefixes, such as `slack:`, that select an address's service type. Mail is recognized by its URL scheme instead.
  */
 const types = receivers.filter((receiver) => receiver !== listedReceivers.mail).map(({ type }) => type);
-const nextAddress = `(?:${types.join('|')}):|(?:[\\w-]+:)+/`;
+const nextAddress = `(?:[\\w-]+=)?(?:(?:${types.join('|')}):|(?:[\\w-]+:)+/)`;
 /**
  * Matches the separators in a list of notification URLs. A comma inside a URL, as in `?tags=a,b`, does not count. A
  * space or `;` before a URL does count, so that two URLs are never mistaken for one.
  */
-const separator = new RegExp(`,(?=\\s|,|$|${nextAddress})|\\n|[\\s;](?=(?:[\\w-]+:)?(?:http|smtp)s?://)`);
+const separator = new RegExp(`,(?=\\s|,|$|${nextAddress})|\\n|[\\s;](?=(?:[\\w-]+=)?(?:[\\w-]+:)?(?:http|smtp)s?://)`);
 
 export function splitAddresses(text: string): string[] {
   const parts = text.split(separator).map((part) => part.replace(/^,|;\s*$/g, '').trim());
   return parts.filter((part) => part !== '');
+}
+
+/** Returns the name by which routes address a receiver: the name that the user has given, or else the receiver's type. */
+export function receiverNameOf(sinkName: string): string {
+  return sinkName.split(' ')[0] ?? '';
 }
 
 export function readSinks(text: string): Result<readonly Sink[]> {
@@ -51,10 +58,16 @@ export function readSinks(text: string): Result<readonly Sink[]> {
 }
 
 /**
- * Parses an address with an optional type prefix, as in `ntfy:https://ntfy.sh/my-topic`. Without a prefix, the type is
+ * Parses an address with an optional name and type, as in `phone=ntfy:https://ntfy.sh/my-topic`. Without a type, the type is
  * recognized from the URL, and defaults to a webhook.
  */
-export function readSink(text: string): Result<Sink> {
+export function readSink(written: string): Result<Sink> {
+  const [, name, text = written] = /^([\w-]+)=(.*)$/s.exec(written) ?? [];
+  if (name !== undefined && (!receiverNamePattern.test(name) || name === 'heartbeat'))
+    return {
+      ok: false,
+      reason: 'the name before "=" must have at most 24 lower-case letters, digits or hyphens, and not be "heartbeat"',
+    };
   const [, type, address = text] = /^([a-z]+):(https?:\/\/.*)$/s.exec(text) ?? [];
   if (hasUnescapedPassword(address)) return { ok: false, reason: unescapedPasswordReason };
   const url = /^(?:http|smtp)s?:\/\//.test(address) && URL.canParse(address) ? new URL(address) : null;
@@ -67,7 +80,7 @@ export function readSink(text: string): Result<Sink> {
   receiver.completeUrl?.(url);
   const reason = receiver.addressError?.(url) ?? null;
   if (reason !== null) return { ok: false, reason };
-  return { ok: true, value: { name: `${receiver.type} ${url.host}`, receiver, url: () => new URL(url) } };
+  return { ok: true, value: { name: `${name ?? receiver.type} ${url.host}`, receiver, url: () => new URL(url) } };
 }
 
 function recognizeReceiver(url: URL): Receiver {

@@ -3,6 +3,8 @@ import { type Finding, printable } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
 import type { FinderView } from '../finder.js';
 import type { Notified } from '../shared/notification-records.js';
+import { receiverNameOf } from './addresses.js';
+import { leftOutKeyOf } from './audience.js';
 import { keyOf, maxProblems } from './told-counts.js';
 
 /** Maximum number of notification destinations that are listed on one finding. */
@@ -36,6 +38,7 @@ export class Deliveries {
    */
   annotate(findings: readonly Finding[], { nameOf }: Pick<FinderView, 'nameOf'>): readonly Finding[] {
     if (this.#newest.size === 0) return findings;
+    const byKey = new Map(findings.map((finding) => [finding.key, finding]));
     const bySender = new Map<NodeId, NonNullable<Finding['notified']>>();
     return findings.map((finding) => {
       const newest = this.#newest.get(keyOf(finding));
@@ -46,7 +49,14 @@ export class Deliveries {
         receivers: this.#receiversOf(sender).slice(0, maxReceivers).map(printable),
       };
       bySender.set(sender, notified);
-      return { ...finding, notified };
+      const isLeftOut = (sink: string): boolean => {
+        const key = leftOutKeyOf(byKey.get(finding.causeKey ?? '') ?? finding, receiverNameOf(sink));
+        return (this.#newest.get(key)?.count ?? 0) % 2 === 1;
+      };
+      const receivers = notified.receivers.filter((sink) => !isLeftOut(sink));
+      // A finding that the routes send to nobody has caused no notification.
+      if (receivers.length === 0 && notified.receivers.length > 0) return finding;
+      return { ...finding, notified: { ...notified, receivers } };
     });
   }
 }

@@ -116,6 +116,9 @@ export class DeliveryQueue {
   add(announcement: Announcement, wallMs: number): void {
     const id = problemIdOf(announcement.finding);
     const previous = this.#items.get(id);
+    // A reminder or an acknowledgement must not replace news that the receiver has not got yet.
+    const isFollowUp = announcement.note === 'reminder' || announcement.note === 'acknowledged';
+    if (isFollowUp && previous !== undefined && isFirstNews(previous.announcement)) return;
     const isMissed = announcement.status === 'ended' && previous !== undefined && isFirstNews(previous.announcement);
     this.#items.set(id, { announcement, isMissed, queuedAtMs: previous?.queuedAtMs ?? wallMs });
     if (this.#items.size <= queueLimits.maxItems) return;
@@ -210,7 +213,8 @@ export class DeliveryQueue {
     const [first, ...others] = [...ready].sort(compareItems);
     if (first === undefined) return null;
     const { status } = first.announcement;
-    const kindOf = ({ incident, finding }: Announcement): string => incident?.kind ?? finding.cause;
+    const kindOf = ({ incident, finding, note }: Announcement): string =>
+      note === 'acknowledged' ? note : (incident?.kind ?? finding.cause);
     const isAlike = ({ announcement }: QueuedItem): boolean =>
       announcement.status === status && kindOf(announcement) === kindOf(first.announcement);
     const fitsSummary = ({ announcement, isMissed }: QueuedItem): boolean =>
@@ -231,12 +235,14 @@ export class DeliveryQueue {
 }
 
 function isFirstNews({ status, note }: Announcement): boolean {
-  return status === 'begun' && note !== 'silence-ended' && note !== 'lasting';
+  return status === 'begun' && !['silence-ended', 'lasting', 'reminder', 'acknowledged'].includes(note ?? '');
 }
 
 function compareItems({ announcement: a }: QueuedItem, { announcement: b }: QueuedItem): number {
   const rankOf = (item: Announcement): number =>
-    4 * Number(item.status === 'ended') + 2 * Number(isVictim(item)) + Number(severityOf(item) === 'warning');
+    4 * Number(item.status === 'ended') +
+    2 * Number(isVictim(item)) +
+    Number(severityOf(item) === 'warning' || item.note === 'acknowledged');
   return rankOf(a) - rankOf(b) || compareFindings(a.finding, b.finding);
 }
 

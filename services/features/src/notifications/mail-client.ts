@@ -47,11 +47,16 @@ export class MailClient {
   }
 
   /**
-   * Sends a mail. Returns null if all recipients were accepted, and otherwise why some were rejected. Such a mail is
-   * not retried, since the other recipients would get it twice.
+   * Sends a mail. Returns null if all recipients were accepted, and otherwise why some were rejected. The caller must
+   * not repeat such a mail for all, since the other recipients would get it twice.
+   * @param onDeferred is called with the recipients that were rejected only for now, as by greylisting
    * @throws DeliveryError, whose message contains no password and no mailbox
    */
-  async send(address: MailAddress, mail: ReceiverRequest): Promise<string | null> {
+  async send(
+    address: MailAddress,
+    mail: ReceiverRequest,
+    onDeferred?: (recipients: string[]) => void,
+  ): Promise<string | null> {
     const { createTransport } = await import('nodemailer');
     const { host, port, tls, login, from, to, greeting } = address;
     // Open the socket here instead of in nodemailer, so that it uses our DNS lookup and can be destroyed at the
@@ -88,6 +93,10 @@ export class MailClient {
         text: mail.body,
       });
       if (rejected.length === 0) return null;
+      const deferred = (rejectedErrors ?? []).flatMap(
+        ({ responseCode = 0, recipient }) => (responseCode < 500 && recipient) || [],
+      );
+      if (deferred.length > 0) onDeferred?.(deferred);
       const answer = excerptOf(rejectedErrors?.[0]?.response ?? '', address);
       return `the server rejects ${rejected.length} of ${to.length} recipients: ${answer}`;
     };

@@ -1,5 +1,13 @@
 /** The content of a notification, and the wording that all notification services share. */
-import { describeGroup, type Finding, formatSpan, incidentIdOf, resolvedText, timeOf } from '@starling/contract';
+import {
+  describeAcknowledgement,
+  describeGroup,
+  type Finding,
+  formatSpan,
+  incidentIdOf,
+  resolvedText,
+  timeOf,
+} from '@starling/contract';
 import { withdrawalTexts } from '../base/conditions/withdrawals.js';
 
 export interface IncidentSummary {
@@ -22,9 +30,11 @@ export interface MessageItem {
    * An optional remark that qualifies the notification. For example, `missed` means that the problem was over before
    * its alert could be delivered.
    */
-  readonly note?: keyof typeof endings | keyof typeof beginnings | 'superseded' | 'test' | undefined;
+  readonly note?: keyof typeof endings | keyof typeof beginnings | 'superseded' | 'acknowledged' | 'test' | undefined;
   /** The incident of which the problem is the cause or a victim. Items that release 0.2.0 has saved lack this field. */
   readonly incident?: IncidentSummary | undefined;
+  /** The names of the receivers that do not get the item, because of the policy's routes. */
+  readonly except?: readonly string[] | undefined;
   /** Which occurrence of this problem the message is about, counted from 1. All nodes agree on the number. */
   readonly occurrence?: number | undefined;
   /** True if an earlier message has already announced the problem, as when a warning becomes critical. */
@@ -87,6 +97,7 @@ const endings = {
   lasting: 'It came and went, and now it lasts',
   'silence-ended': 'Its silence has ended',
   'new-cause': 'This is the cause of an earlier message',
+  reminder: 'This is a reminder: nobody has acknowledged it',
   outlasted: 'It has not recovered with its cause',
 } as const;
 const beginnings = {
@@ -112,6 +123,8 @@ export function sentenceOf(item: MessageItem, now: Date): string {
   const place =
     zone === undefined || finding.subject.type === 'zone' ? '' : ` (${/^zone\b/i.test(zone) ? zone : `zone ${zone}`})`;
   const sentence = `${describeGroup([finding], now.toISOString())}${place}`;
+  if (note === 'acknowledged' && finding.acknowledged)
+    return `${describeAcknowledgement(finding.acknowledged)}: ${sentence}`;
   const texts: Readonly<Partial<Record<string, string>>> = status === 'begun' ? endings : beginnings;
   const remark = texts[note ?? ''];
   if (status === 'begun') return remark === undefined ? sentence : `${sentence}. ${remark}`;
@@ -152,7 +165,10 @@ export function linesOf({ items, missedSince }: Notification, now: Date, format:
   const leading = leadingItemsOf(items);
   let named = 0;
   for (const item of leading.slice(0, maxNamedProblems)) {
-    const severity = omitsSeverity || item.status === 'ended' ? '' : `${severityWords[severityOf(item)]}: `;
+    const severity =
+      omitsSeverity || item.status === 'ended' || item.note === 'acknowledged'
+        ? ''
+        : `${severityWords[severityOf(item)]}: `;
     if (!add(`${severity}${sentenceOf(item, now)}`)) break;
     named++;
     if (!affectedLinesOf(item).every(add)) break;
@@ -189,6 +205,8 @@ export function linkOf({ items }: Pick<Notification, 'items'>, { pageUrl, now }:
 
 /** Returns the worst severity of the ongoing problems, or `resolved` if all problems have ended. */
 export function levelOf({ items: [first] }: Notification): Finding['severity'] | 'resolved' {
+  // An acknowledgement must not wake anybody.
+  if (first.note === 'acknowledged') return 'warning';
   return first.status === 'ended' ? 'resolved' : severityOf(first);
 }
 

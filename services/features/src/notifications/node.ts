@@ -20,6 +20,7 @@ import { senderFindings } from './findings.js';
 import { Heartbeat } from './heartbeat.js';
 import { Notifier, type SinkStatus } from './notifier.js';
 import { notificationsKind } from '../shared/notification-records.js';
+import { listReceivers } from './routing.js';
 import { emptyState, notificationState } from './stored-state.js';
 
 const path = readText(/^[^\0]+$/, 'a path');
@@ -30,7 +31,7 @@ const settings = {
     'NOTIFY',
     '',
     readSinks,
-    'Addresses to which this node sends notifications, separated by commas: `smtp://...` or `smtps://...` for mail, `https://...` (a webhook, or a service that its host names), or such an address after `slack:`, `mattermost:`, `teams:`, `discord:`, `googlechat:`, `telegram:`, `ntfy:`, `gotify:`, `pushover:`, `pagerduty:` or `alertmanager:`.',
+    'Addresses to which this node sends notifications, separated by commas: `smtp://...` or `smtps://...` for mail, `https://...` (a webhook, or a service that its host names), or such an address after `slack:`, `mattermost:`, `teams:`, `discord:`, `googlechat:`, `telegram:`, `ntfy:`, `gotify:`, `pushover:`, `pagerduty:` or `alertmanager:`. `NAME=` before an address names the receiver for the routes of the policy.',
   ),
   notifyHeadersFile: setting(
     'NOTIFY_HEADERS_FILE',
@@ -68,7 +69,10 @@ export const notificationsFeature: Feature<typeof settings> = {
     return {
       ...annotating,
       findings: senderFindings,
-      handlers: { testNotifications: () => ({ asOf: context.network.asOf(), sinks: [] }) },
+      handlers: {
+        testNotifications: () => ({ asOf: context.network.asOf(), sinks: [] }),
+        listReceivers: () => listReceivers(context),
+      },
     };
   },
 };
@@ -94,6 +98,7 @@ async function startSender(context: Context): Promise<RunningFeature> {
     ...{ ...context, sinks, heartbeat, pageUrl },
     send: (sink, message, messageContext) =>
       client.send(sink, sink.receiver.request(message, messageContext, sink.url())),
+    routes: () => context.policy()?.routes ?? [],
     stored: state.loaded ?? emptyState,
     store: (value) => {
       state.track(() => value);
@@ -127,6 +132,7 @@ async function startSender(context: Context): Promise<RunningFeature> {
       if (event.type === 'views-compared' && !notifier.isWaiting) notifier.update();
     },
     handlers: {
+      listReceivers: () => listReceivers(context),
       testNotifications: async () => {
         const results = await notifier.test();
         const sinks = results.map(({ name, error }) => ({

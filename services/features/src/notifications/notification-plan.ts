@@ -12,12 +12,14 @@ import { problemLimits } from '../base/incidents/tracker.js';
 import { isAbsence } from '../causes.js';
 import type { IncidentSummary, MessageItem } from './message.js';
 import { ProblemNews } from './problem-news.js';
+import type { Routing } from './routing.js';
 import { type CountsByKey, maxProblems, type ToldCounts } from './told-counts.js';
 import { turnMs } from './turns.js';
 
 export interface Senders {
   /** False while a sender of a release without incidents is known. Each problem is then announced by itself. */
   readonly groupsIncidents: boolean;
+  readonly routing: Routing;
   readonly zoneOf: (node: NodeId) => string | undefined;
   /** Senders take turns. Returns how many senders come before this node for the given finding. */
   readonly rankOf: (finding: Finding) => number;
@@ -109,11 +111,12 @@ export class NotificationPlan {
   }
 
   /** The announced problems as they are now, for receivers that need repetitions. */
-  firingItems(groupsIncidents: boolean): MessageItem[] {
+  firingItems(groupsIncidents: boolean, receivers: readonly string[]): MessageItem[] {
     return [...this.#incidents(groupsIncidents)].flatMap((incident) => {
       const told = [incident.cause, ...incident.victims].filter(({ isTold }) => isTold);
       const summaryOf = summariesIn(incident);
-      return told.map((news) => ({ ...itemOf(news, 'begun', undefined), incident: summaryOf(news) }));
+      const { except } = incident.cause.audience.end(receivers);
+      return told.map((news) => ({ ...itemOf(news, 'begun', undefined), incident: summaryOf(news), except }));
     });
   }
 
@@ -129,7 +132,7 @@ export class NotificationPlan {
     const waiting: Waiting[] = [];
     for (const incident of this.#incidents(senders.groupsIncidents)) {
       const { cause, victims } = incident;
-      cause.planAsCause(victims, senders.groupsIncidents, nowMs);
+      cause.planAsCause(victims, senders.groupsIncidents, senders.routing, nowMs);
       for (const victim of victims) victim.planAsVictim(cause, nowMs);
       const awaitsCause = senders.groupsIncidents && cause.finding.awaitsCause === true;
       if (awaitsCause || (hasSuspects && isAbsence(cause.finding))) cause.heldAtMs = nowMs;
@@ -146,7 +149,7 @@ export class NotificationPlan {
     this.nextDueMs = waiting
       .filter((item) => !isDue(item))
       .reduce((soonest, item) => Math.min(soonest, this.#dueAt(item, senders)), Number.POSITIVE_INFINITY);
-    return waiting.filter(isDue).flatMap(({ incident }) => this.#announce(incident, nowMs));
+    return waiting.filter(isDue).flatMap(({ incident }) => this.#announce(incident, senders.routing, nowMs));
   }
 
   /** Follows the alerting problems, and the non-alerting problems that are the cause of an alerting problem. */
@@ -196,19 +199,24 @@ export class NotificationPlan {
     return readyMs + notificationTimes.settleMs + rankOf(incident.cause.finding) * turnMs + learnMs;
   }
 
-  #announce(incident: Incident, nowMs: number): Announcement[] {
+  #announce(incident: Incident, routing: Routing, nowMs: number): Announcement[] {
     const { cause, victims } = incident;
     const summaryOf = summariesIn(incident);
     const isCauseDue = causeReadyAt(incident) <= nowMs + notificationTimes.settleMs;
+    // A receiver gets the victims of the incidents whose cause it knows. The end of the cause clears that knowledge.
+    const leftOutOfEnd = cause.pending?.status === 'ended' ? cause.pending.except : undefined;
     return (isCauseDue ? [cause, ...victims] : victims).flatMap((news): Announcement | [] => {
       if (news.pending === null) return [];
       const { status, keys, note, isUpdate } = news.pending;
+      const except =
+        news === cause ? news.pending.except : (leftOutOfEnd ?? cause.audience.end(routing.receivers).except);
       news.pending = null;
       return {
         ...itemOf(news, status, note),
-        counts: this.#counts.queue(keys),
+        counts: this.#counts.queue(keys, nowMs),
         incident: summaryOf(news),
         ...(isUpdate && { isUpdate }),
+        ...(except !== undefined && except.length > 0 && note !== 'superseded' && { except }),
       };
     });
   }

@@ -7,6 +7,7 @@ import type { Now } from '@starling/gossip';
 import type { Observation } from '../base/incidents/outcome.js';
 import type { Problem } from '../base/incidents/problem.js';
 import { ProblemTracker } from '../base/incidents/tracker.js';
+import type { Route } from '../base/policy/sections/routes.js';
 import type { RecordKind } from '../record-kind.js';
 import { parseState } from '../shared/state.js';
 import { readSinks } from './addresses.js';
@@ -43,6 +44,7 @@ export class SenderNetwork {
   /** The silence that applies to findings which are no longer listed. */
   silence: Finding['silence'];
   isCatchingUp = false;
+  routes: readonly Route[] = [];
   policy: Observation['policy'];
   /** How long a published record takes to reach the other notifying nodes. */
   recordDelayMs = stepMs;
@@ -128,6 +130,7 @@ export class SenderNetwork {
       sinks: sinks.ok ? sinks.value : [],
       heartbeat: new Heartbeat(id, () => this.#request(id, this.receivers.heartbeat), this.nowMs),
       pageUrl: null,
+      routes: () => this.routes,
       send: (sink, message) => this.#request(id, this.receivers[sink.url().host as 'chat'], message),
       stored: file === undefined ? emptyState : parseState(notificationState, file),
       store: (state) => void this.#files.set(id, JSON.stringify(state)),

@@ -1,15 +1,17 @@
 /** Delivers due notifications through one queue for each destination, and tells the other nodes what was delivered. */
 import type { Finding } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
+import type { Route } from '../base/policy/sections/routes.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../feature.js';
 import { completeFinding } from '../finder.js';
-import type { Sink } from './addresses.js';
+import { receiverNameOf, type Sink } from './addresses.js';
 import { type Delivery, DeliveryError, DeliveryQueue, type QueuedItem } from './delivery-queue.js';
 import type { Heartbeat } from './heartbeat.js';
-import { isVictim, linesOf, type Notification, type MessageContext } from './message.js';
+import { isVictim, linesOf, type Notification, type MessageContext, type MessageItem } from './message.js';
 import { type Announcement, NotificationPlan, notificationTimes } from './notification-plan.js';
 import { notificationsKind, receiversKind, senderKind, type SenderState } from '../shared/notification-records.js';
 import { Reminders } from './reminders.js';
+import { Routing } from './routing.js';
 import { SenderDelay } from './sender-delay.js';
 import { type SenderView, senderViewOf } from './sender-view.js';
 import { maxStoredProblems, type StoredItem, type StoredState } from './stored-state.js';
@@ -25,6 +27,7 @@ export interface NotifierOptions extends Pick<
   readonly network: Pick<KnownNetwork, 'asOf' | 'statuses' | 'record' | 'onRecord'>;
   readonly log: Pick<FeatureContext['log'], 'info' | 'warn'>;
   readonly sinks: readonly Sink[];
+  readonly routes: () => readonly Route[];
   readonly heartbeat: Heartbeat | null;
   readonly pageUrl: string | null;
   /**
@@ -103,7 +106,7 @@ export class Notifier {
     network.onRecord(notificationsKind, (_node, notified) => this.#counts.learn(notified, this.#nowMs));
     this.#publishState();
     if (sinks.length === 0) return;
-    options.publish(receiversKind, []);
+    options.publish(receiversKind, this.#receiverNames);
     options.publish(notificationsKind, this.#counts.notified);
   }
 
@@ -187,6 +190,10 @@ export class Notifier {
     return results;
   }
 
+  get #receiverNames(): string[] {
+    return [...new Set(this.#options.sinks.map(({ name }) => receiverNameOf(name)))];
+  }
+
   get #nowMs(): number {
     return this.#options.clock.now().monotonicMs;
   }
@@ -217,17 +224,18 @@ export class Notifier {
     const text = JSON.stringify(item.announcement);
     const announcement = restored.get(text) ?? item.announcement;
     restored.set(text, announcement);
-    if (isUndelivered === true) this.#counts.onQueued(announcement.counts);
+    if (isUndelivered === true) this.#counts.onQueued(announcement.counts, this.#nowMs);
     else this.#delivered.add(announcement);
     return { ...item, announcement };
   }
 
-  #enqueue({ zoneOf, groupsIncidents }: SenderView): void {
+  #enqueue({ nodeOf, zoneOf, groupsIncidents }: SenderView): void {
     const { explainEnd, clock } = this.#options;
     const { wallMs } = clock.now();
     const senders = {
       zoneOf,
       groupsIncidents,
+      routing: new Routing(this.#receiverNames, this.#options.routes(), nodeOf),
       rankOf: (finding: Finding) => this.#turns.rank(this.#turnOf(finding)),
       accepts: (finding: Finding) => this.#outlets.some(({ sink }) => accepts(sink, finding)),
     };
@@ -267,11 +275,18 @@ export class Notifier {
   #remind(): void {
     const reminded = this.#outlets.filter(({ sink }) => sink.receiver.needsReminders === true);
     if (reminded.length === 0) return;
-    if (!this.#reminders.update(this.#plan.firingItems(this.#groupsIncidents), this.#context, this.#nowMs)) return;
+    if (
+      !this.#reminders.update(
+        this.#plan.firingItems(this.#groupsIncidents, this.#receiverNames),
+        this.#context,
+        this.#nowMs,
+      )
+    )
+      return;
     for (const { sink, queue } of reminded)
       queue.remind(
         this.#reminders.message(
-          (finding) => accepts(sink, finding) && this.#turns.rank(this.#turnOf(finding)) < activeSenders,
+          (item) => isFor(sink, item) && this.#turns.rank(this.#turnOf(item.finding)) < activeSenders,
         ),
       );
   }
@@ -401,9 +416,9 @@ function accepts({ name }: Sink, { id }: Finding): boolean {
 }
 
 /** Returns true if the receiver gets the announcement. A receiver for people hears of a victim only through its cause. */
-function isFor(sink: Sink, announcement: Announcement): boolean {
+function isFor(sink: Sink, announcement: MessageItem): boolean {
   const { getsEveryFinding = false, hasOneProblem = false } = sink.receiver;
-  if (!accepts(sink, announcement.finding)) return false;
+  if (!accepts(sink, announcement.finding) || announcement.except?.includes(receiverNameOf(sink.name))) return false;
   return announcement.note === 'superseded' ? hasOneProblem : getsEveryFinding || !isVictim(announcement);
 }
 

@@ -4,8 +4,10 @@
  */
 import type { Finding } from '@starling/contract';
 import { type Problem, rootOf } from '../base/incidents/problem.js';
+import { type Addressing, Audience } from './audience.js';
 import type { MessageItem } from './message.js';
-import { type KeyChange, keysOf, type ProblemKeys, type ToldCounts } from './told-counts.js';
+import type { Routing } from './routing.js';
+import { type KeyChange, keyOf, keysOf, type ProblemKeys, type ToldCounts } from './told-counts.js';
 
 export const flappingLimits = {
   /** A problem counts as flapping if it fires this often within `windowMs`. */
@@ -24,6 +26,8 @@ export interface Pending extends Pick<MessageItem, 'status' | 'note'> {
   /** The message counters that the announcement changes. */
   readonly keys: readonly KeyChange[];
   readonly isUpdate: boolean;
+  /** The names of the receivers that do not get the announcement. */
+  readonly except?: readonly string[];
   /** Since when an announcement with this status has been pending. */
   readonly sinceMs: number;
 }
@@ -43,6 +47,7 @@ export class ProblemNews {
   /** The last time at which the first message had a reason to wait. */
   heldAtMs = Number.NEGATIVE_INFINITY;
   readonly keys: ProblemKeys;
+  readonly audience: Audience;
   readonly #counts: ToldCounts;
   #observed: Pick<Problem, 'state' | 'finding'> & { readonly isTold: boolean };
   #changedAtMs: number;
@@ -69,6 +74,7 @@ export class ProblemNews {
     this.severity = finding.severity;
     this.wasSilenced = saved?.wasSilenced === true;
     this.keys = keysOf(finding);
+    this.audience = new Audience(finding, counts);
     this.#counts = counts;
     this.#observed = { state, finding, isTold: false };
     this.#changedAtMs = nowMs;
@@ -147,14 +153,19 @@ export class ProblemNews {
   }
 
   /** Plans the message for people about an incident that has this problem as its cause, with or without victims. */
-  planAsCause(victims: readonly ProblemNews[], groupsIncidents: boolean, nowMs: number): void {
+  planAsCause(victims: readonly ProblemNews[], groupsIncidents: boolean, routing: Routing, nowMs: number): void {
     const { problem, keys, isTold } = this;
     const alerting = [this, ...victims].filter(({ isAlerting }) => isAlerting);
     if (problem.state === 'ended' || (this.#isOnlyCause && alerting.length === 0)) {
       const isRecovering = victims.some((victim) => victim.isListed && victim.problem.state !== 'ended');
       // Another sender may see the finding alert, so only the end of its victims ends a non-alerting finding's incident.
       const isOver = !isRecovering && (problem.end !== null || victims.length > 0);
-      return this.#planEnd(isOver, problem.end === null ? 'harmless' : undefined, nowMs);
+      return this.#planEnd(
+        isOver,
+        problem.end === null ? 'harmless' : undefined,
+        this.audience.end(routing.receivers),
+        nowMs,
+      );
     }
     if (problem.state !== 'firing' || this.isSilenced || alerting.length === 0) return void (this.pending = null);
     const isCritical = alerting.some(({ finding }) => finding.severity === 'critical');
@@ -163,25 +174,58 @@ export class ProblemNews {
     // The problem needs a message of its own if people know it only as a victim.
     const isPromoted = this.isListed && this.#mayBeFormerVictim && (groupsIncidents || problem.cause === null);
     const isLasting = this.isFlapping && this.#firedForMs >= flappingLimits.lastingMs[this.severity];
-    if (isLasting) wanted.push(keys.lasting);
+    if (isLasting && this.finding.acknowledged === undefined) wanted.push(keys.lasting);
     // A weak or claimed link must not mute a victim, so people get an update for such a victim.
     const doubtful = victims.filter((victim) => victim.isAlerting && victim.finding.certainty === 'possible');
     const untold = wanted.filter((key) => !this.#counts.isTold(key));
+    const selected = routing.select(
+      [this, ...alerting].map(({ finding }) => finding),
+      this.severity,
+    );
     if (untold.length === 0 && !isPromoted && doubtful.every((victim) => victim.isTold))
-      return void (this.pending = null);
+      return this.#planFollowUp(routing.receivers, selected, nowMs);
+    // A receiver that has got a victim's own message must get the cause too, since that victim now ends with the cause.
+    const knowsVictim = (receiver: string): boolean =>
+      victims.some((victim) => victim.isTold && !victim.isListed && !victim.audience.isLeftOut(receiver));
+    const isFirst = !isTold || isPromoted;
+    const { except, keys: audienceKeys } = isFirst
+      ? this.audience.begin(routing.receivers, (receiver) => selected.has(receiver) || knowsVictim(receiver))
+      : this.audience.continue(routing.receivers, selected);
     const changes = wanted.map((key): KeyChange => [key, 'odd']);
-    if (!isTold || isPromoted) changes.push([keys.affected, 'even']);
+    if (isFirst) changes.push([keys.affected, 'even']);
     if (untold.length === 0) changes.push([keys.repeated, 'next']);
     const isNewCause = !isTold && victims.some((victim) => victim.isTold && victim.problem.state === 'firing');
     const note = this.#noteOf(untold, isPromoted) ?? (isNewCause ? 'new-cause' : undefined);
-    this.#plan({ status: 'begun', keys: changes, note, isUpdate: isTold && !isPromoted }, nowMs);
+    this.#plan({ status: 'begun', keys: [...audienceKeys, ...changes], note, isUpdate: !isFirst, except }, nowMs);
+  }
+
+  /** Plans a message about an incident that has not changed: for a new receiver, of an acknowledgement, or a reminder. */
+  #planFollowUp(receivers: readonly string[], selected: ReadonlyMap<string, number>, nowMs: number): void {
+    const { audience, keys } = this;
+    const { acknowledged } = this.finding;
+    const plan = (addressing: Addressing | null, note?: MessageItem['note']): void => {
+      if (addressing === null) this.pending = null;
+      else this.#plan({ status: 'begun', ...addressing, note, isUpdate: note !== undefined }, nowMs);
+    };
+    const widened = audience.widen(receivers, selected);
+    if (widened !== null) return plan(widened);
+    if (acknowledged === undefined)
+      return plan(
+        audience.remind(receivers, selected, [keys.begun, keys.critical, keys.unsilenced], nowMs),
+        'reminder',
+      );
+    const key = keyOf(this.finding, `acknowledged ${acknowledged.time}`);
+    plan(
+      this.#counts.isTold(key) ? null : { except: audience.end(receivers).except, keys: [[key, 'odd']] },
+      'acknowledged',
+    );
   }
 
   /** Plans the announcement of a victim. Only programs get it, since the message about the cause lists the victim. */
   planAsVictim(cause: ProblemNews, nowMs: number): void {
     const { problem, keys, isTold } = this;
     this.#mayBeFormerVictim = true;
-    if (problem.state === 'ended') return this.#planEnd(true, undefined, nowMs);
+    if (problem.state === 'ended') return this.#planEnd(true, undefined, { except: [], keys: [] }, nowMs);
     const isCauseKnown = cause.isTold || cause.pending?.status === 'begun';
     if (isTold && !this.isListed && isCauseKnown && cause.problem.state === 'firing') {
       const isLinked = problem.state !== 'firing' || this.finding.causeKey !== undefined;
@@ -217,10 +261,13 @@ export class ProblemNews {
     return !this.isTold && this.#toldAtMs.length === flappingLimits.count - 1 ? 'flapping' : undefined;
   }
 
-  #planEnd(isOver: boolean, note: MessageItem['note'], nowMs: number): void {
+  #planEnd(isOver: boolean, note: MessageItem['note'], audience: Addressing, nowMs: number): void {
     if (!this.isTold || !isOver) return void (this.pending = null);
     const keys = [this.keys.begun, this.keys.critical].map((key): KeyChange => [key, 'even']);
-    this.#plan({ status: 'ended', keys, note, isUpdate: false }, nowMs);
+    this.#plan(
+      { status: 'ended', keys: [...audience.keys, ...keys], note, isUpdate: false, except: audience.except },
+      nowMs,
+    );
   }
 
   #plan(next: Omit<Pending, 'sinceMs'>, nowMs: number): void {

@@ -6,10 +6,14 @@ import { DeliveryError } from './delivery-queue.js';
 import { type HeadersByName, parseHeaders } from './headers-file.js';
 import { readAuthorities } from '../shared/probes/trusted-context.js';
 import { HttpClient } from './http-client.js';
-import { isMailUrl, readMailAddress } from './mail-address.js';
+import { isMailUrl, type MailAddress, readMailAddress } from './mail-address.js';
 import { MailClient } from './mail-client.js';
 import { keepAddressesFresh, openReceiverAddresses } from './receiver-addresses.js';
 import type { ReceiverRequest } from './receiver.js';
+
+/** The pauses between the attempts for a deferred recipient. Greylisting usually lasts 1 to 15 minutes. */
+const mailRetriesMs = [0.5, 1, 2, 4, 8, 15, 30, 60, 120].map((minutes) => minutes * 60_000);
+const maxDeferredMails = 100;
 
 interface ClientSettings {
   readonly notify: readonly Sink[];
@@ -52,6 +56,7 @@ class ReceiverClient implements ReceiverTransport {
   readonly #mail: MailClient;
   readonly #partialFailures = new Map<string, string | null>();
   #headers: HeadersByName;
+  #deferredMails = 0;
 
   constructor(context: Context) {
     const { notify, notifyHeartbeat, notifyCaFile, notifyHeadersFile } = context.settings;
@@ -78,8 +83,7 @@ class ReceiverClient implements ReceiverTransport {
       const address = readMailAddress(url);
       if (!address.ok) throw new DeliveryError(address.reason);
       const mail = { ...request, headers: { ...request.headers, ...secretHeaders } };
-      this.#partialFailures.set(sink.name, await this.#mail.send(address.value, mail));
-      return;
+      return this.#sendMail(sink, address.value, mail, 0);
     }
     await this.#http.send({ ...request, url, secretHeaders, mayAnswerWithPage: sink.receiver.mayAnswerWithPage });
     if (request.next !== undefined) await this.send(sink, request.next);
@@ -100,6 +104,28 @@ class ReceiverClient implements ReceiverTransport {
   async close(): Promise<void> {
     this.#mail.close();
     await this.#http.close();
+  }
+
+  /** Sends a mail, and repeats it later for the recipients that the server has rejected only for now. */
+  async #sendMail(sink: Sink, address: MailAddress, mail: ReceiverRequest, attempt: number): Promise<void> {
+    const retry = (to: readonly string[]): void => {
+      const delayMs = mailRetriesMs[attempt];
+      if (delayMs === undefined || this.#deferredMails >= maxDeferredMails) return;
+      this.#deferredMails++;
+      this.#context.scheduler.after(delayMs, () => {
+        this.#deferredMails--;
+        return this.#sendMail(sink, { ...address, to }, mail, attempt + 1);
+      });
+    };
+    try {
+      const failure = await this.#mail.send(address, mail, retry);
+      // A mail that arrives says nothing about an earlier mail that some recipient still lacks.
+      if (failure !== null || this.#deferredMails === 0) this.#partialFailures.set(sink.name, failure);
+    } catch (error) {
+      if (attempt === 0 || !(error instanceof DeliveryError)) throw error;
+      this.#partialFailures.set(sink.name, error.message);
+      if (!error.isLasting) retry(address.to);
+    }
   }
 
   #headersOf({ name }: NamedAddress): Readonly<Record<string, string>> | undefined {

@@ -2,7 +2,6 @@
  * Keeps Alertmanager in sync with the announced problems: repeats firing alerts, and resolves alerts that no longer
  * apply.
  */
-import type { Finding } from '@starling/contract';
 import type { Notification, MessageContext, MessageItem } from './message.js';
 import { labelsOf } from './receivers/alertmanager.js';
 
@@ -47,9 +46,9 @@ export class Reminders {
   }
 
   /** Returns the message that repeats the selected alerts for Alertmanager, or null if there is nothing to repeat. */
-  message(isSelected: (finding: Finding) => boolean): Notification | null {
+  message(isSelected: (item: MessageItem) => boolean): Notification | null {
     const items = [...this.#firing.values(), ...[...this.#ended.values()].map(({ item }) => item)];
-    const [first, ...others] = items.filter(({ finding }) => isSelected(finding));
+    const [first, ...others] = items.filter(isSelected);
     return first === undefined ? null : { items: [first, ...others] };
   }
 }

@@ -5,6 +5,7 @@ import type { KnownNetwork } from '../feature.js';
 import { notificationsKind, receiversKind, senderKind, type SenderState } from '../shared/notification-records.js';
 
 export interface SenderView {
+  readonly nodeOf: (node: NodeId) => NodeStatus | undefined;
   readonly zoneOf: (node: NodeId) => string | undefined;
   /** The other nodes that are configured to send notifications, whether alive or not. */
   readonly senders: ReadonlySet<NodeId>;
@@ -30,8 +31,10 @@ export function senderViewOf(self: NodeId, network: Pick<KnownNetwork, 'statuses
     if (record !== undefined) states.set(id, record);
   }
   let byId: ReadonlyMap<NodeId, NodeStatus> | undefined;
+  const nodeOf: SenderView['nodeOf'] = (id) => (byId ??= new Map(nodes.map((node) => [node.id, node]))).get(id);
   return {
-    zoneOf: (id) => zoneOf((byId ??= new Map(nodes.map((node) => [node.id, node]))).get(id)?.labels ?? {}) ?? undefined,
+    nodeOf,
+    zoneOf: (id) => zoneOf(nodeOf(id)?.labels ?? {}) ?? undefined,
     senders: new Set(senders.map(({ id }) => id)),
     otherSenders: senders.filter(({ state }) => state === 'alive').map(({ id }) => id),
     states,

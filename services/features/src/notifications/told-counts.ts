@@ -63,7 +63,7 @@ export class ToldCounts {
   /**
    * For each problem, what its count of sent messages will be after this node has delivered everything in its queues.
    */
-  readonly #queued = new Map<string, number>();
+  readonly #queued = new Map<string, { readonly count: number; readonly atMs: number }>();
   /** A version number that increases whenever a message counter changes, for detecting changes cheaply. */
   version = 0;
 
@@ -81,24 +81,30 @@ export class ToldCounts {
     return this.#delivered.get(key)?.count ?? 0;
   }
 
+  /** Returns when a message that changed the counter was queued, or this node learned of its delivery. */
+  changedAtMs(key: string): number {
+    return (this.#queued.get(key) ?? this.#delivered.get(key))?.atMs ?? Number.NEGATIVE_INFINITY;
+  }
+
   /** Returns true if the last message about this problem, whether delivered or still queued, said "firing". */
   isTold(key: string): boolean {
     return this.#count(key) % 2 === 1;
   }
 
   /** Records that a message was queued. Returns what the counters will be once the message is delivered. */
-  queue(changes: readonly KeyChange[]): CountsByKey {
+  queue(changes: readonly KeyChange[], nowMs: number): CountsByKey {
     const counts: Record<string, number> = {};
     for (const [key, change] of changes) {
       const step = change === 'next' ? 2 : Number(this.isTold(key) !== (change === 'odd'));
       if (step > 0 || change === 'odd') counts[key] = this.#count(key) + step;
     }
-    this.onQueued(counts);
+    this.onQueued(counts, nowMs);
     return counts;
   }
 
-  onQueued(counts: CountsByKey): void {
-    for (const [key, count] of Object.entries(counts)) if (count > this.#count(key)) this.#queued.set(key, count);
+  onQueued(counts: CountsByKey, atMs: number): void {
+    for (const [key, count] of Object.entries(counts))
+      if (count > this.#count(key)) this.#queued.set(key, { count, atMs });
   }
 
   onDelivered(counts: CountsByKey, nowMs: number): void {
@@ -115,7 +121,7 @@ export class ToldCounts {
   }
 
   #count(key: string): number {
-    return this.#queued.get(key) ?? this.deliveredCount(key);
+    return this.#queued.get(key)?.count ?? this.deliveredCount(key);
   }
 
   #raise(key: string, count: number, atMs: number): void {

@@ -96,7 +96,9 @@ export const senderKind: RecordKind<SenderState> = {
   },
 };
 
-export const maxReceiverNameBytes = 24;
+const maxReceiverNameBytes = 24;
+export const maxReceivers = 8;
+export const receiverNamePattern = /^[a-z][a-z0-9_-]{0,23}$/;
 
 /**
  * The names by which the routes of the policy address a sender's receivers. Senders of 0.2.0 do not publish this record,
@@ -107,5 +109,5 @@ export const receiversKind: RecordKind<readonly string[]> = {
   number: 24,
   summary: 'The names of the receivers of a sender of notifications.',
   examples: [[], ['chat', 'pager']],
-  ...codecOf(field.list(field.text(maxReceiverNameBytes), 8)),
+  ...codecOf(field.list(field.text(maxReceiverNameBytes), maxReceivers)),
 };

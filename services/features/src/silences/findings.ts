@@ -1,22 +1,31 @@
 /** Decides which findings a silence mutes. A muted finding stays visible, but causes no notification. */
 import { type Finding, type NodeStatus, printable, type Silence } from '@starling/contract';
+import type { MaintenanceWindow } from '../base/policy/sections/windows.js';
+import { isSelected, type NodeSelector } from '../base/policy/selector.js';
 import { isAbsence } from '../causes.js';
 import type { ReplicatedEntry } from '../shared/replicated/entries.js';
 import { announcementCause } from './announcements.js';
 import { decodeSilence } from './record.js';
+import { closingTimeOf } from './windows.js';
 
-type Selector = Pick<Silence, 'node' | 'label' | 'rule'>;
+type Selector = Pick<Silence, 'node' | 'label' | 'rule'> & { readonly on?: NodeSelector };
+/** A silence that has begun, or a maintenance window that is open. */
+export type Mute = Selector & NonNullable<Finding['silence']>;
 type NamedNode = Pick<NodeStatus, 'id' | 'name' | 'labels'>;
 
 /**
- * Decodes the active silences, skipping silences that were cancelled or requested with a revoked key. The
+ * Decodes the silences that have begun by the given time, skipping silences that were cancelled or requested with a revoked key. The
  * longest-lasting comes first.
  */
-export function silencesOf(entries: readonly ReplicatedEntry[], isRevoked: (keyId: string) => boolean): Silence[] {
+export function silencesOf(
+  entries: readonly ReplicatedEntry[],
+  isRevoked: (keyId: string) => boolean,
+  begunByMs = Number.POSITIVE_INFINITY,
+): Silence[] {
   return entries
     .flatMap(({ key, version, expiresAtMs, value, signer }) => {
       const silence = decodeSilence(value);
-      if (silence === null || expiresAtMs === null) return [];
+      if (silence === null || expiresAtMs === null || (silence.startMs ?? 0) > begunByMs) return [];
       if (silence.client !== undefined && isRevoked(silence.client.key)) return [];
       return {
         id: printable(key),
@@ -27,23 +36,39 @@ export function silencesOf(entries: readonly ReplicatedEntry[], isRevoked: (keyI
         by: printable(silence.by),
         signer,
         ...(silence.client && { requestedBy: printable(silence.client.name) }),
-        since: new Date(version).toISOString(),
+        since: new Date(silence.startMs ?? version).toISOString(),
         until: new Date(expiresAtMs).toISOString(),
       };
     })
     .sort((a, b) => b.until.localeCompare(a.until));
 }
 
+export function openWindowsOf(windows: readonly MaintenanceWindow[], nowMs: number): Mute[] {
+  return windows.flatMap((window) => {
+    const endMs = closingTimeOf(window, nowMs);
+    if (endMs === null) return [];
+    const name = printable(window.name);
+    const mute = {
+      id: `window:${name}`,
+      until: new Date(endMs).toISOString(),
+      reason: `maintenance window ${name}`,
+      by: 'the policy',
+    };
+    const place = { node: null, label: null, ...(Object.keys(window.on).length > 0 && { on: window.on }) };
+    return (window.rules.length === 0 ? [null] : window.rules).map((rule) => ({ ...mute, ...place, rule }));
+  });
+}
+
 /** Adds to each finding the first silence that matches it or its cause. A merely possible cause mutes no victim. */
 export function attachSilences(
   findings: readonly Finding[],
-  silences: readonly Silence[],
+  silences: readonly Mute[],
   nodes: readonly NamedNode[],
 ): readonly Finding[] {
   if (silences.length === 0 || findings.length === 0) return findings;
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const byKey = new Map(findings.map((finding) => [finding.key, finding]));
-  const silenceOf = (finding: Finding): Silence | undefined =>
+  const silenceOf = (finding: Finding): Mute | undefined =>
     silences.find((silence) => mutes(silence, finding, byId)) ?? jointSilenceOf(finding, silences, byId);
   return findings.map((finding) => {
     if (finding.cause === announcementCause) return finding;
@@ -55,9 +80,9 @@ export function attachSilences(
   });
 }
 
-export function selectsNode({ node, label }: Selector, { id, name, labels }: NamedNode): boolean {
+export function selectsNode({ node, label, on = {} }: Selector, { id, name, labels }: NamedNode): boolean {
   const hasLabel = label === null || Object.entries(labels).some(([key, value]) => `${key}=${value}` === label);
-  return hasLabel && (node === null || node === name || node === id);
+  return hasLabel && isSelected(on, { name, labels }) && (node === null || node === name || node === id);
 }
 
 /**
@@ -66,9 +91,9 @@ export function selectsNode({ node, label }: Selector, { id, name, labels }: Nam
  */
 function jointSilenceOf(
   finding: Finding,
-  silences: readonly Silence[],
+  silences: readonly Mute[],
   nodes: ReadonlyMap<string, NamedNode>,
-): Silence | undefined {
+): Mute | undefined {
   const { subject } = finding;
   if (subject.type !== 'zone') return undefined;
   let last = -1;
@@ -98,11 +123,11 @@ function mutes(
   if (evidence['check'] !== undefined && cause !== 'check-certificate-expiring')
     rules.push(`check:${evidence['check']}`);
   if (selector.rule !== null && !rules.includes(selector.rule)) return false;
-  if (selector.node === null && selector.label === null) return true;
-  const isSelected = (nodeId: string): boolean => {
+  if (selector.node === null && selector.label === null && selector.on === undefined) return true;
+  const isMuted = (nodeId: string): boolean => {
     const node = nodes.get(nodeId);
     return node !== undefined && selectsNode(selector, node);
   };
-  if (subject.type === 'pair') return subject.nodes.some(isSelected);
-  return subject.nodes.length > 0 && subject.nodes.every(isSelected);
+  if (subject.type === 'pair') return subject.nodes.some(isMuted);
+  return subject.nodes.length > 0 && subject.nodes.every(isMuted);
 }

@@ -68,6 +68,7 @@ async function start(files = new Map<string, string>()) {
     announced: () => feature.findings?.(finderViewOf({ asOf, nodes: statuses() })),
     add: async (query: Query, client?: ApiClient) =>
       handlers.addSilence({ params: {}, client, query: { for: '2h', ...query } }),
+    acknowledge: async (name: string) => handlers.acknowledge({ params: {}, query: { name, comment: 'mine' } }),
     cancel: async (id = '') => handlers.cancelSilence({ params: { id }, query: {} }),
     muted: () => reviewed().flatMap(({ key, silence }) => (silence === undefined ? [] : key)),
     receive: (from: string, entries: readonly ReplicatedEntry[]) => {
@@ -144,6 +145,37 @@ it('a silence of a rule that no node has yet is accepted with a doubt', async ()
   const node = await start();
   expect((await node.add({ rule: 'orders-stuck' })).doubt).toContain('No rule or cause is named "orders-stuck"');
   expect((await node.add({ rule: 'cpu-busy' })).doubt).toBeUndefined();
+});
+
+it('a silence that begins later mutes nothing until then, and lasts as long as was asked', async () => {
+  const node = await start();
+  const { silences } = await node.add({ node: 'db-1', start: '2026-12-23T05:00+01:00' });
+  expect(silences).toMatchObject([{ since: '2026-12-23T04:00:00.000Z', until: '2026-12-23T06:00:00.000Z' }]);
+  expect(node.muted()).toEqual([]);
+  node.now.wallMs += 4 * hourMs;
+  expect(node.muted()).toContain('db/filesystem-full:/');
+  for (const start of ['7d', 'tonight', '2026-12-24T05:00', '2026-12-01T05:00Z'])
+    await expect(node.add({ node: 'db-1', start })).rejects.toThrow(/The start must be/);
+});
+
+it('an acknowledgement marks its incident, but neither a worse nor a later one', async () => {
+  const node = await start();
+  const warning = findingOf('web', 'queue', { severity: 'warning' });
+  findings.push(warning);
+  onTestFinished(() => void findings.pop());
+  await expect(node.acknowledge('nobody')).rejects.toThrow(/No open incident/);
+  await node.acknowledge(warning.key);
+  const versions = [
+    warning,
+    { ...warning, severity: 'critical' as const },
+    { ...warning, since: '2026-12-23T01:00:00Z' },
+  ];
+  expect(versions.map((version) => node.review([version])?.[0]?.acknowledged?.comment)).toEqual([
+    'mine',
+    undefined,
+    undefined,
+  ]);
+  expect(node.muted()).toEqual([]);
 });
 
 it('a silence of a check covers its findings, is not announced, and rejects a mistyped name', async () => {

@@ -6,6 +6,9 @@
  * The node that receives the command signs the silence, and all nodes store it. The silence therefore remains if that
  * node goes down. Silenced findings are still shown, but send no notification.
  *
+ * The policy's maintenance windows mute findings in the same way (windows.ts), and an acknowledgement is a special entry in
+ * the list of silences (acknowledgements.ts).
+ *
  * Any node can add a silence, so there are two safeguards. A silence ends when the certificate that requested it is
  * revoked. And no single node can fill the whole list of silences.
  */
@@ -16,11 +19,12 @@ import { causes } from '../causes.js';
 import { rulesKind } from '../base/conditions/rules-record.js';
 import type { Feature, FeatureContext } from '../feature.js';
 import { finderViewOf } from '../finder.js';
-import { notificationsKind } from '../shared/notification-records.js';
+import { notificationsKind, receiversKind } from '../shared/notification-records.js';
 import type { EntryDraft } from '../shared/replicated/entries.js';
 import { type Replica, replicate } from '../shared/replicated/node.js';
+import { acknowledgementCheckMs, Acknowledgements } from './acknowledgements.js';
 import { SilenceAnnouncements } from './announcements.js';
-import { attachSilences, silencesOf } from './findings.js';
+import { attachSilences, openWindowsOf, silencesOf } from './findings.js';
 import { encodeSilence, silencesKind } from './record.js';
 import { readSilenceRequest } from './request.js';
 import { checkRuleName } from './rule-names.js';
@@ -39,13 +43,24 @@ export const silencesFeature: Feature<typeof settings> = {
   settings,
   start: async (context) => {
     const replica = await openReplica(context);
-    const current = (): Silence[] => silencesOf(replica.entries(), context.isRevoked);
-    const announcements = context.settings.announcesSilences ? new SilenceAnnouncements(current()) : null;
+    const { clock, scheduler, policy } = context;
+    const begun = (): Silence[] => silencesOf(replica.entries(), context.isRevoked, clock.now().wallMs);
+    const announcements = context.settings.announcesSilences ? new SilenceAnnouncements(begun()) : null;
+    const acknowledgements = new Acknowledgements(
+      context,
+      () => replica.entries(),
+      (draft) => put(context, replica, draft),
+    );
+    scheduler.every(acknowledgementCheckMs, () => acknowledgements.maintain());
     return {
-      findings: ({ asOf }) => announcements?.findings(current(), context.clock.now().monotonicMs, asOf.time) ?? [],
-      review: (findings, { nodes }) => attachSilences(findings, current(), nodes),
+      findings: ({ asOf }) => announcements?.findings(begun(), clock.now().monotonicMs, asOf.time) ?? [],
+      review: (findings, { nodes }) => {
+        if (findings.length === 0) return findings;
+        const windows = openWindowsOf(policy()?.windows ?? [], clock.now().wallMs);
+        return acknowledgements.attach(attachSilences(findings, [...begun(), ...windows], nodes));
+      },
       reviewStage: 'silence',
-      handlers: silenceHandlers(context, replica),
+      handlers: { ...silenceHandlers(context, replica), acknowledge: acknowledgements.acknowledge },
     };
   },
 };
@@ -79,6 +94,15 @@ async function openReplica(context: FeatureContext): Promise<Replica> {
   return replica;
 }
 
+async function put({ self }: FeatureContext, replica: Replica, draft: EntryDraft): Promise<void> {
+  const rejection = await replica.put(draft, self);
+  if (rejection === null) return;
+  const advice = 'Cancelled ones count until their end. Use one silence for a label instead of many for nodes.';
+  const detail =
+    rejection === 'full' ? `There are too many silences. ${advice}` : `${rejection}: check the clock of ${self.name}.`;
+  throw new ProblemError('silence-rejected', detail);
+}
+
 function silenceHandlers(context: FeatureContext, replica: Replica): Partial<RouteHandlers> {
   const { self, network, clock, log } = context;
   const answer = (silences: readonly Silence[]): SilencesResponse => {
@@ -86,33 +110,26 @@ function silenceHandlers(context: FeatureContext, replica: Replica): Partial<Rou
     const { nameOf } = finderViewOf({ asOf, nodes });
     const mutedBy = (silence: Silence): string[] =>
       attachSilences(findings, [silence], nodes).flatMap((one) => (one.silence?.id === silence.id ? one.key : []));
-    const tooOld = context.nodesWithout(silencesKind.number);
+    // Senders of 0.2.0 ignore a silence that begins later.
+    const isScheduled = silences.some(({ since }) => Date.parse(since) > Date.parse(asOf.time) + 5_000);
+    const tooOld = isScheduled
+      ? nodes.flatMap(({ id }) => (network.record(receiversKind, id) ? [] : id))
+      : context.nodesWithout(silencesKind.number);
     return {
       asOf,
       silences: silences.map((silence) => ({ ...silence, findings: mutedBy(silence) })),
       oldSenders: tooOld.filter((id) => network.record(notificationsKind, id) !== undefined).map(nameOf),
     };
   };
-  const put = async (draft: EntryDraft): Promise<void> => {
-    const rejection = await replica.put(draft, self);
-    if (rejection === null) return;
-    const advice = 'Cancelled ones count until their end. Use one silence for a label instead of many for nodes.';
-    throw new ProblemError(
-      'silence-rejected',
-      rejection === 'full'
-        ? `There are too many silences. ${advice}`
-        : `${rejection}: check the clock of ${self.name}.`,
-    );
-  };
   const current = (): Silence[] => silencesOf(replica.entries(), context.isRevoked);
   return {
     listSilences: () => answer(current()),
     addSilence: async ({ query, client }) => {
-      const { durationMs, ...value } = readSilenceRequest(query, network.statuses());
+      const { durationMs, ...value } = readSilenceRequest(query, network.statuses(), clock.now().wallMs);
       const doubt = checkRuleName(value.rule, knownRuleNames(context));
       const key = randomBytes(4).toString('hex');
-      const expiresAtMs = Math.floor(clock.now().wallMs + durationMs);
-      await put({ key, expiresAtMs, value: encodeSilence({ ...value, by: self.name, client }) });
+      const expiresAtMs = Math.floor((value.startMs ?? clock.now().wallMs) + durationMs);
+      await put(context, replica, { key, expiresAtMs, value: encodeSilence({ ...value, by: self.name, client }) });
       log.info(
         { silence: key, ...value, client: client?.name, until: new Date(expiresAtMs).toISOString() },
         'Silence added',
@@ -123,7 +140,7 @@ function silenceHandlers(context: FeatureContext, replica: Replica): Partial<Rou
       const silence = current().find((one) => one.id === id);
       if (silence === undefined)
         throw new ProblemError('unknown-silence', `There is no silence ${id}. It may have ended.`);
-      await put({ key: id, expiresAtMs: Date.parse(silence.until), value: encodeSilence(null) });
+      await put(context, replica, { key: id, expiresAtMs: Date.parse(silence.until), value: encodeSilence(null) });
       log.info({ silence: id, client: client?.name }, 'Silence cancelled');
       return answer([silence]);
     },

@@ -33,20 +33,44 @@ export interface SilenceValue {
   readonly by: string;
   /** The API client that requested the silence. The silence ends if this client's key is revoked. */
   readonly client?: ApiClient | undefined;
+  /** The Unix time at which the silence begins, if it does not begin when it is signed. */
+  readonly startMs?: number | undefined;
+}
+
+export interface Acknowledgement extends Pick<SilenceValue, 'by' | 'client'> {
+  /** The acknowledgement of a warning ends when the incident becomes critical. */
+  readonly isCritical: boolean;
+  readonly atMs: number;
+  readonly comment: string;
 }
 
 const keyIdBytes = 16;
-const states = { cancelled: 0, active: 1 } as const;
+const maxTimeMs = 8.64e15;
+/** Release 0.2.0 repeats entries with the last two states, but ignores them. */
+const states = { cancelled: 0, active: 1, scheduled: 2, acknowledgement: 3 } as const;
 
 /** Encodes a silence, or a cancellation if `value` is null. */
 export function encodeSilence(value: SilenceValue | null): Uint8Array {
   if (value === null) return Uint8Array.of(states.cancelled);
-  const writer = new Writer().u8(states.active);
+  const writer = new Writer();
+  if (value.startMs === undefined) writer.u8(states.active);
+  else writer.u8(states.scheduled).varint(value.startMs);
   for (const text of [value.node, value.label, value.rule, value.reason, value.by]) writer.text(text);
-  if (value.client !== undefined)
+  return finishWithClient(writer, value.client);
+}
+
+export function encodeAcknowledgement({ isCritical, atMs, comment, by, client }: Acknowledgement): Uint8Array {
+  return finishWithClient(
+    new Writer().u8(states.acknowledgement).u8(Number(isCritical)).varint(atMs).text(comment).text(by),
+    client,
+  );
+}
+
+function finishWithClient(writer: Writer, client: ApiClient | undefined): Uint8Array {
+  if (client !== undefined)
     writer
-      .text(truncateText(value.client.name, maxSilenceTextBytes))
-      .bytes(fromHex(value.client.key) ?? new Uint8Array(keyIdBytes));
+      .text(truncateText(client.name, maxSilenceTextBytes))
+      .bytes(fromHex(client.key) ?? new Uint8Array(keyIdBytes));
   return writer.finish();
 }
 
@@ -56,11 +80,25 @@ export function encodeSilence(value: SilenceValue | null): Uint8Array {
  */
 export function decodeSilence(bytes: Uint8Array): SilenceValue | null {
   const reader = new Reader(bytes);
-  if (reader.u8() !== states.active) return null;
+  const state = reader.u8();
+  if (state !== states.active && state !== states.scheduled) return null;
+  const start = state === states.scheduled && { startMs: reader.varintUpTo(maxTimeMs) };
   const text = (): string => reader.text(maxSilenceTextBytes);
-  const value = { node: text(), label: text(), rule: text(), reason: text(), by: text() };
-  if (reader.failed || value.node + value.label + value.rule === '') return null;
-  // Read the name and key of the API client that requested the silence. Silences from older releases lack these fields.
-  const client = { name: text(), key: toHex(reader.bytes(keyIdBytes)) };
-  return reader.failed ? value : { ...value, client };
+  const value = { node: text(), label: text(), rule: text(), reason: text(), by: text(), ...start };
+  return reader.failed || value.node + value.label + value.rule === '' ? null : { ...value, ...readClient(reader) };
+}
+
+/** Returns null for any other entry of the list. */
+export function decodeAcknowledgement(bytes: Uint8Array): Acknowledgement | null {
+  const reader = new Reader(bytes);
+  if (reader.u8() !== states.acknowledgement) return null;
+  const text = (): string => reader.text(maxSilenceTextBytes);
+  const value = { isCritical: reader.u8() !== 0, atMs: reader.varintUpTo(maxTimeMs), comment: text(), by: text() };
+  return reader.failed ? null : { ...value, ...readClient(reader) };
+}
+
+/** Reads the name and key of the API client that made the request. Silences from older releases lack these fields. */
+function readClient(reader: Reader): Pick<SilenceValue, 'client'> {
+  const client = { name: reader.text(maxSilenceTextBytes), key: toHex(reader.bytes(keyIdBytes)) };
+  return reader.failed ? {} : { client };
 }

@@ -3,6 +3,7 @@
  * line.
  */
 import type { Result } from '@starling/gossip/format';
+import { suggestName } from '@starling/runtime';
 import { lineFinderOf, parseJsonTree, type SourceNode } from '../conditions/rules-file.js';
 
 export type DocumentNode = SourceNode & {
@@ -147,4 +148,43 @@ export function fieldsOf(object: DocumentNode): Map<string, DocumentNode> {
     fields.set(name, value);
   }
   return fields;
+}
+
+/**
+ * Returns the fields of an object that may have only the given fields.
+ * @throws InvalidValue
+ */
+export function knownFieldsOf(
+  node: DocumentNode,
+  names: readonly string[],
+  example: string,
+): Map<string, DocumentNode> {
+  if (node.type !== 'object') throw new InvalidValue(`it must be an object, such as ${example}`, node);
+  const fields = fieldsOf(node);
+  for (const [name, value] of fields)
+    if (!names.includes(name))
+      throw new InvalidValue(
+        `"${name}" is not one of ${names.join(', ')}${suggestName(name.toLowerCase(), names)}`,
+        value,
+      );
+  return fields;
+}
+
+/**
+ * Returns the texts of a field that holds one text or a list. An absent field has none.
+ * @throws InvalidValue
+ */
+export function textsOf<Text extends string = string>(
+  fields: ReadonlyMap<string, DocumentNode>,
+  name: string,
+  choices?: readonly Text[],
+): Text[] {
+  const node = fields.get(name);
+  if (node === undefined) return [];
+  const texts = itemsOf(node).map((item) => (textOf(item)?.trim() ?? '') as Text);
+  if (texts.length > 0 && texts.every((text) => choices?.includes(text) ?? /^[^,]+$/.test(text))) return texts;
+  throw new InvalidValue(
+    `"${name}" must be ${choices ? `one of ${choices.join(', ')}` : 'a name'}, or a list such as ["a", "b"]`,
+    node,
+  );
 }

@@ -5,3 +5,4 @@ export { maxPackedPolicyBytes, policyEntryKey, policyKind } from './record.js';
 export { findItemsAfterRelease } from './released-items.js';
 export { policySchema } from './schema.js';
 export { describeSelector, isSelected } from './selector.js';
+export { isCatchAll } from './sections/routes.js';

@@ -16,7 +16,9 @@ import { checksSection } from './sections/checks.js';
 import { historySection } from './sections/history.js';
 import { jobsSection } from './sections/jobs.js';
 import { missingSection } from './sections/missing.js';
+import { routesSection } from './sections/routes.js';
 import { rulesSection } from './sections/rules.js';
+import { windowsSection } from './sections/windows.js';
 import { isSelected } from './selector.js';
 
 /** To add a section, write its file in `sections/` and list it here. It then becomes a field of `Policy`. */
@@ -26,6 +28,8 @@ export const policySections = {
   history: historySection,
   jobs: jobsSection,
   missing: missingSection,
+  routes: routesSection,
+  windows: windowsSection,
 } as const;
 
 type SectionName = keyof typeof policySections;

@@ -9,7 +9,7 @@ export const gotify: Receiver = {
   type: 'gotify',
   // Gotify is self-hosted, so recognize its URLs by the fixed form of the application token.
   recognizes: ({ pathname, searchParams }) =>
-    pathname.endsWith('/message') && /^A[\w.-]{14}([\w.-]{8})?$/.test(searchParams.get('token') ?? ''),
+    pathname.endsWith('/message') && /^(A[\w.-]{14}([\w.-]{8})?$|gtfya\.)/.test(searchParams.get('token') ?? ''),
   paceMs: 1_000,
   completeUrl: (url) => {
     url.pathname = url.pathname.replace(/(\/message)?\/?$/, '/message');

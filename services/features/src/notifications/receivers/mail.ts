@@ -16,7 +16,12 @@ import {
 import type { Receiver } from '../receiver.js';
 import { problemIdOf } from '../told-counts.js';
 
-const tags = { critical: '[Critical]', warning: '[Warning]', resolved: '[Resolved]' } as const;
+const tags = {
+  critical: '[Critical]',
+  warning: '[Warning]',
+  resolved: '[Resolved]',
+  acknowledged: '[Acknowledged]',
+} as const;
 
 export const mail: Receiver = {
   type: 'mail',
@@ -51,7 +56,7 @@ function subjectOf(message: Notification, { cluster }: MessageContext): string {
   const more = others.length === 0 ? '' : `, and ${others.length} more`;
   const problem = first.note === 'test' ? `Test message from ${name}` : `${name} ${phrase}${more}`;
   const isSilentEnd = first.status === 'ended' && first.note !== undefined && first.note !== 'missed';
-  const tag = isSilentEnd ? '[No longer watched]' : tags[levelOf(message)];
+  const tag = isSilentEnd ? '[No longer watched]' : tags[first.note === 'acknowledged' ? first.note : levelOf(message)];
   return `${isReply(first) ? 'Re: ' : ''}${tag} ${problem} (Starling: ${cluster})`;
 }
 

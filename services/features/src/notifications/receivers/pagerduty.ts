@@ -1,7 +1,7 @@
 /**
  * Sends alerts to PagerDuty's Events API v2, one event for each alert. PagerDuty does not page again when an open
- * alert's severity rises, so a warning that becomes critical is replaced by a new alert. An incident has one alert, that of
- * its cause.
+ * alert's severity rises, so a warning that becomes critical is replaced by a new alert. Only the cause of an
+ * incident has an alert.
  */
 import { affectedLinesOf, linkOf, type MessageContext, type MessageItem, sentenceOf, severityOf } from '../message.js';
 import { jsonRequest, type Receiver, type ReceiverRequest } from '../receiver.js';
@@ -25,7 +25,11 @@ export const pagerDuty: Receiver = {
   request: ({ items: [item] }, context, url) => {
     const { finding, status, note, isUpdate = false } = item;
     const level = severityOf(item);
-    const eventOf = (action: 'trigger' | 'resolve', severity: string, fields: object = {}): ReceiverRequest =>
+    const eventOf = (
+      action: 'trigger' | 'acknowledge' | 'resolve',
+      severity: string,
+      fields: object = {},
+    ): ReceiverRequest =>
       jsonRequest({
         routing_key: url?.searchParams.get('routing_key'),
         event_action: action,
@@ -36,6 +40,7 @@ export const pagerDuty: Receiver = {
     // event for an alert that is not open.
     const resolveOther = eventOf('resolve', level === 'critical' ? 'warning' : 'critical');
     if (status === 'ended' || note === 'superseded') return { ...eventOf('resolve', level), next: resolveOther };
+    if (note === 'acknowledged') return eventOf('acknowledge', level);
     const key = note === 'test' ? `test-${context.now.getTime()}` : level;
     return { ...eventOf('trigger', key, alertOf(item, context)), ...(isUpdate && { next: resolveOther }) };
   },

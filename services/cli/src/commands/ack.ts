@@ -1,0 +1,27 @@
+/** `starling ack`: says that somebody works on an incident. */
+import { type AcknowledgeResponse, apiRoutes, printable, printableJson } from '@starling/contract';
+import { defineCommand } from '../command.js';
+import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { commandExitCodes } from '../usage.js';
+
+export const ackCommand = defineCommand({
+  name: 'ack',
+  group: 'Every day',
+  summary: 'acknowledge an incident, which stops its reminders',
+  details: 'Its receivers are told once. They still get its end, a new cause and a higher severity.',
+  examples: ['ack db-1 --comment "Kim is restoring the backup"', 'ack 3fa2c41d-1798272000'],
+  arguments: { name: { help: 'the id of an open incident, or the name of its machine or check', required: true } },
+  flags: {
+    comment: { value: 'text', help: 'for the other people on call' },
+    json: { help: 'print JSON' },
+    ...queryFlags,
+  },
+  async run({ name, comment = '', json, url, dir, from }): Promise<number> {
+    const { path, response } = apiRoutes.acknowledge;
+    const query = queryFor(from, { name, comment });
+    const answer = await fetchFrom<AcknowledgeResponse>(await gatewayUrl(url, dir), path + query, response, 'POST');
+    const lines = answer.causes.map(({ sentence }) => `Acknowledged: ${printable(sentence)}\n`);
+    process.stdout.write(json ? `${printableJson(answer)}\n` : lines.join(''));
+    return commandExitCodes.done;
+  },
+});

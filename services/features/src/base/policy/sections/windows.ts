@@ -1,0 +1,95 @@
+/** The section `windows` of the policy: maintenance windows, which are silences that return every week. */
+import { type DocumentNode, InvalidValue, knownFieldsOf, textOf, textsOf } from '../document.js';
+import type { PolicySection } from '../section.js';
+import { type NodeSelector, readSelector } from '../selector.js';
+
+export interface MaintenanceWindow {
+  readonly name: string;
+  /** The days on which the window begins; 0 is Sunday. */
+  readonly days: readonly number[];
+  /** Minutes since the local midnight of the first day. The end may lie on the next day. */
+  readonly fromMinute: number;
+  readonly toMinute: number;
+  readonly timeZone: string;
+  readonly on: NodeSelector;
+  /** The causes or finding ids that the window mutes; empty for all. */
+  readonly rules: readonly string[];
+}
+
+const maxWindows = 32;
+const minutesPerDay = 1_440;
+const dayNames = ['sunday', 'monday', 'tuesday', 'wednesday', 'thursday', 'friday', 'saturday'];
+const texts = { type: ['string', 'array'], items: { type: 'string' } };
+const properties = {
+  days: {
+    ...texts,
+    description: 'The days on which the window begins, such as ["sat", "sun"]. By default, every day.',
+  },
+  from: { type: 'string', description: 'The local time of the start, such as "02:00".' },
+  to: { type: 'string', description: 'The local time of the end. A time before "from" is on the next day.' },
+  timezone: { type: 'string', description: 'A time zone, such as "Europe/Berlin" or "UTC".' },
+  on: { type: 'object', description: 'Labels of the machines, as for a rule. By default, all machines.' },
+  rule: { ...texts, description: 'What is muted, as for `starling silence --rule`. By default, everything.' },
+};
+
+export const windowsSection: PolicySection<readonly MaintenanceWindow[]> = {
+  empty: [],
+  schema: {
+    type: ['object', 'null'],
+    description: 'Weekly maintenance windows, by name. A fault within a window is sent only if it outlasts the window.',
+    maxProperties: maxWindows,
+    additionalProperties: {
+      type: 'object',
+      required: ['from', 'to', 'timezone'],
+      additionalProperties: false,
+      properties,
+    },
+  },
+  read(section, report) {
+    const windows: MaintenanceWindow[] = [];
+    report.forEachItem('window', section, (name, node) => {
+      if (windows.length === maxWindows) throw new InvalidValue(`a policy has at most ${maxWindows} windows`, node);
+      const example = '{ "days": "sun", "from": "02:00", "to": "04:00", "timezone": "Europe/Berlin" }';
+      const fields = knownFieldsOf(node, Object.keys(properties), example);
+      const fromMinute = readMinute('from', fields.get('from') ?? node) % minutesPerDay;
+      const toMinute = readMinute('to', fields.get('to') ?? node);
+      if (fromMinute === toMinute)
+        throw new InvalidValue('"from" and "to" are equal. A whole day is 00:00 to 24:00', node);
+      const days = textsOf(fields, 'days').map((day) => readDay(day, fields.get('days') ?? node));
+      windows.push({
+        name,
+        days: days.length === 0 ? [...dayNames.keys()] : days,
+        fromMinute,
+        toMinute: toMinute < fromMinute ? toMinute + minutesPerDay : toMinute,
+        timeZone: readTimeZone(fields.get('timezone') ?? node),
+        on: readSelector(fields.get('on')),
+        rules: textsOf(fields, 'rule'),
+      });
+    });
+    return windows;
+  },
+};
+
+function readMinute(field: string, node: DocumentNode): number {
+  const [, hours, minutes] = /^(\d\d?):([0-5]\d)$/.exec(textOf(node)?.trim() ?? '') ?? [];
+  const minute = 60 * Number(hours) + Number(minutes);
+  if (minute <= minutesPerDay) return minute;
+  throw new InvalidValue(`"${field}" must be a time from "00:00" to "24:00", in quotes`, node);
+}
+
+function readDay(text: string, node: DocumentNode): number {
+  const day = dayNames.findIndex((name) => text.length >= 3 && name.startsWith(text.toLowerCase()));
+  if (day < 0) throw new InvalidValue('"days" must list days of the week, such as ["sat", "sun"]', node);
+  return day;
+}
+
+function readTimeZone(node: DocumentNode): string {
+  const timeZone = textOf(node)?.trim() ?? '';
+  try {
+    // Abbreviations are rejected, because they are ambiguous: to Node.js, BST is the time of Bangladesh.
+    if (/\/|^UTC$/i.test(timeZone)) return new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone;
+  } catch {
+    // The error below names the right form.
+  }
+  throw new InvalidValue('"timezone" must be a time zone such as "Europe/Berlin" or "UTC"', node);
+}

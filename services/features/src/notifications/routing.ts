@@ -1,0 +1,77 @@
+/** Applies the routes of the policy: which receivers get an incident, and how often a critical incident is repeated. */
+import { type Finding, groupByIncident, type NodeStatus, printable, type ReceiversResponse } from '@starling/contract';
+import { describeRoute, type Route } from '../base/policy/sections/routes.js';
+import { isSelected } from '../base/policy/selector.js';
+import { causeOf } from '../causes.js';
+import type { FeatureContext } from '../feature.js';
+import { receiversKind } from '../shared/notification-records.js';
+
+type NodeOf = (id: string) => Pick<NodeStatus, 'name' | 'labels'> | undefined;
+
+export class Routing {
+  /** The names of this node's receivers, and of all receivers that have a route. */
+  readonly receivers: readonly string[];
+  readonly #routes: readonly Route[];
+  readonly #nodeOf: NodeOf;
+
+  constructor(ownReceivers: readonly string[], routes: readonly Route[], nodeOf: NodeOf) {
+    this.receivers = [...new Set([...ownReceivers, ...routes.map(({ receiver }) => receiver)])];
+    this.#routes = routes;
+    this.#nodeOf = nodeOf;
+  }
+
+  /**
+   * Returns the receivers that get an incident with these findings. Each has the time between its reminders, which is
+   * infinite if it gets none.
+   */
+  select(findings: readonly Finding[], severity: Finding['severity']): ReadonlyMap<string, number> {
+    const selected = new Map<string, number>();
+    for (const receiver of this.receivers) {
+      const routes = this.#routes.filter((route) => route.receiver === receiver);
+      const matching = routes.filter(
+        (route) =>
+          (severity === 'critical' || route.severity === 'warning') &&
+          findings.some((finding) => this.#matches(route, finding)),
+      );
+      const repeats = severity === 'critical' ? matching.flatMap(({ repeatMs }) => repeatMs ?? []) : [];
+      if (routes.length === 0 || matching.length > 0) selected.set(receiver, Math.min(...repeats));
+    }
+    return selected;
+  }
+
+  #matches({ on, checks, classes }: Route, { cause, subject, evidence }: Finding): boolean {
+    if (checks.length > 0 && !checks.includes(String(evidence['check']))) return false;
+    if (classes.length > 0 && !classes.includes(causeOf(cause).class)) return false;
+    return Object.keys(on).length === 0 || subject.nodes.map(this.#nodeOf).some((node) => node && isSelected(on, node));
+  }
+}
+
+export function listReceivers({ network, policy, findings }: FeatureContext): ReceiversResponse {
+  const nodes = new Map(network.statuses().map((node) => [node.id, node]));
+  const senders = [...nodes.values()].map(({ id, name }) => ({
+    name,
+    receivers: network.record(receiversKind, id) ?? [],
+  }));
+  const routes = policy()?.routes ?? [];
+  const routing = new Routing(
+    senders.flatMap(({ receivers }) => receivers),
+    routes,
+    (id) => nodes.get(id),
+  );
+  const isAlerting = ({ isQuiet, silence }: Finding): boolean => isQuiet !== true && silence === undefined;
+  const incidents = groupByIncident(findings())
+    .filter(({ cause, affected }) => [cause, ...affected].some(isAlerting))
+    .map(({ cause, affected, severity }) => ({
+      cause,
+      selected: routing.select([cause, ...affected.filter(isAlerting)], severity),
+    }));
+  return {
+    asOf: network.asOf(),
+    receivers: routing.receivers.map((name) => ({
+      name: printable(name),
+      senders: senders.filter(({ receivers }) => receivers.includes(name)).map((sender) => printable(sender.name)),
+      routes: routes.filter(({ receiver }) => receiver === name).map(describeRoute),
+      incidents: incidents.filter(({ selected }) => selected.has(name)).map(({ cause }) => cause.sentence),
+    })),
+  };
+}

@@ -1,0 +1,117 @@
+/**
+ * An acknowledgement says "I am on it". It is an entry in the list of silences that stops the reminders of one incident.
+ * The node that signed the entry renews it while the incident lasts, and cancels it afterwards.
+ */
+import { createHash } from 'node:crypto';
+import {
+  type Finding,
+  type FindingGroup,
+  groupByIncident,
+  parseIncidentId,
+  printable,
+  ProblemError,
+  type RouteHandlers,
+} from '@starling/contract';
+import { incidentLabelOf } from '../base/incidents/problem.js';
+import type { FeatureContext } from '../feature.js';
+import type { EntryDraft, ReplicatedEntry } from '../shared/replicated/entries.js';
+import {
+  type Acknowledgement,
+  decodeAcknowledgement,
+  encodeAcknowledgement,
+  encodeSilence,
+  maxSilenceTextBytes,
+} from './record.js';
+
+/** An acknowledgement lapses after this time if the node that signed it is gone. */
+const lifetimeMs = 86_400_000;
+export const acknowledgementCheckMs = 60_000;
+/** The clocks of two nodes may differ by this much without a finding. */
+const clockToleranceMs = 5_000;
+
+type Context = Pick<FeatureContext, 'self' | 'clock' | 'network' | 'findings' | 'problems' | 'isRevoked' | 'log'>;
+
+export class Acknowledgements {
+  readonly #context: Context;
+  readonly #entries: () => readonly ReplicatedEntry[];
+  readonly #put: (draft: EntryDraft) => Promise<void>;
+
+  constructor(context: Context, entries: () => readonly ReplicatedEntry[], put: (draft: EntryDraft) => Promise<void>) {
+    this.#context = context;
+    this.#entries = entries;
+    this.#put = put;
+  }
+
+  /** Marks the cause of each acknowledged incident, unless the incident has become worse or has begun anew. */
+  attach(findings: readonly Finding[]): readonly Finding[] {
+    const byKey = new Map(this.#current().map(({ entry, value }) => [entry.key, value]));
+    if (byKey.size === 0) return findings;
+    const marked = new Map<Finding, Finding>();
+    for (const { cause, severity } of groupByIncident(findings)) {
+      const value = byKey.get(entryKeyOf(cause));
+      if (value === undefined || (severity === 'critical' && !value.isCritical)) continue;
+      if (Date.parse(cause.since ?? '') > value.atMs + clockToleranceMs) continue;
+      const time = new Date(value.atMs).toISOString();
+      marked.set(cause, {
+        ...cause,
+        acknowledged: { by: printable(value.client?.name ?? value.by), comment: printable(value.comment), time },
+      });
+    }
+    return findings.map((finding) => marked.get(finding) ?? finding);
+  }
+
+  readonly acknowledge: RouteHandlers['acknowledge'] = async ({ query: { name = '', comment = '' }, client }) => {
+    const { self, clock, network, findings, log } = this.#context;
+    if (name === '') throw new ProblemError('malformed-request', 'Name an incident, or its machine or check.');
+    if (Buffer.byteLength(comment) > maxSilenceTextBytes)
+      throw new ProblemError('malformed-request', `The comment is longer than ${maxSilenceTextBytes} bytes.`);
+    const incidents = groupByIncident(findings()).filter((incident) => !incident.isQuiet && isNamed(incident, name));
+    if (incidents.length === 0)
+      throw new ProblemError(
+        'unknown-incident',
+        `No open incident has the id, machine or check "${name}". "starling status" lists what is wrong.`,
+      );
+    const atMs = Math.floor(clock.now().wallMs);
+    for (const { cause, severity } of incidents) {
+      const value = { isCritical: severity === 'critical', atMs, comment: comment.trim(), by: self.name, client };
+      await this.#put({ key: entryKeyOf(cause), expiresAtMs: atMs + lifetimeMs, value: encodeAcknowledgement(value) });
+      log.info({ finding: cause.key, comment, client: client?.name }, 'Incident acknowledged');
+    }
+    const keys = new Set(incidents.map(({ cause }) => cause.key));
+    return { asOf: network.asOf(), causes: this.attach(findings()).filter(({ key }) => keys.has(key)) };
+  };
+
+  /** Renews or cancels the acknowledgements that this node has signed. */
+  async maintain(): Promise<void> {
+    const { self, clock, network, problems } = this.#context;
+    const own = this.#current().filter(({ entry }) => entry.signer === self.id);
+    if (own.length === 0 || network.asOf().catchingUpSince !== undefined) return;
+    const open = new Set([...problems.open()].map(({ finding }) => entryKeyOf(finding)));
+    const nowMs = Math.floor(clock.now().wallMs);
+    for (const { key, value, expiresAtMs } of own.map(({ entry }) => entry)) {
+      if (!open.has(key)) await this.#put({ key, expiresAtMs, value: encodeSilence(null) });
+      else if ((expiresAtMs ?? 0) - nowMs < lifetimeMs / 2)
+        await this.#put({ key, expiresAtMs: nowMs + lifetimeMs, value });
+    }
+  }
+
+  #current(): { readonly entry: ReplicatedEntry; readonly value: Acknowledgement }[] {
+    return this.#entries().flatMap((entry) => {
+      const value = decodeAcknowledgement(entry.value);
+      return value === null || (value.client && this.#context.isRevoked(value.client.key)) ? [] : { entry, value };
+    });
+  }
+}
+
+/** A later acknowledgement of the same finding replaces the earlier entry, so a recurring problem does not fill the list. */
+function entryKeyOf({ key }: Finding): string {
+  return `ack-${createHash('sha256').update(key).digest('hex').slice(0, 16)}`;
+}
+
+function isNamed({ cause, affected }: FindingGroup, text: string): boolean {
+  const hash = parseIncidentId(text)?.hash;
+  return [cause, ...affected].some(
+    ({ key, name, node, incident, evidence }) =>
+      [key, name, node, incident, evidence['check']].includes(text) || incidentLabelOf(key) === hash,
+  );
+}

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest';
+import { readPolicy } from '../base/policy/policy.js';
+import { closingTimeOf } from './windows.js';
+
+async function read(fields: string) {
+  const policy = await readPolicy(`windows: { backup: { ${fields} } }`);
+  if (!policy.ok) throw new Error(policy.reason);
+  return policy.value;
+}
+
+it.each([
+  ['days: sun, from: 02:00, to: 04:00, timezone: Europe/Berlin', '2027-03-21', '01:00', '03:00'],
+  ['days: sun, from: 02:00, to: 04:00, timezone: Europe/Berlin', '2027-04-04', '00:00', '02:00'],
+  // The clocks go from 02:00 to 03:00.
+  ['days: sun, from: 01:00, to: 04:00, timezone: Europe/Berlin', '2027-03-28', '00:00', '02:00'],
+  ['days: sun, from: 02:00, to: 03:00, timezone: Europe/Berlin', '2027-03-28', '01:00', '02:00'],
+  // The clocks go from 03:00 to 02:00.
+  ['days: sun, from: 02:15, to: 02:45, timezone: Europe/Berlin', '2027-10-31', '00:15', '01:45'],
+  ['days: [Saturday], from: 23:00, to: 1:30, timezone: America/New_York', '2027-01-10', '04:00', '06:30'],
+  ['from: 12:00, to: 13:00, timezone: Asia/Kolkata', '2027-01-13', '06:30', '07:30'],
+])('the window { %s } is open on %s from %s to %s UTC', async (fields, day, from, to) => {
+  const [window] = (await read(fields)).windows;
+  const startMs = Date.parse(`${day}T${from}Z`);
+  const endMs = Date.parse(`${day}T${to}Z`);
+  const closings = [startMs - 1, startMs, endMs - 1, endMs].map((atMs) => window && closingTimeOf(window, atMs));
+  expect(closings).toEqual([null, endMs, endMs, null]);
+});
+
+it('a window stays closed on other days', async () => {
+  const [window] = (await read('days: sun, from: 00:00, to: 24:00, timezone: UTC')).windows;
+  expect(window && closingTimeOf(window, Date.parse('2027-01-11T12:00Z'))).toBeNull();
+});
+
+it.each([
+  ['from: 02:00, to: 04:00', /"timezone" must be/],
+  ['from: 02:00, to: 04:00, timezone: BST', /"timezone" must be/],
+  ['from: 02:00, to: 04:00, timezone: Europe/Bonn', /"timezone" must be/],
+  ['from: 2am, to: 04:00, timezone: UTC', /"from" must be a time/],
+  ['from: 02:00, to: 02:00, timezone: UTC', /A whole day/],
+  ['days: mon-fri, from: 02:00, to: 04:00, timezone: UTC', /"days" must list/],
+])('the window { %s } has a clear error', async (fields, error) => {
+  expect(await read(fields)).toMatchObject({ windows: [], errors: [expect.stringMatching(error)] });
+});

@@ -1,0 +1,41 @@
+/** Works out when a weekly maintenance window is open, by the local time of its time zone. */
+import type { MaintenanceWindow } from '../base/policy/sections/windows.js';
+
+const minuteMs = 60_000;
+const dayMs = 86_400_000;
+const formats = new Map<string, Intl.DateTimeFormat>();
+
+/**
+ * Returns the Unix time at which the window closes, or null if the window is closed now. When the clocks go back, the window
+ * covers both passes of a repeated hour. A window that would begin in a skipped hour begins that much later, and keeps its
+ * length.
+ */
+export function closingTimeOf(
+  { days, fromMinute, toMinute, timeZone }: MaintenanceWindow,
+  nowMs: number,
+): number | null {
+  const todayMs = Math.floor((nowMs + offsetMs(timeZone, nowMs)) / dayMs) * dayMs;
+  for (const midnightMs of [todayMs, todayMs - dayMs]) {
+    if (!days.includes(new Date(midnightMs).getUTCDay())) continue;
+    const start = instantsOf(timeZone, midnightMs + fromMinute * minuteMs);
+    const end = instantsOf(timeZone, midnightMs + toMinute * minuteMs);
+    const endMs = start.isSkipped ? start.firstMs + (toMinute - fromMinute) * minuteMs : end.lastMs;
+    if (start.firstMs <= nowMs && nowMs < endMs) return endMs;
+  }
+  return null;
+}
+
+/** Converts a local time, which is written as if it were UTC, to the first and the last moment that has this time. */
+function instantsOf(timeZone: string, localMs: number): { firstMs: number; lastMs: number; isSkipped: boolean } {
+  const beforeMs = localMs - offsetMs(timeZone, localMs - dayMs);
+  const afterMs = localMs - offsetMs(timeZone, localMs + dayMs);
+  const valid = [beforeMs, afterMs].filter((atMs) => atMs + offsetMs(timeZone, atMs) === localMs);
+  return { firstMs: valid[0] ?? beforeMs, lastMs: valid.at(-1) ?? beforeMs, isSkipped: valid.length === 0 };
+}
+
+function offsetMs(timeZone: string, atMs: number): number {
+  const format = formats.get(timeZone) ?? new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
+  formats.set(timeZone, format);
+  const [, sign, hours = 0, minutes = 0] = /GMT([+\u2212-])(\d\d):(\d\d)/.exec(format.format(atMs)) ?? [];
+  return (sign === '+' ? 1 : -1) * (60 * Number(hours) + Number(minutes)) * minuteMs;
+}
