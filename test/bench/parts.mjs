@@ -9,6 +9,7 @@ export const parts = [
   'telemetry',
   'consumers',
   'expectations',
+  'dependencies',
   'history',
   'past',
   'page',

@@ -1,11 +1,13 @@
 /** Edges that nodes learn from sockets, and the findings that follow from them. No policy here declares `needs`. */
+import { createHash } from 'node:crypto';
 import type { GraphResponse } from '@starling/contract';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isThorough } from '../support/repetitions.js';
 import { Fleet, type FleetSpec } from './rig/fleet.js';
 import { application, nginx, postgresql, redis } from './rig/layouts.js';
 import type { Machine, MachineSpec } from './rig/machine.js';
 import type { ServiceSpec } from './rig/service.js';
+import { FleetTransport } from './rig/transport.js';
 
 const warmUp = '5m';
 const worker: ServiceSpec = { name: 'worker', uid: 35, calls: ['db-1:6379'] };
@@ -58,7 +60,7 @@ async function onlyMessage(fleet: Fleet, within: '2m' | '5m' = '2m'): Promise<st
   await fleet.run(within);
   const texts = fleet.takeTexts();
   expect(texts, fleet.describe()).toHaveLength(1);
-  await fleet.run('7m');
+  await fleet.run(isThorough ? '7m' : '1m');
   expect(fleet.takeTexts()).toEqual([]);
   return texts.join();
 }
@@ -67,6 +69,34 @@ async function expectResolved(fleet: Fleet, within: '4m' | '10m' = '4m'): Promis
   await fleet.run(within);
   expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Resolved/)]);
 }
+
+it('three machines that lose an outside database send one message, and nothing that a node sends has an address', async () => {
+  const send = vi.spyOn(FleetTransport.prototype, 'send');
+  onTestFinished(() => send.mockRestore());
+  const services = [{ ...worker, calls: ['managed:5432'] }];
+  const clients = [1, 2, 3].map((i) => ({ name: `app-${i}`, isSender: i === 1, services }));
+  const prepare = (machine: Machine): void => machine.uninstall('starling-node');
+  const fleet = await Fleet.start({
+    warmUp: '4m',
+    machines: [...clients, { name: 'managed', services: [postgresql], prepare }],
+  });
+  fleet.machine('managed').cutPower();
+
+  expect(await onlyMessage(fleet)).toContain('app-1, app-2 and app-3 cannot reach port 5432 outside the network');
+  const sent = Buffer.concat([
+    ...send.mock.calls.map(([, , bytes]) => bytes),
+    Buffer.from(JSON.stringify([fleet.receivers.deliveries, await graphOf(fleet)])),
+  ]);
+  expect(sent.includes('worker.service')).toBe(true);
+  // A node that seeks peers sends its own gossip address (PROTOCOL 6.3).
+  expect(sent.toString('latin1')).not.toMatch(/10\.78\.0\.\d+(?!\d|:9740)/);
+  for (const { address } of fleet.machines) {
+    const bytes = Buffer.from(address.split('.').map(Number));
+    const hashes = [address, bytes].map((form) => createHash('sha256').update(form).digest().subarray(0, 6));
+    for (const form of [bytes, Buffer.from(bytes).reverse(), ...hashes])
+      expect(sent.includes(form), address).toBe(false);
+  }
+});
 
 describe.runIf(isThorough)('a path that fails, without any check', () => {
   const styles = ['pooled', 'closed-by-server', 'closed-by-client'] as const;
@@ -103,6 +133,13 @@ describe.runIf(isThorough)('a path that fails, without any check', () => {
     expect(await onlyMessage(fleet)).toContain(text);
   });
 
+  it('is one message if a firewall drops all traffic between two tiers, which also cuts their gossip', async () => {
+    const fleet = await Fleet.start(uncheckedShop());
+    fleet.network.impair({ from: ['app-1', 'app-2'], to: ['db-1'] });
+
+    expect(await onlyMessage(fleet)).toMatch(/^Critical: app-1 and app-2 cannot reach port 6379 .*on db-1/);
+  });
+
   it('is one message if one client loses two servers, and outlasts a restart of its node', async () => {
     const fleet = await Fleet.start(uncheckedShop());
     fleet.network.impair({ from: ['lb-1'], port: 8_080 });
@@ -112,22 +149,6 @@ describe.runIf(isThorough)('a path that fails, without any check', () => {
     await fleet.run('8m');
     expect(fleet.takeTexts()).toEqual([]);
     expect(fleet.sentences()).toHaveLength(2);
-  });
-
-  it('is one message without an address, if three machines lose a database outside the network', async () => {
-    const services = [{ ...worker, calls: ['managed:5432'] }];
-    const managed = {
-      name: 'managed',
-      services: [postgresql],
-      prepare: (machine: Machine) => machine.uninstall('starling-node'),
-    };
-    const clients = [1, 2, 3].map((i) => ({ name: `app-${i}`, isSender: i === 1, services }));
-    const fleet = await Fleet.start({ warmUp, machines: [...clients, managed] });
-    fleet.machine('managed').cutPower();
-
-    const text = await onlyMessage(fleet);
-    expect(text).toContain('app-1, app-2 and app-3 cannot reach port 5432 outside the network');
-    expect(text).not.toContain('10.78.');
   });
 });
 

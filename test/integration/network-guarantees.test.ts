@@ -145,6 +145,7 @@ describe('Guarantee 6: Partial visibility. Addresses do not spread', () => {
       '/v1/self',
       '/v1/nodes',
       '/v1/peers',
+      '/v1/graph',
       '/v1/openapi.json',
       ...known.flatMap(({ id }) => [`/v1/nodes/${id}`, `/v1/nodes/${id}/record`]),
     ];

@@ -1,6 +1,6 @@
 /** Names the clients of an edge by their systemd units, and recognizes clients that are no services. */
 import type { Machine } from '../shared/machine/machine.js';
-import { publicUnitName } from '../shared/machine/unit-names.js';
+import { publicUnitName, purposeOf } from '../shared/machine/unit-names.js';
 import { type Edge, isEarned } from './edges.js';
 import { dependencyLimits } from './record.js';
 import { readOwnedSockets } from './ss.js';
@@ -10,8 +10,7 @@ const lookUpsOfNewEdge = 4;
 const maxEdgesPerLookUp = 32;
 const loginSession = /^\/user\.slice\/[^/]+\/session-[^/]+\.scope/;
 const service = /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/;
-/** Matches the units in which cron, at and `systemd-run` run their commands. */
-const commandRunner = /^(?:crond?|cronie|anacron|atd|run-[ruip]\w[\w-]*)\.service$/;
+const jobRunner = /^(?:crond?|cronie|anacron|atd)\.service$/;
 
 export class ClientNames {
   readonly #machine: Machine;
@@ -39,7 +38,8 @@ export class ClientNames {
     const ownGroup = /^0::(.+)$/m.exec(machine.read('/proc/self/cgroup'))?.[1];
     const isIncidental = (group: string): boolean =>
       (loginSession.test(group) && group !== ownGroup) ||
-      commandRunner.test(unitOf(group)) ||
+      jobRunner.test(unitOf(group)) ||
+      ['command', 'housekeeping'].includes(purposeOf(unitOf(group)) ?? '') ||
       units?.get(unitOf(group))?.TriggeredBy?.includes('.timer') === true;
     for (const edge of due) {
       const own = sockets.filter(({ address, port }) => address === edge.address && port === edge.port);

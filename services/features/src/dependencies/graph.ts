@@ -4,8 +4,8 @@ import { type GraphSource, type Need, type Subject, type SubjectId, subjectId } 
 import type { FinderView } from '../finder.js';
 import { servedPortsKind, tagOf } from '../shared/served-ports.js';
 import { sshPort } from './flows.js';
-import { dependenciesKind, type Use } from './record.js';
-import { failingTargets, isFailing, nodesByTag } from './targets.js';
+import { dependenciesKind, isFailing, type Use } from './record.js';
+import { failingTargets, nodesByTag } from './targets.js';
 
 /** The unit without a name stands for the programs of a machine whose units the kernel has not named. */
 const unnamedUnit = '';
@@ -62,7 +62,7 @@ function needsOfFaults(view: FinderView): Map<SubjectId, Need[]> {
   const add = (from: SubjectId, need: Need): void => {
     const known = needs.get(from) ?? [];
     needs.set(from, known);
-    known.push({ origin: 'learned', ...need });
+    if (known.at(-1)?.subject !== need.subject) known.push({ origin: 'learned', ...need });
   };
   for (const { server, port, failing, place, about } of failingTargets(view)) {
     const name = String(port);
@@ -73,6 +73,9 @@ function needsOfFaults(view: FinderView): Map<SubjectId, Need[]> {
       const clients = server === null ? [subjectId('endpoint', use.client, name)] : unitSubjectsOf(use.client, use);
       for (const client of clients) add(client, { subject: about, state: 'failing' });
       if (server === null) add(about, { subject: subjectId('route', use.client), pool: 'routes' });
+      // A firewall that blocks every port also cuts the gossip, so the findings of the mesh about these machines join in.
+      else if (place !== 'port')
+        for (const link of meshSubjectsOf(use.client, server)) add(link, { subject: about, state: 'failing' });
     }
   }
   return needs;
@@ -80,4 +83,12 @@ function needsOfFaults(view: FinderView): Map<SubjectId, Need[]> {
 
 function unitSubjectsOf(node: NodeId, use: Use): SubjectId[] {
   return unitsOf(use).map((unit) => subjectId('unit', node, unit));
+}
+
+function meshSubjectsOf(client: NodeId, server: NodeId): SubjectId[] {
+  return [
+    subjectId('path', '', [client, server].sort().join(' ')),
+    subjectId('path', client),
+    subjectId('path', server),
+  ];
 }

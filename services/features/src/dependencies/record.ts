@@ -47,6 +47,10 @@ export interface Dependencies {
 
 export const dependencyLimits = { uses: 64, unitsPerUse: 3, unitBytes: 48, hints: 8, portsPerHint: 3 } as const;
 
+export function isFailing({ state }: Use): boolean {
+  return state === 'suspect' || state === 'failing';
+}
+
 const outsideTag = '000000000000';
 
 const useField = field.object<Use>({
@@ -83,6 +87,7 @@ export const dependenciesKind: RecordKind<Dependencies> = {
   name: 'dependencies',
   number: 42,
   summary: 'The ports that the programs of the machine use, by node id, and whether their attempts fail.',
+  showsFault: ({ uses }) => uses.some(isFailing),
   examples: [
     { uses: [], hints: [] },
     {

@@ -3,7 +3,7 @@ import type { NodeId } from '@starling/gossip/format';
 import { type SubjectId, subjectId } from '../base/graph/subject.js';
 import type { FinderView } from '../finder.js';
 import { type NodeTag, type ServedPort, servedPortsKind, tagOf } from '../shared/served-ports.js';
-import { dependenciesKind, type Use } from './record.js';
+import { dependenciesKind, isFailing, type Use } from './record.js';
 
 export interface ClientUse extends Use {
   readonly client: NodeId;
@@ -29,10 +29,6 @@ export interface FailingTarget {
   readonly place: 'port' | 'server' | 'client' | 'path' | 'unknown';
   /** Faults with the same subject become one incident, as when a firewall closes two ports of one server. */
   readonly about: SubjectId;
-}
-
-export function isFailing({ state }: Use): boolean {
-  return state === 'suspect' || state === 'failing';
 }
 
 /** Returns a function that finds the node with a tag. A tag that two nodes share names neither node. */

@@ -8,8 +8,7 @@ import { servedPortsKind } from '../shared/served-ports.js';
 import { Counters } from './counters.js';
 import type { Edge } from './edges.js';
 import type { Learner } from './learner.js';
-import { dependenciesKind } from './record.js';
-import { isFailing } from './targets.js';
+import { dependenciesKind, isFailing } from './record.js';
 
 const tickMs = 15_000;
 const minScanIntervalMs = 60_000;

@@ -1,0 +1,268 @@
+import { createHash } from 'node:crypto';
+import { describe, expect, it } from 'vitest';
+import { parseTcpSockets } from '../shared/machine/connections.js';
+import { incoming, listen, outgoing, type Socket, Town, type TownMachine } from './town.fixture.js';
+
+const appAddress = '192.0.2.1';
+const dbAddress = '192.0.2.2';
+const shop = { group: '/system.slice/shop.service' };
+const trace = { state: 'TIME-WAIT' } as const;
+const retrying = { state: 'SYN-SENT', retransmits: 2 } as const;
+const refused = { ActiveOpens: 5, AttemptFails: 5 };
+const unreachable = 'app cannot reach port 6379 (user 0) on db, although the port is open';
+
+/** Starts two peers. The database listens at port 6379. */
+async function pair(
+  ofApp: readonly Socket[] = outgoing(2, dbAddress, 6_379, shop),
+  ofDb: readonly Socket[] = incoming(2, appAddress, 6_379),
+): Promise<{ town: Town; app: TownMachine; db: TownMachine }> {
+  const town = new Town();
+  const app = await town.add('app', ofApp);
+  const db = await town.add('db', [listen(6_379), ...ofDb]);
+  town.connect(app, appAddress, db, dbAddress);
+  return { town, app, db };
+}
+
+it('the parser reads the lines of a real kernel', () => {
+  const sockets = parseTcpSockets(`
+   0: 0100007F:BB90 0100007F:18EB 01 00000005:00000000 01:000000DC 00000004     0        0 117584 2 000000000285ffe3 332 4 30 1 -1
+   1: 00000000000000000000000001000000:18EB 00000000000000000000000001000000:AEBE 06 00000000:00000000 03:00001764 00000000     0        0 0 3 0000000061971d58
+   2: 0000000000000000FFFF00000100007F:18EB 0000000000000000FFFF00000100007F:BB98 08 00000000:00000004 00:00000000 00000000     0        0 118496 1 000000004bc66656 20 4 28 10 -1`);
+
+  expect(sockets).toMatchObject([
+    { localPort: 48_016, remoteAddress: '127.0.0.1', remotePort: 6_379, timer: 1, retransmits: 4, inode: '117584' },
+    { localPort: 6_379, remoteAddress: '::1', state: 6, timer: 3, timerMs: 59_880, inode: '0' },
+    { remoteAddress: '127.0.0.1', state: 8, unreadBytes: 4 },
+  ]);
+});
+
+describe('an edge', () => {
+  it.each([
+    ['pooled connections', outgoing(2, dbAddress, 6_379, shop), [], 'app (shop.service) > db:6379'],
+    ['traces at the client', outgoing(9, dbAddress, 6_379, trace), [], 'app > db:6379'],
+    ['traces at the server', [], incoming(9, appAddress, 6_379, trace), 'app > db:6379'],
+    ['connections within a machine', [], outgoing(1, '127.0.0.1', 6_379, shop), 'db (shop.service) > db:6379'],
+    ['connections to a server outside', outgoing(1, '198.51.100.7', 5_432), [], 'app > outside:5432'],
+  ])('is learned from %s after two minutes', async (_title, ofApp, ofDb, edge) => {
+    const { town } = await pair(ofApp, ofDb);
+    await town.run(1.5);
+    expect(town.edges()).toEqual([]);
+    await town.run(2.5);
+    expect(town.edges()).toEqual([`${edge} working`]);
+  });
+
+  it('to a node that is no peer is found by the port numbers of both ends, also over IPv6', async () => {
+    const town = new Town();
+    await town.add('app', outgoing(2, '2001:db8::2', 6_379, shop));
+    await town.add('db', [listen(6_379), ...incoming(2, '2001:db8::1', 6_379)]);
+    await town.add('other', [listen(6_379), ...incoming(500, '2001:db8::9', 6_379)]);
+    await town.add('busy', outgoing(3, '192.0.2.2', 80, {}, 50_000));
+    await town.add('web', [listen(80), ...incoming(90, '192.0.2.1', 80, trace, 50_000)]);
+    await town.run(5);
+
+    expect(town.edges()).toEqual(['app (shop.service) > db:6379 working', 'busy > web:80 working']);
+  });
+
+  it('is not learned from SSH, a login session, cron, or the connections and probes of Starling', async () => {
+    const { town, app } = await pair(
+      [
+        listen(9_740, 77),
+        ...outgoing(1, dbAddress, 22),
+        ...outgoing(1, dbAddress, 9_740),
+        ...outgoing(1, dbAddress, 443, { inode: 78 }),
+        ...outgoing(1, dbAddress, 5_432, { group: '/user.slice/user-1000.slice/session-4.scope' }),
+        ...outgoing(1, dbAddress, 873, { group: '/system.slice/cron.service' }),
+        ...outgoing(6, dbAddress, 80, trace),
+      ],
+      incoming(6, appAddress, 6_379, trace),
+    );
+    for (const inode of [77, 78]) app.host.links.set(`/proc/self/fd/${inode}`, `socket:[${inode}]`);
+    for (const port of [80, 6_379]) town.time.scheduler.every(5_000, () => app.onOwnAttempt(dbAddress, port));
+    await town.run(10);
+
+    expect(town.edges()).toEqual([]);
+  });
+
+  it('that is no longer used becomes idle, is never a finding, and fades', async () => {
+    const { town, app } = await pair();
+    await town.run(20);
+    app.sockets = [];
+    await town.run(7);
+    expect([town.edges(), town.texts()]).toEqual([['app (shop.service) > db:6379 idle'], []]);
+    await town.run(15);
+    expect(town.edges()).toEqual([]);
+  });
+
+  it('survives a table that cannot be read', async () => {
+    const { town, app } = await pair();
+    await town.run(4);
+    app.host.failures.set('/proc/net/tcp', 'EIO');
+    await town.run(30);
+
+    expect(town.edges()).toEqual(['app (shop.service) > db:6379 working']);
+  });
+
+  it('is not learned in a pod, or if the learning is off', async () => {
+    const town = new Town();
+    const sockets = outgoing(1, dbAddress, 6_379);
+    await town.add('pod', sockets, ({ host }) => (host.system = { ...host.system, container: 'pod' }));
+    await town.add('off', sockets, undefined, 'false');
+    await town.run(5);
+
+    expect([town.payloads, town.machines.map(({ tableReads }) => tableReads)]).toEqual([[], [0, 0]]);
+  });
+});
+
+describe('a path that worked', () => {
+  it.each([
+    ['new connections get no answer', outgoing(1, dbAddress, 6_379, retrying), { TCPTimeouts: 5 }],
+    ['open connections get no answer', outgoing(2, dbAddress, 6_379, { retransmits: 5 }), { TCPTimeouts: 5 }],
+    ['connections are refused', [], refused],
+  ])('fails within 90 s if %s, and recovers with the next connection', async (_title, sockets, rates) => {
+    const { town, app } = await pair();
+    await town.run(5);
+    const healthy = app.sockets;
+    Object.assign(app, { sockets, rates });
+    await town.run(0.5);
+    expect(town.texts()).toEqual([]);
+    await town.run(1);
+    expect(town.texts()).toEqual([unreachable]);
+    await town.run(90);
+    expect(town.texts()).toEqual([unreachable]);
+    expect(app.logged).toEqual([{ server: '192.0.2.2:6379', units: ['shop.service'] }]);
+    Object.assign(app, { sockets: healthy, rates: {} });
+    await town.run(1.25);
+    expect(town.texts()).toEqual([]);
+  });
+
+  it.each([
+    [
+      'one connection of a pool is stuck',
+      [...outgoing(2, dbAddress, 6_379), ...outgoing(1, dbAddress, 6_379, { retransmits: 9 }, 41_000)],
+      {},
+    ],
+    [
+      'old connections are stuck after a failover',
+      [...outgoing(2, dbAddress, 6_379, { retransmits: 9 }), ...outgoing(2, '192.0.2.3', 6_379)],
+      {},
+    ],
+    ['its client stops, and a proxy on the same machine is refused', [], { ...refused, OutRsts: 5 }],
+    ['its client stops during a half-open port scan', [], { AttemptFails: 500 }],
+    [
+      'a server fails that has never worked',
+      [...outgoing(2, dbAddress, 6_379), ...outgoing(1, dbAddress, 81, retrying)],
+      {},
+    ],
+  ])('is no finding if %s', async (_title, sockets, rates) => {
+    const { town, app } = await pair();
+    await town.run(5);
+    Object.assign(app, { sockets, rates });
+    await town.run(8);
+
+    expect(town.texts()).toEqual([]);
+  });
+
+  it('is not blamed for the refused probes of Starling, or for refusals that are usual on the machine', async () => {
+    for (const isOwn of [true, false]) {
+      const { town, app } = await pair();
+      if (!isOwn) app.rates = refused;
+      await town.run(10);
+      if (isOwn) town.time.scheduler.every(3_000, () => app.onOwnRefusal('192.0.2.9'));
+      Object.assign(app, { sockets: [], rates: refused });
+      await town.run(5);
+      expect(town.texts()).toEqual([]);
+    }
+  });
+
+  it('waits five minutes for a closed port, and is reported only once if the client later retries rarely', async () => {
+    const { town, app, db } = await pair();
+    await town.run(5);
+    db.sockets = [];
+    Object.assign(app, { sockets: [], rates: refused });
+    await town.run(4.5);
+    expect(town.texts()).toEqual([]);
+    await town.run(2.5);
+    expect(town.texts()).toEqual(['app cannot reach port 6379 (user 0) on db; the port is closed']);
+    app.rates = {};
+    await town.run(8);
+    app.sockets = outgoing(1, dbAddress, 6_379, retrying);
+    await town.run(8);
+    expect([town.texts(), town.edges()]).toEqual([[], []]);
+  });
+
+  it('is only a note if one machine loses one of several outside servers with the same port', async () => {
+    const working = outgoing(1, '198.51.100.7', 443);
+    const { town, app } = await pair([...working, ...outgoing(1, '198.51.100.8', 443)]);
+    await town.run(5);
+    app.sockets = [...working, ...outgoing(1, '198.51.100.8', 443, retrying)];
+    await town.run(3);
+
+    expect(town.findings()).toMatchObject([{ text: 'app cannot reach port 443 outside the network', isQuiet: true }]);
+  });
+});
+
+describe('a port with regular clients', () => {
+  const info = (lastSentMs: number): string => `bytes_sent:90 bytes_received:80 lastsnd:${lastSentMs}`;
+
+  it.each([
+    ['does not answer if requests wait and nothing is sent', { unread: 14, info: info(90_000) }, 'unanswered'],
+    ['works if it still sends answers', { unread: 14, info: info(300) }, 'open'],
+    ['works if it is a slow one-way receiver', { unread: 60_000, info: 'bytes_received:9000000' }, 'open'],
+    ['works if it has leaked some connections', { state: 'CLOSE-WAIT', info: info(90_000) }, 'open'],
+  ] as const)('%s', async (_title, more, state) => {
+    const { town, db } = await pair();
+    await town.run(5);
+    db.sockets = [listen(6_379), ...incoming(2, appAddress, 6_379, more)];
+    await town.run(3);
+
+    expect(town.portStates(db)).toEqual([`6379 ${state}`]);
+  });
+
+  it.each([
+    [4, 6_379, 'open'],
+    [5, 6_379, 'restarting'],
+    [9, 8_000, 'open'],
+  ])('after %i restarts of port %i is %s', async (restarts, port, state) => {
+    const { town, db } = await pair();
+    await town.run(5);
+    for (let i = 1; i <= restarts; i++) {
+      db.sockets = [listen(port, i), ...incoming(2, appAddress, 6_379)];
+      await town.run(0.5);
+    }
+
+    expect(town.portStates(db)).toContain(`${port} ${state}`);
+  });
+});
+
+it('no published byte has an address, or a hash of an address, and the records do not depend on the addresses', async () => {
+  const publish = async (subnet: string): Promise<Buffer> => {
+    const town = new Town();
+    const unit = { group: `/system.slice/tunnel@${subnet}.7.service` };
+    const app = await town.add('app', [
+      ...outgoing(2, `${subnet}.2`, 6_379),
+      ...outgoing(1, `${subnet}.7`, 5_432, unit),
+    ]);
+    await town.add('db', [listen(6_379), ...incoming(2, `${subnet}.1`, 6_379)]);
+    await town.run(5);
+    app.sockets = [...outgoing(1, `${subnet}.2`, 6_379, retrying), ...outgoing(1, `${subnet}.7`, 5_432, retrying)];
+    await town.run(3);
+    expect(town.texts()).toHaveLength(2);
+    return Buffer.concat([...town.payloads.map(({ bytes }) => bytes), Buffer.from(JSON.stringify(town.findings()))]);
+  };
+  const sent = await publish('192.0.2');
+
+  expect(sent.equals(await publish('198.51.100'))).toBe(true);
+  for (const form of ['192.0.2', Buffer.of(192, 0, 2), createHash('sha256').update(dbAddress).digest().subarray(0, 4)])
+    expect(sent.includes(form)).toBe(false);
+});
+
+it('a large table is read rarely, also while the counters keep rising, and a machine without connections only once', async () => {
+  const town = new Town();
+  const busy = await town.add('busy', outgoing(9_000, dbAddress, 6_379));
+  const idle = await town.add('idle');
+  busy.rates = { ActiveOpens: 900, TCPTimeouts: 50 };
+  await town.run(30);
+
+  expect(busy.tableReads).toBeLessThanOrEqual(12);
+  expect(idle.tableReads).toBe(1);
+});

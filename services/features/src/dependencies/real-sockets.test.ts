@@ -1,0 +1,49 @@
+/** Compares the readers with the real kernel and the real `ss`, on loopback connections of this test. */
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { readTcpSockets } from '../shared/machine/connections.js';
+import { openMachine, openSystemHost } from '../shared/machine/index.js';
+import { VirtualTime } from '../shared/virtual-time.fixture.js';
+import { sortIntoFlows } from './flows.js';
+import { isSilent, readOwnedSockets } from './ss.js';
+
+const hasSs = process.platform === 'linux' && spawnSync('ss', ['-V']).status === 0;
+const loopbacks = networkInterfaces()['lo']?.map(({ address }) => address) ?? [];
+
+describe.runIf(hasSs).each(loopbacks)('a connection to %s', (address) => {
+  it('is seen at both ends, with its control group, and is silent until the server answers', async () => {
+    const time = new VirtualTime();
+    const machine = openMachine({ host: openSystemHost(), root: '', clock: time, scheduler: time.scheduler });
+    const attempts: unknown[] = [];
+    machine.host.watchOwnConnections?.(
+      (...[host, port]) => attempts.push([host, port]),
+      () => undefined,
+    );
+    const server = createServer({ allowHalfOpen: true, pauseOnConnect: true }).listen(0, address);
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    const client = connect({ host: address, port, allowHalfOpen: true });
+    const [[accepted]] = (await Promise.all([once(server, 'connection'), once(client, 'connect')])) as [
+      [Socket],
+      unknown,
+    ];
+    onTestFinished(() => void [client.destroy(), accepted.destroy(), server.close()]);
+
+    const flows = sortIntoFlows((await readTcpSockets(machine)) ?? [], new Set());
+    const flow = { address, port, clientPorts: new Set([client.localPort ?? 0]) };
+    for (const side of [flows.incoming, flows.outgoing])
+      expect(side.filter((each) => each.port === port)).toMatchObject([flow]);
+    expect(attempts).toEqual([[address, port]]);
+    expect(await readOwnedSockets(machine, [flow])).toMatchObject([
+      { address, port, controlGroup: expect.stringMatching(/^\//) },
+    ]);
+    client.end('request');
+    await vi.waitFor(async () => expect(await isSilent(machine, port)).toBe(true), 20_000);
+    accepted.write('answer');
+    await once(client, 'data');
+    expect(await isSilent(machine, port)).toBe(false);
+  });
+});
