@@ -17,6 +17,7 @@ import { savedReceivers, saveReceivers } from '../../services/cli/src/hosts/rece
 import { journalFile } from '../../services/features/src/changes/stored-journal.js';
 import { stripSlots } from '../../services/features/src/shared/probes/strip.js';
 import { formatState, parseState } from '../../services/features/src/shared/state.js';
+import { availabilityFile } from '../../services/features/src/checks/availability.js';
 import { votesFile } from '../../services/features/src/checks/saved-votes.js';
 import { healthFile } from '../../services/features/src/cluster-health/saved-health.js';
 import { expectationsFile } from '../../services/features/src/expectations/stored.js';
@@ -281,6 +282,11 @@ export const samples: Readonly<Record<string, Sample>> = {
       facts: { bootId: 'a boot id', kernel: '6.8.0-52-generic', name: 'web-1', version: '0.2.0', policy: '0123abcd' },
       packages: { path: '/var/log/dpkg.log', inode: 7, size: 4_096, modifiedMs: timeMs },
     },
+  ),
+  'check-availability.json': textSample(
+    (histories) => formatState(availabilityFile, histories),
+    (text) => parseState(availabilityFile, text),
+    new Map([['shop', { day: [[500_000, 3_600, 3_540, 42_480]], month: [[20_833, 60, 60, 720]], year: [] }]]),
   ),
   'checks.json': textSample(
     (votes) => formatState(votesFile, votes),

@@ -32,6 +32,9 @@ it('a service that fails a fifth of its requests sends one message within ten mi
   expect(fleet.takeTexts()).toEqual([
     expect.stringMatching(/^Warning: shop: unreliable .* probes fail: HTTP status 500/),
   ]);
+  const [shop] = (await fleet.api('listChecks')).checks;
+  expect(shop?.history?.day.observedSeconds).toBeGreaterThan(600);
+  expect(shop?.history?.day.availability).toSatisfy((share: number) => share > 0.8 && share < 1);
 });
 
 it('a resolver that loses 30 % of the queries is one message about DNS, and no outage of the shop', async () => {

@@ -118,6 +118,7 @@ export class CheckSimulation {
         return isStopped ? new Promise(() => undefined) : answer;
       },
       ownAddresses: () => [host.name.replace('host-', '10.0.0.')],
+      savedAvailability: { loaded: null, track: () => undefined, save: async () => undefined },
       saved: {
         loaded: host.saved === null ? null : parseState(votesFile, host.saved),
         track: (current) => (currentVotes = current),
@@ -150,6 +151,14 @@ export class CheckSimulation {
       const causes = findings.map(({ cause }) => cause).join();
       if (causes !== (this.timeline.at(-1) ?? '')) this.timeline.push(causes);
     }
+  }
+
+  /** Lets every node evaluate the checks, as a real node does by itself. */
+  evaluateEverywhere(): void {
+    for (const host of this.hosts)
+      host.checks?.findings(
+        finderViewOf({ asOf: this.#asOf(host), nodes: this.#currentStatuses(), record: this.#record }),
+      );
   }
 
   probersOf(check: string): SimulatedHost[] {

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { reportHistory } from '../../services/features/src/checks/report.js';
 import { maxExtraAttempts } from '../../services/features/src/shared/verdicts/attempts.js';
 import { CheckSimulation } from './check-simulation.js';
 
@@ -153,4 +154,31 @@ describe('passing states', () => {
     await simulation.advance(600);
     expect(simulation.timeline).toEqual(['check-down', '']);
   });
+});
+
+it('the availability of a check outlasts an edit of the check and the replacement of every node', async () => {
+  const simulation = await startWarm();
+  const run = async (minutes: number): Promise<void> => {
+    for (let minute = 0; minute < minutes; minute++)
+      await simulation.advance(60).then(() => simulation.evaluateEverywhere());
+  };
+  await run(100);
+  simulation.answer = () => badGateway;
+  await run(30);
+  simulation.answer = () => ({ durationMs: 40 });
+  await simulation.apply({ shop: { url, contains: 'ok' } });
+  await run(120);
+  for (const host of simulation.hosts) {
+    await simulation.kill(host);
+    simulation.boot(host);
+    await run(65);
+  }
+  for (const { checks } of simulation.hosts)
+    for (const { availability, durationSeconds, observedSeconds } of Object.values(
+      reportHistory(checks!.totalsOf('shop')),
+    )) {
+      expect(observedSeconds / 60).toBeGreaterThan(400);
+      expect(((1 - availability!) * observedSeconds) / 60).toBeCloseTo(30, -0.5);
+      expect(durationSeconds).toBeCloseTo(0.04, 2);
+    }
 });

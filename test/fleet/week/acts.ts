@@ -155,6 +155,25 @@ export const acts: Readonly<Record<string, Act>> = {
       reconnect();
     },
   },
+  'a single probe fails': {
+    on: ['search-1'],
+    perWeek: 20,
+    run: async (machine, fleet) => {
+      const search = machine.service('search');
+      const known = fleet.probes.length;
+      search.failureShare = 1;
+      while (!fleet.probes.slice(known).some(({ request }) => request.target.port === 9_200)) await fleet.sleep('1s');
+      search.failureShare = 0;
+    },
+  },
+  'one prober has a slow path to the shop': {
+    on: ['lb-1'],
+    perWeek: 2,
+    run: async (_machine, { network, timeline }) => {
+      // Each check has one prober in zone-a.
+      timeline.after('7m', network.impair({ from: ['ops-1', 'app-1'], to: ['lb-1'], port: 80, loss: 0, delayMs: 900 }));
+    },
+  },
   'the resolver restarts': {
     on: ['ops-1'],
     perWeek: 2,

@@ -8,10 +8,17 @@ import type { ServiceSpec } from '../rig/service.js';
 const mailer: ServiceSpec = { name: 'mailer', uid: 35, ports: [2_525], restart: 'on-failure', restartDelay: '5s' };
 const reports: ServiceSpec = { name: 'reports', program: 'java', uid: 36, ports: [8_443], startup: '130s' };
 
+/** The search has always been slow, which is no finding. */
+function withSlowSearch(service: ServiceSpec): ServiceSpec {
+  return service.name === 'search' ? { ...service, responseMs: 2_000 } : service;
+}
+
 export async function startSite(seed: number): Promise<Fleet> {
   const { machines } = shop();
   const withServices = machines.map((spec) =>
-    spec.name === 'ops-1' ? { ...spec, services: [mailer, reports] } : spec,
+    spec.name === 'ops-1'
+      ? { ...spec, services: [mailer, reports] }
+      : { ...spec, services: (spec.services ?? []).map(withSlowSearch) },
   );
   const fleet = await Fleet.start(shop({ seed, machines: withServices, warmUp: '5m' }));
   scheduleJob(fleet.machine('ops-1'), { name: 'orders', every: '15m', duration: '20s' });

@@ -59,13 +59,14 @@ const stripOf = ({ strip, state }: Place): string => (state === 'down' ? `${stri
     </header>
     <ul class="rows">
       <li v-for="check in shown" :key="check.name" class="row" :data-check="check.name" :data-state="check.state">
-        <StateIcon v-if="check.state === 'up' && error === null" state="alive" />
+        <span v-if="check.verdict === 'starting'" />
+        <StateIcon v-else-if="(check.verdict ?? check.state) === 'up' && error === null" state="alive" />
         <SeverityIcon v-else :severity="check.state === 'down' ? 'critical' : 'warning'" />
         <div class="what">
           <p>
             <strong class="name">{{ check.name }}</strong>
             {{ check.summary
-            }}<template v-if="check.since !== null && check.state !== 'up'">
+            }}<template v-if="check.since !== null && (check.verdict ?? check.state) !== 'up'">
               since {{ formatSince(Date.parse(check.since), nowMs) }}</template
             ><template v-if="check.reason !== null">: {{ check.reason }}</template>
           </p>

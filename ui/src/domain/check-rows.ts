@@ -4,7 +4,7 @@ import { formatSince } from './format.js';
 
 /** What each digit of a strip stands for. */
 const slotResults = ['none', 'passed', 'failed', 'mixed'] as const;
-const stateOrder: readonly CheckInfo['state'][] = ['down', 'unknown', 'partial', 'up'];
+const stateOrder: readonly string[] = ['down', 'unknown', 'unreliable', 'slow', 'partial', 'starting', 'up'];
 const dayMs = 86_400_000;
 
 /** Neighbouring slots with the same result. */
@@ -16,8 +16,8 @@ export interface StripRun {
 
 /** Checks of one state keep the order of the policy, but an expiring certificate comes first. */
 export function worstChecksFirst(checks: readonly CheckInfo[]): CheckInfo[] {
-  const rank = ({ state, certificate }: CheckInfo): number =>
-    2 * stateOrder.indexOf(state) - Number(certificate?.isExpiring === true);
+  const rank = ({ state, verdict = state, certificate }: CheckInfo): number =>
+    2 * stateOrder.indexOf(verdict) - Number(certificate?.isExpiring === true);
   return [...checks].sort((a, b) => rank(a) - rank(b));
 }
 

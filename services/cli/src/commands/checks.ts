@@ -1,4 +1,5 @@
 /** `starling checks`: the state of each check of the policy. */
+import { setTimeout as delay } from 'node:timers/promises';
 import {
   apiRoutes,
   type CheckInfo,
@@ -13,9 +14,13 @@ import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
 import { commandName } from '../installation.js';
 import { formatTable } from '../table.js';
-import { CommandError, commandExitCodes } from '../usage.js';
+import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+import { csvCell } from './history.js';
 
-const stateOrder: readonly CheckInfo['state'][] = ['down', 'unknown', 'partial', 'up'];
+const verdictOrder: readonly string[] = ['down', 'unknown', 'starting', 'unreliable', 'slow', 'partial', 'up'];
+const spans = ['day', 'month', 'year'] as const;
+/** The command waits this long for the first results of a new check, and asks once a second. */
+const maxWaitSeconds = 30;
 /** The symbols for the digits of a strip. */
 const stripSymbols = ' .#+';
 
@@ -23,19 +28,28 @@ export const checks = defineCommand({
   name: 'checks',
   group: 'Every day',
   summary: 'show whether the checked services are up, and from where',
-  details: 'The exit code is 3 if a check is down or unknown.',
-  examples: ['checks', 'checks shop'],
+  details: 'The exit code is 3 if a check is down or unknown. The command waits for the first results of a new check.',
+  examples: ['checks', 'checks shop', 'checks --csv'],
   arguments: { name: { help: 'the name of one check, to see each place with its last day' } },
-  flags: { ...queryFlags, json: { help: 'print JSON' } },
-  async run({ name, url, dir, from, json }): Promise<number> {
+  flags: { ...queryFlags, json: { help: 'print JSON' }, csv: { help: 'print CSV, with availability and duration' } },
+  async run({ name, url, dir, from, json, csv }): Promise<number> {
+    if (json && csv) throw new UsageError('Choose either --json or --csv.');
     const path = `${paths.checks}${queryFor(from)}`;
-    const all = await fetchFrom<ChecksResponse>(await gatewayUrl(url, dir), path, apiRoutes.listChecks.response);
+    const gateway = await gatewayUrl(url, dir);
+    const ask = (): Promise<ChecksResponse> => fetchFrom<ChecksResponse>(gateway, path, apiRoutes.listChecks.response);
+    const isAwaited = (check: CheckInfo): boolean =>
+      check.verdict === 'starting' && check.name === (name ?? check.name);
+    let all = await ask();
+    for (let second = 0; second < maxWaitSeconds && all.checks.some(isAwaited); second++)
+      all = await delay(1_000).then(ask);
     const answer = { ...all, checks: all.checks.filter((check) => name === undefined || check.name === name) };
     if (name !== undefined && answer.checks.length === 0) {
       const names = all.checks.map((check) => check.name);
       throw new CommandError(printable(`The policy has no check ${name}${suggestName(name, names) || '.'}`));
     }
-    process.stdout.write(json ? `${printableJson(answer)}\n` : formatChecks(answer, name !== undefined));
+    process.stdout.write(
+      json ? `${printableJson(answer)}\n` : csv ? checksCsv(answer) : formatChecks(answer, name !== undefined),
+    );
     const isWell = answer.checks.every(({ state }) => state === 'up' || state === 'partial');
     return isWell ? commandExitCodes.done : commandExitCodes.unhealthy;
   },
@@ -44,16 +58,55 @@ export const checks = defineCommand({
 /** The worst checks come first. */
 export function formatChecks({ asOf, checks: list }: ChecksResponse, showsPlaces: boolean): string {
   if (list.length === 0) return `There are no checks. Add some to a policy, and run "${commandName()} apply <file>".\n`;
-  return [...list]
-    .sort((a, b) => stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state))
-    .map((check) => `${printable(describeCheck(check, asOf.time))}\n${showsPlaces ? formatPlaces(check) : ''}`)
-    .join('');
+  const sorted = [...list].sort((a, b) => verdictOrder.indexOf(verdictOf(a)) - verdictOrder.indexOf(verdictOf(b)));
+  const describe = (check: CheckInfo): string =>
+    `${printable(describeCheck(check, asOf.time))}\n${showsPlaces ? formatPlaces(check) : ''}`;
+  return sorted.map(describe).join('') + formatHistories(sorted);
+}
+
+function verdictOf({ verdict, state }: CheckInfo): string {
+  return verdict ?? state;
+}
+
+function formatHistories(list: readonly CheckInfo[]): string {
+  const rows = list.flatMap(({ name, history }) => {
+    if (history === undefined || history.year.availability === null) return [];
+    const cells = spans.map((span) => {
+      const { availability, durationSeconds } = history[span];
+      // Round down, so that a check with an outage never shows 100 %.
+      const percent = availability === null ? '' : `${Math.floor(1e4 * availability + 1e-6) / 100} %`;
+      return [percent, describeDuration(durationSeconds)].filter((text) => text !== '').join(', ');
+    });
+    return [[printable(name), ...cells, describeObserved(history.year.observedSeconds)]];
+  });
+  return rows.length === 0 ? '' : `\n${formatTable([['AVAILABILITY', 'DAY', 'MONTH', 'YEAR', 'OBSERVED'], ...rows])}`;
+}
+
+function describeObserved(seconds: number): string {
+  if (seconds >= 2 * 86_400) return `${Math.floor(seconds / 86_400)} days`;
+  return seconds >= 7_200 ? `${Math.floor(seconds / 3_600)} h` : `${Math.ceil(seconds / 60)} min`;
+}
+
+export function checksCsv({ checks: list }: ChecksResponse): string {
+  const columns = spans.flatMap((span) => [
+    `${span}_availability`,
+    `${span}_duration_seconds`,
+    `${span}_observed_seconds`,
+  ]);
+  const rows = list.map((check) => {
+    const texts = [check.name, check.url, verdictOf(check), check.since ?? '', check.reason ?? ''].map(csvCell);
+    const totals = spans.map((span) => check.history?.[span]);
+    const figures = totals.flatMap((one) => [one?.availability, one?.durationSeconds, one?.observedSeconds]);
+    return [...texts, check.durationSeconds, ...figures];
+  });
+  const header = ['name', 'url', 'verdict', 'since', 'reason', 'duration_seconds', ...columns];
+  return [header, ...rows].map((cells) => `${cells.join(',')}\n`).join('');
 }
 
 /** Such as `shop: down from 3 of 3 places since 14:02 UTC: connection refused`. */
 function describeCheck(check: CheckInfo, now: string): string {
   const { name, state, summary, since, reason, durationSeconds, certificate } = check;
-  const start = since === null || state === 'up' ? '' : ` since ${timeOf(since, now)}`;
+  const start = since === null || verdictOf(check) === 'up' ? '' : ` since ${timeOf(since, now)}`;
   const detail = reason === null ? (state === 'up' ? `, ${describeDuration(durationSeconds)}` : '') : `: ${reason}`;
   const isValid = certificate !== null && certificate.notAfter > now;
   const expiry = isValid

@@ -27,6 +27,16 @@ const place = object({
   },
 });
 
+const totals = object({
+  availability: {
+    type: ['number', 'null'],
+    description:
+      'Share of the observed time in which the check was up, from 0 to 1. An unreliable check counts in part',
+  },
+  durationSeconds: { type: ['number', 'null'], description: 'Mean duration of the passing probes' },
+  observedSeconds: { type: 'number', description: 'The time in which the check had a verdict' },
+});
+
 const check = object(
   {
     name: { type: 'string' },
@@ -60,12 +70,16 @@ const check = object(
       description: 'The probers. Of more than 20, the failing ones are preferred',
     },
     omittedPlaces: { type: 'integer' },
+    history: {
+      ...object({ day: totals, month: totals, year: totals }),
+      description: 'The last 24 hours, 30 days and 52 weeks. Absent for a built-in check, and before release 0.3.0',
+    },
     cause: {
       type: 'string',
       description: 'Only for a built-in check: the cause of its findings, such as `cluster-dns`',
     },
   },
-  ['verdict', 'cause'],
+  ['verdict', 'history', 'cause'],
 );
 
 const checksResponse = object({

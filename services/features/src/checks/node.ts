@@ -22,9 +22,10 @@ import { checkSettings } from '../base/policy/check-settings.js';
 import { slotMs } from '../shared/probes/strip.js';
 import { readAuthorities } from '../shared/probes/trusted-context.js';
 import { isOverloaded } from '../shared/verdicts/overload.js';
+import { availabilityFile } from './availability.js';
 import { OwnChecks } from './own-checks.js';
 import { checkReadings } from './readings.js';
-import { addCheckMetrics, type OwnVerdict, reportCheck } from './report.js';
+import { addCheckMetrics, type OwnVerdict, reportCheck, reportHistory } from './report.js';
 import { votesFile } from './saved-votes.js';
 import { findSecret } from './secrets.js';
 
@@ -55,6 +56,7 @@ export const checksFeature: Feature<typeof settings> = {
       probe: proberOf(context),
       ownAddresses: () => ownAddresses(context),
       saved: await context.state(votesFile),
+      savedAvailability: await context.state(availabilityFile),
     });
     const currentView = (): FinderView =>
       finderViewOf({
@@ -65,7 +67,9 @@ export const checksFeature: Feature<typeof settings> = {
     network.onRecord(policyStatusKind, () => checks.onMembersChanged());
     addCheckMetrics(context.registry, (): OwnVerdict[] =>
       (checks.names.length === 0 ? [] : checks.verdicts(currentView())).flatMap((verdict) =>
-        verdict.places.filter(({ node }) => node.id === self.id).map((place) => ({ verdict, place })),
+        verdict.places
+          .filter(({ node }) => node.id === self.id)
+          .map((place) => ({ verdict, place, history: reportHistory(checks.totalsOf(verdict.check.name)) })),
       ),
     );
     return {
@@ -79,7 +83,10 @@ export const checksFeature: Feature<typeof settings> = {
           const view = currentView();
           const reports = checks
             .verdicts(view)
-            .map((verdict) => reportCheck(verdict, view, checks.memory.isStarting(verdict)));
+            .map((verdict) => ({
+              ...reportCheck(verdict, view, checks.memory.isStarting(verdict)),
+              history: reportHistory(checks.totalsOf(verdict.check.name)),
+            }));
           return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: [...reports, ...context.builtInChecks(view)] };
         },
       },

@@ -11,10 +11,19 @@ import type { PolicyInForce } from '../base/policy/policy.js';
 import { parseSubject, subjectId } from '../base/graph/subject.js';
 import { Assigner, type Assignment } from './assignment.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
+import { Availability, type Histories } from './availability.js';
 import { checkFindings } from './findings.js';
 import { VerdictMemory } from './verdict-memory.js';
 import { type EarlierVote, Prober, type CheckProberOptions } from './prober.js';
-import { type CheckQuality, checkQualityKind, hostedChecksKind, votesKind } from './record.js';
+import {
+  type CheckQuality,
+  checkQualityKind,
+  checkTotalsKind,
+  type SpanName,
+  type Totals,
+  hostedChecksKind,
+  votesKind,
+} from './record.js';
 import { fittingItems } from '../shared/record-room.js';
 import type { Task } from '../shared/scheduler.js';
 import type { State } from '../shared/state.js';
@@ -32,6 +41,7 @@ export interface OwnChecksOptions extends Pick<
   /** Returns the IP addresses of this machine, without the loopback addresses. */
   readonly ownAddresses: () => readonly string[];
   readonly saved: State<SavedVotes>;
+  readonly savedAvailability: State<Histories>;
 }
 
 /**
@@ -43,10 +53,12 @@ const settleMs = 2_000;
 const refreshMs = 55_000;
 /** Check results that change within this time are published together in one message. */
 const batchMs = 250;
+const totalsIntervalMs = 3_600_000;
 
 export class OwnChecks {
   readonly #options: OwnChecksOptions;
   readonly memory = new VerdictMemory();
+  readonly #availability: Availability;
   readonly #assigner = new Assigner();
   readonly #prober: Prober;
   #policy: PolicyInForce | null = null;
@@ -57,6 +69,7 @@ export class OwnChecks {
   #settledAtMs = 0;
   #isAssignmentStale = false;
   #isTracked = false;
+  #isAvailabilityTracked = false;
   #hostedChecks: readonly number[] = [];
   #publishedAtMs = Number.NEGATIVE_INFINITY;
   #urgentPublication: Task | undefined;
@@ -65,6 +78,7 @@ export class OwnChecks {
     const { clock, scheduler, probe, publish, policy } = options;
     const saved = options.saved.loaded;
     this.#options = options;
+    this.#availability = new Availability(options.savedAvailability.loaded);
     this.#prober = new Prober({
       clock,
       scheduler,
@@ -96,8 +110,16 @@ export class OwnChecks {
 
   findings(view: FinderView): FindingDraft[] {
     const verdicts = this.verdicts(view);
-    this.memory.update(verdicts, this.#options.clock.now().monotonicMs);
+    const now = this.#options.clock.now();
+    this.memory.update(verdicts, now.monotonicMs);
+    this.#availability.update(verdicts, view, now);
+    if (verdicts.length > 0) this.#trackAvailability();
     return checkFindings(verdicts, view, this.memory);
+  }
+
+  totalsOf(name: string): Readonly<Record<SpanName, Totals>> {
+    const over = (span: SpanName): Totals => this.#availability.totalsOf(name, span, this.#options.clock.now().wallMs);
+    return { day: over('day'), month: over('month'), year: over('year') };
   }
 
   onMembersChanged(): void {
@@ -207,6 +229,20 @@ export class OwnChecks {
     const isHealthy = ({ quality }: CheckQuality): number => Number((quality.slow ?? quality.unreliable) === null);
     const worstFirst = [...qualities].sort((a, b) => isHealthy(a) - isHealthy(b));
     this.#options.publish(checkQualityKind, fittingItems(this.#options, checkQualityKind, worstFirst), { isUrgent });
+  }
+
+  /** Saves and publishes the availability every hour, from the first check on. */
+  #trackAvailability(): void {
+    if (this.#isAvailabilityTracked) return;
+    this.#isAvailabilityTracked = true;
+    const { savedAvailability, scheduler, policy, publish } = this.#options;
+    savedAvailability.track(() => this.#availability.histories, totalsIntervalMs);
+    const publishTotals = (): void => {
+      const own = (policy()?.checks ?? []).filter(({ name }) => this.names.includes(name));
+      const totals = own.map(({ id, name }) => ({ check: id, ...this.totalsOf(name) }));
+      if (totals.length > 0) publish(checkTotalsKind, fittingItems(this.#options, checkTotalsKind, totals));
+    };
+    scheduler.every(totalsIntervalMs, publishTotals);
   }
 
   /** Saves the results regularly from the first check on. A node that never probes writes no file. */

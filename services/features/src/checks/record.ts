@@ -150,3 +150,43 @@ export const checkQualityKind: RecordKind<readonly CheckQuality[]> = {
   ],
   ...codecOf(field.list(checkQualityField, maxChecks)),
 };
+
+export const spanNames = ['day', 'month', 'year'] as const;
+
+export type SpanName = (typeof spanNames)[number];
+
+/** The sums of a check's verdicts over a time. */
+export interface Totals {
+  /** The time in which the check had a verdict. */
+  readonly observedSeconds: number;
+  readonly upSeconds: number;
+  /** The mean duration of the passing probes. */
+  readonly durationMs: number;
+}
+
+export type CheckTotals = { readonly check: number } & Readonly<Record<SpanName, Totals>>;
+
+const totalsField = field.object<Totals>({
+  observedSeconds: field.integer(2 ** 25),
+  upSeconds: field.integer(2 ** 25),
+  durationMs: field.integer(maxDurationMs),
+});
+const exampleTotals: Totals = { observedSeconds: 86_400, upSeconds: 86_340, durationMs: 12 };
+
+export const checkTotalsKind: RecordKind<readonly CheckTotals[]> = {
+  name: 'check-totals',
+  number: 53,
+  summary: 'The availability and mean duration over a day, a month and a year of each check that the node probes.',
+  examples: [[], [{ check: 0xfedcba98, day: exampleTotals, month: exampleTotals, year: exampleTotals }]],
+  ...codecOf(
+    field.list(
+      field.object<CheckTotals>({
+        check: field.integer(maxCheckId),
+        day: totalsField,
+        month: totalsField,
+        year: totalsField,
+      }),
+      maxChecks,
+    ),
+  ),
+};

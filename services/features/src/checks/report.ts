@@ -2,6 +2,7 @@
 import { type CheckInfo, printable, zoneOf } from '@starling/contract';
 import { addScrapedMetric, type Registry } from '@starling/runtime/http';
 import type { FinderView } from '../finder.js';
+import { type SpanName, spanNames, type Totals } from './record.js';
 import { isExpiring } from './findings.js';
 import { outcomes } from '../shared/probes/outcomes.js';
 import { emptyStrip, shiftStrip } from '../shared/probes/strip.js';
@@ -60,6 +61,17 @@ export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView,
   };
 }
 
+type CheckHistory = NonNullable<CheckInfo['history']>;
+
+export function reportHistory({ day, month, year }: Readonly<Record<SpanName, Totals>>): CheckHistory {
+  const report = ({ observedSeconds, upSeconds, durationMs }: Totals): CheckHistory['day'] => ({
+    availability: observedSeconds === 0 ? null : Math.min(1, Math.round((1e6 * upSeconds) / observedSeconds) / 1e6),
+    durationSeconds: upSeconds === 0 ? null : Math.round(durationMs) / 1_000,
+    observedSeconds: Math.round(observedSeconds),
+  });
+  return { day: report(day), month: report(month), year: report(year) };
+}
+
 /**
  * For a check that this node probes: the combined result of all probing nodes (`verdict`), and this node's own result
  * (`place`).
@@ -67,6 +79,7 @@ export function reportCheck(verdict: CheckVerdict, { asOf, nameOf }: FinderView,
 export interface OwnVerdict {
   readonly verdict: CheckVerdict;
   readonly place: CheckPlace;
+  readonly history: CheckHistory;
 }
 
 /**
@@ -74,10 +87,16 @@ export interface OwnVerdict {
  * number of series does not grow with the network.
  */
 export function addCheckMetrics(registry: Registry, ownVerdicts: () => readonly OwnVerdict[]): void {
+  // All metrics of one scrape are read in the same turn of the event loop, and share one evaluation.
+  let evaluated: readonly OwnVerdict[] | undefined;
+  const currentVerdicts = (): readonly OwnVerdict[] => {
+    if (evaluated === undefined) queueMicrotask(() => (evaluated = undefined));
+    return (evaluated ??= ownVerdicts());
+  };
   const add = (name: string, help: string, valueOf: (own: OwnVerdict) => number | undefined): void => {
     const read = (): Record<string, number> =>
       Object.fromEntries(
-        ownVerdicts().flatMap((own) => {
+        currentVerdicts().flatMap((own) => {
           const value = valueOf(own);
           return value === undefined ? [] : [[own.verdict.check.name, value]];
         }),
@@ -100,6 +119,18 @@ export function addCheckMetrics(registry: Registry, ownVerdicts: () => readonly 
         return state === 'unknown' ? undefined : Number(state === degradation);
       },
     );
+  for (const span of spanNames) {
+    add(
+      `starling_check_${span}_availability_ratio`,
+      `Share of the last ${span} in which a check was up, whichever nodes probed it; unknown time does not count`,
+      ({ history }) => history[span].availability ?? undefined,
+    );
+    add(
+      `starling_check_${span}_duration_seconds`,
+      `Mean duration of the passing probes of a check in the last ${span}`,
+      ({ history }) => history[span].durationSeconds ?? undefined,
+    );
+  }
   add('starling_check_probe_success', "This node's own vote on a check: 1 if it passes, 0 if it fails", ({ place }) =>
     isUp(place.state),
   );

@@ -113,7 +113,7 @@ export function findQuality(
   return record && findEntry(record, check);
 }
 
-function findEntry<Entry extends { readonly check: number }>(
+export function findEntry<Entry extends { readonly check: number }>(
   entries: readonly Entry[],
   { id }: ServiceCheck,
 ): Entry | undefined {

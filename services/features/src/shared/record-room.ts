@@ -30,6 +30,7 @@ export const yieldingKinds: readonly string[] = [
   'suspicions',
   'workloads',
   'check-quality',
+  'check-totals',
 ];
 
 /**

@@ -22,7 +22,7 @@ export class CookieJar {
       // The last attribute of a name counts.
       parts.reverse();
       const attribute = (name: string): string | undefined =>
-        parts.find((part) => part.toLowerCase().split(/ *=/)[0] === name)?.replace(/^[^=]*=? */, '');
+        parts.find((part) => part.toLowerCase().split('=')[0]?.trimEnd() === name)?.replace(/^[^=]*=? */, '');
       const statedDomain = attribute('domain')?.replace(/^\./, '').toLowerCase() ?? '';
       const domain = statedDomain || from.host;
       const statedPath = attribute('path') ?? '';

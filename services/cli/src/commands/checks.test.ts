@@ -1,0 +1,38 @@
+import type { CheckInfo, ChecksResponse } from '@starling/contract';
+import { expect, it } from 'vitest';
+import { checksCsv, formatChecks } from './checks.js';
+
+const totals = { availability: 0.999999, durationSeconds: 0.012, observedSeconds: 86_400 };
+const up = {
+  name: 'mail',
+  url: 'tcp://mail:25',
+  state: 'up',
+  summary: 'up',
+  since: null,
+  reason: null,
+  durationSeconds: 0.002,
+  certificate: null,
+} as CheckInfo;
+const slow: CheckInfo = {
+  ...up,
+  name: 'shop',
+  verdict: 'slow',
+  summary: 'slow',
+  since: '2027-01-10T11:50:00.000Z',
+  reason: '=1,3 s',
+  history: { day: { ...totals, availability: 1 }, month: totals, year: { ...totals, observedSeconds: 864_000 } },
+};
+const answer = { asOf: { time: '2027-01-10T12:00:00.000Z' }, checks: [up, slow] } as ChecksResponse;
+
+it('a slow check comes first, and an outage never rounds up to 100 %', () => {
+  expect(formatChecks(answer, false)).toMatch(
+    /^shop: slow since 11:50 UTC: =1,3 s\nmail: up, 2 ms\n\n.*\nshop +100 %, 12 ms +99\.99 %, 12 ms +99\.99 %, 12 ms +10 days\n$/,
+  );
+});
+
+it('the CSV has a row for each check, also from a node without histories, and no formula', () => {
+  const [header, mail, shop] = checksCsv(answer).split('\n');
+  expect(header).toMatch(/^name,url,verdict,since,reason,duration_seconds,day_availability,.*,year_observed_seconds$/);
+  expect(mail).toBe('"mail","tcp://mail:25","up","","",0.002,,,,,,,,,');
+  expect(shop).toMatch(/,"slow",.*,"'=1,3 s",0.002,1,0.012,86400,0.999999,0.012,86400,0.999999,0.012,864000$/);
+});
