@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
+import { isThorough } from '../support/repetitions.js';
 import { valueAt, has, objects, findObject, root, run, helmSkipReason } from './helm.js';
 
 const skipReason = helmSkipReason || (has('promtool') ? '' : ' (skipped: no promtool on the PATH)');
@@ -162,7 +163,10 @@ function fired(series: Series, part: string, ruleFile = rules, evaluationInterva
       exp_samples: [{ labels: '{}', value: 0 }],
     })),
   };
-  writeFileSync(test, stringify({ rule_files: [ruleFile], evaluation_interval: evaluationInterval, tests: [group] }));
+  writeFileSync(
+    test,
+    JSON.stringify({ rule_files: [ruleFile], evaluation_interval: evaluationInterval, tests: [group] }),
+  );
   const { status, stdout, stderr } = run('promtool', ['test', 'rules', test]);
   // promtool reports each expression that is not 0 as a failure, and quotes it.
   const found = names.filter((name) => `${stdout}${stderr}`.includes(`alertname=\\"${name}\\"`));
@@ -332,7 +336,8 @@ describe.skipIf(!has('promtool'))('docs/monitoring/alerts.yaml', () => {
         ]),
       );
     expect(fired(translate(healthySeries), '30m', plainRules)).toEqual([]);
-    for (const [name, trouble] of alertCases)
+    // Both files come from one source, so the last case of each alert shows whether its labels were translated.
+    for (const [name, trouble] of isThorough ? alertCases : new Map(alertCases))
       expect(firing(translate({ ...healthySeries, ...trouble }), plainRules)).toEqual([name]);
   });
 });

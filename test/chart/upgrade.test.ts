@@ -3,7 +3,8 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { isInHistory, releases, skipReason, unpack } from '../compatibility/releases.js';
+import { isInHistory, lastRelease, releases, skipReason, unpack } from '../compatibility/releases.js';
+import { isThorough } from '../support/repetitions.js';
 import {
   chart,
   everyApi,
@@ -49,7 +50,10 @@ for (const release of releases)
       afterAll(() => rmSync(folder, { recursive: true }));
 
       it("render with today's templates, and keep every object, selector, volume and probe", () => {
-        for (const variant of readdirSync(join(released, 'ci'))) {
+        // The charts of earlier releases differ from the last release mainly in the values that they lack.
+        const isWanted = (variant: string): boolean =>
+          isThorough || release === lastRelease || /^(?:default|everything|own-volumes)\./.test(variant);
+        for (const variant of readdirSync(join(released, 'ci')).filter(isWanted)) {
           const values = ['--values', join(released, 'ci', variant)];
           const upgraded = render(reusing, ...values);
           for (const before of render(released, ...values)) {

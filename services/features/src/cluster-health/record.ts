@@ -99,6 +99,7 @@ export const clusterHealthKind: RecordKind<ClusterHealth> = {
       ],
     },
   ],
+  showsFault: ({ parts }) => parts.some(({ state }) => state !== 'working'),
   encode,
   decode,
 };

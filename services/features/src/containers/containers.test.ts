@@ -4,9 +4,9 @@ import type { NodeStatus } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
 import { MachineTree } from '../shared/machine/machine-tree.fixture.js';
 import type { FeatureContext } from '../feature.js';
-import { finderViewOf, runFinders } from '../finder.js';
+import { completeFinding, finderViewOf, runFinders } from '../finder.js';
 import { VirtualTime } from '../shared/virtual-time.fixture.js';
-import { containerFindings } from './findings.js';
+import { containerFindings, reviewLimitKills } from './findings.js';
 import { containersFeature } from './node.js';
 import { containersKind, type ContainersRecord } from './record.js';
 
@@ -84,4 +84,22 @@ it.each([1, 2] as const)('with cgroups v%d, lasting throttling is shown, but sho
   });
   const throttled = '(n1: shop/web is throttled by its CPU limit most of the time)';
   expect(shown).toEqual(['', '', '', '', throttled, throttled, '']);
+});
+
+it.each([
+  ['shop/report-x7k2p', false, 'workload//shop/report', true],
+  ['shop/report-x7k2p', true, 'workload//shop/report', undefined],
+  ['shop.service', false, 'unit/n1/shop.service', undefined],
+])('the kill of %s at its own limit (notify: %s) is about %s, and quiet: %s', (victim, isNotifying, about, isQuiet) => {
+  const asOf = { node: 'n1', name: 'n1', time: new Date(0).toISOString() };
+  const view = finderViewOf({ asOf, nodes: [], record: () => ({ isNotifying, problems: [] }) as never });
+  const draft = {
+    subject: 'n1',
+    cause: 'memory-limit',
+    severity: 'warning',
+    text: '',
+    about: `unit/n1/${victim}`,
+  } as const;
+  const [finding] = reviewLimitKills([completeFinding(draft, view)], view);
+  expect([finding?.about, finding?.isQuiet]).toEqual([about, isQuiet]);
 });

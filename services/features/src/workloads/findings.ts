@@ -107,7 +107,7 @@ function reportedNeeds(view: FinderView): ReadonlyMap<string, readonly Need[]> {
       else if (state === 'serves') append(needs, subjectId('check', '', reason), { subject: workload, isTarget: true });
       if (state !== 'placed') continue;
       const node = reason === '' ? '' : nodes.get(reason);
-      // The subject `pods` of a machine needs the kubelet and the machine, so this one edge covers all three.
+      // The subject `pods` of a machine needs the kubelet and the machine, so a single edge covers all three.
       if (node !== undefined) append(needs, workload, { subject: subjectId('cluster', node, 'pods') });
     }
   }

@@ -90,7 +90,7 @@ function blamedMachines(
   // Pods that the API server does not create have no machine.
   const isWidespread = workloadsOn.has('') || (workloadsOn.size >= 2 && workloadsOn.size > machineCount / 2);
   if (isWidespread) return machinesOf.size >= minWorkloads ? [''] : [];
-  // The same template runs on another machine, so the template is not at fault. The pods of a StatefulSet differ in
+  // A pod of this template runs on another machine, so the template is not at fault. The pods of a StatefulSet differ in
   // their volumes, and therefore prove nothing.
   const runsElsewhere = (name: string): boolean => {
     const { kind, ready = 0, isRollingOut } = statusOf(name) ?? {};

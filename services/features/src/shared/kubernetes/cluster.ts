@@ -134,7 +134,7 @@ export interface Cluster {
   open(): Promise<OpenCluster>;
   hasMachine(name: string): Promise<boolean>;
   /**
-   * Returns a string that changes whenever a Lease is renewed. By default, the Lease is that of the named machine's
+   * Returns a string that changes whenever a Lease is renewed. By default, the Lease belongs to the named machine's
    * kubelet, whose renewal shows that the kubelet is alive.
    */
   leaseRenewal(name: string, namespace?: string): Promise<string>;

@@ -69,5 +69,6 @@ export const machinesKind: WatcherKind<MachinesRecord, MachineState> = {
   ],
   encode,
   decode,
+  showsFault: ({ machines }) => machines.some(({ state, isOverdue }) => isOverdue || state === 'no-node'),
   reportsOf: ({ machines }) => machines,
 };

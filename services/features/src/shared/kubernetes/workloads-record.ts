@@ -84,6 +84,7 @@ export const workloadsKind: WatcherKind<WorkloadsRecord, WorkloadState> = {
   ],
   ...codecOf(recordField),
   maxBytes: maxRecordBytes,
+  showsFault: ({ reports }) => reports.some(({ state }) => state === 'died' || state === 'blocked'),
   reportsOf: ({ reports }) => reports,
 };
 
