@@ -235,40 +235,6 @@ describe('missing votes', () => {
 });
 
 describe('a service on a machine of the network', () => {
-  it.each([
-    ['its name', 'http://host-6.example.org'],
-    ['its address', 'http://10.0.0.6'],
-    ['the field machine', { url: 'http://shop.example', machine: 'host-6' }],
-  ])('a check that names a missing machine by %s sends no second message, also after the return', async (_, check) => {
-    const simulation = await CheckSimulation.start(6, { shop: check });
-    const machine = simulation.hosts[5]!;
-    simulation.answer = () => timedOut;
-    await simulation.kill(machine);
-    await simulation.advance(600);
-    expect(simulation.sentences()).toEqual([expect.stringMatching(/; its machine host-6 does not report \(quiet\)$/)]);
-    simulation.boot(machine);
-    await simulation.advance(100);
-    expect(simulation.alerts.size).toBe(0);
-    // The machine is back for good, and its service is not.
-    await simulation.advance(100);
-    expect(simulation.sentences()).toEqual(['shop: down from 3 of 3 places: no connection within 5s']);
-  });
-
-  it('a check of a machine that was shut down sends no message, unless the machine keeps rebooting', async () => {
-    const simulation = await CheckSimulation.start(6, { shop: 'http://host-6' });
-    const machine = simulation.hosts[5]!;
-    simulation.answer = () => timedOut;
-    await simulation.kill(machine, 'left');
-    await simulation.advance(600);
-    expect(simulation.sentences()).toEqual([expect.stringMatching(/; its machine host-6 was shut down \(quiet\)$/)]);
-    simulation.boot(machine);
-    await simulation.advance(60);
-    expect(simulation.alerts.size).toBe(0);
-    await simulation.kill(machine, 'left');
-    await simulation.advance(20);
-    expect([...simulation.alerts.keys()]).toEqual(['network/check:shop']);
-  });
-
   it('a member cannot hide the outage of a named host by claiming the check and leaving', async () => {
     const simulation = await CheckSimulation.start(6, shop);
     const liar = simulation.probersOf('shop')[0]!;

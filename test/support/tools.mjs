@@ -36,6 +36,7 @@ const tools = {
   nginx: { projects: ['integration', 'ui', 'incidents'], unpack: 'nginx' },
   promtool: { projects: ['integration', 'chart'], unpack: 'prometheus' },
   ps: { projects: ['integration', 'machine', 'package', 'incidents'], apt: 'procps' },
+  'redis-server': { projects: ['incidents'], unpack: 'redis-server' },
   'stress-ng': { projects: ['machine', 'incidents'], apt: 'stress-ng' },
 };
 

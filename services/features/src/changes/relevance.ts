@@ -15,7 +15,7 @@ export type PolicyChanges = (version: string, finding: Finding) => boolean;
 /** Only this many of the nearest subjects below a finding are compared with changes. */
 const maxSubjects = 200;
 /** A new rule or check that fires later than this has worked in between, so the policy is not to blame. */
-const policyWindowMs = 3 * 60_000;
+const policyWindowMs = 2 * 60_000;
 /** Packages and units that can cut a machine off from the network or from DNS. */
 const networkSoftware =
   /^(?:systemd-(?:networkd|resolved)|network|netplan|ifupdown|dhc|isc-dhcp|[in][fp]tables|ufw|firewalld|wireguard|wg-quick|openvpn|tailscale|resolvconf|dnsmasq|unbound|bind9|named)|^kube-system\/(?:cilium|calico|kube-flannel|kube-proxy|aws-node)/i;
@@ -69,7 +69,7 @@ export class Relevance {
     return this.isNamed(change) || (isAboutNetwork && subject.split(', ').some((name) => networkSoftware.test(name)));
   }
 
-  /** Returns true if the changed package, unit, workload, port or mount is one that the finding names or needs. */
+  /** Returns true if the finding names or needs the changed package, unit, workload, port or mount. */
   isNamed({ type, subject, node }: PlacedChange): boolean {
     if (type === 'mark') return false;
     const own = this.machines.get(node ?? '');

@@ -4,9 +4,10 @@
  */
 import { type Finding, formatTimestamp, listOf, type NodeStatus } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../finder.js';
+import { subjectId } from '../base/graph/subject.js';
 import { isSelected } from '../base/policy/selector.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
-import { isUnreached, outcomes } from '../shared/probes/outcomes.js';
+import { outcomes } from '../shared/probes/outcomes.js';
 import { expiringFromMs } from '../shared/probes/certificate-dates.js';
 import type { CertificateDates } from '../shared/probes/probes.js';
 import { reportDegradation, type Verdict } from '../shared/verdicts/verdict.js';
@@ -15,10 +16,7 @@ import type { VerdictMemory } from './verdict-memory.js';
 import { type CheckPlace, type CheckVerdict, localVerdictOf, roundMsOf } from './verdicts.js';
 import { describeFault, describeVote, leadingFailureOf, summarizeVerdict } from './wording.js';
 
-/**
- * How long a check's result may lag behind the death or return of the checked machine, in addition to one check
- * interval.
- */
+/** How long a service may need to listen after its node has started, in addition to one check interval. */
 const noticeMs = 90_000;
 /**
  * If a check begins to fail within this time of a node's start, the node's very first probe is assumed to have failed.
@@ -72,6 +70,7 @@ function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: Verdict
   const draft = {
     subject,
     id: `check:${check.name}`,
+    about: subjectId('check', '', check.name),
     text: fault === null ? summary : `${summary}: ${fault}`,
     since: sinceMs === null ? null : new Date(sinceMs).toISOString(),
     evidence: {
@@ -90,9 +89,7 @@ function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: Verdict
     return [...findings, { ...draft, id, cause: 'check-partial', severity: 'warning', isQuiet: !isDisputed }];
   }
   if (state !== 'down') return [...findings, { ...draft, cause: `check-${state}`, severity: 'warning' }];
-  const down = { ...draft, cause: 'check-down', severity: check.severity } as const;
-  const absence = machine && explainByMachine(verdict, machine, view);
-  return [...findings, absence ? { ...down, text: `${down.text}; ${absence}`, isQuiet: true } : down];
+  return [...findings, { ...draft, cause: 'check-down', severity: check.severity }];
 }
 
 /**
@@ -114,7 +111,7 @@ function localFindings(check: ServiceCheck, place: CheckPlace, view: FinderView,
   const verdict = localVerdictOf(place);
   const { state, sinceMs } = verdict;
   if (state === 'up' || isStarting) return findings;
-  const draft = { subject: node.id, id: `check:${check.name}` };
+  const draft = { subject: node.id, id: `check:${check.name}`, about: subjectId('check', node.id, check.name) };
   if (sinceMs === null) {
     const reason = vote?.outcome === 'secret-missing' ? `: ${describeVote(check, vote)}` : '';
     const text = `the check ${check.name} has no fresh result${reason}`;
@@ -211,7 +208,7 @@ function proberFindings(verdicts: readonly CheckVerdict[], { nameOf }: FinderVie
  * Returns the node whose machine runs the checked service, or undefined unless exactly one node matches. A node matches
  * by the check's `machine` field, by the URL's host name, or by announcing that it has the URL's IP address.
  */
-function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): NodeStatus | undefined {
+export function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): NodeStatus | undefined {
   const host = (check.machine ?? check.target.host).toLowerCase();
   const isNamed = (given: string | undefined): boolean => {
     const name = given?.toLowerCase() ?? '';
@@ -226,33 +223,6 @@ function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView): Node
     (takesClaims && record(hostedChecksKind, id)?.includes(check.id) === true);
   const hosts = nodes.filter((node) => node.stopReason !== 'retired' && isHost(node));
   return hosts.length === 1 ? hosts[0] : undefined;
-}
-
-/**
- * If a service is down because its machine is down, returns a phrase that says so, and otherwise null. The user is then
- * notified only about the machine. A failure that began long after the machine went down is not blamed on the machine.
- */
-function explainByMachine(verdict: CheckVerdict, machine: NodeStatus, view: FinderView): string | null {
-  const { check, failing, sinceMs } = verdict;
-  if (!failing.some(({ vote }) => vote !== undefined && isUnreached(vote.outcome))) return null;
-  const nowMs = Date.parse(view.asOf.time);
-  const firstFailureMs = Math.min(...failing.map(({ sinceMs }) => sinceMs));
-  const toleranceMs = check.intervalMs + noticeMs;
-  const name = view.nameOf(machine.id);
-  const lastSeenMs = nowMs - 1_000 * machine.ageSeconds;
-  const hasFailedWithMachine = firstFailureMs <= lastSeenMs + toleranceMs;
-  if (machine.state === 'suspect' || machine.state === 'failed')
-    return hasFailedWithMachine ? `its machine ${name} does not report` : null;
-  if (machine.stopReason === 'shut-down') {
-    // If the service was already down before its machine was shut down, the shutdown is not the cause. Blaming it would
-    // suppress the service's notification.
-    const isOlderOutage = sinceMs !== null && sinceMs < lastSeenMs - toleranceMs;
-    return hasFailedWithMachine && !isOlderOutage ? `its machine ${name} was shut down` : null;
-  }
-  const stateSinceMs = nowMs - 1_000 * machine.stateSinceSeconds;
-  const hasJustReturned = machine.state === 'alive' && nowMs - stateSinceMs < toleranceMs;
-  // Add a margin of one second, because the start time of a failure is published in whole seconds.
-  return hasJustReturned && firstFailureMs + 1_000 < stateSinceMs ? `its machine ${name} has just returned` : null;
 }
 
 /** Only an IPv6 address can contain a colon here, because the port was already removed. */

@@ -23,6 +23,7 @@ import { slotMs } from '../shared/probes/strip.js';
 import { readAuthorities } from '../shared/probes/trusted-context.js';
 import { isOverloaded } from '../shared/verdicts/overload.js';
 import { availabilityFile } from './availability.js';
+import { checkGraph } from './graph.js';
 import { OwnChecks } from './own-checks.js';
 import { checkReadings } from './readings.js';
 import { addCheckMetrics, type OwnVerdict, reportCheck, reportHistory } from './report.js';
@@ -74,6 +75,7 @@ export const checksFeature: Feature<typeof settings> = {
     );
     return {
       findings: (view) => checks.findings(view),
+      graph: (view) => checkGraph(() => checks.verdicts(view), view),
       onReadings: (readings, isComplete) =>
         checks.update(isComplete, checks.names.length > 0 && isOverloaded(readings)),
       historyReadings: () => checkReadings(context),

@@ -60,6 +60,8 @@ export class OwnChecks {
   readonly memory = new VerdictMemory();
   readonly #availability: Availability;
   readonly #assigner = new Assigner();
+  /** The findings and the graph both ask for the verdicts of one view. */
+  readonly #verdictsByView = new WeakMap<FinderView, CheckVerdict[]>();
   readonly #prober: Prober;
   #policy: PolicyInForce | null = null;
   #nodes: readonly NodeStatus[] = [];
@@ -105,7 +107,10 @@ export class OwnChecks {
 
   verdicts(view: FinderView): CheckVerdict[] {
     const policy = this.#options.policy();
-    return policy === null || policy.checks.length === 0 ? [] : verdictsOf(this.#assigner.assign(policy, view), view);
+    if (policy === null || policy.checks.length === 0) return [];
+    const verdicts = this.#verdictsByView.get(view) ?? verdictsOf(this.#assigner.assign(policy, view), view);
+    this.#verdictsByView.set(view, verdicts);
+    return verdicts;
   }
 
   findings(view: FinderView): FindingDraft[] {

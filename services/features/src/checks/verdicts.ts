@@ -96,7 +96,10 @@ export function verdictsOf(assignment: Assignment, view: FinderView): CheckVerdi
     const isOfProbers = failing.every((place) => blind.has(place.node.id) && hasNotReached(place));
     if (!isReachedElsewhere(verdict) || !isOfProbers) return verdict;
     // When many services fail together, the nodes that probe first look blind until the others have voted.
-    return haveAllVotedAgain(places, optionsOf(check, nowMs))
+    // A prober that has just returned may also be the first to see the services of its own machine recover.
+    const recentSeconds = Math.min(roundMsOf(check) / 1_000, nodes.get(view.asOf.node)?.stateSinceSeconds ?? 0);
+    const hasReturned = places.some(({ node, state }) => state === 'up' && node.stateSinceSeconds < recentSeconds - 5);
+    return !hasReturned && haveAllVotedAgain(places, optionsOf(check, nowMs))
       ? { ...verdict, state: 'partial', affected: failing, isDisputed: false, isFaultOfProbers: true }
       : { ...verdict, state: 'up', affected: [], isDisputed: false };
   });

@@ -10,6 +10,7 @@ export const dependencyCauses: Causes = {
     advice:
       'If other clients still reach the port, check the firewalls and routes of the named machines. If the server is gone on purpose, change or stop the client. The log of a client names an outside server.',
     effect: 'stops',
+    isSymptom: true,
     valueName: 'failingClients',
   },
 };

@@ -69,6 +69,9 @@ function needsOfFaults(view: FinderView): Map<SubjectId, Need[]> {
     // An open port needs the path from its clients, so that the path also explains a failed check of that port.
     if (server !== null && place === 'port') add(about, { subject: subjectId('port', server, name) });
     else if (server !== null) add(subjectId('port', server, name), { subject: about, state: 'failing' });
+    // Refused attempts suggest a closed port, also before the server has published the state of that port.
+    if (server !== null && place !== 'port' && failing.every(({ isRefused }) => isRefused))
+      add(about, { subject: subjectId('port', server, name), isTarget: true });
     for (const use of failing) {
       const clients = server === null ? [subjectId('endpoint', use.client, name)] : unitSubjectsOf(use.client, use);
       for (const client of clients) add(client, { subject: about, state: 'failing' });

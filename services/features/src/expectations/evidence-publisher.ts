@@ -1,7 +1,7 @@
 /** Publishes this machine's evidence for the graph, and scans early when a finding elsewhere awaits its cause. */
 import type { FeatureContext } from '../feature.js';
 import type { RecordKind } from '../record-kind.js';
-import { roomForYieldingRecords } from '../shared/record-room.js';
+import { fittingItems } from '../shared/record-room.js';
 import { portUnitsKind, suspicionsKind } from './evidence.js';
 import type { ExpectationMonitor } from './monitor.js';
 
@@ -40,17 +40,12 @@ export class EvidencePublisher {
   publish(): void {
     const { wallMs, monotonicMs } = this.#context.clock.now();
     const units = this.#monitor.portUnits();
-    if (this.#hasChanged(portUnitsKind, units)) this.#publishFitting(portUnitsKind, units, false);
+    if (this.#hasChanged(portUnitsKind, units))
+      this.#context.publish(portUnitsKind, fittingItems(this.#context, portUnitsKind, units));
     const suspicions = this.#monitor.suspicions(monotonicMs - this.#searchAtMs < searchMs);
     if (!this.#hasChanged(suspicionsKind, suspicions)) return;
     const dated = suspicions.map((one) => ({ ...one, sinceMs: Math.round(wallMs - monotonicMs + one.sinceMs) }));
-    this.#publishFitting(suspicionsKind, dated, true);
-  }
-
-  /** Publishes an empty list instead if the node's other records leave no room. */
-  #publishFitting<Item>(kind: RecordKind<readonly Item[]>, items: readonly Item[], isUrgent: boolean): void {
-    const hasRoom = kind.encode(items).length <= roomForYieldingRecords(this.#context);
-    this.#context.publish(kind, hasRoom ? items : [], { isUrgent });
+    this.#context.publish(suspicionsKind, fittingItems(this.#context, suspicionsKind, dated), { isUrgent: true });
   }
 
   #hasChanged({ number }: Pick<RecordKind, 'number'>, items: readonly object[]): boolean {

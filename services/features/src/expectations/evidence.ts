@@ -8,7 +8,7 @@ import { causeOf } from '../causes.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import type { RecordKind } from '../record-kind.js';
 import { codecOf, field } from '../shared/fields.js';
-import { maxNameBytes } from './record.js';
+import { type Expectation, expectationsKind, maxNameBytes } from './record.js';
 
 /** A cause's index is its number on the wire, so add new causes at the end. */
 const suspectedCauses = [
@@ -40,6 +40,7 @@ export interface PortUnit {
 export const suspicionsKind: RecordKind<readonly Suspicion[]> = {
   name: 'suspicions',
   number: 91,
+  showsFault: (suspicions) => suspicions.length > 0,
   summary:
     'Closed ports and other faults of the machine that may be harmless, as evidence for the cause of an incident.',
   examples: [[], [{ cause: 'port-closed', name: '6379', reason: 'has stopped listening', sinceMs: 1_800_000_000_000 }]],
@@ -84,9 +85,19 @@ export function suspicionFindings({ nodes, record, localTime }: FinderView): Fin
   );
 }
 
-export const portUnitGraph: GraphSource = ({ record }) => ({
-  needsOf: ({ type, node, name }) =>
-    (type === 'port' ? (record(portUnitsKind, node) ?? []) : [])
-      .filter(({ port }) => port === name)
-      .map(({ unit }) => ({ subject: subjectId('unit', node, unit) })),
+/** A port needs its unit. A port without a known machine counts as closed only if it is closed wherever it is expected. */
+export const portUnitGraph: GraphSource = ({ nodes, record }) => ({
+  needsOf: ({ type, node, name }) => {
+    if (type !== 'port') return [];
+    if (node === '')
+      return nodes
+        .filter(({ id }) => record(expectationsKind, id)?.expectations.some((item) => isPort(item, name)))
+        .map(({ id }) => ({ subject: subjectId('port', id, name), pool: 'listeners' }));
+    const units = (record(portUnitsKind, node) ?? []).filter(({ port }) => port === name);
+    return units.map(({ unit }) => ({ subject: subjectId('unit', node, unit) }));
+  },
 });
+
+function isPort({ kind, name, state }: Expectation, port: string): boolean {
+  return kind === 'port' && name === port && state !== 'retired';
+}

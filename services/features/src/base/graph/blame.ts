@@ -14,6 +14,8 @@ import { type Need, parseSubject, type SubjectId, subjectId } from './subject.js
 export const blameLimits = {
   /** A cause may begin this long before its victim. An older fault has done no harm so far, and so is a coincidence. */
   leadMs: 15 * 60_000,
+  /** A service that has outlived a fault by this long may have a fault of its own, so the cause is only possible. */
+  certainLeadMs: 5 * 60_000,
   /** A cause may be dated this long after its victim, because rules average over minutes. */
   lagMs: 3 * 60_000,
   faultsPerSubject: 8,
@@ -21,6 +23,9 @@ export const blameLimits = {
 
 /** How sure a link between a victim and its cause is, from most to least. */
 export const certainties = ['certain', 'probable', 'possible'] as const;
+
+const probable = certainties.indexOf('probable');
+const possible = certainties.indexOf('possible');
 
 export interface Blame {
   readonly cause: Finding;
@@ -65,18 +70,16 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
     const beside = lead === finding ? [] : [{ cause: lead, doubt: 0, isRemote: false }];
     candidates.set(
       finding,
-      [...beside, ...below].filter(({ cause }) => beganTogether(cause, finding)),
+      [...beside, ...below].flatMap((fault) => inTimeFor(finding, fault) ?? []),
     );
   }
   const isExplained = ({ cause }: Fault): number => Number(candidates.get(cause)?.length !== 0);
-  const isWeak = ({ doubt }: Fault): number => Number(certainties[doubt] === 'possible');
   const parents = new Map<Finding, Blame>();
   for (const [finding, faults] of candidates) {
     const [best] = [...faults].sort(
       (a, b) =>
-        isWeak(a) - isWeak(b) ||
-        isExplained(a) - isExplained(b) ||
         a.doubt - b.doubt ||
+        isExplained(a) - isExplained(b) ||
         Number(a.isRemote) - Number(b.isRemote) ||
         (order.get(a.cause) ?? 0) - (order.get(b.cause) ?? 0),
     );
@@ -87,9 +90,10 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
 
 /** Returns the doubt with which a finding explains the findings above it, or null if the finding is never a cause. */
 function doubtOf({ cause, severity }: Finding): number | null {
-  const { effect } = causeOf(cause);
+  const { effect, isSymptom } = causeOf(cause);
   if (effect === undefined || (effect === 'impairs-if-critical' && severity !== 'critical')) return null;
-  return effect === 'stops' ? 0 : certainties.indexOf('possible');
+  // A slow service is measured as its clients see it, whereas a shortage of a resource may harm nobody.
+  return effect === 'stops' ? 0 : isSymptom === true ? probable : possible;
 }
 
 /** Orders findings by how well they lead an incident: the strongest evidence first, and then the oldest. */
@@ -106,11 +110,16 @@ function compareTexts(a: string, b: string): number {
   return Number(a > b) - Number(a < b);
 }
 
-/** A finding without a start, such as a node that is late at this moment, fits any time. */
-function beganTogether(cause: Finding, victim: Finding): boolean {
-  if (cause.since === null || victim.since === null) return true;
-  const leadMs = Date.parse(victim.since) - Date.parse(cause.since);
-  return leadMs <= blameLimits.leadMs && -leadMs <= blameLimits.lagMs;
+/**
+ * Returns the fault with the doubt that the start times add, or null if they are too far apart. A finding without a start,
+ * such as a node that is late at this moment, fits any time. A job fails only at its next run.
+ */
+function inTimeFor({ since, about = '' }: Finding, fault: Fault): Fault | null {
+  if (fault.cause.since === null || since === null) return fault;
+  const leadMs = Date.parse(since) - Date.parse(fault.cause.since);
+  if (leadMs > blameLimits.leadMs || -leadMs > blameLimits.lagMs) return null;
+  const isLate = leadMs > blameLimits.certainLeadMs && about !== fault.cause.about && !about.startsWith('job/');
+  return isLate ? { ...fault, doubt: possible } : fault;
 }
 
 /** Returns the faults that reach each subject. If there are too many, the newest faults are kept. */
@@ -141,7 +150,7 @@ function originsOf(fault: Fault, graph: Graph): [SubjectId, Fault][] {
   const origins: [SubjectId, Fault][] = [[id, fault]];
   // Nobody knows which disks a service uses, so a fault of any disk is a possible cause for all services of its machine.
   if ((type === 'disk' || type === 'mount') && name !== '')
-    origins.push([subjectId('disk', node), { ...fault, doubt: certainties.indexOf('possible'), isHearsay: true }]);
+    origins.push([subjectId('disk', node), { ...fault, doubt: possible, isHearsay: true }]);
   for (const need of graph.needsOf(id))
     if (need.isTarget === true) origins.push([need.subject, { ...fault, isHearsay: true }]);
   return origins;
@@ -217,7 +226,9 @@ function rootsOf(
       chain.push([next, parent]);
     for (const [finding, parent] of chain.reverse()) {
       const { cause, doubt, isRemote } = roots.get(parent.cause) ?? parent;
-      roots.set(finding, { cause, doubt: Math.max(doubt, parent.doubt), isRemote: isRemote || parent.isRemote });
+      // A victim of a finding that is listed anyway is no news, however weak the link from that finding to the root is.
+      const inherited = parent.cause.suspicion === undefined ? Math.min(doubt, probable) : doubt;
+      roots.set(finding, { cause, doubt: Math.max(inherited, parent.doubt), isRemote: isRemote || parent.isRemote });
     }
   }
   return roots;

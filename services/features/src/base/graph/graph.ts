@@ -73,6 +73,8 @@ function machinePart({ nodes }: Pick<FinderView, 'nodes'>): GraphPart {
     needsOf: (subject) => [
       ...neededBy(subject).map((id) => ({ subject: id })),
       ...(subject.type === 'job' && subject.node !== '' ? [assumedResolverOf(subject.node)] : []),
+      // The name server of all machines may run on a member.
+      ...(subject.id === subjectId('resolver') ? [{ subject: subjectId('port', '', '53'), isAssumed: true }] : []),
     ],
   };
 }

@@ -79,12 +79,13 @@ describe('the cause of an incident', () => {
     expect(incidentsOf(findings, graphOf(shop, ['check//database']))).toHaveLength(2);
   });
 
-  it('is only possible if it is a full disk, or if only its own machine claims the edge', () => {
+  it('is only possible if it is a full disk, if it is minutes older than its victim, or if only its own machine claims the edge', () => {
     const certaintyOf = (fault: Finding, graph: Graph): unknown =>
       groupFindings([down('check//database'), fault], graph).findings[0]?.certainty;
     const claimed = graphOf({ 'check//database': [learned('port/liar/1', { isClaimed: true })] });
     expect(certaintyOf(findingAbout('disk/db//data', 'filesystem-full'), graphOf(shop))).toBe('possible');
     expect(certaintyOf(closed('port/liar/1'), claimed)).toBe('possible');
+    expect(certaintyOf(closed('port/db/6379', -10), graphOf(shop))).toBe('possible');
     expect(certaintyOf(closed('port/db/6379'), graphOf(shop))).toBe('certain');
   });
 });
@@ -113,6 +114,14 @@ describe('a suspicion', () => {
   it('gives its earlier start to the finding that confirms it', () => {
     const { findings } = groupFindings([closed('port/db/6379', 1.5), suspected('port/db/6379')], graphOf(shop));
     expect(findings).toEqual([closed('port/db/6379', 0)]);
+  });
+
+  it('about a port is confirmed together with the suspicion about its unit', () => {
+    const unit = (more = {}): Finding => findingAbout('unit/db/redis', 'unit-failed', 0, more);
+    expect(incidentsOf([suspected('port/db/6379'), unit()])).toEqual(['unit/db/redis']);
+    expect(incidentsOf([suspected('port/db/6379'), unit(), unit({ suspicion: 'early' })])).toEqual([
+      'unit/db/redis port/db/6379',
+    ]);
   });
 
   it('about a planned reboot mutes the services of the machine, but not their clients', () => {

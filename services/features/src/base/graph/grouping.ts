@@ -22,7 +22,7 @@ export interface Grouping {
 }
 
 export function groupFindings(all: readonly Finding[], graph: Graph): Grouping {
-  const { kept, inhibited } = inhibit(withoutConfirmedSuspicions(all), graph);
+  const { kept, inhibited } = inhibit(withoutConfirmedSuspicions(all, graph), graph);
   const blames = blameWithSuspicions(kept, graph);
   const victimsOf = new Map<Finding, Finding[]>();
   for (const [victim, { cause }] of blames) {
@@ -58,17 +58,26 @@ function asVictim(finding: Finding, blamed: Blame | undefined): Finding {
   return { ...finding, role: 'affected', causeKey: cause.key, certainty, ...(isExpected && { isQuiet: true }) };
 }
 
-/** Drops each suspicion that a finding has confirmed, and dates that finding at the suspicion's earlier evidence. */
-function withoutConfirmedSuspicions(all: readonly Finding[]): readonly Finding[] {
+/**
+ * Drops each suspicion that a finding has confirmed, and dates that finding at the suspicion's earlier evidence. That also
+ * confirms the suspicions directly above, such as the closed port of a failed unit.
+ */
+function withoutConfirmedSuspicions(all: readonly Finding[], graph: Graph): readonly Finding[] {
   const suspicions = new Map(all.flatMap((finding) => (finding.suspicion ? [[finding.key, finding] as const] : [])));
   if (suspicions.size === 0) return all;
-  const confirmed = all.flatMap((finding) => {
+  const confirmedSubjects = new Set<SubjectId | undefined>();
+  const findings = all.flatMap((finding) => {
     if (finding.suspicion !== undefined) return [];
     const since = suspicions.get(finding.key)?.since ?? null;
-    suspicions.delete(finding.key);
+    if (suspicions.delete(finding.key)) confirmedSubjects.add(finding.about);
     return since !== null && finding.since !== null && since < finding.since ? { ...finding, since } : finding;
   });
-  return [...confirmed, ...suspicions.values()];
+  const others = [...suspicions.values()].map((finding): Finding => {
+    const { suspicion: _, ...confirmed } = finding;
+    const needs = finding.about === undefined ? [] : graph.needsOf(finding.about);
+    return needs.some(({ subject, origin }) => !origin && confirmedSubjects.has(subject)) ? confirmed : finding;
+  });
+  return [...findings, ...others];
 }
 
 /** Blames again without the suspicions that explain no alerting finding, so that such a suspicion joins nothing. */

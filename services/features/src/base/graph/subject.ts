@@ -40,7 +40,8 @@ export interface Subject {
  *
  *     machine, cpu, memory, route, resolver   (node)                 `resolver` without a node is the DNS of all machines
  *     disk, mount                             (node, '/data')        `disk` without a name is any disk of the machine
- *     unit, port, job                         (node, 'redis.service'), (node, '6379'), (node, 'backup')
+ *     unit, port, job                         (node, 'redis.service'), (node, '6379'), (node, 'backup'); without a node,
+ *                                             the port or job of that name on whichever machine has it
  *     zone                                    ('', 'zone-b')
  *     check                                   ('', 'shop'), or (node, 'app') for a check that each node runs
  *     workload                                ('', 'namespace/name')

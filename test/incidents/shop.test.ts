@@ -1,0 +1,104 @@
+/** nginx, an application and Redis on three real hosts. Each root fault takes several checks down, and is one message. */
+import type { ChildProcess } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect } from 'vitest';
+import { expectationCauses } from '../../services/features/src/expectations/causes.js';
+import { eventually } from '../support/eventually.js';
+import { findProgram, isInstalled } from '../support/installed.mjs';
+import { incident } from './fleet/fleet.js';
+import type { Host } from './fleet/host.js';
+import { startPolicyFleet } from './fleet/policy.js';
+
+const deadlineMs = 90_000;
+const addressOf = (host: number): string => `198.18.0.${host}`;
+
+async function serve(host: Host, port: number, [program = '', ...args]: readonly string[]): Promise<ChildProcess> {
+  const child = host.namespace.spawn([findProgram(program) ?? program, ...args], {}, 'ignore');
+  const isListening = async (): Promise<boolean> => (await host.namespace.run(`ss -Htln sport = :${port}`)) !== '';
+  await eventually(`${program} listens on ${host.name}`, isListening, deadlineMs, 250);
+  return child;
+}
+
+function startResolver(host: Host): Promise<ChildProcess> {
+  const names = [1, 2, 3].map((number) => `--host-record=host-${number}.test,${addressOf(number)}`);
+  const options = ['--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts', '--address=/#/198.18.0.99'];
+  return serve(host, 53, ['dnsmasq', ...options, ...names]);
+}
+
+function startNginx(host: Host): Promise<ChildProcess> {
+  const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path /srv/${name};`);
+  const server = `server { listen 80; location / { proxy_pass http://${addressOf(2)}:8080; } }`;
+  const http = `http { access_log off; ${folders.join(' ')} ${server} }`;
+  writeFileSync(host.pathOf('/srv/nginx.conf'), `daemon off; master_process off; pid /srv/pid; events {} ${http}`);
+  return serve(host, 80, ['nginx', '-p', '/srv', '-c', '/srv/nginx.conf', '-e', 'stderr']);
+}
+
+/** The application answers with the status 503 unless Redis answers a PING within a second. */
+function startApplication(host: Host): Promise<ChildProcess> {
+  const program = `require('node:http').createServer((request, response) => {
+    const redis = require('node:net').connect(6379, '${addressOf(3)}').setTimeout(1000);
+    const end = (status) => { redis.destroy(); response.writeHead(status).end(); };
+    redis.on('data', () => end(200)).on('error', () => end(503)).on('timeout', () => end(503)).write('PING\\r\\n');
+  }).listen(8080)`;
+  return serve(host, 8_080, [process.execPath, '-e', program]);
+}
+
+function startRedis(host: Host): Promise<ChildProcess> {
+  return serve(host, 6_379, ['redis-server', '--save', '', '--protected-mode', 'no']);
+}
+
+describe.skipIf(!['nginx', 'dnsmasq', 'redis-server'].every(isInstalled))('a shop of three tiers', () => {
+  incident('a dead resolver, a killed Redis and a power cut are one message each', async ({ annotate }) => {
+    let resolver: ChildProcess | undefined;
+    let redis: ChildProcess | undefined;
+    const prepare = async (host: Host): Promise<void> => {
+      await host.namespace.run(`
+        echo 'nameserver ${addressOf(1)}' >/srv/resolv.conf
+        mount --bind /srv/resolv.conf /etc/resolv.conf`);
+      if (host.name === 'host-1') {
+        host.settings['STARLING_NOTIFY'] = `slack:http://${addressOf(254)}:9000/`;
+        resolver = await startResolver(host);
+        await startNginx(host);
+      } else if (host.name === 'host-2') await startApplication(host);
+      else redis = await startRedis(host);
+    };
+    const rules = Object.fromEntries(Object.keys(expectationCauses).map((name) => [name, {}]));
+    const { fleet, apply, untilChecks } = await startPolicyFleet({ hosts: 3, senders: [], rules, prepare });
+    const check = (url: string, needs?: string): object => ({ url, every: '5s', timeout: '2s', needs });
+    await apply({
+      checks: {
+        shop: check('http://host-1.test/', 'app'),
+        app: check('http://host-2.test:8080/', 'database'),
+        database: check('tcp://host-3.test:6379'),
+      },
+    });
+    await untilChecks(Array<string>(3).fill('up from 3 of 3 places'));
+
+    const alarms = (): string[] =>
+      fleet.messages.map(({ text }) => text).filter((text) => !text.startsWith('Resolved'));
+    const expectOneMessage = async (plant: () => unknown, cause: RegExp): Promise<void> => {
+      const before = alarms().length;
+      const plantedAtMs = Date.now();
+      await plant();
+      await eventually('a message is sent', () => alarms().length > before, deadlineMs, 250);
+      await annotate(`After ${Math.round((Date.now() - plantedAtMs) / 1_000)} s: ${alarms().at(-1)}`);
+      const isListed = async (): Promise<boolean> =>
+        /^ +Affected: app, database, shop/m.test((await fleet.starling('status')).output);
+      await eventually('the status lists all victims', isListed, deadlineMs, 3_000);
+      // A second message about a victim would wait at most 15 s for its cause.
+      await sleep(16_000);
+      expect(alarms().slice(before)).toEqual([expect.stringMatching(cause)]);
+    };
+
+    await expectOneMessage(() => resolver?.kill('SIGSTOP'), /^Critical: DNS fails on/);
+    resolver?.kill('SIGCONT');
+    await fleet.untilWell();
+
+    await expectOneMessage(() => redis?.kill('SIGKILL'), /^Critical: host-3: port 6379 \(redis-server\) has stopped/);
+    await startRedis(fleet.host(3));
+    await fleet.untilWell();
+
+    await expectOneMessage(() => fleet.host(3).powerOff(), /^Critical: host-3: missing/);
+  });
+});
