@@ -132,7 +132,7 @@ const faults: readonly (readonly [title: string, stage: Act, message: RegExp])[]
 ];
 
 /** Only a thorough run has the other rows, whose kinds the real cluster and these rows cover. */
-const everydayFaults = /takes 3 s|upstream|cannot pull|webhook|replicas crash/;
+const everydayFaults = /takes 3 s|upstream|cannot pull|checked workload|scaled to zero|egress/;
 
 it.each(faults.filter(([title]) => isThorough || everydayFaults.test(title)))(
   'one message within three minutes says that %s',
@@ -212,8 +212,8 @@ describe('no message is sent', () => {
     const { fleet } = cluster;
     cluster.deploy('shop/new', 2, { fault: 'wrong image' });
     cluster.deploy('shop/big', 1, { fault: 'no room' });
-    cluster.deploy('team-a/hidden', 1, { fault: 'wrong image' });
-    cluster.rollOut('shop/web', 'crash');
+    cluster.deploy('team-a/app', 3, { fault: 'crash' });
+    cluster.rollOut('shop/web', 'wrong image');
     await fleet.run('11m');
     expect(fleet.takeTexts()).toEqual([]);
     expect(
@@ -224,8 +224,8 @@ describe('no message is sent', () => {
     ).toEqual([
       'shop/big: its only pod is not ready: no machine can take the pods',
       'shop/new: 0 of 2 pods are ready: the image cannot be pulled',
-      'shop/web: its containers crash in a loop on 3 machines',
-      'shop/web: the rollout has passed its deadline: the containers crash',
+      'shop/web: the rollout has passed its deadline: the image cannot be pulled',
+      'team-a/app: its containers crash in a loop on 3 machines',
     ]);
   });
 
