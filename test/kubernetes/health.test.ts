@@ -158,7 +158,7 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
       '--values',
       join(import.meta.dirname, 'health.yaml'),
       '--set',
-      `node.notify.addresses={${await nameChat()}}`,
+      `node.notify.addresses={slack:${await nameChat()}}`,
     ];
     await helm(['install', release, chart, '--namespace', namespace, ...values]);
     await waitForRollout(namespace, `deployment/${release}-ui`);
