@@ -8,10 +8,10 @@ it('a killed service is announced once, and resolved once', async () => {
 
   search.kill();
   await fleet.run('1m');
-  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: .*search/)]);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Critical: .*search/)]);
 
   search.start();
   await fleet.run('5m');
-  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved: .*search/)]);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Resolved: .*search/)]);
   expect(fleet.sentences()).toEqual([]);
 });

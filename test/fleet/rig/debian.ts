@@ -22,5 +22,10 @@ export function withValues(recorded: string | undefined, values: Readonly<Record
   const pattern = new RegExp(`^(${Object.keys(values).join('|')})(:?\\s+)\\d+`, 'm');
   const parts = (recorded ?? '').split(pattern);
   if (parts.length !== 1 + 3 * Object.keys(values).length) throw new Error(`The recording lacks ${pattern}`);
-  return () => parts.map((part, i) => (i % 3 === 2 ? part + Math.round(values[parts[i - 1]!]!()) : part)).join('');
+  return () => {
+    let text = parts[0]!;
+    for (let i = 1; i < parts.length; i += 3)
+      text += `${parts[i]}${parts[i + 1]}${Math.round(values[parts[i]!]!())}${parts[i + 2]}`;
+    return text;
+  };
 }

@@ -104,7 +104,7 @@ export class FileTree {
   }
 
   #require(path: string): Entry {
-    const entry = this.#entries.get(path.replace(/\/$/, ''));
+    const entry = this.#entries.get(path.endsWith('/') ? path.slice(0, -1) : path);
     if (entry === undefined || this.failures.has(path)) throw systemError(this.failures.get(path) ?? 'ENOENT');
     return entry;
   }

@@ -159,7 +159,8 @@ export class Service {
     this.properties['ActiveEnterTimestampMonotonic'] = machine.uptimeMs() * 1_000;
     this.properties['InactiveExitTimestampMonotonic'] = machine.uptimeMs() * 1_000;
     this.#addFiles();
-    process.after(spec.startup ?? 200, () => {
+    // The first run opens its ports before the node starts, as if Starling were installed on a running machine.
+    process.after((this.#run === 1 && machine.systemState === 'starting' ? undefined : spec.startup) ?? 200, () => {
       for (const port of this.ports) this.listeners.set(port, machine.nextNumber());
     });
     if (this.crashesAfter !== null) process.after(this.crashesAfter, () => this.exit(1));

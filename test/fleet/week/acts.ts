@@ -33,21 +33,23 @@ export const acts: Readonly<Record<string, Act>> = {
     },
   },
   'a service closes its port for a minute while it reloads': {
-    on: ['ops-1'],
+    on: ['lb-1'],
     perWeek: 3,
     run: async (machine, fleet) => {
-      const { listeners } = machine.service('mailer');
+      const { listeners } = machine.service('cache');
+      // Soon after its start, a unit without its port counts as still starting, which would hide the reload.
+      await fleet.sleep(Math.max(0, 240_000 - machine.uptimeMs()));
       listeners.clear();
-      await fleet.sleep('55s');
-      listeners.set(2_525, machine.nextNumber());
+      await fleet.sleep('70s');
+      listeners.set(11_211, machine.nextNumber());
     },
   },
-  'a service is stopped for ten minutes': {
+  'a service is stopped for five minutes': {
     on: ['ops-1'],
     perWeek: 2,
     run: async (machine, fleet) => {
       machine.service('mailer').stop();
-      await fleet.sleep('10m');
+      await fleet.sleep('5m');
       machine.service('mailer').start();
       await fleet.sleep('1m');
     },

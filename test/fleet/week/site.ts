@@ -4,9 +4,14 @@ import { scheduleJob } from '../rig/jobs.js';
 import { shop } from '../rig/layouts.js';
 import type { ServiceSpec } from '../rig/service.js';
 
-/** No check probes these services, so only their units and ports can raise a finding. */
 const mailer: ServiceSpec = { name: 'mailer', uid: 35, ports: [2_525], restart: 'on-failure', restartDelay: '5s' };
 const reports: ServiceSpec = { name: 'reports', program: 'java', uid: 36, ports: [8_443], startup: '130s' };
+const cache: ServiceSpec = { name: 'cache', program: 'memcached', uid: 37, ports: [11_211] };
+/** No check probes these services, so only their units and ports can raise a finding. */
+const uncheckedServices: Readonly<Record<string, readonly ServiceSpec[]>> = {
+  'ops-1': [mailer, reports],
+  'lb-1': [cache],
+};
 
 /** The search has always been slow, which is no finding. */
 function withSlowSearch(service: ServiceSpec): ServiceSpec {
@@ -14,15 +19,13 @@ function withSlowSearch(service: ServiceSpec): ServiceSpec {
 }
 
 export async function startSite(seed: number): Promise<Fleet> {
-  const { machines } = shop();
-  const withServices = machines.map((spec) =>
-    spec.name === 'ops-1'
-      ? { ...spec, services: [mailer, reports] }
-      : { ...spec, services: (spec.services ?? []).map(withSlowSearch) },
-  );
-  const fleet = await Fleet.start(shop({ seed, machines: withServices, warmUp: '5m' }));
+  const machines = shop().machines.map((spec) => ({
+    ...spec,
+    services: [...(spec.services ?? []).map(withSlowSearch), ...(uncheckedServices[spec.name] ?? [])],
+  }));
+  const fleet = await Fleet.start(shop({ seed, machines, warmUp: '5m' }));
   scheduleJob(fleet.machine('ops-1'), { name: 'orders', every: '15m', duration: '20s' });
   scheduleJob(fleet.machine('db-1'), { name: 'backup', every: '1d', duration: '4m' });
-  await fleet.run('12m');
+  await fleet.run('1m');
   return fleet;
 }

@@ -200,13 +200,18 @@ export class WatchedRule {
       if (known === undefined && reading.isUnmeasurable === true) continue;
       const isSame = known?.metric.type === metric.type && known.metric.unit === metric.unit;
       const judgement = isSame ? known : new Judgement(this.name, rule, metric, known?.state);
-      const series = { judgement, sources, identity, missingSinceMs: null, gap: null };
-      if (value !== undefined && Number.isFinite(value)) {
-        judgement.add(value, reason, now);
-        this.#series.set(id, { ...series, hasValue: true, isAwaited: false });
-      } else if (known === undefined) {
-        this.#series.set(id, { ...series, hasValue: false, isAwaited: true });
-      }
+      const hasValue = value !== undefined && Number.isFinite(value);
+      if (hasValue) judgement.add(value, reason, now);
+      if (hasValue || known === undefined)
+        this.#series.set(id, {
+          judgement,
+          sources,
+          identity,
+          missingSinceMs: null,
+          gap: null,
+          hasValue,
+          isAwaited: !hasValue,
+        });
     }
   }
 
