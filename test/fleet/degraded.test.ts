@@ -62,3 +62,22 @@ it('one failing foreign domain is no finding, and the loss of all public names i
   await fleet.run('4m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: DNS resolves no public names on /)]);
 });
+
+it('a check whose secret is missing says so, and starts without a restart when the file has the secret', async () => {
+  const fleet = await Fleet.start({
+    machines: hosts(2, () => ({
+      services: [{ name: 'shop', ports: [80] }],
+      settings: { STARLING_CHECKS_SECRETS_FILE: '/etc/starling/secrets.yaml' },
+    })),
+    policy: { checks: { shop: { url: 'http://host-1/', secret: 'token' } } },
+    warmUp: '1m',
+  });
+  expect(fleet.sentences()).toEqual([expect.stringMatching(/^shop: unknown.* has no secret token for this URL/)]);
+  expect(fleet.probes).toEqual([]);
+  const secrets = "token: { hosts: 'http://host-1', headers: { Authorization: Bearer x } }";
+  for (const { files } of fleet.machines) files.write('/etc/starling/secrets.yaml', secrets);
+  await fleet.run('2m');
+  expect(fleet.sentences()).toEqual([]);
+  const request = fleet.probes[0]?.request;
+  expect(request?.secretHeadersFor?.(request.target)).toEqual({ authorization: 'Bearer x' });
+});

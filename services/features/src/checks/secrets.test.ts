@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { doubtsAboutCheck } from '../base/policy/check-definition.js';
 import { validPolicy } from '../base/policy/policy.fixture.js';
 import { type CheckTarget, parseTarget } from '../shared/probes/target.js';
 import { findSecret } from './secrets.js';
@@ -53,4 +54,12 @@ it.each([
   [{ headers: { 'X-HTTP-Method-Override': 'DELETE' } }, /cannot set/],
 ])('a policy with %j is rejected', async (fields, reason) => {
   await expect(validPolicy({ checks: { test: { url: 'https://shop.example/', ...fields } } })).rejects.toThrow(reason);
+});
+
+it.each([
+  [{ url: 'https://shop.example/', headers: { 'X-Api-Key': 'x' } }, /use "secret"/],
+  [{ url: 'dns://ns1.example' }, /dns:\/\/ns1.example\/NAME/],
+])('the check %j is accepted with a doubt', async (test, doubt) => {
+  const { checks } = await validPolicy({ checks: { test } });
+  expect(checks.flatMap(doubtsAboutCheck)).toEqual([expect.stringMatching(doubt)]);
 });

@@ -13,8 +13,8 @@ export interface CheckType {
 }
 
 const httpFields = ['status', 'redirects', 'contains', 'absent', 'headers', 'secret', 'verify'];
-const get: CheckType['exchange'] = async (probe) => (await import('./http-exchange.js')).exchangeHttp(probe);
-const query: CheckType['exchange'] = async (probe) => (await import('./dns-exchange.js')).exchangeDns(probe);
+const get = loadedOnce(async () => (await import('./http-exchange.js')).exchangeHttp);
+const query = loadedOnce(async () => (await import('./dns-exchange.js')).exchangeDns);
 const open: CheckType['exchange'] = (probe) => probe.open(probe.request.target).then(() => 'passed');
 
 export const checkTypes = {
@@ -24,3 +24,9 @@ export const checkTypes = {
   tls: { defaultPort: 443, hasTls: true, fields: ['verify'], exchange: open },
   dns: { defaultPort: 53, hasTls: false, fields: ['contains', 'absent'], exchange: query },
 } as const satisfies Readonly<Record<string, CheckType>>;
+
+/** Keeps the loaded exchange, because each call of `import` resolves the module's path again. */
+function loadedOnce(load: () => Promise<CheckType['exchange']>): CheckType['exchange'] {
+  let exchange: CheckType['exchange'] | undefined;
+  return async (probe) => (exchange ??= await load())(probe);
+}

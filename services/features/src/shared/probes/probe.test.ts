@@ -10,22 +10,29 @@ import { createTestAuthority, type LeafOptions } from '../../../../../test/suppo
 import { validPolicy } from '../../base/policy/policy.fixture.js';
 import { maxBodyBytes, maxRedirects } from './http-exchange.js';
 import { runProbe, type ProbeTools } from './probe.js';
-import type { ProbeResult } from './probes.js';
+import type { ProbeRequest, ProbeResult } from './probes.js';
 
 const authority = await createTestAuthority();
 const trusted = createSecureContext({ ca: authority.root });
 const dayMs = 86_400_000;
 
-async function run(definition: object, changes: Partial<ProbeTools> = {}): Promise<ProbeResult> {
+async function run(
+  definition: object,
+  changes: Partial<ProbeTools> = {},
+  more: Partial<ProbeRequest> = {},
+): Promise<ProbeResult> {
   const [check] = (await validPolicy({ checks: { test: { timeout: '30s', ...definition } } })).checks;
-  return runProbe(check!, {
-    userAgent: 'Starling/test',
-    secureContext: () => trusted,
-    resolveHost: async () => ['127.0.0.1'],
-    isAllowedAddress: () => true,
-    isPrivateAddress: () => true,
-    ...changes,
-  });
+  return runProbe(
+    { ...check!, ...more },
+    {
+      userAgent: 'Starling/test',
+      secureContext: () => trusted,
+      resolveHost: async () => ['127.0.0.1'],
+      isAllowedAddress: () => true,
+      isPrivateAddress: () => true,
+      ...changes,
+    },
+  );
 }
 const outcomeOf = async (...args: Parameters<typeof run>) => (await run(...args)).outcome;
 
@@ -122,6 +129,18 @@ describe('HTTP', () => {
       ['shop.test', 'consent=yes; a=1', 'text/html'],
       ['other.test', undefined, 'text/html'],
     ]);
+  });
+
+  it('a secret header goes only to the targets for which it is given', async () => {
+    const seen: unknown[] = [];
+    const origin = await serve(({ url, headers, socket }, response) => {
+      seen.push(headers.authorization);
+      response.writeHead(url === '/' ? 302 : 200, { location: `http://other.test:${socket.localPort}/end` }).end();
+    });
+    const secretHeadersFor: ProbeRequest['secretHeadersFor'] = ({ host }) =>
+      host === 'other.test' ? null : { authorization: 'Bearer x' };
+    expect(await outcomeOf({ url: origin, redirects: true }, {}, { secretHeadersFor })).toBe('passed');
+    expect(seen).toEqual(['Bearer x', undefined]);
   });
 
   it('a public site cannot redirect a check to a private address', async () => {
