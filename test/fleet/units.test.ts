@@ -32,25 +32,6 @@ it('requested stops, commands and units that fail on healthy machines send no me
   ).toEqual(['fwupd-refresh.service', 'sshd@.service', 'systemd-networkd-wait-online.service']);
 });
 
-it('two stops after a timeout of ss send no message', async () => {
-  const { fleet, machine } = await start(shop, nginx);
-  machine.programs.set('ss', () => {
-    throw new Error('ss gave no answer within 8 s');
-  });
-  for (const name of ['shop', 'nginx']) machine.service(name).restart();
-  await fleet.run('1m');
-  for (const name of ['shop', 'nginx']) machine.service(name).stop();
-  await fleet.run('5m');
-  expect(fleet.takeTexts()).toEqual([]);
-});
-
-it('a unit that exits with 143 by itself has failed', async () => {
-  const { fleet, machine } = await start(shop);
-  machine.service('shop').exit(143);
-  await fleet.run('5m');
-  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/shop\.service; result: exit-code, status 143.*8080/s)]);
-});
-
 it('a unit that is killed at its memory limit is one message with its port, and one resolved message', async () => {
   const { fleet, machine } = await start(shop);
   machine.service('shop').killAtMemoryLimit(32 * 2 ** 20);

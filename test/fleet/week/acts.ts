@@ -44,7 +44,7 @@ export const acts: Readonly<Record<string, Act>> = {
       listeners.set(11_211, machine.nextNumber());
     },
   },
-  'a service is stopped for five minutes': {
+  'a service that exits with 143 is stopped for five minutes': {
     on: ['ops-1'],
     perWeek: 2,
     run: async (machine, fleet) => {
@@ -128,6 +128,18 @@ export const acts: Readonly<Record<string, Act>> = {
       await fleet.sleep('5m');
       machine.uninstall('run-u17');
       await fleet.sleep('2m');
+    },
+  },
+  'a command under systemd-run, a refresh of firmware and an SSH connection fail': {
+    on: all,
+    perWeek: 5,
+    run: async (machine, fleet) => {
+      const names = ['run-u62', 'fwupd-refresh', 'sshd@12-10.20.30.40:22-203.0.113.9:51234'];
+      for (const name of names) machine.install({ name, startedBy: 'transient' }).start();
+      await fleet.sleep('2s');
+      for (const name of names) machine.service(name).exit(1);
+      await fleet.sleep('1m');
+      for (const name of names) machine.uninstall(name);
     },
   },
   'a temporary host comes and goes': {

@@ -27,6 +27,15 @@ export const faults: Readonly<Record<string, Fault>> = {
     plant: (fleet) => Object.assign(fleet.machine('ops-1').service('mailer'), { crashesAfter: '2s' }).kill(),
     message: /ops-1: mailer.service keeps restarting/,
   },
+  'a service is killed at its memory limit': {
+    spares: ['ops-1'],
+    plant: (fleet) =>
+      fleet
+        .machine('ops-1')
+        .service('reports')
+        .killAtMemoryLimit(2 ** 30),
+    message: /ops-1: Failed systemd unit: reports.service; result: oom-kill, memory limit 1 GiB/,
+  },
   'a service hangs': {
     spares: ['search-1'],
     plant: (fleet) => (fleet.machine('search-1').service('search').isHung = true),

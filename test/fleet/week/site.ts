@@ -4,7 +4,14 @@ import { scheduleJob } from '../rig/jobs.js';
 import { shop } from '../rig/layouts.js';
 import type { ServiceSpec } from '../rig/service.js';
 
-const mailer: ServiceSpec = { name: 'mailer', uid: 35, ports: [2_525], restart: 'on-failure', restartDelay: '5s' };
+const mailer: ServiceSpec = {
+  name: 'mailer',
+  uid: 35,
+  ports: [2_525],
+  stopExitCode: 143,
+  restart: 'on-failure',
+  restartDelay: '5s',
+};
 const reports: ServiceSpec = { name: 'reports', program: 'java', uid: 36, ports: [8_443], startup: '130s' };
 const cache: ServiceSpec = { name: 'cache', program: 'memcached', uid: 37, ports: [11_211] };
 /** No check probes these services, so only their units and ports can raise a finding. */
