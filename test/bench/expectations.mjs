@@ -48,12 +48,12 @@ async function measureReadings(count) {
   const machine = { ...own, inventory: () => inventory };
   const monitor = new ExpectationMonitor(
     {
-      machine: machine,
+      machine,
       kinds: ['port', 'mount', 'route', 'link'],
       saved: null,
       showsOwners: true,
       isRuleOn: () => true,
-      queryDns: () => Promise.reject(new Error('The benchmark probes nothing')),
+      resolvers: { kind: 'dns' },
     },
     0,
   );

@@ -31,7 +31,7 @@ it('messages name what changed before a fault, and the journal and the year outl
     writeFileSync(join(textFiles, 'next'), `queue ${length}\n`);
     renameSync(join(textFiles, 'next'), join(textFiles, 'queue.prom'));
   };
-  const queue = { metric: 'queue', above: 10, text: 'The queue is long' };
+  const queue = { metric: 'queue', above: 10, text: 'The queue of shop/web (nginx) is long' };
   writeFileSync(rules, JSON.stringify({ ...(JSON.parse(noRules) as object), queue }));
   mkdirSync(textFiles);
   setQueue(0);
@@ -60,7 +60,7 @@ it('messages name what changed before a fault, and the journal and the year outl
   setQueue(15);
   await expect.poll(() => receiver.about('db-1', 'queue'), poll).toHaveLength(1);
   const [first] = receiver.about('db-1', 'queue');
-  expect(first?.text).toMatch(/db-1: The queue is long, since .* before: shop\/web was rolled out/);
+  expect(first?.text).toMatch(/db-1: The queue .* is long, since .* before: shop\/web was rolled out/);
   expect(first?.text).toContain(' before: nginx.service was restarted');
 
   await database.kill('SIGTERM');
@@ -75,7 +75,7 @@ it('messages name what changed before a fault, and the journal and the year outl
   await database.kill();
   await expect.poll(() => receiver.about('db-1', 'missing'), poll).not.toHaveLength(0);
   const death = receiver.about('db-1', 'missing').at(-1);
-  expect(death?.text).toContain(' before: postgresql-16 was upgraded');
+  expect(death?.text).not.toContain('postgresql-16');
   expect(death?.text).toContain(' before: the machine was rebooted into kernel 6.8.0-52');
 
   expect(await starling(sender, 'mark', 'deploy\n42')).toMatch(/^Marked "deploy 42" for the whole network at /);

@@ -55,7 +55,7 @@ it.skipIf(!canMakeNamespaces || !isInstalled('apt-get'))(
         saved: null,
         showsOwners: true,
         isRuleOn: () => true,
-        queryDns: () => expect.fail('no resolver is probed'),
+        resolvers: { kind: 'dns', observe: () => expect.fail('no resolver is probed') },
       },
       0,
     );
