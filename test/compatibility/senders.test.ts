@@ -61,7 +61,7 @@ it.skipIf(reason !== '')(
       writeFileSync(file, `test_fault ${value}\n`);
       renameSync(file, `${file}.prom`);
     };
-    const view = (): Promise<NodesResponse> => newNode.get<NodesResponse>('/v1/nodes');
+    const view = (): Promise<NodesResponse | null> => newNode.get<NodesResponse>('/v1/nodes');
     const expectAll = (...statuses: string[]): Promise<void> =>
       expect
         .poll(() => [...received].sort(), poll)
@@ -70,7 +70,7 @@ it.skipIf(reason !== '')(
 
     setFault(1);
     await expectAll('begun');
-    expect((await view()).findings).toContainEqual(expect.objectContaining({ text: 'job', role: 'affected' }));
+    expect((await view())?.findings).toContainEqual(expect.objectContaining({ text: 'job', role: 'affected' }));
     // The old sender ends only what it knows as announced, and the new sender must not repeat that end.
     accepted = ['old-1'];
     setFault(0);

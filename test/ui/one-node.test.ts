@@ -133,13 +133,17 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     await content.getByText(/This node does not know this incident/).waitFor();
   });
 
-  it('signs in, silences a node and ends the silence', async () => {
+  it('signs in, acknowledges an incident, silences a node and ends the silence', async () => {
     fillQueues(node, { a: 2 });
     const { page } = await open(`${url}/?view=table`);
     const press = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
     await enterToken(page, 'a-wrong-token');
     await page.getByText('This is not the token of this gateway.').waitFor();
     await enterToken(page, token);
+    const row = page.locator('[data-cause="queue-full"]');
+    await row.getByRole('button', { name: 'Acknowledge' }).click();
+    await row.getByText(/^Acknowledged by /).waitFor();
+    expect(await command('status')).toEqual([3, expect.stringMatching(/Queue a is full.*\n +Acknowledged by /)]);
     await page.getByRole('button', { name: /Queue a is full/ }).click();
     expect(await page.evaluate('document.cookie')).toBe('');
 

@@ -28,9 +28,9 @@ function serviceOf({ findings: [first, ...others] = [], nodes }: AttentionItem):
 
 const isClickable = (item: AttentionItem): boolean => item.nodes.length > 0 || serviceOf(item) !== undefined;
 
-/** Only a critical incident has reminders, and a past moment or a silenced incident needs no acknowledgement. */
+/** A note, a silenced incident and an incident that is over need no acknowledgement. */
 function isAcknowledgeable({ severity, findings = [] }: AttentionItem): boolean {
-  const isWanted = findings.some(({ acknowledged, silence }) => acknowledged ?? (severity === 'critical' && !silence));
+  const isWanted = findings.some(({ acknowledged, silence }) => acknowledged ?? (severity !== 'info' && !silence));
   return (
     isWanted &&
     findings.length <= maxAcknowledged &&
