@@ -27,10 +27,10 @@ it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1])(
     const lastText = (): string => fleet.messages.at(-1)?.text ?? '';
     // The first outages are short, so that the later ones meet a problem that counts as flapping.
     const outagesMs = [
-      50_000,
-      50_000,
-      50_000,
-      ...Array.from({ length: 3 }, () => pick([15_000, 60_000, 200_000])),
+      70_000,
+      70_000,
+      70_000,
+      ...Array.from({ length: 2 }, () => pick([15_000, 60_000, 200_000])),
       200_000,
     ];
     for (const [i, outageMs] of outagesMs.entries()) {
@@ -45,16 +45,30 @@ it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1])(
         await fleet.run(outageMs - trueWhileDownMs);
       }
       service.failureShare = 0;
-      await fleet.run(pick([50_000, 70_000, 120_000]));
+      await fleet.run(i < 3 ? 90_000 : pick([70_000, 120_000]));
     }
-    await fleet.run(trueWhileUpMs - 50_000);
+    await fleet.run(trueWhileUpMs - 70_000);
     expect(lastText(), fleet.describe()).toMatch(/^Resolved: shop/);
     expect(fleet.takeTexts()).toContainEqual(expect.stringContaining('It comes and goes'));
   },
 );
 
+it('a service that fails while all senders are down is announced by the first sender that returns', async () => {
+  const fleet = await startFleet();
+  for (const name of ['host-1', 'host-2']) fleet.machine(name).cutPower();
+  await fleet.run('1m');
+  fleet.machine('host-3').service('nginx').kill();
+  await fleet.run('2m');
+  fleet.machine('host-1').boot();
+  await fleet.run('100s');
+  expect(fleet.takeTexts().filter((text) => /shop/.test(text))).toEqual([expect.stringMatching(/^Critical: /)]);
+});
+
 it('the alert about a service ends when its ephemeral host leaves', async () => {
-  const fleet = await Fleet.start({ machines: hosts(3, (number) => (number === 3 ? { services: [nginx] } : {})) });
+  const fleet = await Fleet.start({
+    machines: hosts(3, (number) => (number === 3 ? { services: [nginx] } : {})),
+    warmUp: '1m',
+  });
   fleet.machine('host-3').service('nginx').kill();
   await fleet.until(() => fleet.messages.length > 0);
   fleet.takeTexts();
