@@ -3,8 +3,9 @@ import { createHash } from 'node:crypto';
 import type { GraphResponse } from '@starling/contract';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isThorough } from '../support/repetitions.js';
+import { runCommand } from './rig/command-line.js';
 import { Fleet, type FleetSpec } from './rig/fleet.js';
-import { application, nginx, postgresql, redis } from './rig/layouts.js';
+import { application, nginx, postgresql, redis, shop, shopChecks } from './rig/layouts.js';
 import type { Machine, MachineSpec } from './rig/machine.js';
 import type { ServiceSpec } from './rig/service.js';
 import { FleetTransport } from './rig/transport.js';
@@ -48,6 +49,11 @@ function graphOf(fleet: Fleet, query: Record<string, string> = {}): Promise<Grap
   return fleet.api('getGraph' as never, { query }) as Promise<never>;
 }
 
+async function statusOf(fleet: Fleet, name: string): Promise<string> {
+  const { code, output } = await runCommand(fleet.machine('lb-1'), ['status', name]);
+  return `${output}Exit code ${code}`;
+}
+
 async function learnedEdges(fleet: Fleet): Promise<string[]> {
   const { subjects, edges } = await graphOf(fleet);
   const textOf = (id: string): string => subjects.find((subject) => subject.id === id)?.text ?? id;
@@ -69,6 +75,63 @@ async function expectResolved(fleet: Fleet, within: '4m' | '10m' = '4m'): Promis
   await fleet.run(within);
   expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Resolved/)]);
 }
+
+it('the shop learns its graph, which leads from the site to a firewall and to a killed database', async () => {
+  // The name of the site is no name of a machine, so its checks say where the site runs.
+  const site = { shop: { ...shopChecks.shop, machine: 'lb-1' }, checkout: { ...shopChecks.checkout, machine: 'lb-1' } };
+  const fleet = await Fleet.start(shop({ warmUp: '270s', policy: { checks: { ...shopChecks, ...site } } }));
+  expect(await learnedEdges(fleet)).toEqual([
+    'a program on lb-1 > port 8080 on app-1: working',
+    'a program on lb-1 > port 8080 on app-2: working',
+    'port 80 on lb-1 > a program on lb-1: working',
+    'shop.service on app-1 > port 6379 on db-1: working',
+    'shop.service on app-2 > port 6379 on db-1: working',
+  ]);
+  expect(await statusOf(fleet, 'db-1')).toMatchInlineSnapshot(`
+    "db-1: reporting, no finding
+
+    Needed by:
+      the check database     needs port 6379 on db-1  working  built-in
+      shop.service on app-1  needs port 6379 on db-1  working  learned
+      shop.service on app-2  needs port 6379 on db-1  working  learned
+      and through these: the check app-1, the check app-2, the check shop and 5 more
+
+    Needs: nothing that Starling knows of.
+    Exit code 0"
+  `);
+  expect(await statusOf(fleet, 'checkout')).toMatchInlineSnapshot(`
+    "checkout: no finding
+
+    Needed by: nothing that Starling knows of.
+
+    Needs:
+      the check checkout  needs port 80 on lb-1  working  built-in
+    Exit code 0"
+  `);
+  expect(await statusOf(fleet, 'db-2')).toMatch(/No machine, check, job or unit is named "db-2"[^]*Exit code 1/);
+
+  const repair = fleet.network.impair({ from: ['app-1', 'app-2'], to: ['db-1'], port: 6_379 });
+  expect(await onlyMessage(fleet)).toMatch(/^Critical: app-1 and app-2 cannot reach port 6379 .*on db-1[^]*checkout/);
+  expect(await statusOf(fleet, 'app-1')).toMatchInlineSnapshot(`
+    "app-1: reporting, 2 findings
+      critical  app-1 and app-2 cannot reach port 6379 (redis-server) on db-1; no client can, so the fault is at the server or its firewall, since 00:05 UTC
+      critical  app-1: down from 3 of 3 places: HTTP status 503, since 00:05 UTC
+
+    Needed by:
+      the check app-1    needs port 8080 on app-1  working  built-in
+      a program on lb-1  needs port 8080 on app-1  working  learned
+      and through these: the check checkout, the check shop and port 80 on lb-1
+
+    Needs:
+      shop.service on app-1  needs port 6379 on db-1  failing  learned
+    Exit code 3"
+  `);
+  repair();
+  await expectResolved(fleet);
+
+  fleet.machine('db-1').service('redis-server').kill();
+  expect(await onlyMessage(fleet)).toMatch(/^Critical: db-1: .*(6379|redis)[^]*affected: .*checkout.*shop/i);
+});
 
 it('three machines that lose an outside database send one message, and nothing that a node sends has an address', async () => {
   const send = vi.spyOn(FleetTransport.prototype, 'send');

@@ -2,11 +2,13 @@
 import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { GraphResponse } from '@starling/contract';
 import { describe, expect } from 'vitest';
 import { expectationCauses } from '../../services/features/src/expectations/causes.js';
 import { eventually } from '../support/eventually.js';
 import { findProgram, isInstalled } from '../support/installed.mjs';
-import { incident } from './fleet/fleet.js';
+import { isThorough } from '../support/repetitions.js';
+import { type Fleet, incident } from './fleet/fleet.js';
 import type { Host } from './fleet/host.js';
 import { startPolicyFleet } from './fleet/policy.js';
 
@@ -48,57 +50,91 @@ function startRedis(host: Host): Promise<ChildProcess> {
   return serve(host, 6_379, ['redis-server', '--save', '', '--protected-mode', 'no']);
 }
 
+/** Sends five requests a second to the site, until the fleet ends. */
+function startVisitors({ hub }: Fleet): void {
+  const visit = `require('node:http').get('http://${addressOf(1)}/', { agent: false }, (answer) => answer.resume())`;
+  hub.spawn([process.execPath, '-e', `setInterval(() => ${visit}.on('error', () => {}), 200)`], {}, 'ignore');
+}
+
+/** Returns the learned edges between machines, such as `host-1 > port 8080 on host-2`. */
+async function learnedEdges(fleet: Fleet): Promise<string[]> {
+  const { subjects = [], edges = [] } = (await fleet.get<GraphResponse>('/v1/graph')) ?? {};
+  const textOf = (id: string): string => subjects.find((subject) => subject.id === id)?.text ?? id;
+  const learned = edges.filter(({ origin, to }) => origin === 'learned' && !to.startsWith('unit/'));
+  return [...new Set(learned.map(({ from, to }) => `${textOf(from).split(' on ').at(-1)} > ${textOf(to)}`))].sort();
+}
+
 describe.skipIf(!['nginx', 'dnsmasq', 'redis-server'].every(isInstalled))('a shop of three tiers', () => {
-  incident('a dead resolver, a killed Redis and a power cut are one message each', async ({ annotate }) => {
-    let resolver: ChildProcess | undefined;
-    let redis: ChildProcess | undefined;
-    const prepare = async (host: Host): Promise<void> => {
-      await host.namespace.run(`
+  incident(
+    'a dead resolver, a killed Redis and a power cut are one message each',
+    async ({ annotate }) => {
+      let resolver: ChildProcess | undefined;
+      let redis: ChildProcess | undefined;
+      const prepare = async (host: Host): Promise<void> => {
+        await host.namespace.run(`
         echo 'nameserver ${addressOf(1)}' >/srv/resolv.conf
         mount --bind /srv/resolv.conf /etc/resolv.conf`);
-      if (host.name === 'host-1') {
-        host.settings['STARLING_NOTIFY'] = `slack:http://${addressOf(254)}:9000/`;
-        resolver = await startResolver(host);
-        await startNginx(host);
-      } else if (host.name === 'host-2') await startApplication(host);
-      else redis = await startRedis(host);
-    };
-    const rules = Object.fromEntries(Object.keys(expectationCauses).map((name) => [name, {}]));
-    const { fleet, apply, untilChecks } = await startPolicyFleet({ hosts: 3, senders: [], rules, prepare });
-    const check = (url: string, needs?: string): object => ({ url, every: '5s', timeout: '2s', needs });
-    await apply({
-      checks: {
-        shop: check('http://host-1.test/', 'app'),
-        app: check('http://host-2.test:8080/', 'database'),
-        database: check('tcp://host-3.test:6379'),
-      },
-    });
-    await untilChecks(Array<string>(3).fill('up from 3 of 3 places'));
+        if (host.name === 'host-1') {
+          host.settings['STARLING_NOTIFY'] = `slack:http://${addressOf(254)}:9000/`;
+          resolver = await startResolver(host);
+          await startNginx(host);
+        } else if (host.name === 'host-2') await startApplication(host);
+        else redis = await startRedis(host);
+      };
+      const rules = Object.fromEntries(Object.keys(expectationCauses).map((name) => [name, {}]));
+      const { fleet, apply, untilChecks } = await startPolicyFleet({ hosts: 3, senders: [], rules, prepare });
+      const check = (url: string, needs?: string): object => ({ url, every: '5s', timeout: '2s', needs });
+      await apply({
+        checks: {
+          shop: check('http://host-1.test/', 'app'),
+          app: check('http://host-2.test:8080/', 'database'),
+          database: check('tcp://host-3.test:6379'),
+        },
+      });
+      await untilChecks(Array<string>(3).fill('up from 3 of 3 places'));
 
-    const alarms = (): string[] =>
-      fleet.messages.map(({ text }) => text).filter((text) => !text.startsWith('Resolved'));
-    const expectOneMessage = async (plant: () => unknown, cause: RegExp): Promise<void> => {
-      const before = alarms().length;
-      const plantedAtMs = Date.now();
-      await plant();
-      await eventually('a message is sent', () => alarms().length > before, deadlineMs, 250);
-      await annotate(`After ${Math.round((Date.now() - plantedAtMs) / 1_000)} s: ${alarms().at(-1)}`);
-      const isListed = async (): Promise<boolean> =>
-        /^ +Affected: app, database, shop/m.test((await fleet.starling('status')).output);
-      await eventually('the status lists all victims', isListed, deadlineMs, 3_000);
-      // A second message about a victim would wait at most 15 s for its cause.
-      await sleep(16_000);
-      expect(alarms().slice(before)).toEqual([expect.stringMatching(cause)]);
-    };
+      const alarms = (): string[] =>
+        fleet.messages.map(({ text }) => text).filter((text) => !text.startsWith('Resolved'));
+      const expectOneMessage = async (plant: () => unknown, cause: RegExp): Promise<void> => {
+        const before = alarms().length;
+        const plantedAtMs = Date.now();
+        await plant();
+        await eventually('a message is sent', () => alarms().length > before, deadlineMs, 250);
+        await annotate(`After ${Math.round((Date.now() - plantedAtMs) / 1_000)} s: ${alarms().at(-1)}`);
+        const isListed = async (): Promise<boolean> =>
+          /^ +Affected: app, database, shop/m.test((await fleet.starling('status')).output);
+        await eventually('the status lists all victims', isListed, deadlineMs, 3_000);
+        // A second message about a victim would wait at most 15 s for its cause.
+        await sleep(16_000);
+        expect(alarms().slice(before)).toEqual([expect.stringMatching(cause)]);
+      };
 
-    await expectOneMessage(() => resolver?.kill('SIGSTOP'), /^Critical: DNS fails on/);
-    resolver?.kill('SIGCONT');
-    await fleet.untilWell();
+      // Learning an edge takes minutes of real time, so only the thorough run waits for the graph.
+      if (isThorough) {
+        startVisitors(fleet);
+        await eventually('the graph is complete', async () => (await learnedEdges(fleet)).length >= 2, 300_000, 5_000);
+        expect(await learnedEdges(fleet)).toEqual(['host-1 > port 8080 on host-2', 'host-2 > port 6379 on host-3']);
+        const firewall = `nft add table inet tiers
+        nft add chain inet tiers input '{ type filter hook input priority 0; }'
+        nft add rule inet tiers input ip saddr ${addressOf(2)} tcp dport 6379 drop`;
+        await fleet.host(3).namespace.run(firewall);
+        await fleet.untilMessage(/^Critical: host-2 cannot reach port 6379 .*on host-3/);
+        await sleep(16_000);
+        expect(alarms()).toHaveLength(1);
+        await fleet.host(3).namespace.run('nft delete table inet tiers');
+        await fleet.untilWell();
+      }
 
-    await expectOneMessage(() => redis?.kill('SIGKILL'), /^Critical: host-3: port 6379 \(redis-server\) has stopped/);
-    await startRedis(fleet.host(3));
-    await fleet.untilWell();
+      await expectOneMessage(() => resolver?.kill('SIGSTOP'), /^Critical: DNS fails on/);
+      resolver?.kill('SIGCONT');
+      await fleet.untilWell();
 
-    await expectOneMessage(() => fleet.host(3).powerOff(), /^Critical: host-3: missing/);
-  });
+      await expectOneMessage(() => redis?.kill('SIGKILL'), /^Critical: host-3: port 6379 \(redis-server\) has stopped/);
+      await startRedis(fleet.host(3));
+      await fleet.untilWell();
+
+      await expectOneMessage(() => fleet.host(3).powerOff(), /^Critical: host-3: missing/);
+    },
+    isThorough ? 1_200_000 : undefined,
+  );
 });

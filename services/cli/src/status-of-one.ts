@@ -75,9 +75,9 @@ export function statusOfOne(
     );
   const byId = new Map(subjects.map((subject) => [subject.id, subject]));
   const typeOf = (subject: string): string => byId.get(subject)?.type ?? '';
-  // A failing path has its own finding, and a service needs its own machine and zone as a matter of course.
+  // A failing path has its own finding, and every service needs its machine, its zone and DNS.
   const isPlain = ({ from, to }: Edge): boolean =>
-    [from, to].some((subject) => ['path', 'zone'].includes(typeOf(subject))) ||
+    [from, to].some((subject) => ['path', 'zone', 'resolver'].includes(typeOf(subject))) ||
     (byId.get(from)?.node === byId.get(to)?.node && typeOf(to) === 'machine');
   const shown = edges.filter((edge) => !isPlain(edge));
   const neededBy = shown.filter(({ from, to }) => own.has(to) && !own.has(from));
@@ -117,7 +117,8 @@ function dependentsOf(first: readonly Edge[], edges: readonly Edge[]): Set<strin
 export function formatStatusOfOne(status: StatusOfOne, state: string | undefined, now: string, all: boolean): string {
   const { name, findings, neededBy, needs, indirectlyNeededBy, subjects, isTruncated } = status;
   const byId = new Map(subjects.map((subject) => [subject.id, subject]));
-  const textOf = (id: string): string => printable(byId.get(id)?.text ?? id);
+  const textOf = (id: string): string =>
+    `${byId.get(id)?.type === 'check' ? 'the check ' : ''}${printable(byId.get(id)?.text ?? id)}`;
   const section = (title: string, edges: readonly Edge[]): string => {
     if (edges.length === 0) return `\n${title}: nothing that Starling knows of.\n`;
     const sorted = [...edges].sort((a, b) => Number(b.state === 'failing') - Number(a.state === 'failing'));

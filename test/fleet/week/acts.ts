@@ -1,6 +1,6 @@
 /** Ordinary administration. None of these acts may cause a message. A new harmless case is one more entry. */
 import type { Fleet } from '../rig/fleet.js';
-import { shopChecks } from '../rig/layouts.js';
+import { application, shopChecks } from '../rig/layouts.js';
 import { gigabyte, type Machine } from '../rig/machine.js';
 
 export interface Act {
@@ -13,6 +13,11 @@ export interface Act {
 
 const applications = ['app-1', 'app-2'];
 const all = ['ops-1', 'lb-1', ...applications, 'db-1', 'search-1'];
+
+function addTemporaryApplication(fleet: Fleet): Machine {
+  const settings = { STARLING_EPHEMERAL: 'true' };
+  return fleet.add({ name: `app-${fleet.machines.length}`, zone: 'zone-a', services: [application], settings });
+}
 
 export const acts: Readonly<Record<string, Act>> = {
   'a deployment restarts an application': {
@@ -150,6 +155,66 @@ export const acts: Readonly<Record<string, Act>> = {
       const worker = fleet.add({ name, zone: 'zone-b', settings: { STARLING_EPHEMERAL: 'true' } });
       await fleet.sleep('3m');
       worker.shutDown();
+    },
+  },
+  'a client migrates to another database, and the old database is stopped': {
+    on: ['search-1'],
+    perWeek: 1,
+    run: async (machine, fleet) => {
+      const databases = [5_433, 5_434].map((port) => machine.install({ name: `database-${port}`, ports: [port] }));
+      const client = fleet.machine('ops-1').install({ name: 'importer', calls: [`${machine.name}:5433`] });
+      for (const service of [...databases, client]) service.start();
+      await fleet.sleep('4m');
+      client.calls = [`${machine.name}:5434`];
+      machine.uninstall('database-5433');
+      await fleet.sleep('2m');
+      client.machine.uninstall('importer');
+      machine.uninstall('database-5434');
+    },
+  },
+  'a third application is added, and removed again by a scale-in': {
+    on: ['lb-1'],
+    perWeek: 2,
+    run: async (machine, fleet) => {
+      const nginx = machine.service('nginx');
+      const { balances } = nginx;
+      const added = addTemporaryApplication(fleet);
+      nginx.balances = [...balances, `${added.name}:8080`];
+      await fleet.sleep('5m');
+      nginx.balances = balances;
+      added.shutDown();
+    },
+  },
+  'a client keeps retrying a server that was decommissioned': {
+    on: ['ops-1'],
+    perWeek: 1,
+    run: async (machine, fleet) => {
+      const server = addTemporaryApplication(fleet);
+      machine.install({ name: 'poller', calls: [`${server.name}:8080`] }).start();
+      await fleet.sleep('4m');
+      server.shutDown();
+      await fleet.sleep('4m');
+      machine.uninstall('poller');
+    },
+  },
+  'a nightly backup reads from the database for some minutes': {
+    on: ['search-1'],
+    perWeek: 7,
+    run: async (machine, fleet) => {
+      machine.install({ name: 'snapshot', startedBy: 'timer', calls: ['db-1:6379'] }).start();
+      await fleet.sleep('4m');
+      machine.uninstall('snapshot');
+    },
+  },
+  'a machine scans the ports of all machines': {
+    on: all,
+    perWeek: 2,
+    run: async (machine, fleet) => {
+      for (const target of fleet.machines) {
+        for (const counter of ['ActiveOpens', 'AttemptFails']) fleet.traffic.count(machine, counter, 1_000);
+        fleet.traffic.count(target, 'OutRsts', 1_000);
+        await fleet.sleep('10s');
+      }
     },
   },
   'the policy changes': {

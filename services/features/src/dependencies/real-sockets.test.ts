@@ -1,7 +1,6 @@
 /** Compares the readers with the real kernel and the real `ss`, on loopback connections of this test. */
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readTcpSockets } from '../shared/machine/connections.js';
@@ -12,6 +11,10 @@ import { isSilent, readOwnedSockets } from './ss.js';
 
 const hasSs = process.platform === 'linux' && spawnSync('ss', ['-V']).status === 0;
 const loopbacks = networkInterfaces()['lo']?.map(({ address }) => address) ?? [];
+
+function once(emitter: Server | Socket, event: string): Promise<unknown[]> {
+  return new Promise((resolve) => emitter.once(event, (...values: unknown[]) => resolve(values)));
+}
 
 describe.runIf(hasSs).each(loopbacks)('a connection to %s', (address) => {
   it('is seen at both ends, with its control group, and is silent until the server answers', async () => {
