@@ -63,8 +63,9 @@ it.skipIf(!canMakeNamespaces || !isInstalled('nginx'))(
     await annotate(`The last message came ${Math.round((Date.now() - brokenAtMs) / 1_000)} s after the faults.`);
 
     const sentences = async () => (await fleet.view())?.findings?.map(({ sentence }) => sentence).join('\n');
+    // A partial failure is shown only after the other probers have had 90 s to probe again.
     await expect
-      .poll(sentences, { timeout: 60_000 })
+      .poll(sentences, { timeout: 150_000 })
       .toMatch(/^walled: fails only from .*zone-b: no connection within 5s/m);
     await expect.poll(sentences, { timeout: 60_000 }).toMatch(/^intranet: down /m);
     await fleet.finalTexts();
