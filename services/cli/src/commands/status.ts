@@ -174,7 +174,9 @@ function linesOfCause(incidents: readonly FindingGroup[], now: string): string[]
             ? ''
             : `${describeAcknowledgement(acknowledged)}${alike.length > 0 ? `: ${name}` : ''}`,
         ),
-      affected.length > 0 && cause.awaitsCause === true ? 'No fault was found in what it needs.' : '',
+      affected.length > 0 && cause.awaitsCause === true && cause.about?.startsWith('unit/') !== true
+        ? 'No fault was found in what it needs.'
+        : '',
     ].flatMap((line) => (line === '' ? [] : `${indent}${printable(line)}\n`));
     return `  ${(isQuiet ? 'note' : severity).padEnd(8)}  ${sentence}\n${details.join('')}`;
   });
