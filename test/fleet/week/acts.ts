@@ -1,7 +1,8 @@
 /** Ordinary administration. None of these acts may cause a message. A new harmless case is one more entry. */
 import type { Fleet } from '../rig/fleet.js';
-import { application, shopChecks } from '../rig/layouts.js';
+import { application } from '../rig/layouts.js';
 import { gigabyte, type Machine } from '../rig/machine.js';
+import { siteChecks } from './site.js';
 
 export interface Act {
   /** The generator chooses one of these machines. */
@@ -17,6 +18,17 @@ const all = ['ops-1', 'lb-1', ...applications, 'db-1', 'search-1'];
 function addTemporaryApplication(fleet: Fleet): Machine {
   const settings = { STARLING_EPHEMERAL: 'true' };
   return fleet.add({ name: `app-${fleet.machines.length}`, zone: 'zone-a', services: [application], settings });
+}
+
+/** db-1 never reboots, because the applications then fail for their visitors, which is an outage. */
+async function upgradeKernel(machine: Machine, fleet: Fleet): Promise<void> {
+  // A reboot would kill a running job, which is a fault.
+  while (machine.services.get('orders')?.state === 'active') await fleet.sleep('10s');
+  const kernel = `6.1.0-${Number(machine.kernel.split('-')[1]) + 1}-amd64`;
+  machine.upgradePackage('linux-image-amd64', machine.kernel, kernel);
+  machine.kernel = kernel;
+  machine.reboot(60_000 + 120_000 * fleet.random());
+  await fleet.sleep('6m');
 }
 
 export const acts: Readonly<Record<string, Act>> = {
@@ -67,17 +79,8 @@ export const acts: Readonly<Record<string, Act>> = {
       await fleet.sleep('1m');
     },
   },
-  'a machine reboots into a new kernel': {
-    on: all,
-    perWeek: 6,
-    run: async (machine, fleet) => {
-      const kernel = `6.1.0-${Number(machine.kernel.split('-')[1]) + 1}-amd64`;
-      machine.upgradePackage('linux-image-amd64', machine.kernel, kernel);
-      machine.kernel = kernel;
-      machine.reboot(60_000 + 120_000 * fleet.random());
-      await fleet.sleep('6m');
-    },
-  },
+  'a machine reboots into a new kernel': { on: ['ops-1', ...applications, 'search-1'], perWeek: 4, run: upgradeKernel },
+  'the only proxy reboots into a new kernel': { on: ['lb-1'], perWeek: 1, run: upgradeKernel },
   'an upgrade restarts nginx': {
     on: ['lb-1'],
     perWeek: 2,
@@ -221,8 +224,8 @@ export const acts: Readonly<Record<string, Act>> = {
     on: ['ops-1'],
     perWeek: 3,
     run: async (machine, fleet) => {
-      const home = { url: `http://shop.example/${machine.randomHex(4)}` };
-      await fleet.requestPolicy({ checks: { ...shopChecks, home } }, machine.name);
+      const home = { ...siteChecks.shop, url: `http://shop.example/${machine.randomHex(4)}` };
+      await fleet.requestPolicy({ checks: { ...siteChecks, home } }, machine.name);
     },
   },
   'a switch drops the packets of a machine for three seconds': {

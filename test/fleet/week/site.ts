@@ -1,7 +1,7 @@
 /** The fleet of the healthy week: the shop with all defaults, some services without checks, and two jobs. */
 import { Fleet } from '../rig/fleet.js';
 import { scheduleJob } from '../rig/jobs.js';
-import { shop } from '../rig/layouts.js';
+import { shop, shopChecks } from '../rig/layouts.js';
 import type { ServiceSpec } from '../rig/service.js';
 
 const mailer: ServiceSpec = {
@@ -20,6 +20,13 @@ const uncheckedServices: Readonly<Record<string, readonly ServiceSpec[]>> = {
   'lb-1': [cache],
 };
 
+/** Only the field `machine` tells the nodes that shop.example is lb-1, whose planned reboot then explains these checks. */
+export const siteChecks = {
+  ...shopChecks,
+  shop: { ...shopChecks.shop, machine: 'lb-1' },
+  checkout: { ...shopChecks.checkout, machine: 'lb-1' },
+} as const;
+
 /** The search has always been slow, which is no finding. */
 function withSlowSearch(service: ServiceSpec): ServiceSpec {
   return service.name === 'search' ? { ...service, responseMs: 2_000 } : service;
@@ -30,7 +37,7 @@ export async function startSite(seed: number): Promise<Fleet> {
     ...spec,
     services: [...(spec.services ?? []).map(withSlowSearch), ...(uncheckedServices[spec.name] ?? [])],
   }));
-  const fleet = await Fleet.start(shop({ seed, machines, warmUp: '5m' }));
+  const fleet = await Fleet.start(shop({ seed, machines, policy: { checks: siteChecks }, warmUp: '5m' }));
   scheduleJob(fleet.machine('ops-1'), { name: 'orders', every: '15m', duration: '20s' });
   scheduleJob(fleet.machine('db-1'), { name: 'backup', every: '1d', duration: '4m' });
   await fleet.run('1m');
