@@ -89,7 +89,23 @@ function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: Verdict
     return [...findings, { ...draft, id, cause: 'check-partial', severity: 'warning', isQuiet: !isDisputed }];
   }
   if (state !== 'down') return [...findings, { ...draft, cause: `check-${state}`, severity: 'warning' }];
-  return [...findings, { ...draft, cause: 'check-down', severity: check.severity }];
+  const isQuiet = machine !== undefined && mayBeOwnReboot(check, machine, sinceMs, view);
+  return [...findings, { ...draft, cause: 'check-down', severity: check.severity, ...(isQuiet && { isQuiet }) }];
+}
+
+/**
+ * Returns true if the service is on this node's own machine, and has failed since before this node's recent start. Only the other
+ * nodes saw whether the machine was shut down as planned, so this node waits until the service has been probed again.
+ */
+function mayBeOwnReboot(
+  check: ServiceCheck,
+  machine: NodeStatus,
+  sinceMs: number | null,
+  { asOf }: FinderView,
+): boolean {
+  const uptimeMs = 1_000 * machine.stateSinceSeconds;
+  const hasFailedBeforeStart = sinceMs !== null && sinceMs < Date.parse(asOf.time) - uptimeMs;
+  return machine.id === asOf.node && hasFailedBeforeStart && uptimeMs < check.intervalMs + noticeMs;
 }
 
 /**
