@@ -4,7 +4,6 @@ import { writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GraphResponse } from '@starling/contract';
 import { describe, expect } from 'vitest';
-import { expectationCauses } from '../../services/features/src/expectations/causes.js';
 import { eventually } from '../support/eventually.js';
 import { findProgram, isInstalled } from '../support/installed.mjs';
 import { isThorough } from '../support/repetitions.js';
@@ -81,8 +80,7 @@ describe.skipIf(!['nginx', 'dnsmasq', 'redis-server'].every(isInstalled))('a sho
         } else if (host.name === 'host-2') await startApplication(host);
         else redis = await startRedis(host);
       };
-      const rules = Object.fromEntries(Object.keys(expectationCauses).map((name) => [name, {}]));
-      const { fleet, apply, untilChecks } = await startPolicyFleet({ hosts: 3, senders: [], rules, prepare });
+      const { fleet, apply, untilChecks } = await startPolicyFleet({ hosts: 3, senders: [], prepare });
       const check = (url: string, needs?: string): object => ({ url, every: '5s', timeout: '2s', needs });
       await apply({
         checks: {

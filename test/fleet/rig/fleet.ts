@@ -181,7 +181,9 @@ export class Fleet {
 
   /** Returns the messages and findings, for the text of a failed test. */
   describe(): string {
-    const messages = this.messages.map(({ atMs, sender, text }) => `${new Date(epochMs + atMs).toISOString()} from ${sender}: ${text}`);
+    const messages = this.messages.map(
+      ({ atMs, sender, text }) => `${new Date(epochMs + atMs).toISOString()} from ${sender}: ${text}`,
+    );
     const answering = this.machines.filter(({ name }) => this.isAnswering(name));
     const views = new Map(answering.map(({ name }) => [this.sentences(name).join('\n'), name]));
     return [
