@@ -154,7 +154,7 @@ it('a policy concerns only the rules and checks that it has changed', async () =
     [
       'rules: { cpu-busy: { above: 0.5 }, inodes-used: { above: 0.5 } }\nchecks: { a: "tcp://a:1", b: "tcp://b:1" }',
       'checks: { a: "tcp://a:1", b: "tcp://b:2" }\nrules: { cpu-busy: { above: 0.5 }, inodes-used: { above: 0.6 } }',
-    ].map(async (text) => ((await readPolicy(text)) as { value: PolicyInForce }).value),
+    ].map(async (text) => ((await readPolicy(text)) as unknown as { value: PolicyInForce }).value),
   );
   const changes = watchPolicyChanges(() => policies[0] ?? null);
   policies.shift();

@@ -110,7 +110,7 @@ export class MadeUpMachine {
         showsOwners: this.showsOwners,
         isRuleOn: () => true,
         resolvers: new ResolverObserver({
-          machine,
+          machine: { ...machine, cluster: () => null },
           clock: { now: () => ({ monotonicMs: this.nowMs, wallMs: this.nowMs }) },
           scheduler: new VirtualTime().scheduler,
           publish: () => undefined,

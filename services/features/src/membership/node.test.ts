@@ -13,7 +13,7 @@ it('rejections that a healthy network never has are a finding until ten minutes 
     self: { id: 'a' },
     clock: { now: () => now },
     scheduler: new VirtualTime().scheduler,
-  } as FeatureContext<never>);
+  } as unknown as FeatureContext<never>);
   const reject = (reason: RejectionReason) =>
     feature.onEvent?.({ type: 'bundle-rejected', reason } as EngineEvent, now);
   const view = finderViewOf({ asOf: { node: 'a', name: 'a', time: '' }, nodes: [] });

@@ -51,11 +51,13 @@ export class VirtualTime {
 /** A data directory in memory. Pass the same `texts` to a second directory to test a restart. */
 export class MemoryDirectory {
   readonly #states: State<unknown>[] = [];
+  readonly time: VirtualTime;
+  readonly texts: Map<string, string>;
 
-  constructor(
-    readonly time: VirtualTime,
-    readonly texts = new Map<string, string>(),
-  ) {}
+  constructor(time: VirtualTime, texts = new Map<string, string>()) {
+    this.time = time;
+    this.texts = texts;
+  }
 
   readonly storage: FeatureContext['storage'] = ({ name }): StoredFile => ({
     read: async (parse) => {

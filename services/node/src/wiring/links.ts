@@ -1,4 +1,5 @@
 /** Gives the features the measurements and probes of the transport. */
+import { performance } from 'node:perf_hooks';
 import type { Links } from '@starling/features/node';
 import type { CertificateSource } from '../certificates/certificates.js';
 import type { NodeBase } from './base.js';
