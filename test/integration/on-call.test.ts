@@ -24,7 +24,7 @@ it('a warning reaches only the team, and the pager gets a critical incident unti
   const policy = {
     rules: {
       queue: { metric: 'queue_length', above: 1, text: 'The queue is long' },
-      orders: { metric: 'orders_lost', above: 0, severity: 'critical', text: 'Orders are lost' },
+      orders: { metric: 'orders_lost', above: 0, critical: 0.5, keep: '0s', text: 'Orders are lost' },
       backup: { metric: 'backup_load', above: 0, text: 'The backup is busy' },
     },
     routes: { pager: { severity: 'critical', repeat: '1m' } },

@@ -122,7 +122,7 @@ export class ProblemTracker implements Problems {
     const nowMs = this.#now.monotonicMs;
     const problem = this.#open.get(finding.key) ?? this.#add(finding, 'firing');
     if (problem.state !== 'firing' || finding.text !== problem.finding.text) problem.textSinceMs = nowMs;
-    // Of two texts that are equally bad by their values, the text that stood longer describes the problem. The other
+    // If two texts are equally bad by their values, the text that stood longer describes the problem. The other
     // text is usually from the seconds in which the problem began or recovered.
     const textForMs = nowMs - problem.textSinceMs;
     if ((compareBadness(finding, problem.worst) || textForMs - problem.worstForMs) >= 0) {
