@@ -61,7 +61,7 @@ export const clusterHealthCauses: Causes = {
       'have a kube-proxy that no longer updates its rules',
     ],
     meaning:
-      'kube-proxy has not passed its health check for a minute. Its old rules work until the pods of a Service are replaced.',
+      '`kube-proxy` has not passed its health check for a minute. Its old rules work until the pods of a Service are replaced.',
     advice: 'Read the log of kube-proxy, and restart it. If you have removed kube-proxy, restart the pods of Starling.',
   },
   'cluster-control-plane': {

@@ -19,7 +19,7 @@ async function conditionsWith(daysLeft: number, obstacle: string | null = null):
     log: { info: () => {}, warn: () => {} },
     guard: () => {},
     policy: () => null,
-    storage: () => ({ read: async () => null, write: async () => {} }),
+    state: async () => ({ loaded: null, track: () => {}, save: async () => {} }),
     explanations: (rule: string, metric: MetricDefinition) => [feature.explainCondition?.(rule, metric) ?? []].flat(),
     publish: (kind: unknown, value: unknown) => kind === conditionsKind && (published = value),
   } as unknown as Parameters<typeof conditionsFeature.start>[0]);
