@@ -1,4 +1,4 @@
-/** The layer rules of docs/architecture.md, executable. Rules that need types are in .oxlintrc.json. */
+/** The layer rules of docs/develop/architecture.md, executable. Rules that need types are in .oxlintrc.json. */
 import { readdirSync } from 'node:fs';
 import importX from 'eslint-plugin-import-x';
 import { createTypeScriptImportResolver } from 'eslint-import-resolver-typescript';

@@ -19,7 +19,7 @@ interface ProjectOptions {
   readonly release?: boolean;
 }
 
-/** Returns the project for one kind of test. docs/testing.md says which test belongs where. */
+/** Returns the project for one kind of test. docs/develop/testing.md says which test belongs where. */
 function project(name: string, include: string[], options: ProjectOptions) {
   const { timeoutMs, sources = false, isolated = false, properties = false, nodes = false, release = false } = options;
   const conditions = sources ? ['source', 'module', 'node', 'default'] : ['node', 'default'];

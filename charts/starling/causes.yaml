@@ -115,7 +115,7 @@ port-stalled:
   advice: Check whether the service is frozen, crashing, overloaded or out of file descriptors. `ss -ltnp` shows its address and queue.
 unit-restarting:
   alert: StarlingUnitRestarting
-  advice: Read `journalctl -u <unit>` to find out why the service ends.
+  advice: Read `journalctl -u <unit>` to find out why the service ends. With `RestartSec=0`, a worker with runs below 20 s looks the same; exclude its unit with `except`.
 unit-cycling:
   alert: StarlingUnitCycling
   advice: Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.
@@ -232,7 +232,7 @@ running-out:
   advice: Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.
 kernel-limit:
   alert: StarlingKernelLimit
-  advice: Find what uses the resource, or raise the limit with `sysctl`. docs/resources.md names the setting of each limit.
+  advice: Find what uses the resource, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.
 process-limit:
   alert: StarlingProcessLimit
   advice: Look for a leak, or raise `LimitNOFILE` or `TasksMax` of the service.
@@ -244,7 +244,7 @@ swap-thrashing:
   advice: Find the process that uses most memory, or add memory.
 cpu-steal:
   alert: StarlingCpuSteal
-  advice: Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.
+  advice: "Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine. If a burstable instance is throttled by design, give the rule a longer `over`: a node recognizes only the instances of Amazon EC2 from T3 on."
 cpu-throttled:
   alert: StarlingCpuThrottled
   advice: If services are slow, check the CPU credits of the instance or the load of the physical host.

@@ -1,6 +1,6 @@
 # For production: helm install starling charts/starling --values charts/starling/values-production.yaml
 # Needs the Prometheus Operator. Without it, add --set monitoring.podMonitor.enabled=false,monitoring.networkMonitor.enabled=false,monitoring.rules.enabled=false
-# Also set image.node.digest and image.ui.digest. The resources are for up to 100 nodes; for more, see docs/kubernetes-scaling.md.
+# Also set image.node.digest and image.ui.digest. The resources are for up to 100 nodes; for more, see docs/operate/kubernetes.md.
 node:
   minReadySeconds: 5
   resources:

@@ -18,7 +18,7 @@ networkName: starling
 # -- DNS domain of the Kubernetes cluster
 clusterDomain: cluster.local
 
-# -- Rules and checks of all nodes, as in docs/policy.md: an object, or the text of a policy file. A change restarts no pod
+# -- Rules and checks of all nodes, as in docs/alert/rules.md: an object, or the text of a policy file. A change restarts no pod
 policy: {}
 
 image:
@@ -66,7 +66,7 @@ node:
   hostAccess: true
   # -- Label each node with `zone` and `pool` of its machine. Gives nodes that use the Kubernetes API a ClusterRole that can get nodes. `false` also turns off `watchMachines`, `createPriorityClass` and the names of volumes, which need cluster-wide objects
   machineLabels: true
-  # -- DaemonSet only. Three nodes watch the Nodes and the pods of the release: a removed machine is retired, and one without a running node is a finding (docs/kubernetes-machines.md)
+  # -- DaemonSet only. Three nodes watch the Nodes and the pods of the release: a removed machine is retired, and one without a running node is a finding (docs/detect/kubernetes.md)
   watchMachines: true
   # -- How long a machine may be shut down or without a running node before that is a finding. Empty: 5m
   graceTime: ""
@@ -80,7 +80,7 @@ node:
   workloadNamespaces: []
   # -- Slow or lossy DNS and API server, dead upstream DNS, a hanging kube-proxy, and a control plane that cannot write or schedule. `show` or `notify`. Empty: as for `workloads`
   partialFaults: ""
-  # -- Every node probes DNS, Service addresses, kube-proxy and the API server (docs/kubernetes-health.md). `false` turns off all requests that nobody configured
+  # -- Every node probes DNS, Service addresses, kube-proxy and the API server (docs/detect/kubernetes.md). `false` turns off all requests that nobody configured
   probes: true
   # -- With `hostAccess`: the user of the node container, unless a security context names another user than 1000. No other program should have it, because the node can reach that program's files through `/proc`. A DaemonSet that runs as 1000 changes only to a number other than this default. null: the user of the pod
   runAsUser: 64740
@@ -93,7 +93,7 @@ node:
     resources:
       requests: { cpu: 5m, memory: 16Mi }
       limits: { memory: 96Mi }
-  # -- StatefulSet only. Number of nodes. null: managed outside Helm, for example with `kubectl scale` (docs/kubernetes-scaling.md)
+  # -- StatefulSet only. Number of nodes. null: managed outside Helm, for example with `kubectl scale` (docs/operate/kubernetes.md)
   replicas: 3
   # -- Address on which nodes and visualizer listen. Set `[::]` if the first address of a pod is IPv6, because probes use it; gossip then uses IPv6 only
   listenAddress: 0.0.0.0
@@ -107,7 +107,7 @@ node:
   extraSeeds: []
   # -- Public keys of the operators who can revoke nodes and sign a policy, 64 hexadecimal digits each
   operatorKeys: []
-  # -- Changes to the rules by which a node checks its machine, as in docs/conditions.md
+  # -- Changes to the rules by which a node checks its machine, as in docs/alert/rules.md
   rules: {}
   checks:
     # -- Let the nodes probe the checks of the policy
@@ -118,12 +118,12 @@ node:
       # -- The key in that ConfigMap
       key: ca.crt
     secrets:
-      # -- Your Secret with the secret request headers of checks, as in docs/checks.md
+      # -- Your Secret with the secret request headers of checks, as in docs/detect/services.md
       name: ""
       # -- The key in that Secret
       key: secrets.yaml
   notify:
-    # -- Addresses to which the nodes send notifications: `https://...`, or with a prefix such as `teams:` or `alertmanager:`, as in docs/notifications.md. The chart keeps them in a Secret
+    # -- Addresses to which the nodes send notifications: `https://...`, or with a prefix such as `teams:` or `alertmanager:`, as in docs/alert/notifications.md. The chart keeps them in a Secret
     addresses: []
     secret:
       # -- Your Secret with the addresses, separated by commas. After a change, restart the pods
@@ -351,7 +351,7 @@ certificates:
       # -- Its API group
       group: cert-manager.io
   ca:
-    # -- Roots of the private authority. To rotate, add one, change `signer`, and remove the old one (docs/kubernetes-certificates.md, "Rotate the root")
+    # -- Roots of the private authority. To rotate, add one, change `signer`, and remove the old one (docs/operate/certificates.md, "Rotate the root")
     roots: [a]
     # -- The root that signs
     signer: a

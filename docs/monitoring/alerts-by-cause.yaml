@@ -685,7 +685,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Read `journalctl -u <unit>` to find out why the service ends.
+          description: Read `journalctl -u <unit>` to find out why the service ends. With `RestartSec=0`, a worker with runs below 20 s looks the same; exclude its unit with `except`.
       - alert: StarlingUnitCycling
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
@@ -1203,7 +1203,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Find what uses the resource, or raise the limit with `sysctl`. docs/resources.md names the setting of each limit.
+          description: Find what uses the resource, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.
       - alert: StarlingProcessLimit
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
@@ -1259,7 +1259,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.
+          description: "Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine. If a burstable instance is throttled by design, give the rule a longer `over`: a node recognizes only the instances of Amazon EC2 from T3 on."
       - alert: StarlingCpuThrottled
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (

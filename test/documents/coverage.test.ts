@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { causes } from '../../services/features/src/causes.js';
 
 it('the page on coverage names only findings that exist', () => {
-  const text = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'coverage.md'), 'utf8');
+  const text = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'reference', 'coverage.md'), 'utf8');
   const names = [...text.matchAll(/`([a-z-]+)`/g)].map(([, name = '']) => name);
   expect(names.length).toBeGreaterThan(30);
   expect(names.filter((name) => !causes.has(name))).toEqual([]);

@@ -68,8 +68,10 @@ describe.each(documents)('%s', (document) => {
   });
 });
 
-describe('docs/architecture.md', () => {
-  const sections = ['docs/architecture.md', 'test/README.md'].flatMap((document) => textOf(document).split(/^#+ /m));
+describe('docs/develop/architecture.md', () => {
+  const sections = ['docs/develop/architecture.md', 'test/README.md'].flatMap((document) =>
+    textOf(document).split(/^#+ /m),
+  );
 
   it.each(['services/gossip/src', 'services/node/src', 'test'])('lists every folder of %s, and no other', (folder) => {
     const section = sections.find((one) => one.split('\n', 1)[0]?.includes(`\`${folder}\``)) ?? '';
@@ -83,7 +85,7 @@ describe('docs/architecture.md', () => {
   it('leads to every folder of the features', () => {
     const features = 'services/features/src';
     const folders = readdirSync(join(root, features)).filter((name) => isNonEmptyFolder(join(root, features, name)));
-    const text = textOf('docs/architecture.md');
+    const text = textOf('docs/develop/architecture.md');
     expect(folders.filter((name) => !new RegExp(`\`(?:${features}/)?${name}/`).test(text))).toEqual([]);
   });
 
@@ -91,7 +93,9 @@ describe('docs/architecture.md', () => {
     const services = readdirSync(join(root, 'services')).filter((name) =>
       existsSync(join(root, 'services', name, 'package.json')),
     );
-    expect(services.filter((name) => !textOf('docs/architecture.md').includes(`| \`services/${name}\` |`))).toEqual([]);
+    expect(
+      services.filter((name) => !textOf('docs/develop/architecture.md').includes(`| \`services/${name}\` |`)),
+    ).toEqual([]);
   });
 });
 
@@ -112,19 +116,25 @@ it('the pages on troubleshooting quote messages as the programs print them', () 
 });
 
 describe('the manual', () => {
-  const pages = documents.filter((document) => /^docs\/(reference\/)?[^/]+$/.test(document));
-  /** Released messages and charts name these pages, which only lead to others. */
-  const signposts = ['docs/KUBERNETES.md', 'docs/OPERATING.md', 'docs/REFERENCE.md'];
+  const pages = documents.filter((document) => /^docs\/(?!README)([a-z]+\/)?[^/]+$/.test(document));
+  const userPages = pages.filter((page) => /^docs\/(start\/|detect\/|alert|investigate\/|operate\/)/.test(page));
 
-  it('has fewer than 200 lines on each written page', () => {
-    const exempt = /^(docs\/reference\/|docs\/PROTOCOL\.md|charts\/starling\/README\.md|CHANGELOG\.md)/;
-    const long = all.filter(({ document, text }) => !exempt.test(document) && text.trimEnd().split('\n').length >= 200);
-    expect(long.map(({ document }) => document)).toEqual([]);
+  it('has fewer than 300 lines on each page for users, and fewer than 26,000 words on all of them', () => {
+    expect(userPages.length).toBeGreaterThan(20);
+    expect(userPages.filter((page) => textOf(page).split('\n').length >= 300)).toEqual([]);
+    expect(userPages.flatMap((page) => textOf(page).trim().split(/\s+/)).length).toBeLessThan(26_000);
   });
 
-  it('has a link to each page in the README', () => {
-    const readme = textOf('README.md');
-    expect(pages.filter((page) => !readme.includes(`](${page})`))).toEqual(signposts);
+  it('has a link to each page in its table of contents', () => {
+    const [contents = ''] = textOf('docs/README.md').split('| Earlier page |');
+    expect(pages.filter((page) => !contents.includes(`](${page.replace('docs/', '')})`))).toEqual([]);
+  });
+
+  it('lists each moved page once, and no page that still exists', () => {
+    const moved = [...textOf('docs/README.md').matchAll(/^\| `([^`]+)` \|/gm)].map(([, name = '']) => name);
+    expect(moved).toContain('quiet.md');
+    expect(moved).toEqual([...new Set(moved)]);
+    expect(moved.filter((name) => documents.includes(`docs/${name}`))).toEqual([]);
   });
 
   it('has every page that the code and the chart name', () => {

@@ -45,7 +45,8 @@ export const meanings: Readonly<Record<string, string>> = {
   'system.process.count': 'Processes of the machine',
   'starling.thread.count': 'Threads of the machine',
   'starling.open_file.count': 'Open files of the machine',
-  'starling.kernel.limit.utilization': 'Used share of each [limit of the kernel](../resources.md#limits-of-the-kernel)',
+  'starling.kernel.limit.utilization':
+    'Used share of each [limit of the kernel](../detect/resources.md#limits-of-the-kernel)',
   'system.paging.utilization': 'Used share of the swap space',
   'starling.swap.shortage_ratio':
     'Used share of the swap space while less than a tenth of the memory is available; otherwise 0',
@@ -73,7 +74,7 @@ export const meanings: Readonly<Record<string, string>> = {
   'nodejs.eventloop.utilization': 'Busy share of the event loop of the node',
   'starling.user_series.dropped': 'Custom series that the node does not publish because of its limits',
   'starling.series.omitted': 'All series that the node does not publish because of its limits, if there are any',
-  'starling.source.failed': '1 while a [source](../custom-metrics.md#when-a-source-fails) cannot be read',
+  'starling.source.failed': '1 while a [source](../detect/custom-metrics.md#when-a-source-fails) cannot be read',
   'starling.source.age': 'Seconds since a text file was written, or since another source was last read',
   'starling.source.unmeasured': '1 for each source that cannot be measured by design, with the reason',
 };
@@ -105,7 +106,7 @@ with \`starling.\` are our own. They differ from version 1.44 of the conventions
 \`process.cpu.time\` no \`cpu.mode\`; and each usage by state has one state.
 
 Counters start with the machine, so that any reader can compute the rate over any time.
-[Prometheus](../prometheus.md#names-and-labels) gets translated names. [Some platforms](../limits.md#platforms) have fewer metrics.
+[Prometheus](../alert/prometheus.md#names-and-labels) gets translated names. [Some platforms](../operate/limits.md#platforms) have fewer metrics.
 
 ## Collectors
 

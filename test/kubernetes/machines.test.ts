@@ -308,7 +308,7 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
 
   it('the command in the manual deletes the keys from the machines after an uninstall', async () => {
     const folder = `/var/lib/starling/${namespace}/${release}`;
-    const manual = readFileSync(join(root, 'docs', 'install-kubernetes.md'), 'utf8');
+    const manual = readFileSync(join(root, 'docs', 'start', 'kubernetes.md'), 'utf8');
     const command = (/^ {4}(for machine in .*)$/m.exec(manual)?.[1] ?? 'false')
       .replace('--image=busybox', `--namespace ${namespace} --image=localhost/busybox:1`)
       .replace('/var/lib/starling/starling/starling', folder);

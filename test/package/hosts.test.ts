@@ -1,4 +1,4 @@
-/** docs/install-hosts.md, on machines that have only the packages. Each test continues where the one before has ended. */
+/** docs/start/hosts.md, on machines that have only the packages. Each test continues where the one before has ended. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

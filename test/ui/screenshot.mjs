@@ -5,7 +5,7 @@
  *     npx starling kill node-6 && npx starling mark "deploy 42" && npx starling kill shop
  *     node test/ui/screenshot.mjs http://127.0.0.1:8080
  *
- * Without an address, it takes the screenshots of docs/ui.md, of a made-up shop.
+ * Without an address, it takes the screenshots of docs/start/web-ui.md, of a made-up shop.
  */
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';

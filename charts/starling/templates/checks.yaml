@@ -42,7 +42,7 @@
 {{- end -}}
 {{- $existing := lookup "apps/v1" "StatefulSet" (include "starling.namespace" .) $full -}}
 {{- if and $existing (eq .Values.node.kind "StatefulSet") (ne .Values.node.persistence.enabled (not (empty $existing.spec.volumeClaimTemplates))) -}}
-{{- fail (printf "node.persistence.enabled: Kubernetes cannot change the volumes of an existing StatefulSet. Delete it without its pods, then upgrade again:\n\n  kubectl --namespace %s delete statefulset %s --cascade=orphan\n\ndocs/kubernetes-scaling.md, \"Add volumes to an existing release\", has the steps after it." (include "starling.namespace" .) $full) -}}
+{{- fail (printf "node.persistence.enabled: Kubernetes cannot change the volumes of an existing StatefulSet. Delete it without its pods, then upgrade again:\n\n  kubectl --namespace %s delete statefulset %s --cascade=orphan\n\ndocs/operate/kubernetes.md, \"Add volumes to an existing release\", has the steps after it." (include "starling.namespace" .) $full) -}}
 {{- end -}}
 {{- if and .Values.node.notify.addresses .Values.node.notify.secret.name -}}
 {{- fail "node.notify: set either addresses or secret.name" -}}

@@ -7,7 +7,7 @@ const time = (description: string) =>
 
 export const queries = {
   /** Of the routes that have deprecated fields. */
-  deprecated: { deprecated: { type: 'string', description: '`false` omits the deprecated fields (docs/upgrade.md)' } },
+  deprecated: { deprecated: { type: 'string', description: '`false` omits the deprecated fields (docs/operate/upgrade.md)' } },
   nodes: { at: time('The state at a moment of the last day, with the main metrics') },
   /** Of one node and of all. */
   history: {

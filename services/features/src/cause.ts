@@ -1,4 +1,4 @@
-/** What a feature declares about each kind of finding that it reports. docs/extending.md has an example. */
+/** What a feature declares about each kind of finding that it reports. docs/develop/extending.md has an example. */
 import type { Rule } from './base/conditions/rules.js';
 import type { SubjectType } from './base/graph/subject.js';
 

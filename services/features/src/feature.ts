@@ -1,6 +1,6 @@
 /**
  * The plug-in interface: what the node offers to a feature, and the hooks that a feature returns. See
- * docs/extending.md.
+ * docs/develop/extending.md.
  */
 import type { AsOf, CheckInfo, Finding, MetricInfo, NodeStatus, RouteHandlers } from '@starling/contract';
 import type { EngineEvent, MetricDefinition, NodeId, Now, Random, RevokedIds } from '@starling/gossip';

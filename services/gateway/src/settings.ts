@@ -101,7 +101,7 @@ export const gatewaySettingDefinitions = {
     'GATEWAY_TOKEN_SCOPE',
     'write',
     readOneOf('write', 'all'),
-    'What needs the token: `write` (silences, forgetting a node, test notifications), or `all` (also reading).',
+    'What needs the token: `write` (every request that changes something, except signed revocations), or `all` (also reading).',
   ),
   certificateDir: requiredSetting(
     'CERTIFICATE_DIR',

@@ -1,4 +1,4 @@
-/** Everything that the driver can report to the engine (docs/architecture.md, "Principles"). */
+/** Everything that the driver can report to the engine (docs/develop/architecture.md, "Principles"). */
 import type { NodeId } from './format/bytes.js';
 import type { CredentialVerdict } from './format/credential.js';
 import type { Descriptor } from './format/descriptor.js';

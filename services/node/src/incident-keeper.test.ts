@@ -8,7 +8,7 @@ import { incidentHandlers } from './api/incident-handlers.js';
 import { VirtualTime } from '../../features/src/shared/virtual-time.fixture.js';
 import { IncidentKeeper } from './incident-keeper.js';
 
-/** The finding of the example in docs/extending.md. Its feature knows nothing of incidents. */
+/** The finding of the example in docs/develop/extending.md. Its feature knows nothing of incidents. */
 const reboot: FindingDraft = { subject: other, cause: 'reboot-required', severity: 'warning', text: 'needs a reboot' };
 
 /** Starts a node with these files, this many seconds after the first start. */

@@ -94,14 +94,14 @@ const ownSettings = {
     'DEPRECATED_FIELDS',
     'true',
     readBoolean,
-    'Also serves the deprecated fields of the API and `starling_node_value` (docs/upgrade.md). `false` makes responses and scrapes smaller.',
+    'Also serves the deprecated fields of the API and `starling_node_value` (docs/operate/upgrade.md). `false` makes responses and scrapes smaller.',
   ),
   metricsListen: setting('METRICS_LISTEN', '127.0.0.1:9742', readHostPort, '/metrics, /livez and /readyz (HTTP).'),
   dataDir: setting(
     'DATA_DIR',
     './starling-data',
     path,
-    'Directory with the identity of this node: its key and its incarnation. Must survive restarts.',
+    'Directory with the identity of this node and all that it remembers, such as its history (docs/operate/upgrade.md). Must survive restarts.',
   ),
   certificates: setting(
     'CERTIFICATES',
@@ -157,7 +157,7 @@ const ownSettings = {
     'SAMPLE_INTERVAL',
     null,
     readSampleInterval,
-    'How often this node samples and publishes its metrics. By default every second, and every 15 s while nobody looks and nothing happens (docs/concepts.md). The interval grows if the network would exceed 100 samples per second.',
+    'How often this node samples and publishes its metrics. By default every second, and every 15 s in idle mode, which an incident does not end (docs/start/concepts.md). The interval grows if the network would exceed 100 samples per second.',
   ),
   labels: setting(
     'LABELS',

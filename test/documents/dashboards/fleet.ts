@@ -57,6 +57,26 @@ export function fleetDashboard(): DashboardBuilder {
         '{{check}}': `min by (check) (starling_check_certificate_not_after_timestamp_seconds{${network}}) - time()`,
       }),
     )
+    .withPanel(
+      chart('Slow and unreliable checks', 'short', {
+        '{{check}}: slow': `max by (check) (starling_check_slow{${network}})`,
+        '{{check}}: unreliable': `max by (check) (starling_check_unreliable{${network}})`,
+      }),
+    )
+    .withPanel(
+      chart('Availability of checks', 'percentunit', {
+        '{{check}}: day': `min by (check) (starling_check_day_availability_ratio{${network}})`,
+        '{{check}}: month': `min by (check) (starling_check_month_availability_ratio{${network}})`,
+        '{{check}}: year': `min by (check) (starling_check_year_availability_ratio{${network}})`,
+      }),
+    )
+    .withPanel(
+      chart('Mean duration of checks', 's', {
+        '{{check}}: day': `max by (check) (starling_check_day_duration_seconds{${network}})`,
+        '{{check}}: month': `max by (check) (starling_check_month_duration_seconds{${network}})`,
+        '{{check}}: year': `max by (check) (starling_check_year_duration_seconds{${network}})`,
+      }),
+    )
     .withRow(row('Traffic and pressure'))
     .withPanel(
       chart('Disk traffic', 'Bps', {

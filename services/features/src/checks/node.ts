@@ -42,7 +42,7 @@ const settings = {
     'CHECKS_SECRETS_FILE',
     null,
     readText(/^[^\0]+$/, 'a path'),
-    'File with secret request headers of checks, each with the hosts that may receive it (docs/checks.md). A change needs no restart.',
+    'File with secret request headers of checks, each with the hosts that may receive it (docs/detect/services.md). A change needs no restart.',
   ),
 } as const;
 

@@ -8,7 +8,8 @@ export const containerCauses: Causes = {
   'container-crash-loop': {
     class: 'machine',
     phrases: ['has a container that keeps crashing', 'have containers that keep crashing'],
-    meaning: 'The kubelet has restarted a container three times within 16 minutes, and last within 7 minutes.',
+    meaning:
+      'The kubelet has restarted a container three times within 16 minutes, and last within 7 minutes. While workloads are watched, an exit with 0 after at least 5 s is no crash.',
     advice: 'Read `kubectl logs --previous` of the container.',
   },
   'container-throttled': {

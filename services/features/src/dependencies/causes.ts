@@ -1,4 +1,4 @@
-/** The finding about a path between services that worked and now fails (docs/dependencies.md). */
+/** The finding about a path between services that worked and now fails (docs/detect/dependencies.md). */
 import type { Causes } from '../cause.js';
 
 export const dependencyCauses: Causes = {

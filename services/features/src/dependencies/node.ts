@@ -1,5 +1,5 @@
 /**
- * Learns which services talk to which, and reports a path that worked and now fails (docs/dependencies.md). No
+ * Learns which services talk to which, and reports a path that worked and now fails (docs/detect/dependencies.md). No
  * configuration, no root access and no packet are needed.
  *
  * Once a minute, the node reads the TCP sockets of its machine (flows.ts). A server that programs use regularly becomes an
@@ -25,7 +25,7 @@ const settings = {
     'DEPENDENCIES',
     'auto',
     readOneOf('auto', 'true', 'false'),
-    'Learns from the sockets of this machine which ports of which nodes its programs use (docs/dependencies.md). Every member can read these edges, which have no addresses. `auto`: unless the node runs in a Kubernetes pod.',
+    'Learns from the sockets of this machine which ports of which nodes its programs use (docs/detect/dependencies.md). Every member can read these edges, which have no addresses. `auto`: unless the node runs in a Kubernetes pod.',
   ),
   ...consumerSettings,
 } as const;

@@ -12,7 +12,7 @@ export const expectationCauses: Causes = {
     isFaultMetric: true,
     phrases: ['has a service that stopped listening', 'have services that stopped listening'],
     meaning:
-      'A port that used to listen has been closed for 90 s, and systemd does not say that somebody stopped its unit.',
+      'A port that used to listen has been closed for 90 s, and systemd does not say that somebody stopped its unit. A program without a unit that was stopped on purpose looks the same, and so does a disabled unit after a reboot.',
     advice: 'Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.',
     rule: { metric: 'starling.port.closed', above: 0, critical: 0, text: 'port {port} {reason}' },
   },
@@ -22,7 +22,8 @@ export const expectationCauses: Causes = {
     effect: 'stops',
     isFaultMetric: true,
     phrases: ['has a port that may be closed on purpose', 'have ports that may be closed on purpose'],
-    meaning: 'A port of a container or of a login session has closed. The node cannot tell a stop from a crash.',
+    meaning:
+      'A port of a container or of a login session has closed. The node cannot tell a stop from a crash. The port is forgotten after a day. A container that keeps restarting, or does not return after a reboot, does send a notification.',
     advice: 'Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.',
     isQuiet: true,
     rule: { metric: 'starling.port.gone', above: 0, text: 'port {port} {reason}, perhaps on purpose' },
@@ -46,7 +47,8 @@ export const expectationCauses: Causes = {
     isFaultMetric: true,
     phrases: ['has a systemd unit in a restart loop', 'have systemd units in restart loops'],
     meaning: 'A service keeps ending, and systemd keeps restarting the service without ever calling it failed.',
-    advice: 'Read `journalctl -u <unit>` to find out why the service ends.',
+    advice:
+      'Read `journalctl -u <unit>` to find out why the service ends. With `RestartSec=0`, a worker with runs below 20 s looks the same; exclude its unit with `except`.',
     rule: { metric: 'starling.systemd.unit_restarting', above: 0, text: '{unit} keeps restarting ({reason})' },
   },
   'unit-cycling': {
@@ -54,7 +56,8 @@ export const expectationCauses: Causes = {
     about: ['unit', 'unit'],
     isFaultMetric: true,
     phrases: ['has a systemd unit that restarts often', 'have systemd units that restart often'],
-    meaning: 'A service is restarted again and again. The node has seen no failure, so the restarts may be by design.',
+    meaning:
+      'A service is restarted again and again. The node has seen no failure, so the restarts may be by design. That applies to a service that has ended without an error, or that has `Restart=always` and runs of at least 20 s.',
     advice: 'Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.',
     isQuiet: true,
     rule: { metric: 'starling.systemd.unit_cycling', above: 0, text: '{unit} restarts often, perhaps by design' },
@@ -75,7 +78,8 @@ export const expectationCauses: Causes = {
     about: ['mount', 'mountpoint'],
     isFaultMetric: true,
     phrases: ['has an unmounted ZFS dataset', 'have unmounted ZFS datasets'],
-    meaning: 'A ZFS dataset was unmounted while the machine ran, as happens with `zfs destroy` and `zpool export`.',
+    meaning:
+      'A ZFS dataset was unmounted while the machine ran, as happens with `zfs destroy` and `zpool export`. The dataset is forgotten after a day, but a dataset that does not return after a reboot sends a notification.',
     advice: 'Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.',
     isQuiet: true,
     rule: { metric: 'starling.mount.gone', above: 0, text: '{mountpoint} is no longer mounted, perhaps on purpose' },
@@ -108,7 +112,8 @@ export const expectationCauses: Causes = {
     effect: 'stops',
     isFaultMetric: true,
     phrases: ['cannot resolve names', 'cannot resolve names'],
-    meaning: 'The name servers in /etc/resolv.conf used to answer, and none of them has answered for a minute.',
+    meaning:
+      'The name servers in /etc/resolv.conf used to answer, and none of them has answered for a minute. The answer that a name does not exist counts as success, and so does a refusal from a resolver that has always refused.',
     advice: 'Check /etc/resolv.conf and its name servers. If DNS is gone on purpose, run `starling retire <node> dns`.',
     rule: { metric: 'starling.dns.failing', above: 0, critical: 0, text: 'DNS has stopped working: {reason}' },
   },

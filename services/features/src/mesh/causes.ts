@@ -1,6 +1,6 @@
 /**
  * The kinds of findings about the network: loss, delay, unreachable peers and MTU. Their rules are evaluated for each
- * link (docs/network.md).
+ * link (docs/detect/network.md).
  */
 import type { Causes } from '../cause.js';
 
@@ -45,7 +45,8 @@ export const meshCauses: Causes = {
     effect: 'stops',
     isDiagnosis: true,
     phrases: ['is cut off or down', 'are cut off or down'],
-    meaning: 'No node of a zone reports. The zone is down, or cut off from the answering node.',
+    meaning:
+      'No node of a zone reports. The zone is down, or cut off from the answering node. A zone needs at least two nodes for this finding.',
     advice: 'Check the power and the uplink of the zone.',
   },
 };

@@ -16,9 +16,9 @@ export const resourceCauses: Causes = {
     class: 'machine',
     phrases: ['is near a limit of its kernel', 'are near limits of their kernels'],
     meaning:
-      'A table or pool of the kernel is nearly full. At the limit, the kernel drops packets or fails system calls.',
+      'A table or pool of the kernel is nearly full. At the limit, the kernel drops packets or fails system calls. Watches of inotify and `fs.aio-max-nr` are not measured.',
     advice:
-      'Find what uses the resource, or raise the limit with `sysctl`. docs/resources.md names the setting of each limit.',
+      'Find what uses the resource, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.',
     rule: {
       metric: 'starling.kernel.limit.utilization',
       above: 0.9,
@@ -31,7 +31,8 @@ export const resourceCauses: Causes = {
     class: 'machine',
     isFaultMetric: true,
     phrases: ['runs a process that is at its limit', 'run processes that are at their limits'],
-    meaning: 'A process has nearly as many open files, or a service has nearly as many tasks, as its own limit allows.',
+    meaning:
+      'A process has nearly as many open files, or a service has nearly as many tasks, as its own limit allows. Before Linux 6.2, a node sees the open files only of its own user. PostgreSQL is exempt, because it fills its limit by design.',
     advice: 'Look for a leak, or raise `LimitNOFILE` or `TasksMax` of the service.',
     rule: {
       metric: 'starling.process.limit.utilization',
@@ -76,7 +77,7 @@ export const resourceCauses: Causes = {
     phrases: ['gets too little CPU time from its hypervisor', 'get too little CPU time from their hypervisors'],
     meaning: 'The virtual machine was ready to run, but its hypervisor gave the CPUs to other machines.',
     advice:
-      'Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine.',
+      'Check the load of the physical host, or the CPU credits of a burstable instance. Move or enlarge the machine. If a burstable instance is throttled by design, give the rule a longer `over`: a node recognizes only the instances of Amazon EC2 from T3 on.',
     rule: {
       metric: 'starling.cpu.steal_ratio',
       except: { burstable: ['true'] },
@@ -128,7 +129,8 @@ export const resourceCauses: Causes = {
     about: ['disk', 'pool'],
     effect: 'impairs-if-critical',
     phrases: ['has a full ZFS pool', 'have full ZFS pools'],
-    meaning: 'The datasets of a ZFS pool together leave little free space.',
+    meaning:
+      'The datasets of a ZFS pool together leave little free space. Snapshots and volumes do not count as used. A pool needs two datasets without a quota, and a quota on their parent looks like the size of the pool.',
     advice: 'Run `zfs list -o space`. Delete data or snapshots, or add disks to the pool.',
     rule: {
       metric: 'starling.zfs.pool.utilization',

@@ -34,7 +34,7 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
     'its STARLING_OPERATOR_KEYS does not contain the key that signed it. A node reads that setting only at its start',
   'bad-signature': 'the signature is invalid, or was made for another cluster',
   superseded: 'it has a newer one. Run the command again',
-  full: 'the list of revocations is full. Replace the authority, as docs/certificates.md describes',
+  full: 'the list of revocations is full. Replace the authority, as docs/operate/certificates.md describes',
 };
 
 export const revocationsFeature: Feature<typeof settings> = {

@@ -1,7 +1,7 @@
 /**
  * Publishes the records of this node: sample (its heartbeat), descriptor, credential, application reports and farewell. All that
  * is pending goes into one bundle, which is numbered, encoded, signed and then passes the same admission as bundles of others
- * (docs/architecture.md, "The path of a record").
+ * (docs/develop/architecture.md, "The path of a record").
  */
 import {
   appendSignature,

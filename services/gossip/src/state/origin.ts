@@ -33,7 +33,7 @@ export const noPeers: readonly PeerConnection[] = [];
 
 /**
  * One flat object: a node of a large network holds thousands, every bundle touches another one, and each further object
- * costs a fetch from memory (docs/decisions/what-a-delivery-costs.md).
+ * costs a fetch from memory (docs/develop/decisions/what-a-delivery-costs.md).
  */
 export class Origin {
   /** The next origin in the same bucket of the hash table of origins.ts. */

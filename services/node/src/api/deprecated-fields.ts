@@ -1,6 +1,6 @@
 /**
  * Adds what programs written against commit 4f608e4 expect to responses, stream messages and `/metrics/network`
- * (docs/upgrade.md). Nothing else in the node reads it, and `STARLING_DEPRECATED_FIELDS=false` turns it off.
+ * (docs/operate/upgrade.md). Nothing else in the node reads it, and `STARLING_DEPRECATED_FIELDS=false` turns it off.
  */
 import type { IncomingHttpHeaders } from 'node:http';
 import type { MetricInfo, NodeDetail, NodeResponse, NodesResponse, NodeSummary } from '@starling/contract';

@@ -1,5 +1,5 @@
 /**
- * Why a pod is absent, according to what Kubernetes recorded; docs/kubernetes-discovery.md lists the evidence for each reason. Without
+ * Why a pod is absent, according to what Kubernetes recorded; docs/reference/methods.md lists the evidence for each reason. Without
  * evidence the reason is `deleted`: nothing is guessed.
  */
 import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';

@@ -1,4 +1,4 @@
-/** The family in which commit 4f608e4 exported all values of all nodes (docs/upgrade.md). */
+/** The family in which commit 4f608e4 exported all values of all nodes (docs/operate/upgrade.md). */
 import type { NodeSummary } from '@starling/contract';
 import { formatLabels } from './prometheus-names.js';
 

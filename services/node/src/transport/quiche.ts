@@ -1,6 +1,6 @@
 /**
  * The native QUIC library behind `@matrixai/quic`, and how it is configured. The connection classes of that package are not
- * used (docs/decisions/quic-binding.md).
+ * used (docs/develop/decisions/quic-binding.md).
  */
 import type { Quiche } from '@matrixai/quic/native/quiche.js';
 import { limits } from '@starling/gossip';

@@ -1,6 +1,6 @@
 /**
  * The port between the driver and a transport, and what its two adapters share: QUIC, and TLS over TCP where QUIC does not
- * work (docs/decisions/tcp-beside-quic.md).
+ * work (docs/develop/decisions/tcp-beside-quic.md).
  */
 import type { TcpReason } from '@starling/contract';
 import type { LinkReading } from '@starling/features/node';

@@ -2,7 +2,7 @@ import type { Plan } from '../plan.js';
 
 /**
  * At least ten times what a message and a signature check take, milliseconds: together 0.35 ms
- * (docs/decisions/what-an-idle-node-costs.md).
+ * (docs/develop/decisions/what-an-idle-node-costs.md).
  */
 const messageCostMs = 3;
 const verificationMs = 1.3;

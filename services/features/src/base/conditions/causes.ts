@@ -39,7 +39,8 @@ export const conditionCauses: Causes = {
   'rule-doubtful': {
     class: 'monitoring',
     phrases: ['has a doubtful rule', 'have doubtful rules'],
-    meaning: 'A rule is valid, but probably not what you meant, such as a threshold that is never crossed.',
+    meaning:
+      'A rule is valid, but probably not what you meant, such as a threshold that is never crossed. A default threshold stays in force in place of a threshold that is never crossed.',
     advice: 'The finding says what is doubtful. Correct the rules file.',
   },
   'rules-invalid': {

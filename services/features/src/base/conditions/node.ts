@@ -29,7 +29,7 @@ const settings = {
     'RULES',
     null,
     readText(/^[^\0]+$/, 'a path'),
-    'JSON file that changes the rules by which this node checks its machine (docs/conditions.md). Changes take effect without a restart.',
+    'JSON file that changes the rules by which this node checks its machine (docs/alert/rules.md). Changes take effect without a restart.',
   ),
 } as const;
 

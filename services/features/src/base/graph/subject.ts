@@ -1,4 +1,4 @@
-/** The subjects of the graph of what needs what, and the edges that features contribute (docs/extending.md). */
+/** The subjects of the graph of what needs what, and the edges that features contribute (docs/develop/extending.md). */
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../../finder.js';
 

@@ -6,6 +6,6 @@ export const checkSettings = {
     'CHECKS',
     'true',
     readBoolean,
-    'Lets this node probe the checks of the policy (docs/checks.md). With `false`, the node sends no such request, and other nodes take over.',
+    'Lets this node probe the checks of the policy (docs/detect/services.md). With `false`, the node sends no such request, and other nodes take over.',
   ),
 } as const;

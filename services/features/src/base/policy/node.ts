@@ -32,7 +32,7 @@ const settings = {
     'POLICY',
     null,
     readText(/^[^\0]+$/, 'a path'),
-    'JSON or YAML file with rules and checks (docs/policy.md). Give all nodes the same file. A file with content replaces the policy of `starling apply`. Changes take effect without a restart.',
+    'JSON or YAML file with rules and checks (docs/alert/rules.md). Give all nodes the same file. A file with content replaces the policy of `starling apply`. Changes take effect without a restart.',
   ),
 } as const;
 

@@ -56,7 +56,7 @@ export function openFiles({ host, root, clock, scheduler }: MachineOptions): Fil
       return ifAbsent(error, path, absent);
     }
   };
-  // In a container, /proc/self has the network and the mounts of the container, and /proc/1 has those of the machine.
+  // In a container, /proc/self has the network and the mounts of the container, and /proc/1 has the machine's.
   const ofFirstProcess = (path: string): string =>
     root === '' ? path : path.replace(/^\/proc\/(?:self\/(?=mountinfo)|(?=net\/))/, '/proc/1/');
   const read = (path: string, options?: ReadOptions): string => {

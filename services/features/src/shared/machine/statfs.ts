@@ -14,7 +14,7 @@ export function programEnvironment(): NodeJS.ProcessEnv {
 
 /** Resolves when the process has ended, which a kernel may delay even after SIGKILL. */
 export async function askMounts(paths: readonly string[], cancelled: AbortSignal): Promise<readonly SpaceAnswer[]> {
-  // The collectors that count processes and open files run first, so that they do not count those of this request.
+  // The collectors that count processes and open files run first, so that they do not count this request's.
   await setImmediate();
   cancelled.throwIfAborted();
   if (process.platform !== 'linux') return askInThisProcess(paths);
