@@ -33,6 +33,8 @@ function project(name: string, include: string[], options: ProjectOptions) {
       environment: 'node',
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
+      // The concurrent tests on a cluster mostly wait.
+      maxConcurrency: name === 'kubernetes' ? 16 : 5,
       // Vitest's default of one second is too short for a busy machine.
       expect: { poll: { timeout: 30_000 } },
       setupFiles: properties ? ['test/support/fast-check.ts'] : [],

@@ -173,6 +173,19 @@ it('a workload that recovers is resolved once, also if the watchers restart duri
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved: shop\/web.*0 of 3 pods are ready/)]);
 });
 
+it('an unrelated rollout and an unrelated fault of the cluster are no causes of a wrong image', async () => {
+  const cluster = await start();
+  cluster.rollOut('kube-system/coredns');
+  await cluster.fleet.run('20s');
+  cluster.isSchedulerDead = true;
+  cluster.rollOut('shop/pay', 'wrong image');
+  await cluster.fleet.run('150s');
+  expect(cluster.fleet.takeTexts()).toEqual([
+    expect.stringMatching(/^Critical: shop\/pay: (?!.*coredns)/s),
+    expect.stringMatching(/^Critical: the control plane cannot schedule(?!.*pay)/s),
+  ]);
+});
+
 describe('no message is sent', () => {
   it('for rollouts, slow starts, drains, a short outage of the API server and a worker that exits with 0', async () => {
     const cluster = await start({}, (early) => {

@@ -32,7 +32,7 @@ step "the images are loaded"
 export STARLING_TEST_VALUES=$PWD/test/kubernetes/first-machine.yaml
 run_tests() { # name, then arguments of vitest; writes the report NAME.json
   local name=$1; shift
-  "$cluster" run -- npx vitest run --project kubernetes --maxConcurrency 16 "$@" --reporter=verbose --reporter=json --outputFile.json="$results/$name.json"
+  "$cluster" run -- npx vitest run --project kubernetes "$@" --reporter=verbose --reporter=json --outputFile.json="$results/$name.json"
 }
 add_results() { # name of a report; adds its results to the sums
   local counts

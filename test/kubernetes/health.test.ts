@@ -294,19 +294,14 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     });
   });
 
-  // cert-manager is still stopped. Otherwise it would crash for lack of its lease, and delay the next files.
-  describe.concurrent('while etcd is full and DNS loses queries', () => {
-    it('the control plane cannot write, although the API server answers', async () => {
-      const repair = await stage(fillEtcd());
-      await untilMessage(/the control plane cannot write: no kubelet renews its lease/);
-      await repair();
-    });
-
-    it('cluster DNS is unreliable', async () => {
-      const repair = await stage(loseDnsQueries(30));
-      await untilMessage(/cluster DNS is unreliable on .* machines: \d+ % of the attempts fail/);
-      await repair();
-    });
+  // Adjacent concurrent suites would run together, and the other stories need to write. cert-manager is still stopped,
+  // because it would crash for lack of its lease and delay the next files.
+  it('a full etcd and a lossy DNS at the same time are two messages', async () => {
+    const [repairEtcd, repairDns] = await Promise.all([stage(fillEtcd()), stage(loseDnsQueries(30))]);
+    await Promise.all([
+      untilMessage(/the control plane cannot write: no kubelet renews its lease/).finally(repairEtcd),
+      untilMessage(/cluster DNS is unreliable on .* machines: \d+ % of the attempts fail/).finally(repairDns),
+    ]);
   });
 
   it('a crashing and a throttled container are shown with their machine, without a notification', async () => {
@@ -314,6 +309,16 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     await untilOnly(ofCause('container-throttled'), /^node-1: shop\/slow is throttled/);
     expect(chat.texts.filter((text) => /in a loop|throttled|has evicted/.test(text))).toEqual([]);
     await Promise.all([untilHealthy(three), repairCertManager?.()]);
+  });
+
+  // The message waits for the watchers, which need up to a minute to return after the outages of the API server below.
+  it('a machine with a broken pod network is up according to Kubernetes', async () => {
+    const repair = await stage(stopForwarding('node-2'));
+    const told = chat.texts.length;
+    await untilMessage(/node-2: up according to Kubernetes, but its pods are unreachable/);
+    expect(chat.texts.slice(told).filter((text) => text.includes('node-2: missing'))).toEqual([]);
+    await repair();
+    await untilHealthy(three);
   });
 
   describe.concurrent('while CoreDNS is down and node-3 has lost the API server', () => {
@@ -361,21 +366,13 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     await repair();
   });
 
-  it('a machine with a broken pod network is up according to Kubernetes', async () => {
-    const repair = await stage(stopForwarding('node-2'));
-    const told = chat.texts.length;
-    await untilMessage(/node-2: up according to Kubernetes, but its pods are unreachable/);
-    expect(chat.texts.slice(told).filter((text) => text.includes('node-2: missing'))).toEqual([]);
-    await repair();
-  });
-
   it('the other web UI, and the command in any pod, answer when the machine of a web UI has died', async () => {
     await untilHealthy(three);
     await machine('stop', 'node-2');
     await stage(Promise.resolve(() => machine('start', 'node-2')));
     forward?.close();
     forward = undefined;
-    // The previous test has lost node-2 a moment ago, so the finding calls its connection flapping for two minutes.
+    // An earlier test has lost node-2, so the finding may call its connection flapping for two minutes.
     const isAbsence = ({ cause }: Finding) => ['missing', 'connection-flapping'].includes(cause);
     await untilOnly(isAbsence, /^node-2: /);
     for (const { metadata } of [await podOn('node-3'), await podOn('node-1', 'ui')]) {

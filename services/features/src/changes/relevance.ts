@@ -5,7 +5,7 @@
 import type { Finding } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { Graph } from '../base/graph/graph.js';
-import { parseSubject, type SubjectType } from '../base/graph/subject.js';
+import { type Need, parseSubject, type SubjectType } from '../base/graph/subject.js';
 import { causeOf } from '../causes.js';
 import type { PlacedChange } from './change-types.js';
 
@@ -33,7 +33,9 @@ export class Relevance {
 
   constructor(finding: Finding, graph: Graph | undefined, hasPolicyChanged: PolicyChanges) {
     const starts = finding.about === undefined ? [] : [finding.about];
-    const subjects = [...(graph?.reachableFrom(starts, maxSubjects) ?? starts)].map(parseSubject);
+    // Every workload and check is assumed to need cluster DNS, which must not make a rollout of CoreDNS concern them all.
+    const follows = ({ isAssumed, subject }: Need): boolean => isAssumed !== true || !subject.startsWith('cluster/');
+    const subjects = [...(graph?.reachableFrom(starts, maxSubjects, follows) ?? starts)].map(parseSubject);
     this.#finding = finding;
     this.#type = subjects[0]?.type;
     this.#hasPolicyChanged = hasPolicyChanged;

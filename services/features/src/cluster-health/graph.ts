@@ -27,10 +27,15 @@ export function clusterGraph({ nodes, record }: FinderView): GraphPart {
         return parts(node, ['dns', 'services', 'kube-proxy', 'egress']).map((subject) => ({
           subject,
           origin: 'learned',
+          isAssumed: true,
         }));
       if (type === 'resolver') return parts(node, ['dns', 'upstream-dns']).map((subject) => ({ subject }));
       if (type === 'route')
-        return parts(node, ['services', 'kube-proxy']).map((subject) => ({ subject, origin: 'learned' }));
+        return parts(node, ['services', 'kube-proxy']).map((subject) => ({
+          subject,
+          origin: 'learned',
+          isAssumed: true,
+        }));
       if (type !== 'cluster') return [];
       const needed = Object.hasOwn(neededParts, name) ? (neededParts[name] ?? []) : [];
       return [...parts(node, needed), ...parts('', [name])].map((subject) => ({ subject }));

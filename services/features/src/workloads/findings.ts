@@ -3,6 +3,7 @@ import { type GraphPart, type Need, subjectId } from '../base/graph/subject.js';
 import type { FinderView, FindingDraft } from '../finder.js';
 import { append } from '../shared/kubernetes/agreement.js';
 import { type ReportedCluster, reportedClusters, type WorkloadReport } from '../shared/kubernetes/workloads-record.js';
+import { reasons } from './obstacles.js';
 
 /** Stands for the probes of cluster DNS among the names of checks, which contain no spaces. */
 export const dnsCheck = 'cluster DNS';
@@ -91,7 +92,7 @@ export function workloadGraph(view: FinderView): GraphPart {
       if (type !== 'check' && type !== 'workload' && type !== 'cluster') return [];
       needs ??= reportedNeeds(view);
       const reported = needs.get(type === 'check' ? subjectId(type, '', name) : id) ?? [];
-      return type === 'workload' ? [...reported, ...clusterNeeds(name)] : reported;
+      return type === 'workload' && !hasOwnFault(name, view) ? [...reported, ...clusterNeeds(name)] : reported;
     },
   };
 }
@@ -114,6 +115,14 @@ function reportedNeeds(view: FinderView): ReadonlyMap<string, readonly Need[]> {
   return needs;
 }
 
+/** Returns true if the reason of a dead workload, such as a wrong image, rules out the parts of the cluster as its cause. */
+function hasOwnFault(workload: string, view: FinderView): boolean {
+  const ownTexts = Object.values(reasons).flatMap(({ text, isVague }) => (isVague === true ? [] : text));
+  return reportedClusters(view).some(({ reports }) =>
+    reports.some(({ name, reason }) => name === workload && ownTexts.some((text) => reason.includes(text))),
+  );
+}
+
 /** Nobody knows which parts of the cluster a workload uses, so a fault of such a part is only a probable cause. */
 function clusterNeeds(workload: string): Need[] {
   // DNS and Services are provided by workloads of this namespace, so edges to these parts would form a cycle.
@@ -121,5 +130,6 @@ function clusterNeeds(workload: string): Need[] {
   return [...parts, 'api-server', 'writes', 'scheduler', 'controllers'].map((part) => ({
     subject: subjectId('cluster', '', part),
     origin: 'learned',
+    isAssumed: true,
   }));
 }

@@ -7,6 +7,8 @@ interface ReasonFacts {
   readonly text: string;
   /** True if the obstacle also occurs in an ordinary start, so that it does not shorten the delay of a finding. */
   readonly mayPass?: true;
+  /** True if a fault of another part of the cluster, such as DNS, can have this effect. */
+  readonly isVague?: true;
   /**
    * Set if the obstacle can be a fault of the machine or the cluster: the number of workloads that must meet the
    * obstacle before the workloads themselves are no longer suspected.
@@ -26,11 +28,11 @@ export const reasons: Readonly<Record<Reason, ReasonFacts>> = {
   sandbox: { text: 'the network or sandbox of the pod cannot be set up', minWorkloads: 2 },
   volume: { text: 'a volume cannot be mounted', mayPass: true, minWorkloads: 3 },
   'out-of-memory': { text: 'the containers are killed for lack of memory' },
-  liveness: { text: 'the liveness probe fails', mayPass: true },
-  crash: { text: 'the containers crash' },
+  liveness: { text: 'the liveness probe fails', isVague: true, mayPass: true },
+  crash: { text: 'the containers crash', isVague: true },
   'machine-lost': { text: 'the machine of the pods is not ready' },
   unschedulable: { text: 'no machine can take the pods', mayPass: true },
-  readiness: { text: 'the readiness probe fails', mayPass: true },
+  readiness: { text: 'the readiness probe fails', isVague: true, mayPass: true },
 };
 
 /** An obstacle that still holds a pod of a workload back. */

@@ -33,11 +33,15 @@ export class Graph {
   }
 
   /** Returns the given subjects and all that they need, nearest first. The search ends after `limit` subjects. */
-  reachableFrom(starts: Iterable<SubjectId>, limit = Number.POSITIVE_INFINITY): Set<SubjectId> {
+  reachableFrom(
+    starts: Iterable<SubjectId>,
+    limit = Number.POSITIVE_INFINITY,
+    follows: (need: Need) => boolean = () => true,
+  ): Set<SubjectId> {
     const reached = new Set(starts);
     // A Set's iterator also visits the entries that are added during the iteration.
     for (const id of reached)
-      for (const { subject } of this.needsOf(id)) {
+      for (const { subject } of this.needsOf(id).filter(follows)) {
         if (reached.size >= limit) return reached;
         reached.add(subject);
       }
