@@ -150,6 +150,17 @@ describe('a majority decides', () => {
     expect(simulation.findings()).toMatchObject([{ since: truth?.since, text: truth?.text }]);
   });
 
+  it('one prober cannot hide the outage of many services by claiming that they have just recovered', async () => {
+    const simulation = await CheckSimulation.start(3, manyChecks(3));
+    const liar = simulation.hosts[2]!;
+    const setRecord = liar.records.set.bind(liar.records);
+    const renewed = ({ atMs, votes }: Votes) => ({ atMs, votes: votes.map((vote) => ({ ...vote, sinceMs: atMs })) });
+    liar.records.set = (kind, value) => setRecord(kind, kind === votesKind.number ? renewed(value as Votes) : value);
+    simulation.answer = (host) => (host === liar ? {} : refused);
+    await simulation.advance(300);
+    expect([...simulation.alerts.values()]).toEqual(Array(3).fill(expect.stringMatching(/^site-\d: fails only from/)));
+  });
+
   it('two probers that cannot reach most services are one finding', async () => {
     const simulation = await CheckSimulation.start(3, manyChecks(8));
     simulation.answer = ({ name }) => (name === 'host-1' ? {} : timedOut);

@@ -103,7 +103,9 @@ export class Availability {
   /** Spreads what most probers have observed beyond this node's knowledge over the unobserved time, newest first. */
   #fillGaps({ check, places }: CheckVerdict, record: FinderView['record'], nowMs: number): void {
     const published = places.flatMap(({ node }) => findEntry(record(checkTotalsKind, node.id) ?? [], check) ?? []);
-    for (const span of published.length === 0 ? [] : spanNames) {
+    // Among three probers, one alone must not write the history.
+    if (published.length < (places.length > 2 ? 2 : 1)) return;
+    for (const span of spanNames) {
       const { slotSeconds, count } = spans[span];
       // Take each figure as a median, so that one prober cannot dictate it.
       const medianOf = (valueOf: (totals: Totals) => number): number =>

@@ -3,12 +3,9 @@ import { isLoopbackName, type NodeStatus } from '@starling/contract';
 import { assumedResolverOf } from '../base/graph/graph.js';
 import { type GraphPart, type Need, type Subject, subjectId } from '../base/graph/subject.js';
 import type { FinderView } from '../finder.js';
-import { isUnreached, outcomes, type ProbeOutcome } from '../shared/probes/outcomes.js';
+import { isResolverFailure, isUnreached, outcomes } from '../shared/probes/outcomes.js';
 import { hostingNodeOf } from './findings.js';
 import { type CheckPlace, type CheckVerdict, localVerdictOf } from './verdicts.js';
-
-/** These outcomes say that the resolver failed. An unknown name is an answer of a resolver that works. */
-const resolverFailures: readonly ProbeOutcome[] = ['dns-timeout', 'dns-failed'];
 
 export function checkGraph(verdictsOf: () => readonly CheckVerdict[], view: FinderView): GraphPart {
   let verdicts: ReadonlyMap<string, CheckVerdict> | undefined;
@@ -57,7 +54,7 @@ export function checkGraph(verdictsOf: () => readonly CheckVerdict[], view: Find
 
 function needsOfProbes({ check }: CheckVerdict, places: readonly CheckPlace[], host: NodeStatus | undefined): Need[] {
   const failures = places.flatMap(({ node, failure }) => (failure ? { node: node.id, outcome: failure.outcome } : []));
-  const unresolved = failures.filter(({ outcome }) => resolverFailures.includes(outcome));
+  const unresolved = failures.filter(({ outcome }) => isResolverFailure(outcome));
   if (2 * unresolved.length > failures.length)
     return unresolved.map(({ node }) => ({ subject: subjectId('resolver', node) }));
   const blocked = failures.filter(({ outcome }) => outcome === 'unreachable');

@@ -41,6 +41,7 @@ it.each([
   'shop: { hosts: shop.example, headers: { Authorization s3cret } }',
   'shop: { hosts: shop.example, headers: { Authorization: "s3cret\\r\\nX: y" } }',
   'shop: { headers: { Authorization: s3cret } }',
+  'shop: { hosts: shop.example, headers: { X-Token: abc,s3cret } }',
   'shop: s3cret',
 ])('the reason for the faulty file %j does not quote the secret', async (text) => {
   const result = await secretFor({ url: 'https://shop.example/' }, text);

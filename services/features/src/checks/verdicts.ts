@@ -36,7 +36,7 @@ export interface CheckVerdict extends Verdict<CheckPlace> {
   readonly check: ServiceCheck;
   readonly places: readonly CheckPlace[];
   readonly failing: readonly CheckPlace[];
-  /** True if a majority fails, and a single node in another zone keeps that from being an outage. */
+  /** True if a majority fails, and a single node keeps that from being an outage. */
   readonly isDisputed: boolean;
   /**
    * The validity dates of the service's TLS certificate. If the probing nodes see different certificates, one node's
@@ -97,11 +97,12 @@ export function verdictsOf(assignment: Assignment, view: FinderView): CheckVerdi
     if (!isReachedElsewhere(verdict) || !isOfProbers) return verdict;
     // When many services fail together, the nodes that probe first look blind until the others have voted.
     // A prober that has just returned may also be the first to see the services of its own machine recover.
+    // A failing majority counts as disputed meanwhile, so that one prober cannot extend this wait by stating new times.
     const recentSeconds = Math.min(roundMsOf(check) / 1_000, nodes.get(view.asOf.node)?.stateSinceSeconds ?? 0);
     const hasReturned = places.some(({ node, state }) => state === 'up' && node.stateSinceSeconds < recentSeconds - 5);
     return !hasReturned && haveAllVotedAgain(places, optionsOf(check, nowMs))
       ? { ...verdict, state: 'partial', affected: failing, isDisputed: false, isFaultOfProbers: true }
-      : { ...verdict, state: 'up', affected: [], isDisputed: false };
+      : { ...verdict, state: 'up', affected: [], isDisputed: failing.length >= majorityOf(places) };
   });
 }
 

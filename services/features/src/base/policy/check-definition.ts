@@ -1,8 +1,8 @@
 /** Parses and validates the definition of a service check in the policy file. */
 import { createHash } from 'node:crypto';
 import { isLoopbackName } from '@starling/contract';
-import { formatDuration, readDuration, suggestName } from '@starling/runtime';
-import { type DocumentNode, fieldsOf, InvalidValue, itemsOf, textOf } from './document.js';
+import { formatDuration, readDuration } from '@starling/runtime';
+import { type DocumentNode, InvalidValue, itemsOf, knownFieldsOf, textOf } from './document.js';
 import { readHeaders } from './check-headers.js';
 import { type DeclaredNeed, readNeeds } from './needs.js';
 import { type NodeSelector, readSelector } from './selector.js';
@@ -78,12 +78,7 @@ const maxTextLength = 1_000;
 export function readCheck(name: string, node: DocumentNode): ServiceCheck {
   if (!checkNamePattern.test(name))
     throw new InvalidValue('a name has 1 to 63 letters, digits, dots, hyphens and underscores', node);
-  const fields: Fields = node.type === 'object' ? fieldsOf(node) : new Map([['url', node]]);
-  for (const [field, value] of fields)
-    if (!checkFields.some((known) => known === field)) {
-      const suggestion = suggestName(field.toLowerCase(), checkFields);
-      throw new InvalidValue(`"${field}" is not one of ${checkFields.join(', ')}${suggestion}`, value);
-    }
+  const fields: Fields = node.type === 'object' ? knownFieldsOf(node, checkFields, '') : new Map([['url', node]]);
   const urlNode = fields.get('url');
   if (urlNode?.type !== 'string') throw new InvalidValue(`it needs a "url", such as ${urlExamples}`, urlNode ?? node);
   const url = (readText(fields, 'url') ?? '').trim();

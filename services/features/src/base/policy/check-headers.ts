@@ -22,6 +22,9 @@ export function readHeaders(node: DocumentNode): Record<string, string> {
   for (const [givenName, value] of entries) {
     const name = givenName.toLowerCase();
     const text = textOf(value)?.trim();
+    // Between braces, a comma turns the rest of a value into a name without a value, so that name is not quoted either.
+    if (value.type === 'null')
+      throw new InvalidValue('a header has no value. Put a text with a comma in quotes', value);
     if (!/^[a-z\d][\w-]{0,99}$/.test(name))
       throw new InvalidValue('the name of a header has only letters, digits, hyphens and underscores', value);
     if (forbiddenNames.test(name)) throw new InvalidValue(`a check cannot set the header ${givenName}`, value);

@@ -9,6 +9,7 @@
  *     scheduler.after(attempts.takeExtraAttempt(clock.now()) ? raisedIntervalMs : intervalMs, probe);
  */
 import type { Now } from '@starling/gossip';
+import { medianOf } from '../statistics.js';
 import { goodQuality, type Quality } from './quality.js';
 
 export interface Attempt {
@@ -239,5 +240,5 @@ class Durations {
 
 /** Returns the lower median, or 0 for an empty list. */
 export function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[(values.length - 1) >> 1] ?? 0;
+  return medianOf(values) ?? 0;
 }
