@@ -9,6 +9,8 @@ import { readOwnedSockets } from './ss.js';
 const lookUpsOfNewEdge = 4;
 const maxEdgesPerLookUp = 32;
 const loginSession = /^\/user\.slice\/[^/]+\/session-[^/]+\.scope/;
+/** A desktop starts its applications and terminals outside the login session, as scopes or as `app-*.service`. */
+const desktopApplication = /\/user@\d+\.service\/app\.slice\/(?:[^/]+\.slice\/)*(?:[^/]+\.scope|app-[^/]+\.service)/;
 const service = /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/;
 const jobRunner = /^(?:crond?|cronie|anacron|atd)\.service$/;
 
@@ -37,7 +39,7 @@ export class ClientNames {
     // If Starling itself runs in a login session, the services of the machine may run there too.
     const ownGroup = /^0::(.+)$/m.exec(machine.read('/proc/self/cgroup'))?.[1];
     const isIncidental = (group: string): boolean =>
-      (loginSession.test(group) && group !== ownGroup) ||
+      ((loginSession.test(group) || desktopApplication.test(group)) && group !== ownGroup) ||
       jobRunner.test(unitOf(group)) ||
       ['command', 'housekeeping'].includes(purposeOf(unitOf(group)) ?? '') ||
       units?.get(unitOf(group))?.TriggeredBy?.includes('.timer') === true;

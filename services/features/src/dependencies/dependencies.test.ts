@@ -6,6 +6,7 @@ import { incoming, listen, outgoing, type Socket, Town, type TownMachine } from 
 const appAddress = '192.0.2.1';
 const dbAddress = '192.0.2.2';
 const shop = { group: '/system.slice/shop.service' };
+const desktop = '/user.slice/user-1000.slice/user@1000.service/app.slice';
 const trace = { state: 'TIME-WAIT' } as const;
 const retrying = { state: 'SYN-SENT', retransmits: 2 } as const;
 const refused = { ActiveOpens: 5, AttemptFails: 5 };
@@ -42,6 +43,7 @@ describe('an edge', () => {
     ['traces at the client', outgoing(9, dbAddress, 6_379, trace), [], 'app > db:6379'],
     ['traces at the server', [], incoming(9, appAddress, 6_379, trace), 'app > db:6379'],
     ['connections within a machine', [], outgoing(1, '127.0.0.1', 6_379, shop), 'db (shop.service) > db:6379'],
+    ['a service of a user', outgoing(1, dbAddress, 6_379, { group: `${desktop}/shop.service` }), [], 'app > db:6379'],
     ['connections to a server outside', outgoing(1, '198.51.100.7', 5_432), [], 'app > outside:5432'],
   ])('is learned from %s after two minutes', async (_title, ofApp, ofDb, edge) => {
     const { town } = await pair(ofApp, ofDb);
@@ -63,7 +65,7 @@ describe('an edge', () => {
     expect(town.edges()).toEqual(['app (shop.service) > db:6379 working', 'busy > web:80 working']);
   });
 
-  it('is not learned from SSH, a login session, cron, or the connections and probes of Starling', async () => {
+  it('is not learned from SSH, a login session, a desktop, cron, or the connections and probes of Starling', async () => {
     const { town, app } = await pair(
       [
         listen(9_740, 77),
@@ -71,6 +73,8 @@ describe('an edge', () => {
         ...outgoing(1, dbAddress, 9_740),
         ...outgoing(1, dbAddress, 443, { inode: 78 }),
         ...outgoing(1, dbAddress, 5_432, { group: '/user.slice/user-1000.slice/session-4.scope' }),
+        ...outgoing(1, dbAddress, 8_443, { group: `${desktop}/app-gnome-firefox-4711.scope` }),
+        ...outgoing(1, dbAddress, 993, { group: `${desktop}/app-org.kde.kmail2@0f3a.service` }),
         ...outgoing(1, dbAddress, 873, { group: '/system.slice/cron.service' }),
         ...outgoing(6, dbAddress, 80, trace),
       ],
@@ -198,6 +202,25 @@ describe('a path that worked', () => {
     await town.run(3);
 
     expect(town.findings()).toMatchObject([{ text: 'app cannot reach port 443 outside the network', isQuiet: true }]);
+    // A scan can miss the short connections to the server that works.
+    app.sockets = outgoing(1, '198.51.100.8', 443, retrying);
+    await town.run(2);
+    expect(town.findings()).toMatchObject([{ isQuiet: true }]);
+    await town.run(5);
+    expect(town.findings()).toMatchObject([{ isQuiet: false }]);
+  });
+
+  it('stays a note if another machine loses a packet to some outside server with the same port', async () => {
+    const working = outgoing(1, '198.51.100.7', 443);
+    const { town, app, db } = await pair([...working, ...outgoing(1, '198.51.100.8', 443)], working);
+    await town.run(5);
+    app.sockets = [...working, ...outgoing(1, '198.51.100.8', 443, retrying)];
+    await town.run(3);
+    Object.assign(db, { sockets: outgoing(1, '198.51.100.7', 443, retrying), rates: { TCPTimeouts: 5 } });
+    await town.run(0.5);
+
+    expect(town.edges()).toContain('db > outside:443 suspect');
+    expect(town.findings()).toMatchObject([{ isQuiet: true }]);
   });
 });
 
@@ -216,6 +239,20 @@ describe('a port with regular clients', () => {
     await town.run(3);
 
     expect(town.portStates(db)).toEqual([`6379 ${state}`]);
+  });
+
+  it('works if it answers its rare requests, and leaks each connection that a load balancer closes', async () => {
+    const { town, db } = await pair();
+    await town.run(5);
+    const answered = { state: 'CLOSE-WAIT', unread: 1, info: `${info(60_000)} lastrcv:60004` } as const;
+    const states = new Set<string>();
+    for (let leaked = 1; leaked <= 5; leaked++) {
+      db.sockets = [listen(6_379), ...incoming(leaked, appAddress, 6_379, answered)];
+      await town.run(1);
+      states.add(town.portStates(db).join());
+    }
+
+    expect([...states]).toEqual(['6379 open']);
   });
 
   it.each([

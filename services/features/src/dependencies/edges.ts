@@ -319,6 +319,9 @@ function useOf(edges: readonly Edge[], nowMs: number): Use | [] {
   const [worst] = [...edges].sort((a, b) => urgency.indexOf(stateOf(a, nowMs)) - urgency.indexOf(stateOf(b, nowMs)));
   if (worst === undefined) return [];
   const { node, port, failure } = worst;
+  // A scan can miss short connections, so another server need not be in use at this very moment.
+  const hasWorkedSince = (edge: Edge): boolean =>
+    edge.lastUsedMs > worst.lastUsedMs && stateOf(edge, nowMs) === 'working';
   const units = new Set([worst, ...edges].flatMap((edge) => edge.units));
   return {
     server: node === null ? null : tagOf(node),
@@ -328,7 +331,7 @@ function useOf(edges: readonly Edge[], nowMs: number): Use | [] {
     sinceMs: Math.round(failure?.sinceMs ?? 0),
     isRefused: failure?.isRefused ?? false,
     awaitsServer: failure?.wasServerDown === true && (failure.server !== 'open' || !failure.delay.isFiring),
-    isPartial: failure !== null && edges.some(({ lastUsedMs }) => lastUsedMs === nowMs),
+    isPartial: failure !== null && edges.some(hasWorkedSince),
   };
 }
 

@@ -8,7 +8,10 @@ export const dependencyFindings: Finder = (view) => failingTargets(view).flatMap
 
 function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
   const { server, port, served, failing, place, about } = target;
-  const isConfirmed = failing.some(({ state }) => state === 'failing');
+  const confirmed = failing.filter(({ state }) => state === 'failing');
+  const isConfirmed = confirmed.length > 0;
+  // One lost packet makes a client suspect its server, which must not turn another client's note into an alert.
+  const deciding = isConfirmed ? confirmed : failing;
   // The early evidence about a closed port comes from the server.
   if (!isConfirmed && place === 'port') return [];
   const clients = failing.map(({ client }) => client);
@@ -32,7 +35,7 @@ function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
       failingClients: failing.length,
       workingClients: target.working.length,
     },
-    isQuiet: failing.length === 1 && failing.every(({ isPartial }) => isPartial),
+    isQuiet: deciding.length === 1 && deciding.every(({ isPartial }) => isPartial),
     ...(!isConfirmed && { suspicion: 'early' }),
   };
 }

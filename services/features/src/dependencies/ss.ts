@@ -48,9 +48,14 @@ export async function isSilent(machine: Machine, port: number): Promise<boolean 
     // `ss` omits a value of 0. The client's FIN counts as one received byte.
     hasRequest: Number(/\bbytes_received:(\d+)/.exec(text)?.[1] ?? 0) > 1,
     lastSentMs: Number(/\blastsnd:(\d+)/.exec(text)?.[1] ?? 0),
+    lastReceivedMs: Number(/\blastrcv:(\d+)/.exec(text)?.[1] ?? 0),
     isAbandoned: text.startsWith('CLOSE-WAIT'),
   }));
   // A server that has never sent anything, and whose clients do not give up, may be a one-way receiver such as syslog.
-  const expectsAnswer = sockets.some(({ hasRequest, hasSent, isAbandoned }) => hasRequest && (hasSent || isAbandoned));
+  // A connection whose last data came from the server has its answer, even if the server then forgets to close it.
+  const expectsAnswer = sockets.some(
+    ({ hasRequest, hasSent, isAbandoned, lastReceivedMs, lastSentMs }) =>
+      hasRequest && (hasSent ? lastReceivedMs < lastSentMs : isAbandoned),
+  );
   return expectsAnswer && sockets.every(({ hasSent, lastSentMs }) => !hasSent || lastSentMs >= answeredMs);
 }
