@@ -1,10 +1,11 @@
 /** Comments name their nouns. This test rejects the unclear phrases that a search can find. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
 const root = join(import.meta.dirname, '..', '..');
-const folders = ['services/features/src', 'services/node/src/view'];
+const services = readdirSync(join(root, 'services')).map((name) => `services/${name}/src`);
+const folders = [...services, 'ui/src'].filter((folder) => existsSync(join(root, folder)));
 
 /** Matches a block comment or a run of line comments that begins on a line of its own. */
 const commentPattern = /^ *\/\*[^]*?\*\/|^ *\/\/.*(?:\n *\/\/.*)*/gm;
@@ -39,11 +40,11 @@ it('the search accepts clear comments, and ignores code', () => {
 
 it.each(folders)('the comments in %s name their nouns', (folder) => {
   const paths = readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.ts'))
+    .filter((name) => /\.(ts|vue)$/.test(name))
     .map((name) => join(folder, name));
   const unclear = paths.flatMap((path) =>
     findUnclearComments(readFileSync(join(root, path), 'utf8')).map((place) => `${path}:${place}`),
   );
-  expect(paths.length).toBeGreaterThan(20);
+  expect(paths.length).toBeGreaterThan(0);
   expect(unclear, 'Write a full sentence, and repeat the noun instead of the quoted phrase').toEqual([]);
 });

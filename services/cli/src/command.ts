@@ -61,7 +61,7 @@ export interface Command<A extends Arguments = Arguments, F extends Flags = Flag
   /** The help for the words after `--`, if the command takes such words. `run` receives them unchanged. */
   readonly rest?: string;
   readonly flags?: F;
-  /** Commands below this one: `list` in `starling silence list`. */
+  /** Commands below this command: `list` in `starling silence list`. */
   readonly subcommands?: readonly Command[];
   /** Returns the exit code. @throws UsageError, CommandError */
   run?(values: Values<A, F>, rest: readonly string[]): Promise<number>;

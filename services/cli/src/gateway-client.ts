@@ -1,4 +1,4 @@
-/** Requests to the HTTP API of a gateway, or to that of the node of this host. */
+/** Requests to the HTTP API of a gateway, or to the API of the node of this host. */
 import { isAbsolute } from 'node:path';
 import { type Problem, compileValidator, printable, problem, schemas } from '@starling/contract';
 import type { RequestInit } from 'undici';
@@ -24,16 +24,16 @@ export const gatewayFlags = {
   from: { value: 'node', help: 'the node to ask; by default any that answers' },
 } as const;
 
-/** Of the commands that need no operator's folder, and so can ask a node directly. */
+/** The flags of the commands that need no operator's folder, and so can ask a node directly. */
 export const queryFlags = {
   ...gatewayFlags,
   dir: { value: 'folder', help: 'ask the node that runs with this folder of "join --dir", without a gateway' },
 } as const;
 
 /**
- * The URL given with --url, or that of the running local cluster, without a slash at the end. On a joined host without either,
- * and for `hostFolder`, it is the path of the host's folder, which `fetchFrom` takes too. In the images, the default is the
- * program of the container.
+ * The URL given with --url, or the URL of the running local cluster, without a slash at the end. On a joined host
+ * without either, and for `hostFolder`, it is the path of the host's folder, which `fetchFrom` takes too. In the
+ * images, the default is the program of the container.
  */
 export async function gatewayUrl(given: string | undefined, hostFolder?: string): Promise<string> {
   if (given !== undefined && hostFolder !== undefined) throw new UsageError('Use either --url or --dir.');

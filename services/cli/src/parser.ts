@@ -127,7 +127,7 @@ function flagValue(name: string, flag: Flag, given: readonly string[], { args }:
   if (values.length === 0) return flag.default;
   if (flag.value !== 'text') return checked(`--${name}`, values.join(','));
   const text = values.join(',').trim();
-  // Of the stray characters, only the invisible ones are a mistake in free text.
+  // In free text, only invisible characters are a mistake. Other stray characters, such as quotes, are allowed.
   if (/\p{Cc}/u.test(text)) checked(`--${name}`, text);
   return text;
 }

@@ -11,7 +11,7 @@ export const stateWords: Readonly<Record<NodeStatus['state'], string>> = {
   left: 'shut down',
 };
 
-/** The word for the state of this node, which tells a retired one from one that is expected back. */
+/** The word for the state of this node, which tells a retired node from a node that is expected back. */
 export function stateText({ state, stopReason }: Pick<NodeStatus, 'state' | 'stopReason'>): string {
   return state === 'left' && stopReason === 'retired' ? 'retired' : stateWords[state];
 }
@@ -29,7 +29,7 @@ const maxNames = 3;
 /** Created at its first use, since it loads tables that take memory. */
 let collator: Intl.Collator | undefined;
 
-/** Critical ones first, then those that have lasted longest. */
+/** Sorts critical findings first, then the findings that have lasted longest. */
 export function compareFindings(a: Finding, b: Finding): number {
   return compareKeys(sortKeyOf(a), sortKeyOf(b));
 }

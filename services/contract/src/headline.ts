@@ -114,8 +114,8 @@ function absenceClause(nodes: readonly DescribedNode[], verb: string, formatTime
 }
 
 /**
- * Labels, or the version, that all of these nodes have and at most half of the others: where to look for the cause. Those
- * that the fewest others have come first.
+ * Labels, or the version, that all of these nodes have and at most half of the others: where to look for the cause. The
+ * traits that the fewest other nodes have come first.
  */
 export function traitsOf(nodes: readonly DescribedNode[], ids: ReadonlySet<string>): string[] {
   if (ids.size < minAlike) return [];

@@ -26,8 +26,8 @@ export function isLoopbackName(name: string): boolean {
 }
 
 /**
- * The nodes that a person means by `text`: a name, or at least the first eight digits of an id. A node that replaced another one
- * has its name, so those that are alive come first: if there are any, the others are left out.
+ * The nodes that a person means by `text`: a name, or at least the first eight digits of an id. A node that replaced
+ * another node has the same name, so absent nodes are left out if a matching node is alive.
  */
 export function findNodes<Node extends Pick<NodeSummary, 'id' | 'name' | 'state'>>(
   nodes: readonly Node[],

@@ -1,4 +1,4 @@
-/** An object with these properties and no others. All are required, except those listed in `optional`. */
+/** An object with these properties and no others. All are required, except the properties listed in `optional`. */
 export function object<
   const Properties extends Readonly<Record<string, object>>,
   Optional extends keyof Properties = never,

@@ -1,7 +1,7 @@
 /** Makes untrusted text safe to show on the page and in a terminal. */
 
 /**
- * Control characters, invisible characters such as those that reverse the text direction, lone surrogates, line
+ * Control characters, invisible characters such as the marks that reverse the text direction, lone surrogates, line
  * separators, and combining marks without a letter or beyond the third, which cover the text around them.
  */
 const unprintable = /[\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]|(?<=^|\p{M}{3})\p{M}/gu;

@@ -67,7 +67,10 @@ export function problemFromError(error: unknown, instance: string): Problem {
   return problem(status === 413 ? 'too-large' : 'malformed-request', (error as Error).message, instance);
 }
 
-/** The HTTP response, as text, to bytes that never became a request. `code` is that of the `clientError` event of Node.js. */
+/**
+ * The HTTP response, as text, to bytes that never became a request. `code` comes from the `clientError` event of
+ * Node.js.
+ */
 export function clientErrorResponse(code: string | undefined): string {
   const answer = clientProblem(code);
   // ASCII only, so its length in characters is its length in bytes.

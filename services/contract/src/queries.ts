@@ -6,10 +6,12 @@ const time = (description: string) =>
   }) as const;
 
 export const queries = {
-  /** Of the routes that have deprecated fields. */
-  deprecated: { deprecated: { type: 'string', description: '`false` omits the deprecated fields (docs/operate/upgrade.md)' } },
+  /** The query of the routes that have deprecated fields. */
+  deprecated: {
+    deprecated: { type: 'string', description: '`false` omits the deprecated fields (docs/operate/upgrade.md)' },
+  },
   nodes: { at: time('The state at a moment of the last day, with the main metrics') },
-  /** Of one node and of all. */
+  /** The query of both history routes: for one node, and for all nodes. */
   history: {
     from: time('Start, by default `1h` and at most `366d`'),
     to: time('End, by default now'),

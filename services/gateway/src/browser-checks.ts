@@ -98,8 +98,9 @@ export function addBrowserChecks(app: FastifyInstance, hosts: readonly string[],
 }
 
 /**
- * Refuses other host names, which an attacker may have pointed here (DNS rebinding), other origins, and other methods than GET,
- * except for `writingPaths`. An IP address needs no DNS, so it is allowed: load balancers send that of the pod in health checks.
+ * Refuses other host names, which an attacker may have pointed here (DNS rebinding), other origins, and other methods
+ * than GET, except for `writingPaths`. An IP address needs no DNS, so it is allowed: load balancers send the pod's
+ * address in health checks.
  */
 function browserProblem(
   { headers, method, routeOptions }: FastifyRequest,

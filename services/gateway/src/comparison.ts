@@ -1,6 +1,6 @@
 /**
- * Compares the view that is shown by default with those of other targets. The nodes compare their views too, but in a
- * partition each side agrees within itself: only the gateway may reach both.
+ * Compares the view that is shown by default with the views of other targets. The nodes compare their views too, but in
+ * a partition each side agrees within itself: only the gateway may reach both.
  */
 import {
   compareNames,
@@ -152,7 +152,7 @@ async function viewOf(target: Target): Promise<(NodesResponse & { readonly name:
 }
 
 interface ComparedView {
-  /** Of the target. */
+  /** The name of the target. */
   readonly name: string;
   readonly asOf: { readonly time: string };
   readonly nodes: readonly ComparedNode[];

@@ -24,7 +24,8 @@ export function connectionCollector(
 }
 
 async function collect(targets: readonly AskedTarget[]): Promise<ConnectionsResponse> {
-  // The same ones each time, so that lines do not come and go, and from the whole list, which may be sorted by zone.
+  // Ask the same targets each time, so that lines do not come and go. Pick them from the whole list, which may be
+  // sorted by zone.
   const count = Math.min(targets.length, gatewayLimits.maxConnectionTargets);
   const asked = Array.from(
     { length: count },

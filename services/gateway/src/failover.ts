@@ -1,4 +1,7 @@
-/** Decides whose view is shown by default: that of the designated node, or of another one while that one does not answer. */
+/**
+ * Decides whose view is shown by default: the designated node's view, or another node's while the designated node does
+ * not answer.
+ */
 import type { Fallback } from '@starling/contract';
 import type { Log } from '@starling/runtime';
 import { gatewayLimits } from './gateway-limits.js';

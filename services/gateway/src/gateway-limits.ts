@@ -21,13 +21,13 @@ export const gatewayLimits = {
   /** Connections per target for requests; streams have their own. */
   maxTargetSockets: 16,
   /**
-   * One for all pages, one for pages that join, and as many that are closing: for the pages that selected the target, and for
-   * those that show it by default.
+   * Maximum number of streams to one target: one for all pages, one for pages that join, and as many that are closing.
+   * Pages that selected the target and pages that show it by default have separate streams.
    */
   maxTargetStreams: 8,
   /** Deadline for the headers of a response from a node. */
   answerTimeoutMs: 5_000,
-  /** The same for a POST request: a test notification waits up to 10 s for a receiver. */
+  /** Timeout of a POST request. A test notification waits up to 10 s for a receiver. */
   actionTimeoutMs: 12_000,
   /** Deadline for the complete response, which may wait for a slow browser. */
   maxAnswerMs: 60_000,
@@ -47,7 +47,7 @@ export const gatewayLimits = {
   pingIntervalMs: 20_000,
   maxSilenceMs: 40_000,
   minBytesPerSecond: 32_768,
-  /** Pages have no messages to send; one that does is disconnected. */
+  /** Pages have no messages to send; a page that sends a message is disconnected. */
   maxClientMessageBytes: 1_024,
 
   certificateIntervalMs: 10_000,

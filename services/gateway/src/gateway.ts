@@ -53,7 +53,10 @@ export interface Gateway {
   readonly streams: number;
   /** Replaces the certificates, and reconnects open streams with them. */
   renew(certificates: Certificates): void;
-  /** Replaces the targets beside those of the settings, informs every page, and closes the streams of removed targets. */
+  /**
+   * Replaces the targets beside the targets from the settings, informs every page, and closes the streams of removed
+   * targets.
+   */
   setAdditionalTargets(additional: readonly TargetSettings[]): void;
   /** Closes the streams of all pages, which reconnect if they still may. */
   closeStreams(): void;
@@ -206,7 +209,8 @@ export async function openGateway(options: GatewayOptions): Promise<Gateway> {
     comparison.stop();
     for (const relay of [defaultRelays, ...relays.values()].flat())
       relay.close(webSocketCloseCodes.goingAway, 'the gateway is stopping');
-    // Pages get time to answer the close. `app.close` ends other connections at once, except those of refused upgrades.
+    // Pages get time to answer the close. `app.close` ends other connections at once, except the connections of refused
+    // upgrades.
     const deadline = setTimeout(() => connections.close(), gatewayLimits.closeDeadlineMs);
     await app.close();
     clearTimeout(deadline);

@@ -27,7 +27,7 @@ export function addProxy(
     const method = request.method === 'POST' ? 'POST' : 'GET';
     if (selected !== null) return send(selected, path, method, reply);
     if (method === 'POST') {
-      // It must not be sent twice, so find a node that answers first.
+      // The request must not be sent twice, so find a node that answers first.
       await failover.check();
       return send(failover.shown, path, method, reply);
     }

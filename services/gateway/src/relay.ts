@@ -214,7 +214,10 @@ export class Relay {
   }
 }
 
-/** For the pages that get the deprecated fields, and for those that decline them. A relay without pages opens no stream. */
+/**
+ * One relay serves the pages that get the deprecated fields, and the other serves the pages that decline them. A relay
+ * without pages opens no stream.
+ */
 export type RelayPair = readonly [full: Relay, plain: Relay];
 
 export function relayPair(options: RelayOptions): RelayPair {

@@ -30,7 +30,7 @@ export interface GatewaySettings {
   readonly targetsFile: string | null;
   /** File that keeps the last good addresses of the targets. */
   readonly addressFile: string | null;
-  /** Allowed host names besides those of loopback; `*.example.com` allows every name below example.com. */
+  /** Allowed host names besides the loopback names; `*.example.com` allows every name below example.com. */
   readonly allowedHosts: readonly string[];
   /** A line for the page. */
   readonly hint?: string | null;

@@ -13,7 +13,9 @@ export interface TargetsOptions {
   readonly lookup?: LookupFunction | undefined;
 }
 
-/** The nodes that can be shown: those of the settings, and those of the targets file, which may change at any time. */
+/**
+ * The nodes that can be shown: the targets from the settings and from the targets file, which may change at any time.
+ */
 export class Targets {
   /** Shown unless a request selects another one, and while it answers. */
   readonly designated: Target;

@@ -13,7 +13,7 @@ export interface EngineConfig {
   readonly self: NodeId;
   /** Greater than in every earlier life of this node. */
   readonly incarnation: number;
-  /** Of this node (PROTOCOL 3.2). */
+  /** The credential of this node (PROTOCOL 3.2). */
   readonly credential: Uint8Array;
   readonly descriptor: Descriptor;
   /** The address of this node for join walks; null when it cannot be dialled. */
@@ -28,7 +28,9 @@ export interface EngineConfig {
    * `logarithmic`.
    */
   readonly connections: { readonly type: 'ratio'; readonly ratio: number } | { readonly type: 'logarithmic' };
-  /** Kinds of records that the application reads. The node announces them with those of the protocol (PROTOCOL 4.14). */
+  /**
+   * Kinds of records that the application reads. The node announces them with the protocol's own kinds (PROTOCOL 4.14).
+   */
   readonly understoodKinds?: readonly number[];
   /** Names of behaviours of the application that the node announces, each of at most 64 bytes. */
   readonly capabilities?: readonly string[];

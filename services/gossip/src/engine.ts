@@ -41,7 +41,7 @@ export interface Wakeup {
 export interface EngineStatistics {
   readonly origins: number;
   readonly tombstones: number;
-  /** Including those in the handshake. */
+  /** Number of connections, including connections in the handshake. */
   readonly connections: number;
   readonly peers: number;
   /** Peers to which the bundles of at least one origin are pushed. */

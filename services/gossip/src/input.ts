@@ -53,9 +53,9 @@ export type Input =
   /** This node was measured: one value for each metric of its descriptor; undefined where none could be read. */
   | {
       readonly type: 'sampled';
-      /** Of `metrics`. */
+      /** The values of the descriptor's `metrics`. */
       readonly values: readonly (number | undefined)[];
-      /** Of `slowMetrics`: with the first and every tenth sample, and when the descriptor changed. */
+      /** The values of `slowMetrics`, given with the first and every tenth sample, and when the descriptor changed. */
       readonly slowValues?: readonly (number | undefined)[];
     }
   /** This node's labels, metrics or name changed. */

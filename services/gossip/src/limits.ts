@@ -2,7 +2,10 @@
 export const limits = {
   /** Further origins are ignored until others are forgotten. */
   maxOrigins: 20_000,
-  /** Of the whole network. The sample interval grows with the number of members to stay within this rate. */
+  /**
+   * Maximum sample rate of the whole network. The sample interval grows with the number of members to stay within this
+   * rate.
+   */
   maxSamplesPerSecond: 100,
   maxBundleBytes: 16_384,
   maxRecordsPerBundle: 64,
@@ -33,14 +36,14 @@ export const limits = {
   maxNotified: 256,
   /** In a recap record. */
   maxRecapSeries: 16,
-  /** The same. */
+  /** Maximum number of incidents in a recap record. */
   maxIncidents: 64,
 
   /** Including handshakes. */
   maxConnections: 256,
-  /** Maximum target degree. The remaining connections are reserved for nodes that dial this one. */
+  /** Maximum target degree. The remaining connections are reserved for nodes that dial this node. */
   maxTargetConnections: 224,
-  /** Of the connections sought, those that lead to other zones. */
+  /** How many of the sought connections lead to other zones. */
   farConnections: 2,
   /** Connections above the target before some are closed. */
   surplusConnections: 3,
@@ -57,7 +60,7 @@ export const limits = {
 
   maxAddressBytes: 64,
   maxDiscoveredAddresses: 32,
-  /** Of former peers. */
+  /** Maximum number of remembered addresses of former peers. */
   maxLearnedAddresses: 8,
   /** How long the address of a former peer is kept if the node does not return. */
   learnedAddressMs: 3_600_000,
@@ -71,7 +74,7 @@ export const limits = {
   redialAfterMs: 60_000,
   /** Minimum age of a surplus connection before it is closed. */
   surplusMinAgeMs: 10_000,
-  /** The same when there are more than twice as many connections as sought. */
+  /** Minimum age of a surplus connection when there are more than twice as many connections as sought. */
   crowdedMinAgeMs: 2_000,
   /** Back-off after the first failed dial; doubles up to the maximum. */
   dialBackoffMs: 1_000,
@@ -79,7 +82,7 @@ export const limits = {
   overlayIntervalMs: 1_000,
   /** Interval of extra dials to known addresses while a partition is suspected. */
   partitionDialIntervalMs: 5_000,
-  /** The same in a healthy network. */
+  /** Interval of extra dials to known addresses in a healthy network. */
   extraDialIntervalMs: 60_000,
   /** First interval of discovery queries while peers are missing; doubles up to the maximum. */
   discoverBackoffMs: 1_000,
@@ -93,12 +96,12 @@ export const limits = {
   /** From one peer. */
   maxJoinsPerMinute: 30,
 
-  /** Messages for one peer that the transport has not sent yet, and those that wait behind them. */
+  /** Messages for one peer that the transport has not sent yet, and the messages that wait behind them. */
   maxOutstandingMessages: 32,
   maxWaitingMessages: 256,
   /** How long bundles wait to share a message under load. */
   batchMs: 10,
-  /** The same for samples, where the size of the network lengthens their interval. */
+  /** How long a sample waits for others to the same peer, in a network whose size lengthens the sample interval. */
   sampleBatchMs: 50,
   /** Above `datagramBacklogBytes` for one peer, bundles are sent on streams of this size. */
   streamBatchBytes: 32_768,
@@ -146,11 +149,11 @@ export const limits = {
   catchUpStartMs: 60_000,
   /** That phase ends if no origin was admitted for this time. */
   catchUpStallMs: 15_000,
-  /** It ends this long after the first peer at the latest. */
+  /** Timeout of the catch-up phase, counted from the first peer connection. */
   maxCatchUpMs: 600_000,
   /** In that phase, the next digest waits while more verifications are pending. */
   catchUpPendingVerifications: 32,
-  /** Of the bundles that wait for the credential of their origin. */
+  /** Maximum total size of bundles waiting for their origin's credential. */
   maxHeldBytes: 2_097_152,
   /** A sample younger than this many protocol periods is left to the broadcast tree. */
   inFlightPeriods: 2,
@@ -203,7 +206,7 @@ export const limits = {
   stallGracePeriods: 3,
   /** Nodes that must report the loss of a peer before it is suspect. */
   minLossReports: 2,
-  /** Of all watched nodes together, beside `maxSamplesPerSecond`. */
+  /** Maximum sample rate of all watched nodes together, beside `maxSamplesPerSecond`. */
   maxWatchedSamplesPerSecond: 20,
   /** How long a node is watched after somebody looked at it. */
   watchMs: 60_000,
@@ -236,9 +239,12 @@ export const limits = {
   maxWatchers: 64,
   /** A node that is awake measures itself at least this often, even if it publishes less. */
   maxMeasurementIntervalMs: 10_000,
-  /** Of samples, measurements and digests while a node is quiet. */
+  /** Interval of samples, measurements and digests while a node is quiet. */
   quietIntervalMs: 15_000,
-  /** Of the other periodic work in that time: twice the keep-alive interval of an idle connection (PROTOCOL 2.5). */
+  /**
+   * Interval of the other periodic work of a quiet node: twice the keep-alive interval of an idle connection (PROTOCOL
+   * 2.5).
+   */
   quietCheckMs: 3_600,
   /** No node of a larger network is quiet. */
   maxQuietMembers: 500,

@@ -147,7 +147,7 @@ export type EngineEvent =
   | { readonly type: 'anti-entropy-ended'; readonly peer: NodeId; readonly received: number; readonly sent: number }
   /** This node began or ended to fetch a large network. Meanwhile its view is incomplete (PROTOCOL 9.8). */
   | { readonly type: 'catch-up-changed'; readonly isActive: boolean }
-  /** Of `total` members alive, `agreeing` share our view; `views` different ones exist. */
+  /** Among `total` members that are alive, `agreeing` share this node's view, and `views` different views exist. */
   | { readonly type: 'views-compared'; readonly agreeing: number; readonly total: number; readonly views: number };
 
 export type Output = EngineRequest | EngineEvent;

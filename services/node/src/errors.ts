@@ -46,7 +46,7 @@ export async function withListenErrors<T>(setting: string, address: HostPort, li
 
 export function listenError(setting: string, address: string, error: unknown): StartError {
   const { code, syscall, message } = error as NodeJS.ErrnoException;
-  // Errors of libraries have codes as well, but only those of system calls are about the address.
+  // Errors of libraries have codes as well, but only the errors of system calls are about the address.
   if (syscall === undefined) return new StartError(message);
   switch (code) {
     case 'EADDRINUSE':

@@ -60,7 +60,10 @@ export interface SavedMemory {
 
 export const memoryFile = { name: 'nodes.json', maxBytes: 8_000_000, content: 'records of other nodes' } as const;
 
-/** Of all bundles in the file, characters. Beyond it, each node saves a random selection, so that together they save all. */
+/**
+ * Maximum length of all bundles in the file, in characters. Beyond this length, each node saves a random selection, so
+ * that the nodes together save all bundles.
+ */
 const maxSavedLength = 4_000_000;
 /** Months and years are saved after all other bundles, up to this total, so that they never displace a machine. */
 const maxLengthWithLongHistory = 5_000_000;
@@ -73,7 +76,7 @@ export const dailySaveBudget = 12_000_000;
 const maxRestoredAtStart = 256;
 /** Sample intervals after the start at which the others are restored, unless they have appeared by themselves. */
 const restoreIntervals = 60;
-/** Other nodes may store a few newer bundles of a node than this one. */
+/** Other nodes may store a few newer bundles of a node than this node stores. */
 const sequenceMargin = 100;
 /** Average sample intervals between two checks for nodes to dismiss. */
 const checkIntervals = 20;
@@ -110,7 +113,8 @@ export class NetworkMemory {
     this.#failedBefore = new Set(failed ?? this.#unrestored.keys());
     this.#dismissals = [...dismissals, ...this.#dismissals];
     if (this.#dismissals.length > 0) this.#publishDismissals();
-    // The file of an earlier release does not say which nodes had failed: it is those that do not appear in time.
+    // The file of an earlier release does not say which nodes had failed. Nodes that do not appear in time count as
+    // failed.
     if (failed !== undefined) this.#restoreCredentials(maxRestoredAtStart);
     this.#after(restoreIntervals * sampleIntervalMs, () => {
       this.#restoreCredentials(this.#unrestored.size);
@@ -199,7 +203,7 @@ export class NetworkMemory {
   #check(): void {
     const { replacedOrRemoved, sampleIntervalMs, random } = this.#options;
     this.dismiss(replacedOrRemoved());
-    // Saves that only refresh the records leave half of the budget to those after a change.
+    // Saves that only refresh the records leave half of the budget to the saves after a change.
     if (this.#unsavedMs >= saveIntervalMs && this.#budgetLeft - this.#savedLength >= dailySaveBudget / 2)
       this.#saveSoon();
     // Several nodes may know that a pod was removed. At different times, since the first one dismisses it for all.

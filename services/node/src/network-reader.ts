@@ -49,7 +49,7 @@ export interface NetworkReader {
   /** This node. Available even before its first record. */
   self(): NodeDetail;
   nodes(): NodeSummary[];
-  /** The same, but each node is read when its turn comes, so that the caller can pause in between. */
+  /** Yields the nodes, and reads each node when its turn comes, so that the caller can pause in between. */
   eachNode(): Iterable<NodeSummary>;
   ids(): NodeId[];
   /** The nodes without their values, which costs much less. A later call may return the same objects with newer ages. */

@@ -13,7 +13,7 @@ export interface SamplerOptions {
   readonly read: () => readonly Reading[];
   /** The other metrics. Must not reject. */
   readonly readSlow: () => readonly Reading[] | Promise<readonly Reading[]>;
-  /** Receives all readings, also those that are not published. `isComplete`: they include the slow metrics. */
+  /** Receives all readings, including unpublished readings. `isComplete`: they include the slow metrics. */
   readonly judge: (readings: readonly Reading[], isComplete: boolean) => void;
   /** The `metricId` of each published condition. These series are published before all others. */
   readonly idsWithCondition?: () => readonly string[];

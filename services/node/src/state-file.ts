@@ -25,8 +25,8 @@ export class StateFile implements StoredFile {
   }
 
   /**
-   * Null if there is no file. One that cannot be read, or for which `parse` throws, is renamed, so that nothing overwrites it.
-   * Never rejects.
+   * Null if there is no file. A file that cannot be read, or for which `parse` throws, is renamed, so that nothing
+   * overwrites it. Never rejects.
    */
   async read<T>(parse: (text: string) => T): Promise<T | null> {
     const path = this.#path;

@@ -37,7 +37,7 @@ function encodingOf([first, second]: Uint8Array): string {
   return 'utf-8';
 }
 
-/** The text of a whole file. Line numbers stay those that an editor shows. */
+/** The text of a whole file. Line numbers stay as an editor shows them. */
 export function decodeText(bytes: Uint8Array): string {
   return new TextStreamDecoder().decode(bytes, true);
 }

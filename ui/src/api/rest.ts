@@ -41,7 +41,7 @@ export const streamKeyField: { key?: string } = {};
 /** Its message is meant for the user. */
 export class GatewayApiError extends Error {
   override readonly name = 'GatewayApiError';
-  /** Of the response; null if there was none. */
+  /** The status of the response; null if there was no response. */
   status: number | null = null;
 }
 
@@ -115,7 +115,7 @@ export const fetchMetric = (id: string, from: string | null) =>
   request<MetricResponse>(urlOf(paths.metric(encodeURIComponent(id)), from));
 export const forgetNode = (id: string, from: string | null) =>
   request<ForgetResponse>(urlOf(paths.forget(id), from), 'POST');
-/** Times in the past are given by their age, because the clock of the node may differ from that of the page. */
+/** Times in the past are given by their age, because the clock of the node may differ from the page's clock. */
 const ago = (ageMs: number) => `${Math.round(ageMs / 1_000)}s`;
 export const fetchNodesAt = (ageMs: number, from: string | null) =>
   request<NodesResponse>(urlOf(paths.nodes, from, { at: ago(ageMs) }));

@@ -38,7 +38,7 @@ let stopListening = (): void => {};
 
 /** A node begins to fade when its newest record is older than this many sample intervals. */
 const freshIntervals = 3;
-/** Longer names would overlap those of other nodes. */
+/** Longer names would overlap the names of other nodes. */
 const maxNameLength = 24;
 /** More figures would hide the graph. */
 const maxFigures = 16;

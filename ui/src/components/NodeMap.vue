@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The nodes as a map: one cell for each, grouped by a label, those in trouble first. */
+/** The nodes as a map: one cell for each, grouped by a label, with nodes in trouble first. */
 import { computed, ref, useTemplateRef } from 'vue';
 import { useElementSize } from '@vueuse/core';
 import { formatCount, formatMetric } from '../domain/format.js';

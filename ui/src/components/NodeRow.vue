@@ -17,7 +17,7 @@ export interface Gauge {
   readonly note: string;
   /** From 0 to 1. */
   readonly share: number;
-  /** Of the finding that it explains. */
+  /** The severity of the finding that the value explains. */
   readonly severity: Finding['severity'] | null;
   /** The last hour of the value; null if the column has no trend. */
   readonly trend: Trend | null;
@@ -28,11 +28,11 @@ defineProps<{
   /** See `nameOf`. */
   name: string;
   address: string;
-  /** Of its worst problem; null if it has none. */
+  /** The severity of the node's worst problem; null if the node has no problem. */
   severity: Finding['severity'] | null;
   /** What is wrong with it; may be empty. Null: the table has no such column. */
   problem: string | null;
-  /** The same with its values. */
+  /** The problem text, including the measured values. */
   details: string;
   /** Values of the labels that the table shows. */
   labels: readonly string[];

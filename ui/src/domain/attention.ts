@@ -45,7 +45,7 @@ const minDifference = 0.25;
 /** ... and if its distance from the median is this many times the usual one, which is the median of all distances. */
 const minTimesUsual = 8;
 
-/** Worst first. `findings` are those of the view. */
+/** Worst first. `findings` belong to the view. */
 export function attentionOf(view: NetworkView, findings: readonly Finding[]): AttentionItem[] {
   const nodes = [...view.nodes.values()].map(({ node }) => node);
   const rows = findingRowsOf(findings).map((row): AttentionItem => {

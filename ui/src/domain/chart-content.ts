@@ -70,7 +70,7 @@ export function contentOf(planned: Chart, facts: ChartFacts): PlotContent {
   const own = chart.lines.map(({ metric }) => facts.series.get(metric));
   const axis = own.find((series) => series !== undefined);
   const timesMs = axis === undefined ? [] : timesOf(axis);
-  // A time, such as that of the last backup, would be a flat line. Its age shows whether the job runs.
+  // A time, such as the time of the last backup, would be a flat line. Its age shows whether the job runs.
   const isTime = axis?.values.some((value) => value !== null && isTimestamp(value, chart.unit, chart.name)) === true;
   const valuesOf = (series: Series | undefined): (number | null)[] =>
     timesMs.map((atMs) => {

@@ -111,7 +111,7 @@ const directions: ReadonlyMap<string, string> = new Map([
 
 type Metric = readonly [id: string, info: MetricInfo];
 
-/** Those that explain a finding come first. */
+/** Returns a machine's charts. Charts that explain a finding come first. */
 export function chartsOf(definitions: ReadonlyMap<string, MetricInfo>, findings: readonly Finding[]): Chart[] {
   const metrics = [...definitions];
   const planned = (plans: readonly ChartPlan[]): Chart[] =>

@@ -170,7 +170,8 @@ function zonesOf({ view, opened }: MeshInput, islands: ReadonlyMap<string, numbe
   const nodes = [...view.nodes.values()].map(({ node }) => node).sort(compareNames);
   const hasFewZones = new Set(nodes.map(({ labels }) => zoneOfLabels(labels))).size <= maxZones;
   const zoneOf = ({ labels }: ShownNode): string => (hasFewZones ? (zoneOfLabels(labels) ?? '') : '');
-  // The gateway asks only some nodes. Others of a zone that is lost as a whole are on the same island as those.
+  // The gateway asks only some nodes. If a zone is lost as a whole, its other nodes are on the same island as the asked
+  // nodes.
   const islandOfZone = new Map(
     nodes.flatMap((node) => (islands.has(node.id) ? [[zoneOf(node), islands.get(node.id)]] : [])),
   );

@@ -1,4 +1,4 @@
-/** The metrics that nodes report, and the one that colours the nodes. */
+/** The metrics that nodes report, and the metric that colours the nodes. */
 import type { MetricInfo } from '@starling/contract';
 import { metricTitle } from './format.js';
 import type { NetworkView } from './network-view.js';
@@ -41,9 +41,9 @@ export function chooseMetric(metrics: readonly ShownMetric[], wanted: string | n
 }
 
 /**
- * The main metric that tells the nodes apart best: that of a condition, otherwise the first whose values differ clearly. On
- * one laptop, all nodes share the CPU, so only the values of their processes differ. Pressure is left out: for a moment it
- * differs between any two nodes.
+ * The main metric that tells the nodes apart best: the metric of a condition, otherwise the first whose values differ
+ * clearly. On one laptop, all nodes share the CPU, so only the values of their processes differ. Pressure is left out:
+ * for a moment it differs between any two nodes.
  */
 export function tellingMetric({ nodes, metrics }: NetworkView): string | null {
   const known = [...nodes.values()].filter(({ node }) => node.state === 'alive');

@@ -38,7 +38,7 @@ export interface NetworkView {
   readonly cluster: string;
   readonly sampleIntervalSeconds: number;
   readonly agreement: Agreement;
-  /** Definitions by id; at least those of the metrics in `readings`. */
+  /** Definitions by id; at least the definitions of the metrics in `readings`. */
   readonly metrics: ReadonlyMap<string, MetricInfo>;
   readonly nodes: ReadonlyMap<string, KnownNode>;
   /** Ids of the nodes by their numbers in the stream. */
@@ -206,7 +206,7 @@ export function arrivedSince(before: NetworkView | null, { nodes }: NetworkView)
   });
 }
 
-/** Adds definitions. When there are too many, those that no node uses any more are dropped. */
+/** Adds definitions. When there are too many, the definitions that no node uses any more are dropped. */
 function withMetrics(
   { metrics, nodes }: NetworkView,
   added: readonly [string, MetricInfo][],

@@ -8,13 +8,13 @@ const maxGroups = 12;
 export interface NodeGroup {
   /** The value of the label; empty for nodes without it. */
   readonly name: string;
-  /** Those in trouble first, then by name. */
+  /** Nodes in trouble first, then by name. */
   readonly nodes: readonly ShownNode[];
   /** Number of nodes in trouble. */
   readonly needy: number;
 }
 
-/** A label of the node; `version` is that of Starling. */
+/** A label of the node; `version` is the version of Starling. */
 export function labelOf({ labels, version }: Pick<ShownNode, 'labels' | 'version'>, label: string): string {
   if (label === 'zone') return zoneOf(labels) ?? '';
   return label === 'version' ? version : (labels[label] ?? '');

@@ -37,8 +37,8 @@ export interface NodeRow {
 }
 
 /**
- * Matches nodes whose name, id, state, version, labels or problems contain every word of the search, and no word that has a
- * minus sign in front. `findings` are those of the nodes, by id.
+ * Matches nodes whose name, id, state, version, labels or problems contain every word of the search, and no word that
+ * has a minus sign in front. `findings` has the findings of the nodes, by id.
  */
 export function matcher(search: string, findings: RowFacts['findings']): (known: KnownNode) => boolean {
   const words = search
@@ -56,7 +56,7 @@ export function matcher(search: string, findings: RowFacts['findings']): (known:
 
 /** What the table shows beside the view, by node id. */
 export interface RowFacts {
-  /** Of the shown metric. */
+  /** The readings of the shown metric. */
   readonly readings: ReadonlyMap<string, number | null>;
   /** Worst first. */
   readonly findings: ReadonlyMap<string, readonly Finding[]>;
@@ -75,7 +75,7 @@ export function rowsOf(view: NetworkView, facts: RowFacts, search: string, sort:
 /** Fewer rows fit on the screen. */
 const minFolded = 10;
 
-/** Without the rows of nodes that are fine, if the table lists those that are not, and there are many others. */
+/** Leaves out the rows of healthy nodes if there are many, and if the table lists unhealthy nodes first. */
 export function foldFine(rows: readonly NodeRow[], sort: Sort): readonly NodeRow[] {
   if (sort.column !== 'state' || sort.direction !== 'ascending') return rows;
   const others = rows.filter(({ known: { node }, findings }) => findings.length > 0 || node.state === 'left');

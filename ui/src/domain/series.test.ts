@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { fittingRange, medianOfOthers, roundCeiling, seriesOf, stepValueAt, withoutPauses } from './series.js';
 
-/** The clock of the node is far from that of the page, on which the answer arrives at 100 s. */
+/** The clock of the node is far from the page's clock, on which the answer arrives at 100 s. */
 const answerOf = (byNode: Record<string, (number | null)[]>) => ({
   asOf: { node: 'a', name: 'a', time: '2026-11-24T12:00:30.000Z' },
   ...{ from: '2026-11-24T12:00:00.000Z', stepSeconds: 10, metrics: {} },

@@ -16,7 +16,7 @@ export const timeSpanNames = Object.keys(timeSpans) as TimeSpan[];
 /** The oldest time shown has at least this distance from the edge, as a part of the span. */
 const margin = 0.04;
 
-/** The shortest span that shows the oldest of these times (page clock). Those that no span reaches do not count. */
+/** The shortest span that shows the oldest of these times (page clock). Times that no span reaches do not count. */
 export function fittingSpan(timesMs: readonly number[], nowMs: number): TimeSpan {
   const reach = (span: TimeSpan) => timeSpans[span].ms * (1 - margin);
   const agesMs = timesMs.map((atMs) => nowMs - atMs).filter((ageMs) => ageMs <= timeSpans['24h'].ms);

@@ -10,7 +10,7 @@ export type VitalName = (typeof vitalNames)[number];
 
 /** Shares from 0 to 1, and bytes per second in both directions; null if unknown. */
 export type Vitals = Readonly<Record<VitalName, number | null>> & {
-  /** Of the fullest file system. */
+  /** The mount point of the fullest file system. */
   readonly mountpoint: string;
 };
 
@@ -37,7 +37,7 @@ export function mountpointOf(metricId: string): string | undefined {
   return fileSystem.exec(metricId)?.[1];
 }
 
-/** @param all the readings of all metrics, which may be older than those of the stream */
+/** @param all the readings of all metrics, which may be older than the readings of the stream */
 export function vitalsOf({ node, readings }: KnownNode, all: KnownNode['readings'] = new Map()): Vitals {
   // In a large network, only a condition tells of a full disk other than the root.
   const full = (node.conditions ?? []).flatMap(({ metric, value }) =>

@@ -79,7 +79,7 @@ export interface Network extends ColourMetric {
   readonly matches: ComputedRef<ReadonlySet<string>>;
   /** What is wrong with the nodes of `view`, worst first. */
   readonly findings: ComputedRef<readonly Finding[]>;
-  /** The same for `newest`. */
+  /** What is wrong with the nodes of `newest`, worst first. */
   readonly presentFindings: ComputedRef<readonly Finding[]>;
   /** `findings` by node id. */
   readonly findingsByNode: ComputedRef<ReadonlyMap<string, readonly Finding[]>>;

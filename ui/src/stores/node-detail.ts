@@ -16,7 +16,7 @@ export interface DetailedNode extends KnownNode {
 export interface NodeDetails {
   /** Null before the first answer, and while the page looks back. */
   readonly detail: ComputedRef<DetailedNode | null>;
-  /** The same, also while the page looks back. */
+  /** The newest details, also while the page looks back. */
   readonly newest: Readonly<ShallowRef<DetailedNode | null>>;
   /** Requests the newest values. @throws GatewayApiError */
   readonly refresh: () => Promise<DetailedNode>;

@@ -15,7 +15,7 @@ const settleMs = 3_000;
 /** As often as nodes publish their past. */
 const intervalMs = 10 * 60_000;
 
-/** The events of the stream together with those that the nodes recorded, oldest first. */
+/** The events of the stream together with the events that the nodes recorded, oldest first. */
 export function useEvents(
   newest: Readonly<Ref<NetworkView | null>>,
   timeline: Readonly<Ref<Timeline>>,
@@ -29,7 +29,7 @@ export function useEvents(
     request: async () => {
       const { asOf, events } = await fetchEvents(page.from);
       const untilMs = pageTimeMs();
-      // Negative keys differ from those of the stream.
+      // Negative keys differ from the keys of the stream's events.
       const known = events.filter(isEvent).slice(-maxEvents);
       return { events: withEvents({ events: [], nextKey: -maxEvents }, known, asOf, untilMs).events, untilMs };
     },

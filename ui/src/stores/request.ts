@@ -22,7 +22,7 @@ export function useRequest<Wanted, Answer>(
 ): Readonly<ShallowRef<string | null>> {
   const { wanted, isConnected, request, receive } = options;
   const error = shallowRef<string | null>(null);
-  /** Of the request for `wanted`. After an error, it remains `sent` until the connection is back. */
+  /** The state of the request for `wanted`. After an error, it remains `sent` until the connection is back. */
   let state: 'due' | 'sent' | 'answered' = 'due';
   let newest = 0;
 

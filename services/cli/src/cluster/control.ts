@@ -58,7 +58,7 @@ export async function requireNoCluster(path: string): Promise<void> {
     throw new CommandError('A cluster is already running in this folder. Stop it with Ctrl+C in its terminal first.');
 }
 
-/** Also true for a suspended cluster, and for one that this user may not access. */
+/** Also true for a suspended cluster, and for a cluster that this user may not access. */
 export async function isClusterRunning(path: string): Promise<boolean> {
   try {
     (await connect(path)).destroy();

@@ -63,7 +63,10 @@ function print(text: string): void {
   process.stdout.write(`${text}\n`);
 }
 
-/** The first signal stops the cluster gracefully, the second one at once. No process of the cluster outlives this one. */
+/**
+ * The first signal stops the cluster gracefully, the second signal at once. No process of the cluster outlives this
+ * process.
+ */
 function stopOnSignal(cluster: LocalCluster, stopping: AbortController): void {
   process.on('exit', () => cluster.kill());
   let firstAtMs = Number.POSITIVE_INFINITY;
@@ -111,7 +114,9 @@ ${service === undefined ? '' : serviceHint}Ctrl+C stops the cluster.
   }
 }
 
-/** `expected`: how many nodes are starting; the headline would take those that have joined for the whole network. */
+/**
+ * `expected`: how many nodes are starting; the headline would take the nodes that have joined for the whole network.
+ */
 function lineOf(status: NodesResponse, expected: number | null): string {
   if (expected !== null) return `${status.counts.alive} of ${expected} nodes report.`;
   // A check has no result in the first seconds of its probers, which is not worth a line.

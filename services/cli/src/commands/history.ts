@@ -18,7 +18,7 @@ import { commandExitCodes, UsageError } from '../usage.js';
 
 type Values = HistoryResponse['series'][number]['means'];
 
-/** Of all nodes, if none is named. */
+/** The metric that is shown for all nodes if the user names no metric. */
 const defaultMetric = 'system.cpu.utilization';
 /** The number of characters in a chart. The chart shrinks so that its line fits the terminal. */
 const chartColumns = { min: 10, max: 60 } as const;

@@ -51,7 +51,7 @@ async function requestRetirement(dataDir: string): Promise<boolean> {
   return isConfirmed;
 }
 
-/** A node keeps a socket in its data directory while it runs. One that has crashed leaves it behind. */
+/** A node keeps a socket in its data directory while it runs. A node that has crashed leaves the socket behind. */
 function isLocked(dataDir: string): boolean {
   return existsSync(dataDir) && readdirSync(dataDir, { withFileTypes: true }).some((entry) => entry.isSocket());
 }

@@ -4,7 +4,7 @@ import { defineCommand } from '../command.js';
 import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
 import { commandExitCodes } from '../usage.js';
 
-/** Of one rule, without --all. */
+/** Maximum number of series shown for one rule, without --all. */
 const maxShown = 5;
 
 export const rules = defineCommand({

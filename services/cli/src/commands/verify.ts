@@ -84,7 +84,7 @@ export const verify = defineCommand({
   },
 });
 
-/** Draws the last hour of the signed values, so that nobody needs to trust those of the gateway. */
+/** Draws the last hour of the signed values, so that nobody needs to trust the gateway's values. */
 function writeHistory(asOf: AsOf, { id, name }: NodeSummary, { history }: Verification): void {
   if (history === undefined)
     throw new CommandError(
@@ -117,13 +117,16 @@ interface OwnRoots {
   readonly path: string;
 }
 
-/** The roots of `--trust`, or those of the local cluster without `--url`. Null if only the gateway has roots. */
+/** The roots of `--trust`, or the roots of the local cluster without `--url`. Null if only the gateway has roots. */
 async function readOwnRoots(given: string | undefined, url: string | undefined): Promise<OwnRoots | null> {
   const path = given ?? (url === undefined ? join(clusterPaths().certs, 'trust') : null);
   return path === null ? null : { trust: await readTrustedRoots(path), path };
 }
 
-/** Every *.crt and *.pem of a directory, or one file whatever its name. @throws CommandError if there is no root, or one that cannot be read */
+/**
+ * Every *.crt and *.pem of a directory, or one file whatever its name.
+ * @throws CommandError if there is no root, or a root that cannot be read
+ */
 async function readTrustedRoots(path: string): Promise<TrustResponse> {
   try {
     const roots = statSync(path).isFile()
@@ -153,7 +156,7 @@ function exitCodeOf({ verdict }: Verification, roots: OwnRoots | null): number {
 
 const marks = { passed: 'ok     ', expired: 'EXPIRED', failed: 'FAILED ', skipped: 'UNKNOWN' } as const;
 
-/** `rootsPath`: null if the roots are those of the gateway. */
+/** `rootsPath`: null if the roots come from the gateway. */
 export function formatVerification(
   node: string,
   { verdict, checks, rootFingerprint }: Verification,

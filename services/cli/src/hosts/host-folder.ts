@@ -51,7 +51,7 @@ export class HostFolder {
     return parseSettingsFile(readIfPresent(file), file);
   }
 
-  /** The same with the paths in this folder as defaults, so that the folder can be moved. */
+  /** Returns the program's settings, with the paths in this folder as defaults, so that the folder can be moved. */
   settings(program: HostProgram): Variables {
     return {
       STARLING_CERTIFICATE_DIR: this.leafFolder(program),

@@ -10,7 +10,7 @@ export interface NetworkSettings {
   readonly cluster: string;
   readonly seeds: readonly string[];
   readonly operatorKeys: readonly string[];
-  /** Further settings of every node, by variable. `join` writes those that the host's file lacks. */
+  /** Further settings of every node, by variable. `join` writes the settings that the host's file lacks. */
   readonly settings?: Readonly<Record<string, string>> | undefined;
 }
 

@@ -121,7 +121,9 @@ export class OperatorFolder {
     return { id: operatorIdOf(key), sign: (message) => sign(null, message, key) };
   }
 
-  /** Differs between the copies of this folder, so that the entries of one never replace those of another. */
+  /**
+   * Differs between the copies of this folder, so that the entries of one copy never replace another copy's entries.
+   */
   listIdOf(signer: EntrySigner): string {
     return createHash('sha256').update(`${signer.id}\n${hostname()}\n${this.path}`).digest('hex').slice(0, 8);
   }

@@ -32,7 +32,7 @@ interface SshResult {
   readonly stderr: string;
 }
 
-/** Lets the host make its keys. Returns the public ones, DER: that of the node, then that of the gateway. */
+/** Lets the host make its keys. Returns the public keys as DER: the node's key, then the gateway's key. */
 export async function requestKeys(destination: string, hasPage: boolean): Promise<Buffer[]> {
   const result = await ssh(destination, `--make-keys ${hasPage ? 'node,gateway' : 'node'}`, '', false);
   // Login scripts may print other lines.

@@ -5,7 +5,7 @@ import { metricDefinitions, node, nodeId } from './node.js';
 
 const ratesAreGauges = 'A counter is given by its rate, so it is a gauge in its unit per second';
 
-/** Of one metric on one node. */
+/** The history of one metric on one node. */
 export const historySeries = object({
   node: nodeId,
   name: node.properties.name,

@@ -15,7 +15,7 @@ const silenceFields = {
   until: { type: 'string', format: 'date-time' },
 } as const;
 
-/** It mutes the notifications about some findings. */
+/** A silence mutes the notifications about some findings. */
 export const silence = object(silenceFields, ['requestedBy']);
 
 export const silencesResponse = object(

@@ -290,7 +290,7 @@ export class Admission {
       );
     const sameNumber = findBundleWithSameNumber(bundle, origin);
     if (sameNumber !== undefined) return this.#onSameNumber(origin, sameNumber.bundle, pending);
-    // It was archived while the signature was verified.
+    // The origin was archived while the signature was verified.
     if (verified === null && origin.isArchived && !isHistorical)
       return this.#reject(arrival, bundle.origin, 'credential-missing');
     if (verified !== null) this.#credentials.replace(origin, verified, isHistorical);

@@ -21,7 +21,10 @@ export interface BundleArrival {
 export interface ReceivedBundle {
   readonly arrival: BundleArrival;
   readonly bundle: DecodedBundle;
-  /** It shows only the past, so it never makes its origin alive. Its credential need only have been valid then. */
+  /**
+   * A historical bundle shows only the past, so it never makes its origin alive. Its credential need only have been
+   * valid then.
+   */
   readonly isHistorical: boolean;
 }
 

@@ -28,7 +28,7 @@ describe('when the trusted roots change (PROTOCOL 5.9)', () => {
   const renewed = { ...old, payload: old.payload.map((byte, i, all) => (i === all.length - 1 ? 1 : byte)) };
   const isRenewed = (bytes: Uint8Array) => bytes[bytes.length - 1] === 1;
 
-  /** It published two credentials: `endsMs` is by how much the second one ends later. */
+  /** Returns a rig whose origin has published two credentials. The second credential ends `endsMs` later. */
   function rigWithTwoCredentials(endsMs: number) {
     const rig = new CoreRig();
     const connection = rig.connect(toyKey(15, 3));

@@ -31,7 +31,7 @@ function rigWithOrigins(count: number) {
   return rig;
 }
 
-/** Answers as one that lacks nothing and wants nothing, as long as it is asked. */
+/** Answers each digest as a peer that lacks nothing and wants nothing. */
 function completeCatchUp(rig: CoreRig, connection: number): Digest[] {
   for (let answered = 0; answered < digestsTo(rig, connection).length; answered++)
     rig.receive(connection, { type: 'digest-reply', prefixes: [], continueAt: null });

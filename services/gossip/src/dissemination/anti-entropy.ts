@@ -51,7 +51,9 @@ export class AntiEntropy {
     if (isQuiet) timers.setNoLaterThan('anti-entropy', nowMs + limits.antiEntropyIntervalMs);
   }
 
-  /** Sends a digest to a random peer, and continues with those whose whole store is being compared (PROTOCOL 9.1). */
+  /**
+   * Sends a digest to a random peer, and continues with the peers whose whole store is being compared (PROTOCOL 9.1).
+   */
   round(): void {
     this.#schedule();
     const { catchUpPhase, origins, nowMs } = this.#context;
@@ -86,7 +88,10 @@ export class AntiEntropy {
     if (next !== undefined) this.#sendNextOfPass(next);
   }
 
-  /** Sends the bundles that the peer lacks, within the rate limits, and asks for those that this node lacks (PROTOCOL 9.3, 9.4). */
+  /**
+   * Sends the bundles that the peer lacks, within the rate limits, and asks for the bundles that this node lacks
+   * (PROTOCOL 9.3, 9.4).
+   */
   onDigest(peer: PeerConnection, digest: Digest): void {
     if (compareBytes(digest.from, digest.to) > 0 || !isWellFormed(digest)) return;
     const prefixes: Uint8Array[] = [];
@@ -151,7 +156,7 @@ export class AntiEntropy {
     this.#sendWanted(peer, 'graft', wanted);
   }
 
-  /** Sends the bundles beyond those that the peer has, within the rate limits. Returns their number. */
+  /** Sends the bundles that are newer than the peer's bundles, within the rate limits. Returns their number. */
   #sendWanted(peer: PeerConnection, path: 'graft' | 'anti-entropy', wanted: readonly BundleId[]): number {
     const bundles: StoredBundle[] = [];
     const { bytes, limit } = this.#availableBytes(peer);
@@ -172,8 +177,8 @@ export class AntiEntropy {
   }
 
   /**
-   * A peer that returned from an old disk learns its own later incarnation from its tombstone (PROTOCOL 8.5). One that was away
-   * when an origin left gets the farewell, so that it does not miss that origin.
+   * A peer that returned from an old disk learns its own later incarnation from its tombstone (PROTOCOL 8.5). A peer
+   * that was away when an origin left gets the farewell, so that it does not miss that origin.
    */
   #tombstoneBundlesFor(peer: PeerConnection, entry: DigestEntry): readonly StoredBundle[] {
     const { origins } = this.#context;

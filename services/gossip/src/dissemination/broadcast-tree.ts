@@ -168,7 +168,10 @@ export class BroadcastTree {
     }
   }
 
-  /** Waits for announced bundles that this node lacks; grafts the link if it is a shorter route to those that it has. */
+  /**
+   * Waits for announced bundles that this node lacks; grafts the link if it is a shorter route to bundles that the node
+   * has.
+   */
   onIHave(peer: PeerConnection, iHaves: readonly IHave[]): void {
     const { origins } = this.#context;
     const shorterRoutes: Uint8Array[] = [];

@@ -324,7 +324,7 @@ export class Publisher {
     this.#context.sequence = 0;
     this.#context.emit({ type: 'persist-incarnation', incarnation: this.#context.incarnation });
     this.#awaitingSignature.clear();
-    // It names a descriptor of the old incarnation.
+    // The pending slow sample names a descriptor of the old incarnation.
     this.#pending.delete(kinds.slowSample);
     if (this.#phase !== 'running') return this.#publishFarewell();
     this.#republishAll();
@@ -395,8 +395,9 @@ export class Publisher {
   }
 
   /**
-   * Credential and descriptor first, since the rest is useless without them; then what has been pending longest. A descriptor
-   * waits for a sample, since it supersedes the one that the current samples refer to, and a slow sample waits for both.
+   * Credential and descriptor first, since the rest is useless without them; then what has been pending longest. A
+   * descriptor waits for a sample, since it supersedes the descriptor that the current samples refer to, and a slow
+   * sample waits for both.
    */
   #takePending(usedBytes: number, hasSample: boolean): BundleRecord[] {
     const isPrerequisite = (kind: number) => Number(kind === kinds.credential || kind === kinds.descriptor);

@@ -1,7 +1,8 @@
 /**
- * Lets some nodes of a large network publish samples more often than the others (PROTOCOL 8.13): those whose details are open on
- * a page, and those whose conditions changed. Their ids are published, so that each of them can compute its share of the rate.
- * The same record asks quiet nodes for live samples (PROTOCOL 8.17), or for one sample each (PROTOCOL 8.16).
+ * Lets some nodes of a large network publish samples more often than the others (PROTOCOL 8.13): nodes whose details
+ * are open on a page, and nodes whose conditions changed. Their ids are published, so that each of them can compute its
+ * share of the rate. The same record asks quiet nodes for live samples (PROTOCOL 8.17), or for one sample each
+ * (PROTOCOL 8.16).
  */
 import type { NodeId } from '../format/bytes.js';
 import { kinds } from '../format/bundle.js';

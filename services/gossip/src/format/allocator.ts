@@ -6,7 +6,7 @@ export interface Allocator {
   allocate(count: number): Uint8Array;
   /** Returns a copy that does not keep the received message in memory. */
   retainBundle(bundle: DecodedBundle): DecodedBundle;
-  /** The same for a credential. */
+  /** Returns a copy of a credential that does not keep the received message in memory. */
   retainCredential(credential: Uint8Array): Uint8Array;
 }
 

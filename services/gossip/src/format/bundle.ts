@@ -109,7 +109,7 @@ export class DecodedBundle {
   /** The whole bundle with its signature. */
   readonly bytes: Uint8Array;
   readonly #recordsOffset: number;
-  /** Of its records, increasing. */
+  /** The kinds of the bundle's records, in increasing order. */
   readonly kinds: readonly number[];
 
   constructor(
@@ -215,7 +215,7 @@ function readKinds(reader: Reader): readonly number[] {
     if (count === 1 && kind === kinds.sample) return sampleOnly;
     found.push(kind);
   }
-  // An array that grew by `push` has room for 17 numbers, and this one is stored.
+  // Copy the array, because it is stored, and an array that grew by `push` has room for 17 numbers.
   return found.slice();
 }
 

@@ -7,7 +7,7 @@ import { Writer } from './writer.js';
 export interface Capabilities {
   /** The kinds of records that the node reads. */
   readonly kinds: readonly number[];
-  /** Capabilities that are not kinds of records, such as those of `protocolCapabilities`. */
+  /** Capabilities that are not kinds of records, such as the names in `protocolCapabilities`. */
   readonly names: readonly string[];
 }
 

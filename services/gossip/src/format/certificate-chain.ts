@@ -12,7 +12,7 @@ const keyAlgorithms = [
   '300506032b6570',
   rsa,
 ];
-/** Of RSA keys. Anybody can make a key with which one verification takes 30 ms. */
+/** Maximum size of the modulus of an RSA key. Anybody can make a key with which one verification takes 30 ms. */
 const maxModulusBytes = 512;
 const maxExponentBytes = 4;
 /** ECDSA, and RSA with PKCS #1 v1.5, each with SHA-256, SHA-384 and SHA-512; Ed25519. */

@@ -21,7 +21,7 @@ const time = (tag: number, text: string) => element(tag, new TextEncoder().encod
 const validity = (from: Uint8Array, to: Uint8Array) => element(0x30, from, to);
 const always = validity(time(0x17, '500101000000Z'), time(0x18, '99991231235959Z'));
 
-/** Of one who judges no signature. */
+/** Returns the signed part of a certificate, for tests that verify no signature. */
 function tbs(subject: string, issuer: string, ...extensions: readonly Uint8Array[]): Uint8Array {
   return tbsWithin(always, subject, issuer, ...extensions);
 }

@@ -63,7 +63,7 @@ export interface CredentialContext<Answer> {
   readonly wallMs: number;
 }
 
-/** The validity of the credential, limited by that of its chain and root. */
+/** The validity of the credential, limited by the validity of its chain and root. */
 export interface TrustedCredential<Answer> extends Pick<
   CredentialFacts,
   'nodeId' | 'cluster' | 'uri' | 'binding' | 'notBeforeMs' | 'notAfterMs'

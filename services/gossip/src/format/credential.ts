@@ -16,7 +16,7 @@ export interface CredentialFacts {
   readonly leafTbsFingerprint: Uint8Array;
   /** Identifies the public key of the leaf in a revocation (PROTOCOL 5.14). */
   readonly leafKeyId?: string;
-  /** Of the leaf. */
+  /** The URI of the leaf. */
   readonly uri: string;
   /** `named`: the leaf names this node id; `first-come`: it belongs to the first node that uses it; `shared`: many nodes use it. */
   readonly binding: 'named' | 'first-come' | 'shared';

@@ -29,13 +29,13 @@ export interface MetricDefinition {
 export interface Descriptor {
   /** For people; 1 to 63 bytes, no control characters. */
   readonly name: string;
-  /** Of the software; at most 32 bytes. */
+  /** The version of the software; at most 32 bytes. */
   readonly version: string;
   /** At most limits.maxLabels pairs; keys 1 to 63 bytes, values at most 256. */
   readonly labels: Readonly<Record<string, string>>;
   /** In the order of the values in a sample; at most limits.maxMetrics. */
   readonly metrics: readonly MetricDefinition[];
-  /** The same for slow samples. Each metric is in one of both. */
+  /** The metrics of slow samples, in the order of their values. No metric is in both lists. */
   readonly slowMetrics: readonly MetricDefinition[];
 }
 
@@ -178,7 +178,7 @@ export function decodeDescriptor(payload: Uint8Array): Descriptor | null {
   return hasDuplicates(descriptor) ? null : descriptor;
 }
 
-/** Labels that name the zone of a node; the first one that it has counts. */
+/** Labels that name the zone of a node; the first label that the node has counts. */
 const zoneLabels = ['topology.kubernetes.io/zone', 'zone'] as const;
 
 /** The zone that a descriptor names; null if none. Skips the metrics, because a node reads this of every member. */
@@ -209,9 +209,9 @@ function readLabels(reader: Reader): Record<string, string> {
 interface SeenText {
   /** In the order of their numbers. */
   readonly words: string[];
-  /** The same, since a search in the list for each word would take quadratic time. */
+  /** The words as a set, since a search in the list for each word would take quadratic time. */
   readonly wordSet: Set<string>;
-  /** Of the metrics so far. */
+  /** Total size of the ids of the metrics so far. */
   idBytes: number;
 }
 

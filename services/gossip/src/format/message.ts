@@ -23,7 +23,7 @@ export interface Proof {
 }
 
 export interface RelayedBundle {
-  /** Connections that the bundle crossed, this one included. */
+  /** Connections that the bundle crossed, including the present connection. */
   readonly hops: number;
   /** Time since it was created (PROTOCOL 7.6). */
   readonly ageMs: number;
@@ -53,7 +53,10 @@ export interface IHaveMessage {
   readonly iHaves: readonly IHave[];
 }
 
-/** Push the bundles of these origins from now on, and send those beyond the ones stated (0, 0: all). */
+/**
+ * Asks a peer to push the bundles of these origins from now on, and to send the bundles newer than the stated ones (0,
+ * 0: all).
+ */
 export interface Graft {
   readonly type: 'graft';
   readonly wanted: readonly BundleId[];
@@ -66,7 +69,9 @@ export interface Prune {
 }
 
 export interface DigestEntry extends BundleId {
-  /** Of the current records except samples and, for peers that accept it, volatile kinds (PROTOCOL 9.2). */
+  /**
+   * A fingerprint of the current records except samples and, for peers that accept it, volatile kinds (PROTOCOL 9.2).
+   */
   readonly fingerprint: number;
 }
 

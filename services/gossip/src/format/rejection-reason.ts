@@ -4,7 +4,7 @@ import type { CredentialRejection } from './credential.js';
 /** Also a label of `starling_records_refused_total`. */
 export type RejectionReason = (typeof rejectionReasons)[number] | `credential-${CredentialRejection}`;
 
-/** Without those of an invalid credential. */
+/** The reasons for a rejection, except the reasons that concern an invalid credential. */
 export const rejectionReasons = [
   'oversized',
   'malformed',

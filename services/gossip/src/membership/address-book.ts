@@ -1,6 +1,6 @@
 /**
- * Addresses that this node may dial: the answer of discovery, and those of a few former peers (PROTOCOL 6.2). Keeps the
- * back-off of each. Addresses are never given to peers, except this node's in a join (PROTOCOL 6.3).
+ * Addresses that this node may dial: the answer of discovery, and the addresses of a few former peers (PROTOCOL 6.2).
+ * Keeps the back-off of each. Addresses are never given to peers, except this node's in a join (PROTOCOL 6.3).
  */
 import type { NodeId } from '../format/bytes.js';
 import type { Address } from '../format/message.js';
@@ -23,8 +23,9 @@ interface AddressEntry {
 }
 
 /**
- * `skip-recent` leaves out addresses in back-off and recent peers, `skip-backoff` only those in back-off, and `skip-alive` only
- * those whose node is alive. `skip-near` leaves out the same as `skip-recent`, and nodes in the zone of this one.
+ * `skip-recent` leaves out addresses in back-off and recent peers, `skip-backoff` only addresses in back-off, and
+ * `skip-alive` only addresses whose node is alive. `skip-near` leaves out the same as `skip-recent`, and nodes in this
+ * node's zone.
  */
 export type DialFilter = 'skip-recent' | 'skip-backoff' | 'skip-alive' | 'skip-near';
 
@@ -43,7 +44,7 @@ const maxFailures = 3;
 export class AddressBook {
   readonly #context: Context;
   readonly #discovered = new Map<Address, AddressEntry>();
-  /** Of former peers, one for each node. */
+  /** The addresses of former peers, one for each node. */
   readonly #learned = new BoundedMap<Address, AddressEntry & { readonly expiresAtMs: number }>(
     limits.maxLearnedAddresses,
   );
@@ -65,7 +66,7 @@ export class AddressBook {
     return [...this.#discovered.keys()].filter((address) => !this.isOwn(address)).length + this.#learned.size;
   }
 
-  /** Nodes that may be at the known addresses: at all but those whose last dials failed. */
+  /** Number of nodes that may be at the known addresses, not counting addresses whose last dials failed. */
   get reachableCount(): number {
     const entries = [...this.#discovered, ...this.#learned];
     const reachable = entries.filter(([address, { failures }]) => failures < maxFailures && !this.isOwn(address));

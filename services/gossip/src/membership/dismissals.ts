@@ -1,6 +1,6 @@
 /**
- * Failed members that were dismissed: every node publishes those that it was asked to dismiss, and every node forgets them, even
- * if it learns of the failed member later (PROTOCOL 8.10).
+ * Failed members that were dismissed: every node publishes the members that it was asked to dismiss, and every node
+ * forgets them, even if it learns of the failed member later (PROTOCOL 8.10).
  */
 import { type DecodedBundle, kinds } from '../format/bundle.js';
 import type { NodeId } from '../format/bytes.js';
@@ -13,7 +13,10 @@ import type { OriginTable } from '../state/origins.js';
 export class Dismissals {
   readonly #origins: OriginTable;
   readonly #onDismissed: (origin: Origin) => void;
-  /** Each is valid for bundles up to the one that it names, so a node that returns and fails again is missed again. */
+  /**
+   * Each dismissal is valid for bundles up to the bundle that it names, so a node that returns and fails again is
+   * missed again.
+   */
   readonly #byNode = new BoundedMap<NodeId, BundleReference & { readonly author: NodeId }>(limits.maxTombstones);
 
   constructor(origins: OriginTable, onDismissed: (origin: Origin) => void) {

@@ -26,9 +26,9 @@ export interface FailureDetectorListener {
 
 /** How a merged bundle arrived. */
 interface Heartbeat {
-  /** It does not show that its origin is alive. */
+  /** A historical bundle does not show that its origin is alive. */
   readonly isHistorical: boolean;
-  /** It came by eager push or from this node. */
+  /** The bundle came by eager push or from this node. */
   readonly isPushed: boolean;
   /** An earlier life of this node stored it. */
   readonly isRestored: boolean;
@@ -43,7 +43,7 @@ export class FailureDetector {
   /** When this node was last without any peer. */
   #cutOffAtMs = Number.NEGATIVE_INFINITY;
   #checkedAtMs = 0;
-  /** From the last check to the one that was planned then. */
+  /** Time from the last check to the next check, as it was planned then. */
   #checkIntervalMs = 0;
   #startedAtMs = 0;
   /** The origins that had failed in an earlier life of this node, until their records are restored. */
@@ -108,7 +108,7 @@ export class FailureDetector {
     }
     // Do not mark a new origin as failed yet: its farewell or a newer record may still arrive.
     const deadlinesMs = [origin.deadlineMs, nowMs + limits.minSuspectPeriods * protocolPeriodMs];
-    // It may be starting too, as after a power cut (PROTOCOL 8.14).
+    // A restored origin may be starting too, as after a power cut (PROTOCOL 8.14).
     if (isRestored)
       deadlinesMs.push(
         this.#startedAtMs + limits.restoreGracePeriods * protocolPeriodMs,
@@ -302,8 +302,9 @@ export class FailureDetector {
   }
 
   /**
-   * Reports of a loss bring the deadline forward. If they no longer hold, this restores the one that silence alone gives, plus
-   * `periods`, and returns true. Returns false if the reports still hold, or if that deadline has passed too.
+   * Reports of a loss bring the deadline forward. If they no longer hold, this restores the deadline that silence alone
+   * gives, plus `periods`, and returns true. Returns false if the reports still hold, or if that deadline has passed
+   * too.
    */
   #restoreSilenceDeadline(origin: Origin, periods: number): boolean {
     if (origin.awaitsRollCallAnswer || this.isReportedLost(origin)) return false;

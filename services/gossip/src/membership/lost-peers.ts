@@ -60,7 +60,7 @@ export class LostPeers {
     for (const [id, lostAtMs] of this.#lost) {
       const origin = origins.get(id);
       const isGone = origin === undefined || origin.state === 'left' || origin.isArchived;
-      // It has published since then, so only the connection was lost.
+      // If the lost peer has published since then, only the connection was lost.
       const isAlive = (origin?.heartbeatCreatedAtMs ?? 0) > lostAtMs + limits.lostPeersDelayMs;
       if (isGone || isAlive || peers.findConnected(id) !== undefined) this.#lost.delete(id);
       else reported.push({ nodeId: id, incarnation: origin.incarnation, sequence: origin.sequence });

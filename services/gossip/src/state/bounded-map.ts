@@ -1,4 +1,6 @@
-/** A map of at most `maxSize` entries, ordered by the last `set`: a new entry evicts the one that was set longest ago. */
+/**
+ * A map of at most `maxSize` entries, ordered by the last `set`: a new entry evicts the entry that was set longest ago.
+ */
 export class BoundedMap<K, V> extends Map<K, V> {
   readonly #maxSize: number;
   readonly #onEvicted: ((key: K) => void) | undefined;

@@ -29,9 +29,9 @@ export class Context {
   now: Now = { monotonicMs: 0, wallMs: 0 };
 
   // Written by publisher.ts.
-  /** Of this node; rises when a bundle of its own key arrives that it did not issue. */
+  /** The incarnation of this node, which rises when a bundle of its own key arrives that it did not issue. */
   incarnation: number;
-  /** Of the last bundle that this node issued in this incarnation. */
+  /** The sequence number of the last bundle that this node issued in this incarnation. */
   sequence = 0;
   /** The newest credential of this node. */
   credential: Uint8Array;

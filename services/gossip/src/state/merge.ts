@@ -60,7 +60,7 @@ function insert(origin: Origin, stored: StoredBundle): void {
   origin.bundles = current.slice(0, index).concat(stored, current.slice(index));
 }
 
-/** Whether newer bundles of the origin leave no room for this one, and why; null when there is room. */
+/** Whether newer bundles of the origin leave no room for this bundle, and why; null when there is room. */
 export function limitRejection(
   origin: Origin,
   bundle: DecodedBundle,
@@ -79,7 +79,7 @@ export function limitRejection(
   return limit === 'maxKindsPerOrigin' ? 'too-many-kinds' : 'too-many-bytes';
 }
 
-/** From newest to oldest, keeps each bundle that fits beside those already kept. */
+/** From newest to oldest, keeps each bundle that fits beside the bundles already kept. */
 function dropBeyondLimits(origin: Origin): DroppedRecords | null {
   let records = 0;
   let bytes = 0;

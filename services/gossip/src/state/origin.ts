@@ -51,11 +51,11 @@ export class Origin {
   readonly isSelf: boolean;
 
   // Written by merge.ts.
-  /** Of the newest bundle merged, as are `sequence` and `hops`. */
+  /** The incarnation of the newest merged bundle. `sequence` and `hops` describe the same bundle. */
   incarnation = 0;
   sequence = 0;
   hops = 0;
-  /** Those with current records, newest first. */
+  /** The bundles with current records, newest first. */
   bundles: StoredBundle[] = [];
   /** See `fingerprint`; -1 when a record other than a sample has changed since. */
   lastFingerprint = -1;
@@ -71,8 +71,8 @@ export class Origin {
   credential: VerifiedCredential;
 
   /**
-   * It failed more than `retentionMs` ago: its records are kept for people, but it has no claim on its leaf, and returns only
-   * with a valid credential, like an unknown origin (PROTOCOL 8.9).
+   * The origin failed more than `retentionMs` ago: its records are kept for people, but it has no claim on its leaf,
+   * and returns only with a valid credential, like an unknown origin (PROTOCOL 8.9).
    */
   isArchived = false;
 
@@ -86,7 +86,7 @@ export class Origin {
   heartbeatCreatedAtMs = 0;
   /** Whose records name it as a lost peer. Replaced, never changed. */
   lossReporters: readonly NodeId[] = nobody;
-  /** It was quiet at a roll call, and has published nothing since (PROTOCOL 8.16). */
+  /** The origin was quiet at a roll call, and has published nothing since (PROTOCOL 8.16). */
   awaitsRollCallAnswer = false;
   /** When the failure detector changes its state unless a heartbeat arrives. */
   deadlineMs = Number.POSITIVE_INFINITY;

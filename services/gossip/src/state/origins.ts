@@ -117,7 +117,7 @@ export class OriginTable {
     return incarnation === tombstone.incarnation ? sequence <= tombstone.sequence : incarnation < tombstone.incarnation;
   }
 
-  /** The same, by the first 8 bytes of the id. */
+  /** Tells whether a tombstone covers a bundle whose origin is known only by the first 8 bytes of its id. */
   isPrefixForgotten({ prefix, incarnation, sequence }: BundleId): boolean {
     if (this.#tombstones.size === 0) return false;
     const id = this.#tombstonePrefixes.get(toHex(prefix));

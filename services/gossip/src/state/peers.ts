@@ -14,7 +14,7 @@ export interface CatchUp {
   readonly start: Uint8Array;
   /** Where the next digest begins. */
   next: Uint8Array;
-  /** It has passed the end of the id space and returns to `start`. */
+  /** The comparison has passed the end of the id space and returns to `start`. */
   wrapped: boolean;
   /** Times since the last round that it resumed where the peer had stopped. */
   continued: number;
@@ -40,7 +40,7 @@ export class PeerConnection {
   earlyProof: Uint8Array | null = null;
   proofSeen = false;
   proofVerified = false;
-  /** Of its credential, once that was admitted. */
+  /** The facts of the peer's credential, once the credential was admitted. */
   credentialFacts: CredentialFacts | null = null;
   /** Messages that arrived before the end of the handshake, in order. */
   readonly earlyMessages: Uint8Array[] = [];
@@ -72,7 +72,7 @@ export class PeerConnection {
 
   /** As measured by the transport. */
   roundTripMs = 0;
-  /** Once connected, that of its node. */
+  /** The quota of this connection. Once connected, it is the quota of the peer's node. */
   quota: PeerQuota;
 
   constructor(opened: Extract<Input, { type: 'connection-opened' }>, nonce: Uint8Array, nowMs: number) {
@@ -137,7 +137,7 @@ export class PeerTable {
     for (const quota of this.#disconnectedQuotas.values()) quota.onTrustChanged(nowMs);
   }
 
-  /** Those that have completed the handshake. */
+  /** Returns the connections that have completed the handshake. */
   connected(): readonly PeerConnection[] {
     return this.#connected;
   }

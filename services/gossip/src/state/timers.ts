@@ -41,7 +41,7 @@ export class Timers {
     if (atMs < (this.#dueMs[index] as number)) this.#dueMs[index] = atMs;
   }
 
-  /** The earliest timer; null when none is started. Those of periodic work count as due this much later. */
+  /** The earliest timer; null when none is started. Timers of periodic work count as due `toleranceMs` later. */
   next(toleranceMs = 0): { readonly atMs: number; readonly timer: EngineTimer } | null {
     let earliest = 0;
     let atMs = Number.POSITIVE_INFINITY;

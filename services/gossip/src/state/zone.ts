@@ -34,7 +34,7 @@ export class Zone {
     return origin === undefined || !this.#members.has(origin);
   }
 
-  /** Whether both are known to be in the same zone, which need not be that of this node. */
+  /** Whether both nodes are known to be in the same zone, which need not be this node's zone. */
   isShared(a: NodeId | null, b: NodeId | null): boolean {
     const [one, other] = [a, b].map((id) => this.#origins.get(id ?? '')).map((origin) => origin && zoneOf(origin));
     return typeof one === 'string' && one === other;

@@ -1,4 +1,4 @@
-/** Limits of the API. `ConnectionLimiter` enforces those of connections. */
+/** Limits of the API. `ConnectionLimiter` enforces the limits on connections. */
 export const apiLimits = {
   /** The API accepts no bodies. A request that announces a larger one is refused before its body is read. */
   maxBodyBytes: 1_024,
@@ -15,7 +15,7 @@ export const apiLimits = {
   maxStreams: 32,
   /** Minimum time between two messages of a stream. */
   frameIntervalMs: 250,
-  /** Without clients, changes are only recorded for those that come back. */
+  /** Without clients, changes are only recorded for clients that come back. */
   idleFrameIntervalMs: 10_000,
   /** Statistics of peers change constantly, so they are sent at this interval. */
   peerStatisticsIntervalMs: 2_000,
@@ -29,7 +29,7 @@ export const apiLimits = {
   minBytesPerSecond: 32_768,
   /** Time for clients to answer the close of their stream. */
   closeDeadlineMs: 300,
-  /** Clients have no messages to send; one that does is disconnected. */
+  /** Clients have no messages to send; a client that sends a message is disconnected. */
   maxClientMessageBytes: 1_024,
 
   /** Frames kept for clients that lag behind: half a minute at four frames per second. */

@@ -154,7 +154,7 @@ export async function startApi(options: ApiOptions): Promise<Api> {
   };
 }
 
-/** Returns the handlers of all routes: those of the node itself, and those of its features. */
+/** Returns the handlers of all routes: the node's own routes, and the routes of its features. */
 export function routeHandlers(options: ApiOptions): Audience['handlers'] {
   const { view, findings, clock } = options;
   return {

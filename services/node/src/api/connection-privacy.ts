@@ -16,7 +16,7 @@ export function maySeeConnections(socket: Socket, ownChainPem: string | undefine
   return parseSpiffeId(uri)?.form === 'gateway' || uri === soleUri(new X509Certificate(ownChainPem).subjectAltName);
 }
 
-/** The same view without peers, without their events, and without the routes of records, which begin at a peer. */
+/** Returns the view without peers, without their events, and without the routes of records, which begin at a peer. */
 export function withoutConnections(view: NetworkReader): NetworkReader {
   const hide = <Node extends NodeStatus | null>(node: Node): Node => node && { ...node, via: null, hops: 0 };
   const isPublic = ({ type }: TimelineEvent): boolean => !eventsOfPeers.has(type);

@@ -3,7 +3,7 @@
 /** Today's metrics of one node, by id. Both return undefined if the node lacks the metric, and null without a value. */
 export interface Source {
   readonly value: (id: string) => Value;
-  /** Of a counter, per second. */
+  /** Returns the increase of a counter per second. */
   readonly rate: (id: string) => Value;
 }
 
@@ -41,7 +41,7 @@ function combine(values: readonly Value[], compute: (numbers: number[]) => numbe
 
 const networkErrors = ['receive', 'transmit'].map((one) => `system.network.errors{network.io.direction="${one}"}`);
 
-/** All metrics of that commit, also those whose key has not changed. */
+/** All metrics of that commit, including the metrics whose key has not changed. */
 export const deprecatedMetrics: readonly DeprecatedMetric[] = [
   same('system.cpu.utilization', '1'),
   shareOf('system.cpu.iowait', 'system.cpu.time{cpu.mode="iowait"}', 'system.cpu.logical.count'),
@@ -51,7 +51,7 @@ export const deprecatedMetrics: readonly DeprecatedMetric[] = [
   same('system.memory.utilization', '1'),
   same('system.paging.usage', 'By', 'system.paging.usage{system.paging.state="used"}'),
   ...['1m', '5m', '15m'].map((span) => same(`system.cpu.load_average.${span}`, '1')),
-  // It was the number of tasks in /proc/loadavg, which are threads.
+  // The deprecated metric was the number of tasks in /proc/loadavg, which are threads.
   same('system.processes.count', '{process}', 'starling.thread.count'),
   same('system.uptime', 's'),
   ...['read', 'write'].flatMap((one) => [

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Finding } from '@starling/contract';
 import type { FindingsReader } from '../network-reader.js';
 
-/** The findings as the streams know them, so that a message repeats only those that changed. */
+/** The findings as the streams know them, so that a message repeats only the findings that changed. */
 export class FindingChanges {
   readonly #reader: FindingsReader;
   #list: readonly Finding[] = [];

@@ -1,4 +1,4 @@
-/** The incidents that this node has logged, together with those in the signed histories of the nodes. */
+/** The incidents that this node has logged, together with the incidents in the signed histories of the nodes. */
 import { type IncidentResponse, ProblemError, type RouteHandlers } from '@starling/contract';
 import { causeOf, describeIncident, endOf, findIncident, type LoggedIncident } from '@starling/features';
 import type { Now } from '@starling/gossip';

@@ -15,7 +15,7 @@ interface Frame {
   hasChanges: boolean;
 }
 
-/** The changes of several consecutive frames; `sequence` is that of the last one. */
+/** The changes of several consecutive frames; `sequence` belongs to the last frame. */
 export interface Changes extends Readonly<Omit<Frame, 'hasChanges'>> {
   readonly nodes: readonly NodeId[];
   /** The nodes among `nodes` of which more than the newest record changed. */

@@ -13,7 +13,7 @@ const usualSteps = 300;
 const longStepsMs = [2 * hourMs, dayMs, 7 * dayMs, 30 * dayMs];
 const usualLongSteps = 400;
 const maxHistoryAgeMs = 366 * dayMs;
-/** Of all series together. */
+/** Maximum number of steps of all series together. */
 const maxSteps = 100_000;
 
 /** Unix time, in the past. @throws ProblemError */

@@ -64,7 +64,7 @@ async function writeGoodFiles(changes: LeafOptions = {}): Promise<string> {
   return leaf;
 }
 
-/** Replaces the algorithm of its key by one that does not exist. */
+/** Replaces the algorithm of the leaf's key by an algorithm that does not exist. */
 function withUnknownKey(leaf: string): string {
   const der = Buffer.from(new X509Certificate(leaf).raw);
   der[der.indexOf(Buffer.from('06072a8648ce3d0201', 'hex')) + 8] = 0x7f;

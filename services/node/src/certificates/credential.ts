@@ -34,7 +34,10 @@ export interface CredentialParts extends Pick<TlsCertificates, 'chainPem' | 'key
   readonly nodeId: NodeId;
 }
 
-/** Valid as long as the leaf. @throws CertificateError for a key of another type than those of docs/PROTOCOL.md 3.2, or a chain that is too long */
+/**
+ * Valid as long as the leaf.
+ * @throws CertificateError for a key whose type docs/PROTOCOL.md 3.2 does not allow, or a chain that is too long
+ */
 export function makeCredential({ clusterTag, nodeId, chainPem, keyPem }: CredentialParts): Uint8Array {
   const chain = parseCertificates(chainPem) ?? [];
   const key = parsePrivateKey(keyPem);

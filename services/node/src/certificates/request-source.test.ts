@@ -114,7 +114,7 @@ it('keeps the old certificate while renewals fail, backs off, and uses the next 
   const before = source.current();
   expect(await source.refresh()).toEqual({ type: 'unchanged' });
   expect(requests).toBe(1);
-  // It lives for two hours, of which one is over.
+  // The certificate lives for two hours, of which one is over.
   wallMs += 25 * minuteMs;
   answer = async (signingRequestPem) =>
     root.sign(signingRequestPem, { usages: [serverAuth], notAfter: new Date(wallMs + 60 * minuteMs) });
@@ -137,7 +137,7 @@ it('keeps the old certificate while renewals fail, backs off, and uses the next 
 });
 
 it('renews a certificate before its intermediate expires, although it is valid for longer', async () => {
-  // It is valid for five more hours.
+  // The intermediate is valid for five more hours.
   const intermediate = await root.intermediate('intermediate');
   const notAfter = new Date(wallMs + 24 * 60 * minuteMs);
   answer = async (signingRequestPem) => (await intermediate.sign(signingRequestPem, { notAfter })) + intermediate.root;

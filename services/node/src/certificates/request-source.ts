@@ -29,7 +29,7 @@ export interface RequestSourceOptions extends SourceOptions {
   readonly signal?: AbortSignal;
   /** How long one refresh waits for a renewal. The next refresh reads the roots again and waits for the same request. */
   readonly renewalMs?: number;
-  /** Makes cert-manager update the root for the directory, unless `isCurrent` accepts the one that it has now. */
+  /** Makes cert-manager update the root for the directory, unless `isCurrent` accepts the present root. */
   readonly replaceAnchor?: (isCurrent: (rootPem: string) => boolean) => Promise<void>;
 }
 
@@ -77,7 +77,7 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
   /** The answer to the request that waits, or to a new one. Resolves to the certificate in use while a renewal waits. */
   const receive = async (readTrusted: () => Promise<TrustedRoots>): Promise<IssuedCertificate> => {
     pending ??= requestCertificate({ ...request, cluster, readRoots: readTrusted, submit });
-    // It may fail between two refreshes; the next one reports it.
+    // The request may fail between two refreshes; the next refresh reports the failure.
     pending.catch(() => undefined);
     try {
       const answer = await (issued === null

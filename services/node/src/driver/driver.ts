@@ -62,7 +62,7 @@ export class Driver {
   readonly #options: DriverOptions;
   readonly #inputs: Input[] = [];
   readonly #connections = new Set<ConnectionId>();
-  /** Where in the spread of all nodes the samples of this one are, from 0 to 1. */
+  /** Where in the spread of all nodes the samples of this node are, from 0 to 1. */
   readonly #sampleOffset: number;
   #transport: Transport | null = null;
   #discovered: ReadonlySet<Address> = new Set();
@@ -107,7 +107,7 @@ export class Driver {
     return this.#discovered;
   }
 
-  /** Passes an input to the engine, after those that are already queued. Inputs wait for `start`. */
+  /** Passes an input to the engine, after the inputs that are already queued. Inputs wait for `start`. */
   feed(input: Input): void {
     if (this.#stopped) return;
     this.#inputs.push(input);

@@ -29,13 +29,13 @@ const unfinishedPrefix = 'claiming-';
 const maxSocketPathBytes = 103;
 
 /**
- * Locks the directory for this process, by listening on sockets, which the kernel closes when the process dies. The first has no
- * file: it also works on a full disk and on file systems without sockets (exFAT, shared folders), but only processes in the
- * same network namespace see it. Other users could block it, as they could block the port of the node. The second, a claim, is a
- * socket in the directory that processes in other containers see. Each process makes its claim before it looks for others, so
- * of two that start at once, at most one continues.
- *
- * Returns how to release the lock. @throws IdentityError `in-use` when another process, or this one, holds the directory.
+ * Locks the directory for this process, by listening on sockets, which the kernel closes when the process dies. The
+ * first has no file: it also works on a full disk and on file systems without sockets (exFAT, shared folders), but only
+ * processes in the same network namespace see it. Other users could block it, as they could block the port of the node.
+ * The second, a claim, is a socket in the directory that processes in other containers see. Each process makes its
+ * claim before it looks for others, so of two that start at once, at most one continues. Returns how to release the
+ * lock.
+ * @throws IdentityError `in-use` when another process, or this process, holds the directory.
  */
 export async function lockDirectory(path: string): Promise<() => Promise<void>> {
   const directory = await open(path).catch((error: unknown) => {
@@ -105,7 +105,7 @@ function listen(path: string): Promise<Server> {
   });
 }
 
-/** Also true when the result is unclear: two processes with one key do more harm than one that does not start. */
+/** Also true when the result is unclear: two processes with one key do more harm than a process that does not start. */
 function isListening(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const connection = connect(path);

@@ -6,8 +6,8 @@ import { IdentityError } from './identity-error.js';
 const retryMs = 10_000;
 
 /**
- * Minimum gap between the stored incarnation and one that could not be saved. Later starts count up from the stored one, and
- * learn the greater one from the network before they reach it.
+ * Minimum gap between the stored incarnation and an incarnation that could not be saved. Later starts count up from the
+ * stored incarnation, and learn the greater incarnation from the network before they reach it.
  */
 const minDistance = 1_000;
 

@@ -50,7 +50,7 @@ export function throwApiServerError(error: unknown): never {
   throw toApiServerError(error);
 }
 
-/** The client throws one kind of error for an answer, and that of its HTTP library if there was none. */
+/** The client throws one kind of error for an answer, and the error of its HTTP library if there was no answer. */
 export function toApiServerError(error: unknown): ApiServerError {
   if (error instanceof ApiServerError) return error;
   if (!(error instanceof ApiException))
@@ -59,7 +59,7 @@ export function toApiServerError(error: unknown): ApiServerError {
   return new ApiServerError(error.code, message, retryAfterMsOf(error.headers['retry-after']));
 }
 
-/** Of the header Retry-After, which the API server gives in seconds; 0 without it. */
+/** Returns the delay of the header Retry-After, which the API server gives in seconds; 0 without the header. */
 export function retryAfterMsOf(header: string | undefined): number {
   return Math.min(maxRetryAfterMs, 1_000 * Math.max(0, Number(header) || 0));
 }

@@ -8,7 +8,7 @@ const portName = 'gossip';
 /** Passed to discovery at a time. */
 const maxAddresses = 256;
 
-/** The endpoints of one slice, except those that are terminating. Empty if it has no such port. */
+/** The endpoints of one slice, except terminating endpoints. Empty if the slice has no such port. */
 export function addressesOfSlice({ ports, endpoints }: V1EndpointSlice): readonly Address[] {
   const port = ports?.find(({ name }) => name === portName)?.port;
   if (port === undefined) return [];

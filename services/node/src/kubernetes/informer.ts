@@ -1,6 +1,6 @@
 /**
- * Keeps a local copy of one collection of the Kubernetes API with the informer of the official client, which stops at every
- * error: this one starts it again, with exponential back-off. Meanwhile the copy stays as it was.
+ * Keeps a local copy of one collection of the Kubernetes API with the informer of the official client, which stops at
+ * every error. This wrapper starts the informer again, with exponential back-off. Meanwhile the copy stays as it was.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {

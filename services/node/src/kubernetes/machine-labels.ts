@@ -3,7 +3,7 @@ import type { Random } from '@starling/gossip';
 import { type KubernetesClient, throwApiServerError, toApiServerError } from './client.js';
 import { backoffMs } from './informer.js';
 
-/** The label that a node publishes, and those of Kubernetes and its providers that have the value. */
+/** The label that a node publishes, and the labels of Kubernetes and its providers that have the value. */
 const sources: Readonly<Record<string, readonly string[]>> = {
   zone: ['topology.kubernetes.io/zone'],
   pool: [

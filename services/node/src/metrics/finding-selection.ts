@@ -14,7 +14,10 @@ export function raisesAlert({ isQuiet = false, silence }: Finding): boolean {
   return !isQuiet && silence === undefined;
 }
 
-/** The findings of `self`, and the first of those that no other node exports as its own. Those that raise an alert come first. */
+/**
+ * The findings of `self`, and the first of the findings that no other node exports as its own. Findings that raise an
+ * alert come first.
+ */
 export function selectFindings(
   findings: readonly Finding[],
   self: string,

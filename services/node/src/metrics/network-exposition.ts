@@ -26,7 +26,7 @@ export interface ExpositionOptions {
   /** Names of other families in the same response. A metric of a node with such a name gets the prefix `exported_`. */
   readonly reservedNames?: ReadonlySet<string>;
   readonly maxSeries?: number;
-  /** Those to export as `starling_finding`. */
+  /** The findings to export as `starling_finding`. */
   readonly findings?: readonly Finding[];
   /** The last conditions of absent nodes. They keep their series, since an alert resolves when its series ends. */
   readonly lastKnown?: readonly Finding[];
@@ -268,7 +268,7 @@ function translate(metrics: MetricsById, reservedNames: ReadonlySet<string>): Re
 /** One family per metric, since the format requires that all its series are together. */
 class MetricFamilies {
   readonly families = new Map<string, Family>();
-  /** Series, also those beyond the limit. */
+  /** Number of series, including the series beyond the limit. */
   count = 0;
   readonly #texts: Texts;
   readonly #translations: ReadonlyMap<string, Translation>;

@@ -1,4 +1,7 @@
-/** Translates names, units and attributes to those of Prometheus, as the specification of OpenTelemetry defines it. */
+/**
+ * Translates names, units and attributes to the conventions of Prometheus, as the specification of OpenTelemetry
+ * defines it.
+ */
 
 export interface MetricIdentity {
   readonly name: string;
@@ -67,7 +70,10 @@ function wordOf(words: Readonly<Record<string, string>>, unit: string): string {
   return Object.hasOwn(words, unit) ? (words[unit] as string) : unit.replaceAll(/[^A-Za-z0-9]+/g, '');
 }
 
-/** Attributes as labels. One that is also in `reserved` gets the prefix `exported_`, as when Prometheus scrapes such a label. */
+/**
+ * Attributes as labels. An attribute that is also in `reserved` gets the prefix `exported_`, as when Prometheus scrapes
+ * such a label.
+ */
 export function toLabels(attributes: Labels, reserved: readonly string[]): Labels {
   const labels = new Map<string, string>();
   for (const [key, value] of Object.entries(attributes)) {

@@ -60,7 +60,7 @@ function findFiles(read: ReadText): Map<FileName, string | undefined> {
     return path === undefined ? '' : read(path);
   };
   const depth = Math.max(1, ...[...groups.values()].map((path) => path.split('/').length));
-  /** The level with the smallest limit; without limits, the first one that has the file. */
+  /** The level with the smallest limit; without limits, the first level that has the file. */
   const levelOf = (name: FileName, limitAt: (level: number) => number | undefined) => {
     const levels = Array.from({ length: depth }, (_, level) => level).filter((level) => find(name, level));
     const limits = levels.map((level) => limitAt(level) ?? Number.POSITIVE_INFINITY);
@@ -86,7 +86,7 @@ function pathsOf(file: string, groups: ReadonlyMap<string, string>): readonly st
   return [...folders, ''].map((_, level) => [top, ...folders.slice(0, folders.length - level), name].join('/'));
 }
 
-/** The path of the group by controller; that of version 2 under the empty name. */
+/** The path of the group by controller. The path of version 2 has the empty name. */
 function parseCgroupPaths(text: string): ReadonlyMap<string, string> {
   const paths = new Map<string, string>();
   for (const line of text.split('\n')) {

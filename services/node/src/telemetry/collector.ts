@@ -56,7 +56,7 @@ export class CollectorRunner {
   readonly #poller: Poller<Collected>;
   #collect: (() => Collected | Promise<Collected>) | undefined;
   #outcome: Outcome<Collected> = { state: 'pending' };
-  /** Of the last success. */
+  /** The result of the last successful collection. */
   #collected: Collected = [];
   #overruns = 0;
   #pausedReadings = 0;

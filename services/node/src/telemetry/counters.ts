@@ -6,7 +6,10 @@ export class Increase {
   /** The value before the last reading, if that was lower. */
   #beforeDecrease: number | undefined;
 
-  /** Returns 0 for the first value, for one that cannot be read, and for one that decreased or jumped beyond any real increase. */
+  /**
+   * Returns 0 for the first value, for a value that cannot be read, and for a value that decreased or jumped beyond any
+   * real increase.
+   */
   next(value: number | undefined): number {
     if (value === undefined) return 0;
     const last = this.#last ?? value;
@@ -32,7 +35,10 @@ export class Total {
   }
 }
 
-/** Adds up the same counter of several devices. One that appears later counts from its second reading: it may have a past. */
+/**
+ * Adds up the same counter of several devices. A device that appears later counts from its second reading: it may have
+ * a past.
+ */
 export class DeviceTotal {
   readonly #combine: (increases: readonly number[]) => number;
   #increases: ReadonlyMap<string, Increase> | undefined;

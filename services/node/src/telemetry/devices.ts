@@ -37,7 +37,7 @@ function diskOfPartition(name: string): string | undefined {
 }
 
 /**
- * Returns the interfaces among those of /proc/net/dev that connect this machine. Loopback, and interfaces on top of others
+ * Returns the interfaces in /proc/net/dev that connect this machine. Loopback, and interfaces on top of others
  * (bridges, bonds, tunnels, VLANs), would count the same data again.
  */
 export function findInterfaces(names: readonly string[], machine: Machine): readonly string[] {

@@ -29,7 +29,7 @@ export function words(line: string): readonly string[] {
 /** Clock ticks per second in /proc, on every processor that Node.js runs on. */
 const ticksPerSecond = 100;
 
-/** Of /proc/stat, seconds since boot, for all processors together. */
+/** The times in /proc/stat, in seconds since boot, for all CPUs together. */
 export interface CpuSeconds {
   readonly user: number | undefined;
   readonly system: number | undefined;
@@ -61,7 +61,7 @@ export interface Memory {
   readonly swapUsed: number | undefined;
 }
 
-/** Of /proc/meminfo, bytes. */
+/** Parses /proc/meminfo, and returns bytes. */
 export function parseMemory(text: string): Memory {
   const bytes = (name: string) => scale(parseNumber(new RegExp(`^${name}: +(\\d+) kB$`, 'm').exec(text)?.[1]), 1_024);
   const [swapTotal, swapFree] = [bytes('SwapTotal'), bytes('SwapFree')];
@@ -79,8 +79,8 @@ export function parseField(text: string, name: string): number | undefined {
 }
 
 /**
- * Of the statistics of ZFS: the cache above its minimum, bytes. The kernel counts it as used, but it shrinks on demand. A
- * cache that exceeds the `used` bytes by far is not part of them: it belongs to the host of a container.
+ * Returns the bytes of the ZFS cache above its minimum. The kernel counts it as used, but it shrinks on demand. A cache
+ * that exceeds the `used` bytes by far is not part of them: it belongs to the host of a container.
  */
 export function parseZfsReclaimable(text: string, used: number): number {
   const [size, minimum] = ['size', 'c_min'].map((name) =>
@@ -89,14 +89,14 @@ export function parseZfsReclaimable(text: string, used: number): number {
   return size === undefined || minimum === undefined || size > 1.5 * used ? 0 : Math.max(0, size - minimum);
 }
 
-/** Of /proc/pressure/*: seconds since boot in which some, or all, tasks waited. */
+/** Parses a file in /proc/pressure, which has the seconds since boot in which some, or all, tasks waited. */
 export function parsePressure(text: string): { readonly some: number | undefined; readonly full: number | undefined } {
   const seconds = (kind: string) =>
     scale(parseNumber(new RegExp(`^${kind} .*\\btotal=(\\d+)`, 'm').exec(text)?.[1]), 1e-6);
   return { some: seconds('some'), full: seconds('full') };
 }
 
-/** Of /proc/net/snmp, which has a line of names before each line of values. */
+/** Parses /proc/net/snmp, which has a line of names before each line of values. */
 export function parseTcpRetransmissions(text: string): number | undefined {
   const [names, values] = [...text.matchAll(/^Tcp: (.*)$/gm)].map(([, line = '']) => words(line));
   return parseNumber(values?.[names?.indexOf('RetransSegs') ?? -1]);
@@ -112,7 +112,7 @@ export interface DiskCounts {
 
 const sectorBytes = 512;
 
-/** Of /proc/diskstats, since boot, by device. */
+/** Parses /proc/diskstats, and returns the counters since boot by device. */
 export function parseDisks(text: string): ReadonlyMap<string, DiskCounts> {
   const disks = new Map<string, DiskCounts>();
   for (const line of text.split('\n')) {
@@ -139,7 +139,7 @@ export interface NetworkCounts {
   readonly sendDrops: number | undefined;
 }
 
-/** Of /proc/net/dev, since boot, by interface. */
+/** Parses /proc/net/dev, and returns the counters since boot by interface. */
 export function parseInterfaces(text: string): ReadonlyMap<string, NetworkCounts> {
   const interfaces = new Map<string, NetworkCounts>();
   for (const line of text.split('\n')) {
@@ -154,7 +154,7 @@ export function parseInterfaces(text: string): ReadonlyMap<string, NetworkCounts
   return interfaces;
 }
 
-/** Of /proc/filesystems: types without a block device, such as nfs, tmpfs and overlay. */
+/** Parses /proc/filesystems, and returns the types without a block device, such as nfs, tmpfs and overlay. */
 export function parseTypesWithoutDevice(text: string): ReadonlySet<string> {
   return new Set([...text.matchAll(/^nodev\t(\S+)$/gm)].map(([, type = '']) => type));
 }

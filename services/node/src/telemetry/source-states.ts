@@ -24,7 +24,7 @@ interface Tracked {
 
 /** A script that rewrites its file, or an exporter that restarts, fails fewer readings in a row. */
 const failuresToReport = 3;
-/** Of each metric about sources, so many series are published before the series of users. */
+/** How many series of each metric about sources are published before the series of users. */
 const maxLeading = 8;
 /** A name leaves room for the reason in the text of a condition. */
 const maxNameBytes = 96;
@@ -38,7 +38,7 @@ export class SourceStates {
     this.#log = log;
   }
 
-  /** `reports` are those of all sources; any other source is forgotten. */
+  /** `reports` must cover all sources; any other source is forgotten. */
   update(reports: readonly SourceReport[], wallMs: number): void {
     const byKey = new Map(reports.map((report) => [`${report.kind} ${report.name}`, report]));
     const before = this.#tracked;
@@ -77,7 +77,7 @@ export class SourceStates {
     if (state === 'pending' && previous !== undefined) return previous;
     const failures = state === 'failed' ? (previous?.failures ?? 0) + 1 : 0;
     const logged = previous?.loggedReason;
-    // The numbers in a reason, such as that of a line, may change with each reading.
+    // The numbers in a reason, such as a line number, may change with each reading.
     const loggedReason = reason?.replaceAll(/\d+/g, '0');
     if (loggedReason !== logged) {
       if (state === 'failed') this.#log?.warn(`Cannot read ${kind} ${name}: ${reason}`);

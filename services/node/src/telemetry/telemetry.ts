@@ -86,8 +86,8 @@ export function openTelemetry(machine: Machine, options: TelemetryOptions = {}):
 }
 
 /**
- * Selects the metrics that this machine has: those with a value, now or since the device appeared. A source that has failed
- * since the start may have had others, with conditions.
+ * Selects the metrics that this machine has: the metrics with a value, now or since the device appeared. A source that
+ * has failed since the start may have had others, with conditions.
  */
 function selectAvailable(): (measurements: readonly Measurement[]) => readonly RankedReading[] {
   let available: ReadonlySet<string> = new Set();

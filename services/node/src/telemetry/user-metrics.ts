@@ -31,18 +31,18 @@ export const droppedUserSeries = gauge('starling.user_series.dropped', '{series}
 /** The deadline is the default of Prometheus. */
 const sourceLimits: TimeLimits = { waitMs: 1_500, deadlineMs: 10_000 };
 const maxFiles = 256;
-/** Of all sources together. Rules see all of them. */
+/** Maximum number of series of all sources together. Rules see all of these series. */
 const maxSeries = 20_000;
 /** A file that hangs holds one of the four threads of Node.js. */
 const maxWaitingFiles = 2;
-/** Quoted names may have dots, like those of the machine. */
+/** Quoted names may have dots, like the names of the machine's metrics. */
 const reservedName = /^(?:starling|system|hw|container|process|nodejs)\./;
 
 interface Source {
   readonly kind: 'directory' | 'file' | 'exporter';
   readonly name: string;
   readonly outcome: Outcome<MetricsText>;
-  /** The exporters before this one. */
+  /** The exporters before this exporter. */
   readonly earlier?: readonly Pick<SourceReport, 'kind' | 'name'>[];
   /** The directory of a file. */
   readonly parent?: Pick<SourceReport, 'kind' | 'name'>;
@@ -141,7 +141,7 @@ function exporterReader(
     );
 }
 
-/** `owners` has the name of the source for each series so far, and gains those of this source. */
+/** `owners` has the name of the source for each series so far, and gains the series of this source. */
 function addSource(
   { kind, name, outcome, parent, earlier = [] }: Source,
   previous: Series,
@@ -185,8 +185,8 @@ function addSource(
 }
 
 /**
- * Many programs have the same metrics, so a later exporter is told apart as in Prometheus. It keeps the label, or it would
- * take over the series of one that omits it.
+ * Many programs have the same metrics, so a later exporter is told apart as in Prometheus. The later exporter keeps its
+ * label, or it would take over a series that the earlier exporter omits.
  */
 function distinguish(
   series: PrometheusSeries,

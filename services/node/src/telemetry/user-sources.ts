@@ -150,7 +150,7 @@ export function watchTextFiles(host: Host, directory: string, onChanged: () => v
     .catch(() => undefined);
 }
 
-/** Of a URL, for the log: the query may contain a secret. */
+/** Removes the query of a URL for the log, since the query may contain a secret. */
 export function withoutQuery(url: string): string {
   return url.replace(/\?.*/, '');
 }

@@ -226,7 +226,7 @@ export class ConnectionLoop {
     });
   }
 
-  /** Removes a connection that has ended, and sets the deadline of one that has not. */
+  /** Removes a connection that has ended, and sets the deadline of a connection that has not. */
   #removeOrReschedule(connection: QuicConnection): void {
     const { native } = connection;
     if (native.isClosed()) return this.remove(connection);
@@ -278,7 +278,7 @@ export class ConnectionLoop {
   /** Most deadlines move before they come: without this, most timers would run in vain. */
   #postponeTimer(): void {
     const remainingMs = this.#timerAtMs - performance.now();
-    // One that is late must run, since it detects stalls.
+    // A late timer must run, since it detects stalls.
     if (remainingMs > postponeWithinMs || remainingMs < 0) return;
     let nextMs = Number.POSITIVE_INFINITY;
     for (const { deadlineMs } of this.#options.connections.values()) nextMs = Math.min(nextMs, deadlineMs);

@@ -65,7 +65,7 @@ class DualTransport implements Transport {
   quic!: Transport;
   tcp!: Transport;
   readonly #listener: TransportListener;
-  /** By the ids of dials. Those that lost the race stay until they have ended. */
+  /** The attempts by the ids of their dials. Attempts that lost the race stay until they have ended. */
   readonly #attempts = new Map<ConnectionId, Attempt>();
   /** Open connections over QUIC. */
   readonly #quicAddresses = new Map<ConnectionId, Address>();
@@ -184,7 +184,7 @@ class DualTransport implements Transport {
     this.#quicAddresses.delete(connection);
     clearTimeout(this.#returns.get(connection));
     this.#returns.delete(connection);
-    // It lost the race, and the owner never knew it.
+    // This connection lost the race, and the owner never knew it.
     if (this.#attempts.delete(connection)) return;
     if (address !== undefined && reason === unanswered) this.#unanswered.set(address, true);
     this.#listener.onClosed(connection, reason, cause);

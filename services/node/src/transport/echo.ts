@@ -64,7 +64,7 @@ export class Echo {
     const number = bytes.readUInt32BE(at.number);
     const { packets, lost } = this.#received;
     if (number <= packets) {
-      // It was overtaken, not lost.
+      // The echo was overtaken, not lost.
       this.#received = { packets, lost: Math.max(0, lost - 1) };
       return;
     }

@@ -147,7 +147,7 @@ function probeLargeFrame(remote: HostPort, options: ProbeOptions, finish: Finish
   return { resultOfSilence: () => progress, close };
 }
 
-/** Of the interface with this address, or the largest of all but the loopback interface. */
+/** Returns the MTU of the interface with this address, or the largest MTU of all but the loopback interface. */
 function localMtu(host: string): number {
   const interfaces = Object.entries(networkInterfaces());
   const own = interfaces.filter(([, addresses]) => addresses?.some(({ address }) => address === host));

@@ -37,7 +37,7 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
   acknowledgeAtMs = Number.POSITIVE_INFINITY;
   /** When a message that still waits may use the reserve (`transportLimits.reserveStreams`): soon after a packet from the peer. */
   useReserveAtMs = Number.POSITIVE_INFINITY;
-  /** The earliest of all deadlines, with that of the library. */
+  /** The earliest of all deadlines, including the library's deadline. */
   deadlineMs = 0;
   handshakeBytes = 0;
   handshakePackets = 0;

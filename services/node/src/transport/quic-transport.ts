@@ -92,7 +92,7 @@ class QuicTransport extends BaseTransport<QuicConnection> {
     this.#loop.close(connection, code, reason);
   }
 
-  /** It does not linger: that would keep the room occupied. */
+  /** An evicted connection does not linger, since it would keep the room occupied. */
   protected override evict(connection: QuicConnection): void {
     super.evict(connection);
     this.#loop.remove(connection);

@@ -1,4 +1,7 @@
-/** Tells packets that the socket of this node dropped, because the process was too slow, from those that the network lost. */
+/**
+ * Tells packets that the socket of this node dropped, because the process was too slow, from packets that the network
+ * lost.
+ */
 import { readFileSync } from 'node:fs';
 
 const readIntervalMs = 250;

@@ -1,4 +1,4 @@
-/** Limits and durations of both transports. test/conformance tests those that security depends on. */
+/** Limits and durations of both transports. test/conformance tests the limits that security depends on. */
 export const transportLimits = {
   /** Largest UDP payload, sent or received, bytes. Every path carries it, so that no path needs to be probed (RFC 9000, 14). */
   payloadBytes: 1_200,
@@ -55,7 +55,9 @@ export const transportLimits = {
   maxResidentBytes: 1_073_741_824,
   /** Accepted connections that are not yet authenticated. One more evicts the oldest of the largest source (`selectVictim`), so that no source can block the others. */
   maxHalfOpen: 64,
-  /** The same for one source (`ipPrefixOf`), which evicts its own oldest. */
+  /**
+   * Maximum number of half-open connections from one source (`ipPrefixOf`). A source evicts its own oldest connection.
+   */
   maxHalfOpenPerSource: 32,
   /** Connections in any phase. */
   maxConnections: 512,

@@ -56,7 +56,7 @@ export interface ConnectionStatistics {
   readonly roundTripMs: number | null;
   readonly packetsSent: number;
   readonly packetsLost: number;
-  /** Of the packets sent in about the last minute; null when it was not measured. */
+  /** The lost share of the packets sent in about the last minute; null when it was not measured. */
   readonly lossRatio: number | null;
   readonly bytesSent: number;
   readonly bytesReceived: number;

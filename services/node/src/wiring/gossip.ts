@@ -27,7 +27,7 @@ export interface GossipOptions {
 
 export interface Gossip {
   readonly engine: Engine;
-  /** It has not started yet. */
+  /** The driver has not started yet. */
   readonly driver: Driver;
   readonly view: NetworkState;
   readonly memory: NetworkMemory;

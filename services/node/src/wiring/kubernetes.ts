@@ -20,7 +20,9 @@ export async function openKubernetesApi({
 /** The node starts without zone and pool if the API takes longer. */
 const labelsMs = 2_000;
 
-/** Returns a function for the present labels. Those of the settings come last, so that they override the others. */
+/**
+ * Returns a function for the present labels. The labels from the settings come last, so that they override the others.
+ */
 export async function readNodeLabels(base: NodeBase): Promise<() => Settings['labels']> {
   const { settings, log, kubernetesApi, random, stopping } = base;
   const { machine, labels } = settings;

@@ -119,7 +119,7 @@ export class MetricsEndpoint {
     );
   }
 
-  /** A scrape gets values that are as fresh as those of a node that is awake, and wakes nobody. */
+  /** A scrape gets values that are as fresh as an awake node's values, and wakes nobody. */
   async #refreshIfQuiet(): Promise<void> {
     if (this.#started?.engine.isQuiet() !== true) return;
     const { measuring, driver } = this.#started;

@@ -22,7 +22,7 @@ export interface TlsCertificates {
   readonly rootsPem: string;
 }
 
-/** Chain, key and roots in use. The period is that of the whole chain, its root included. */
+/** Chain, key and roots in use. The period applies to the whole chain, its root included. */
 export interface Certificates extends TlsCertificates, ValidityPeriod {
   readonly roots: TrustedRoots;
   readonly uri: string;
@@ -105,7 +105,8 @@ function chainOf(leaf: X509Certificate, all: readonly X509Certificate[]): [X509C
   for (const last of chain) {
     const isNew = (one: X509Certificate): boolean => chain.every(({ raw }) => !raw.equals(one.raw));
     const named = all.filter((one) => one.subject === last.issuer && !one.checkIssued(one) && isNew(one));
-    // Of several with this name, prefer the one with the right key. Verification explains what is wrong with another.
+    // If several certificates have this name, prefer the issuer with the right key. Verification explains what is wrong
+    // with another.
     const issuer = named.find((one) => last.checkIssued(one)) ?? named[0];
     if (issuer !== undefined) chain.push(issuer);
   }

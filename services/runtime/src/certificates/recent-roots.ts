@@ -19,7 +19,10 @@ export class RecentRoots {
     this.#wallMs = wallMs;
   }
 
-  /** `present`, and the roots that were removed recently. That of `chain`, the one in use (DER, leaf first), stays as long as it is needed. */
+  /**
+   * Returns `present`, and the roots that were removed recently. The root of `chain`, which is the chain in use (DER,
+   * leaf first), stays as long as it is needed.
+   */
   extend(present: TrustedRoots, chain: readonly Uint8Array[] = []): TrustedRoots {
     const nowMs = this.#wallMs();
     for (const root of present.certificates) this.#seen.set(root.x509.fingerprint256, { root, atMs: nowMs });

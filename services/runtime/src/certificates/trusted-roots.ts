@@ -5,7 +5,10 @@ import { checkChain, compareBytes, type Result, toHex, type TrustedChain } from 
 import { OpenSslCertificate, runCheck, sha256 } from './certificate.js';
 
 export class TrustedRoots {
-  /** The one that ends last comes first: BoringSSL takes the first root of a name, and that must not be one that was renewed. */
+  /**
+   * The root that ends last comes first: BoringSSL takes the first root of a name, and that must not be a root that was
+   * renewed.
+   */
   readonly certificates: readonly OpenSslCertificate[];
   /** SHA-256 of each, 32 bytes. */
   readonly fingerprints: readonly Uint8Array[];

@@ -15,8 +15,8 @@ interface PendingConnection {
 }
 
 /**
- * Limits the connections of a server by evicting connections that are not admitted yet. It tracks TCP connections, so it
- * can also close those that have not started TLS and those that were upgraded: `Server.close` waits for them, and
+ * Limits the connections of a server by evicting connections that are not admitted yet. It tracks TCP connections, so
+ * it can also close connections that have not started TLS or that were upgraded: `Server.close` waits for them, and
  * `closeAllConnections` does not include them.
  */
 export class ConnectionLimiter {

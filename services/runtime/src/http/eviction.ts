@@ -18,7 +18,7 @@ export function selectVictim<T extends EvictionCandidate>(candidates: readonly T
   return group[0];
 }
 
-/** Of groups of equal size, the one with the oldest member. */
+/** Returns the largest group. Among groups of equal size, the group with the oldest member wins. */
 function largestGroup<T>(members: readonly T[], keyOf: (member: T) => string): readonly T[] {
   const groups = new Map<string, T[]>();
   for (const member of members) {

@@ -12,7 +12,7 @@ import { checkRepeatedHeaders } from './host-check.js';
 import { schemaController, validateParametersLazily } from './lazy-validation.js';
 import { streamUpgrades } from './stream-upgrades.js';
 
-/** Of a client, with the rest of its TLS handshake. */
+/** Maximum size of a client's certificate, with the rest of its TLS handshake. */
 const maxCertificateBytes = 10_000;
 
 export interface ServerLimits {

@@ -41,7 +41,7 @@ export interface MetricsPortOptions {
 }
 
 export interface Page {
-  /** Of the content; that of the registry if it is not set. */
+  /** The type of the content. The default is the registry's content type. */
   readonly contentType?: string;
   /** Gets the URL by which the client reached this port. Throws a ProblemError to refuse the request. */
   readonly read: (url: URL) => string;

@@ -37,7 +37,7 @@ const eventLoopDelayIntervalMs = 500;
 /** The longest interval of a timer: prom-client never measures. */
 const neverMs = 0x7fffffff;
 
-/** Replaces those of prom-client. Unlike there, the interval is not part of the delay. */
+/** Replaces prom-client's metrics of the event loop. Unlike there, the interval is not part of the delay. */
 export function addEventLoopDelays(registry: Registry, intervalMs: number = eventLoopDelayIntervalMs): void {
   const delays = monitorEventLoopDelay({ resolution: intervalMs });
   delays.enable();
@@ -59,7 +59,7 @@ export function addEventLoopDelays(registry: Registry, intervalMs: number = even
       help: `How late timers ran since the last scrape, measured every ${intervalMs} ms: ${statistic}`,
       read: () => {
         const value = delays.count === 0 ? null : read();
-        // The last one that is read.
+        // The maximum is read last, so reset the histogram now.
         if (statistic === 'max') delays.reset();
         return value;
       },

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** What the symbols of the graph mean. It lists only those that are drawn. */
+/** What the symbols of the graph mean. The legend lists only the symbols that are drawn. */
 import { computed } from 'vue';
 import { formatCount, formatSpan } from '../../domain/format.js';
 import type { Mesh } from '../../domain/mesh.js';

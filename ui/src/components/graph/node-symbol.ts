@@ -29,7 +29,7 @@ export function readPalette() {
 export interface NodeStyle {
   readonly name: string;
   readonly state: NodeState;
-  /** Of its worst problem; null if it has none. */
+  /** The severity of the node's worst problem; null if the node has no problem. */
   readonly severity: Finding['severity'] | null;
   /** Colour of the metric value; null when the value is unknown. */
   readonly fill: string | null;
@@ -182,7 +182,7 @@ function problemColour({ states }: Palette, severity: Finding['severity']): stri
   return severity === 'critical' ? states.failed : states.suspect;
 }
 
-/** The shapes are those of the list "Needs attention": a triangle for a warning, a square for a critical problem. */
+/** The shapes match the list "Needs attention": a triangle for a warning, a square for a critical problem. */
 function drawBadge(
   ctx: CanvasRenderingContext2D,
   x: number,

@@ -32,7 +32,7 @@ const nodeId = props.known.node.id;
 const showsValues = ref(false);
 
 const maxIncidents = 10;
-/** Newest first. Those that last are findings. */
+/** Newest first. Incidents that last are findings. */
 const ended = computed(() =>
   props.incidents
     .flatMap(({ untilMs, ...incident }) => (untilMs === null ? [] : { ...incident, ms: untilMs - incident.fromMs }))

@@ -82,7 +82,7 @@ export async function makeSigningRequest(
     extensions: [
       // RFC 5280 4.2.1.6: critical if the subject is empty.
       new x509.SubjectAlternativeNameExtension([{ type: 'url', value: uri }], commonName === null),
-      // The same as `usages` in submission.ts, in the same order.
+      // These usages must equal `usages` in submission.ts, in the same order.
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth, x509.ExtendedKeyUsage.clientAuth]),
     ],

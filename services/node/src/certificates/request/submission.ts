@@ -32,7 +32,7 @@ export interface SigningFailure {
     | 'denied'
     /** cert-manager or the issuer could not sign. */
     | 'failed'
-    /** The certificate is not the one that was requested. */
+    /** The certificate is not the requested certificate. */
     | 'wrong-answer';
   readonly detail: string;
 }
@@ -74,7 +74,7 @@ export interface SubmissionOptions {
 
 type Obstacle = 'cert-manager' | 'the API server';
 
-/** cert-manager compares them, in this order, with those inside the signing request. */
+/** cert-manager compares these usages, in this order, with the usages inside the signing request. */
 const usages = ['digital signature', 'server auth', 'client auth'] as const;
 const podLabel = 'starling-pod-uid';
 /** Requests are spread over this time, because all machines of a cluster may start at once. */
@@ -97,7 +97,7 @@ export function manifestOf(job: SigningJob): object {
       name: job.name,
       namespace: job.namespace,
       labels: { 'app.kubernetes.io/managed-by': 'starling-node', [podLabel]: job.podUid },
-      // cert-manager never removes requests that others made; this one is deleted with its pod.
+      // cert-manager never removes requests that others made; this request is deleted with its pod.
       ownerReferences: [{ apiVersion: 'v1', kind: 'Pod', name: job.pod, uid: job.podUid }],
     },
     spec: {

@@ -27,7 +27,7 @@ export const disk: Collector = {
         writes: counter('system.disk.operations', '{operation}', whole, writing),
         busySeconds: busyTime,
       },
-      // Of the busiest disk: a sum would not tell one overloaded disk from many that are a little busy.
+      // Use the busiest disk, since a sum would not tell one overloaded disk from many that are a little busy.
       combine: { busySeconds: maximum },
     });
     const nextPressure = countDiskPressure();

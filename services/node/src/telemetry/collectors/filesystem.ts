@@ -1,4 +1,4 @@
-/** Space, inodes and state of the local file systems, and whether those on the network answer. */
+/** Space, inodes and state of the local file systems, and whether network file systems answer. */
 import type { Mount, Space } from '@starling/features/node';
 import type { Collected, Collector } from '../collector.js';
 import { MountProber } from '../mount-prober.js';
@@ -9,7 +9,10 @@ import { volumeOf } from '../volumes.js';
 import { measureZfsPools } from '../zfs-pools.js';
 
 const maxFileSystems = 2_048;
-/** Of so many file systems, the utilization is published before the series of users; of fewer, all series. */
+/**
+ * How many file systems have their utilization, and how many have all their series, published before the series of
+ * users.
+ */
 const maxLeading = { utilization: 64, details: 8 } as const;
 const notMountedReason = 'STARLING_REMOTE_MOUNTS names it, but nothing is mounted there';
 
@@ -35,7 +38,7 @@ export const filesystem: Collector = {
       );
       writable = new Set(answers.flatMap(({ mount }) => (canFillUp(mount) ? [mount.device] : [])));
       const local = answers.filter(({ kind }) => kind !== 'remote');
-      // Those out of reach take no place among the leading ones.
+      // File systems that are out of reach take no place among the leading file systems.
       local.sort((a, b) => Number(a.outcome.state === 'unmeasured') - Number(b.outcome.state === 'unmeasured'));
       const collected: Collected = [
         ...local.flatMap((answer, i) => withIdentity(measurementsOf(answer, i, canFillUp(answer.mount)), answer)),

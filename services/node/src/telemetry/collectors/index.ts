@@ -1,4 +1,7 @@
-/** All collectors. Their names, units and attributes follow the semantic conventions of OpenTelemetry where those have one. */
+/**
+ * All collectors. Their names, units and attributes follow the semantic conventions of OpenTelemetry where a convention
+ * exists.
+ */
 export { capacity } from './capacity.js';
 export { container } from './container.js';
 export { cpu } from './cpu.js';

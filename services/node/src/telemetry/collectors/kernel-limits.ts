@@ -8,7 +8,7 @@ type Usage = readonly [used: number | undefined, limit: number | undefined];
 const notableShare = 0.1;
 const mainLimits: ReadonlySet<string> = new Set(['conntrack entries', 'open files', 'threads']);
 
-/** The limits that the kernel hides from a network namespace other than that of the machine. */
+/** The limits that the kernel hides from a network namespace other than the machine's. */
 const networkLimits = /^(?:conntrack|TCP|UDP|orphaned|ARP|IPv6) /;
 const isolatedReason = 'the node has a network namespace of its own; on Kubernetes, set node.hostNetwork';
 
@@ -30,7 +30,8 @@ function readUsages(read: ReadText, root: string, isIsolated: boolean): Readonly
     ...[setting('kernel/threads-max'), setting('kernel/pid_max')].filter((max) => max !== undefined),
   );
   return {
-    // In a pod, the setting counts only the entries of the pod. Many kernels lack the table, which counts those of the machine.
+    // In a pod, the setting counts only the entries of the pod. Many kernels lack the table, which counts the entries
+    // of the machine.
     'conntrack entries': [
       isIsolated
         ? root === ''

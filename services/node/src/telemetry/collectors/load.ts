@@ -34,7 +34,7 @@ export const load: Collector = {
     },
 };
 
-/** Undefined when this process may not see those of others. */
+/** Undefined when this process may not see the processes of other users. */
 function countProcesses(read: ReadText, list: Machine['list']): number | undefined {
   const processes = list('/proc').filter((name) => /^\d+$/.test(name));
   const isRestricted = / - proc \S+ \S*\bhidepid=(?:[24]|invisible|ptraceable)\b/.test(read('/proc/self/mountinfo'));

@@ -12,7 +12,7 @@ export const memory: Collector = {
   description: 'Memory in use, without caches that shrink on demand',
   speed: 'fast',
   open: ({ read }) => {
-    // LXCFS shows a guest its own memory, but the statistics of ZFS stay those of the host.
+    // LXCFS shows a guest its own memory, but the statistics of ZFS still describe the host.
     const isGuest = parseMounts(read('/proc/self/mountinfo')).some(({ mountpoint }) => mountpoint === '/proc/meminfo');
     return () => {
       const text = read('/proc/meminfo');

@@ -1,4 +1,4 @@
-/** Temperatures of the machine: the highest of each kind of sensor, such as those of all cores. */
+/** Temperatures of the machine: the highest of each kind of sensor, such as the sensors of all cores. */
 import { type Machine, Unmeasurable } from '@starling/features/node';
 import type { Collected, Collector } from '../collector.js';
 import { parseNumber, words } from '../proc.js';
@@ -11,7 +11,10 @@ const plausible = { from: -60, to: 125 };
 const boardChip = /^(?:nct\d|it8\d|w83\d|f71\d)/;
 /** A board input that has never been below this is not connected, degrees Celsius. */
 const maxBoardCelsius = 85;
-/** The threshold of the default rule. Cooler inputs of a kind do not replace one that was above it and is lost. */
+/**
+ * The threshold of the default rule. Cooler inputs of a kind do not replace an input that was above the threshold and
+ * is lost.
+ */
 const hotCelsius = 90;
 /** So many kinds are published before the series of users. */
 const maxLeading = 8;
