@@ -248,8 +248,7 @@ function compareItems({ announcement: a }: QueuedItem, { announcement: b }: Queu
 
 function messageItemOf({ announcement, isMissed }: QueuedItem): MessageItem {
   const { counts, ...item } = announcement;
-  // Compute how many times this problem has fired. That is half the number of its messages, because each occurrence
-  // causes a "firing" and a "resolved" message.
-  const occurrence = Math.ceil((counts[keyOf(item.finding)] ?? 0) / 2);
+  // An announcement that release 0.2.0 has saved lacks the occurrence, which is half the number of its problem's messages.
+  const occurrence = item.occurrence ?? Math.ceil((counts[keyOf(item.finding)] ?? 0) / 2);
   return { ...item, occurrence, note: isMissed ? 'missed' : item.note };
 }

@@ -214,6 +214,7 @@ export class NotificationPlan {
       return {
         ...itemOf(news, status, note),
         counts: this.#counts.queue(keys, nowMs),
+        occurrence: this.#counts.occurrences(news.keys.begun),
         incident: summaryOf(news),
         ...(isUpdate && { isUpdate }),
         ...(except !== undefined && except.length > 0 && note !== 'superseded' && { except }),

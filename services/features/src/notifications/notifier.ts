@@ -5,6 +5,7 @@ import type { Route } from '../base/policy/sections/routes.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../feature.js';
 import { completeFinding } from '../finder.js';
 import { receiverNameOf, type Sink } from './addresses.js';
+import { leftOutKeyOf } from './audience.js';
 import { type Delivery, DeliveryError, DeliveryQueue, type QueuedItem } from './delivery-queue.js';
 import type { Heartbeat } from './heartbeat.js';
 import { isVictim, linesOf, type Notification, type MessageContext, type MessageItem } from './message.js';
@@ -15,7 +16,7 @@ import { Routing } from './routing.js';
 import { SenderDelay } from './sender-delay.js';
 import { type SenderView, senderViewOf } from './sender-view.js';
 import { maxStoredProblems, type StoredItem, type StoredState } from './stored-state.js';
-import { ToldCounts } from './told-counts.js';
+import { keyOf, ToldCounts } from './told-counts.js';
 import { activeSenders, turnCauseOf, Turns } from './turns.js';
 import { WakeUp } from './wake-up.js';
 
@@ -268,7 +269,15 @@ export class Notifier {
    * cancels delivery to the other destinations.
    */
   #isOvertaken(announcement: Announcement): boolean {
-    const leads = Object.entries(announcement.counts).map(([key, count]) => this.#counts.deliveredCount(key) - count);
+    const { finding, counts, status, note, occurrence = Number.POSITIVE_INFINITY, except = [] } = announcement;
+    // The end of a problem does not change the counters of its reminders and updates, but must cancel these messages.
+    const isFiring = status === 'begun' && note !== 'superseded';
+    if (isFiring && this.#counts.deliveredCount(keyOf(finding)) >= 2 * occurrence) return true;
+    // A later message to a receiver that was left out is no news for the other receivers.
+    const leftOutKeys = this.#delivered.has(announcement) ? except.map((name) => leftOutKeyOf(finding, name)) : [];
+    const leads = Object.entries(counts)
+      .filter(([key]) => !leftOutKeys.includes(key))
+      .map(([key, count]) => this.#counts.deliveredCount(key) - count);
     return this.#delivered.has(announcement) ? leads.some((lead) => lead > 0) : leads.every((lead) => lead >= 0);
   }
 

@@ -98,3 +98,36 @@ it('an address with a token of Gotify 3 is recognized', () => {
   const sinks = readSinks('https://push.example.org/message?token=gtfya.abcdefghijklmnopqrstuvwxyz');
   expect(sinks.ok && sinks.value[0]?.receiver.type).toBe('gotify');
 });
+
+it('a reminder that waits for a failing receiver is not sent after the end of its incident', async () => {
+  const network = await start('{ repeat: 1m }');
+  const { other: pager } = network.receivers;
+  await pass(network, 30, disk, victim());
+  pager.fail();
+  await pass(network, 120, disk, victim());
+  await pass(network, 30);
+  pager.recover();
+  await pass(network, 300);
+  expect(pager.told).toEqual(['begun a filesystem-full:/', 'ended a filesystem-full:/']);
+});
+
+it('a receiver that joins an incident late gets the number of the occurrence, which makes a Message-ID unique', async () => {
+  const network = await start('{ check: shop }');
+  for (let i = 0; i < 2; i++) {
+    await pass(network, 20, disk);
+    await pass(network, 20, disk, victim({ severity: 'warning' }));
+    await pass(network, 20);
+  }
+  expect(network.receivers.other.messages.map(({ items }) => items[0].occurrence)).toEqual([1, 1, 2, 2]);
+});
+
+it('a failing receiver still gets the first message after another receiver has joined the incident', async () => {
+  const network = await SenderNetwork.start(1, `${addresses}, team=slack:http://heartbeat`);
+  network.routes = (await policyOf('routes: { pager: { check: shop } }')).routes;
+  network.receivers.chat.fail();
+  await pass(network, 20, disk);
+  await pass(network, 20, disk, victim({ severity: 'warning' }));
+  network.receivers.chat.recover();
+  await network.run(120);
+  expect(network.told).toEqual(['begun a filesystem-full:/']);
+});

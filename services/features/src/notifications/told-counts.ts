@@ -91,6 +91,11 @@ export class ToldCounts {
     return this.#count(key) % 2 === 1;
   }
 
+  /** Returns how often a problem has fired. Each occurrence causes a "firing" and a "resolved" message. */
+  occurrences(key: string): number {
+    return Math.ceil(this.#count(key) / 2);
+  }
+
   /** Records that a message was queued. Returns what the counters will be once the message is delivered. */
   queue(changes: readonly KeyChange[], nowMs: number): CountsByKey {
     const counts: Record<string, number> = {};

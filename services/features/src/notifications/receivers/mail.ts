@@ -55,7 +55,7 @@ function subjectOf(message: Notification, { cluster }: MessageContext): string {
   const { name, phrase } = first.finding;
   const more = others.length === 0 ? '' : `, and ${others.length} more`;
   const problem = first.note === 'test' ? `Test message from ${name}` : `${name} ${phrase}${more}`;
-  const isSilentEnd = first.status === 'ended' && first.note !== undefined && first.note !== 'missed';
+  const isSilentEnd = first.status === 'ended' && ![undefined, 'missed', 'harmless'].includes(first.note);
   const tag = isSilentEnd ? '[No longer watched]' : tags[first.note === 'acknowledged' ? first.note : levelOf(message)];
   return `${isReply(first) ? 'Re: ' : ''}${tag} ${problem} (Starling: ${cluster})`;
 }

@@ -38,9 +38,11 @@ export const pagerDuty: Receiver = {
       });
     // A problem may have two PagerDuty alerts, a warning and a critical alert, so resolve both. PagerDuty ignores the
     // event for an alert that is not open.
-    const resolveOther = eventOf('resolve', level === 'critical' ? 'warning' : 'critical');
+    const otherLevel = level === 'critical' ? 'warning' : 'critical';
+    const resolveOther = eventOf('resolve', otherLevel);
     if (status === 'ended' || note === 'superseded') return { ...eventOf('resolve', level), next: resolveOther };
-    if (note === 'acknowledged') return eventOf('acknowledge', level);
+    // An incident that has dropped to a warning still has its critical alert, so acknowledge both alerts.
+    if (note === 'acknowledged') return { ...eventOf('acknowledge', level), next: eventOf('acknowledge', otherLevel) };
     const key = note === 'test' ? `test-${context.now.getTime()}` : level;
     return { ...eventOf('trigger', key, alertOf(item, context)), ...(isUpdate && { next: resolveOther }) };
   },

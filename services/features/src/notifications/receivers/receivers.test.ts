@@ -158,6 +158,13 @@ describe('PagerDuty', () => {
     expect(apply(eventsOf('warning', { status: 'ended' }))).toHaveLength(1);
     expect(apply(eventsOf('critical', { status: 'ended' }, 'filesystem-full:/var'))).toEqual([]);
   });
+
+  it('gets the acknowledgement of a critical alert whose incident has dropped to a warning', () => {
+    const [critical] = eventsOf('critical');
+    expect(eventsOf('warning', { note: 'acknowledged', isUpdate: true })).toContainEqual(
+      expect.objectContaining({ event_action: 'acknowledge', dedup_key: critical?.dedup_key }),
+    );
+  });
 });
 
 it.each([
@@ -170,4 +177,9 @@ it.each([
     status: 'begun',
   });
   expect(JSON.parse(body)).toMatchObject([{ labels: { alertname } }]);
+});
+
+it('the mail about an incident whose victims have recovered says "Resolved" in its subject', () => {
+  const ended = item('full', { status: 'ended', note: 'harmless' });
+  expect(requestTo('smtp://mail.example.org?to=ops@example.org', ended).headers['subject']).toContain('[Resolved]');
 });
