@@ -1,6 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { parseSubject, subjectId } from '../base/graph/subject.js';
 import { parseTcpSockets } from '../shared/machine/connections.js';
+import { dependencyGraph } from './graph.js';
 import { incoming, listen, outgoing, type Socket, Town, type TownMachine } from './town.fixture.js';
 
 const appAddress = '192.0.2.1';
@@ -164,6 +166,18 @@ describe('a path that worked', () => {
     await town.run(8);
 
     expect(town.texts()).toEqual([]);
+  });
+
+  it('and fails at one client alone is only a claim about the port, which mutes no fault of the server', async () => {
+    const { town, app, db } = await pair();
+    const other = await town.add('other', outgoing(2, dbAddress, 6_379, shop));
+    town.connect(other, '192.0.2.3', db, dbAddress);
+    await town.run(5);
+    Object.assign(app, { sockets: outgoing(1, dbAddress, 6_379, retrying), rates: { TCPTimeouts: 5 } });
+    await town.run(1.5);
+    expect(town.findings()).toMatchObject([{ evidence: { place: 'client' } }]);
+    const port = parseSubject(subjectId('port', db.id, '6379'));
+    expect(dependencyGraph(town.view()).needsOf?.(port)).toMatchObject([{ isClaimed: true }]);
   });
 
   it('is not blamed for the refused probes of Starling, or for refusals that are usual on the machine', async () => {

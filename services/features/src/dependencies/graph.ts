@@ -68,7 +68,9 @@ function needsOfFaults(view: FinderView): Map<SubjectId, Need[]> {
     const name = String(port);
     // An open port needs the path from its clients, so that the path also explains a failed check of that port.
     if (server !== null && place === 'port') add(about, { subject: subjectId('port', server, name) });
-    else if (server !== null) add(subjectId('port', server, name), { subject: about, state: 'failing' });
+    // A fault at a client is only a possible cause, so that a silence on that client never mutes the server's faults.
+    else if (server !== null)
+      add(subjectId('port', server, name), { subject: about, state: 'failing', isClaimed: place === 'client' });
     // Refused attempts suggest a closed port, also before the server has published the state of that port.
     if (server !== null && place !== 'port' && failing.every(({ isRefused }) => isRefused))
       add(about, { subject: subjectId('port', server, name), isTarget: true });

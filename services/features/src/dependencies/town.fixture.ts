@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { NodeStatus } from '@starling/contract';
 import type { EngineEvent } from '@starling/gossip';
 import type { FeatureContext, RunningFeature } from '../feature.js';
-import { type FindingDraft, finderViewOf } from '../finder.js';
+import { type FinderView, type FindingDraft, finderViewOf } from '../finder.js';
 import type { RecordKind } from '../record-kind.js';
 import type { ReadOptions } from '../shared/machine/host.js';
 import { MemoryHost } from '../shared/machine/memory-host.fixture.js';
@@ -185,10 +185,13 @@ export class Town {
   }
 
   /** Leaves out suspicions, which people see only as the cause of another finding. */
-  findings(): FindingDraft[] {
+  view(): FinderView {
     const asOf = { node: '', name: '', time: new Date(this.time.now().wallMs).toISOString() };
-    const view = finderViewOf({ asOf, nodes: this.#statuses(), record: this.#record });
-    return (this.machines[0]?.running.findings?.(view) ?? []).filter(({ suspicion }) => suspicion === undefined);
+    return finderViewOf({ asOf, nodes: this.#statuses(), record: this.#record });
+  }
+
+  findings(): FindingDraft[] {
+    return (this.machines[0]?.running.findings?.(this.view()) ?? []).filter(({ suspicion }) => suspicion === undefined);
   }
 
   texts(): string[] {
