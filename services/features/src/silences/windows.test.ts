@@ -36,6 +36,7 @@ it.each([
   ['from: 02:00, to: 04:00, timezone: BST', /"timezone" must be/],
   ['from: 02:00, to: 04:00, timezone: Europe/Bonn', /"timezone" must be/],
   ['from: 2am, to: 04:00, timezone: UTC', /"from" must be a time/],
+  ['days: sun, from: 24:00, to: 02:00, timezone: UTC', /name the next day/],
   ['from: 02:00, to: 02:00, timezone: UTC', /A whole day/],
   ['days: mon-fri, from: 02:00, to: 04:00, timezone: UTC', /"days" must list/],
 ])('the window { %s } has a clear error', async (fields, error) => {

@@ -51,7 +51,9 @@ export const windowsSection: PolicySection<readonly MaintenanceWindow[]> = {
       if (windows.length === maxWindows) throw new InvalidValue(`a policy has at most ${maxWindows} windows`, node);
       const example = '{ "days": "sun", "from": "02:00", "to": "04:00", "timezone": "Europe/Berlin" }';
       const fields = knownFieldsOf(node, Object.keys(properties), example);
-      const fromMinute = readMinute('from', fields.get('from') ?? node) % minutesPerDay;
+      const fromMinute = readMinute('from', fields.get('from') ?? node);
+      if (fromMinute === minutesPerDay)
+        throw new InvalidValue('"from" cannot be "24:00". Write "00:00" and name the next day', node);
       const toMinute = readMinute('to', fields.get('to') ?? node);
       if (fromMinute === toMinute)
         throw new InvalidValue('"from" and "to" are equal. A whole day is 00:00 to 24:00', node);
