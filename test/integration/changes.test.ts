@@ -42,7 +42,8 @@ it('messages name what changed before a fault, and the journal and the year outl
   machine.startPod('shop/web-7d9c8b6f5d-x2x7k');
 
   const common = { STARLING_RULES: rules, STARLING_SAMPLE_INTERVAL: '1s', STARLING_API_PLAINTEXT: 'true' };
-  const sender = await network.start('web-1', [], { ...common, STARLING_NOTIFY: `http://127.0.0.1:${receiver.port}/` });
+  const webhook = `http://127.0.0.1:${receiver.port}/secret-path?token=secret-token`;
+  const sender = await network.start('web-1', [], { ...common, STARLING_NOTIFY: webhook });
   const witness = await network.start('web-2', [sender.address], common);
   const program = await network.prepare('db-1', [sender.address, witness.address], {
     ...common,
@@ -77,6 +78,9 @@ it('messages name what changed before a fault, and the journal and the year outl
   const death = receiver.about('db-1', 'missing').at(-1);
   expect(death?.text).not.toContain('postgresql-16');
   expect(death?.text).toContain(' before: the machine was rebooted into kernel 6.8.0-52');
+  // The log names the receiver, but not the secrets in its address.
+  await expect.poll(() => sender.output, poll).toContain('Notified: ');
+  expect(sender.output + witness.output).not.toMatch(/secret-path|secret-token/);
 
   expect(await starling(sender, 'mark', 'deploy\n42')).toMatch(/^Marked "deploy 42" for the whole network at /);
   await witness.kill('SIGTERM');
