@@ -26,12 +26,12 @@ function uncheckedShop(
     { name: 'db-1', services: [redis], ...database },
     { name: 'search-1', services: [{ ...worker, connections }] },
   ];
-  // Not all nodes become peers, and rare short connections cannot be matched by their port numbers.
+  // Not all nodes become peers, and a client keeps no evidence of the short connections that its server closes.
   const hosts = machines.map(({ name }, i) => `10.78.0.${i + 1} ${name}.example ${name}\n`).join('');
   const withHosts = (spec: MachineSpec): MachineSpec => ({
     ...spec,
     prepare: (machine) => {
-      if (connections !== 'pooled') machine.files.write('/etc/hosts', hosts);
+      if (connections === 'closed-by-server') machine.files.write('/etc/hosts', hosts);
       spec.prepare?.(machine);
     },
   });

@@ -1,15 +1,16 @@
 /**
  * Turns the addresses of sockets into node ids, without sending a packet and without publishing an address.
  *
- * A node knows the addresses of its own machine, of its present and former peers, and of the members in /etc/hosts. For any other server, the client
- * publishes the port numbers of a few lasting connections (`Hint`). The member that sees the same port numbers at its end
- * answers with a `Match`.
+ * A node knows the addresses of its own machine, of its present and former peers, and of the members in /etc/hosts. For any
+ * other server, the client publishes the port numbers of a few lasting connections, or the rate of its short connections
+ * (`Hint`). The member that sees the same port numbers or a fitting rate at its end answers with a `Match`.
  */
 import type { Address, NodeId } from '@starling/gossip';
 import { canonicalIp } from '@starling/runtime';
-import { type Match, servedLimits, tagOf } from '../shared/served-ports.js';
+import { type Match, tagOf } from '../shared/served-ports.js';
+import type { Edge } from './edges.js';
 import { type Flow, isLoopback } from './flows.js';
-import { dependencyLimits, type Hint } from './record.js';
+import { type Dependencies, dependencyLimits, type Hint } from './record.js';
 
 const maxAddresses = 4_096;
 /** Linux takes a client's port from the even numbers of its ephemeral range. */
@@ -17,6 +18,17 @@ const ephemeralPorts = 14_000;
 const maxChance = 0.001;
 /** Hints whose connections have ended are replaced at most this often, because each change is published. */
 const hintRenewalMs = 10 * 60_000;
+const answerMs = 3 * 60_000;
+/** A lower rate of short connections would also fit a server that only answers the probes of checks. */
+const minTraces = 5;
+
+interface OwnHint {
+  readonly hint: Hint;
+  readonly address: string;
+  readonly atMs: number;
+  /** The only member whose answer counts. Present if the hint is a rate, which is weak evidence by itself. */
+  readonly guess?: NodeId;
+}
 
 export class AddressBook {
   readonly #self: NodeId;
@@ -34,6 +46,12 @@ export class AddressBook {
 
   addressOf(node: NodeId): string | undefined {
     return [...this.#nodes].reverse().find(([, known]) => known === node)?.[0];
+  }
+
+  /** Returns true if an address differs only in its last part from an address of a member. */
+  isNearMember(address: string): boolean {
+    const subnet = address.replace(/[^.:]*$/, '');
+    return [...this.ownAddresses, ...this.#nodes.keys()].some((known) => known.startsWith(subnet));
   }
 
   onPeerUp(peer: NodeId, address: Address): void {
@@ -76,38 +94,74 @@ export class AddressBook {
 
 /** The client's side of the matching: the hints that this node publishes, and the address that each hint stands for. */
 export class OwnHints {
-  #hints = new Map<string, { readonly hint: Hint; readonly address: string; readonly atMs: number }>();
+  #hints = new Map<string, OwnHint>();
 
   get published(): Hint[] {
     return [...this.#hints.values()].map(({ hint }) => hint);
   }
 
-  /** @param unknown the regularly used servers that are not known to be members, each with its open connections */
-  update(unknown: readonly Pick<Flow, 'address' | 'port' | 'clientPorts'>[], nowMs: number): void {
+  /**
+   * @param unknown the regularly used servers that may be members
+   * @param guess returns the only member that can have the address of a server, if there is exactly one such member
+   */
+  update(unknown: readonly Edge[], guess: (edge: Edge) => NodeId | undefined, nowMs: number): void {
     const previous = this.#hints;
     this.#hints = new Map();
-    for (const { address, port, clientPorts } of unknown) {
-      const key = `${address} ${port}`;
+    const add = (key: string, next: OwnHint, isNew: boolean, isOpen: (port: number) => boolean): void => {
       const known = previous.get(key);
-      const isKept =
-        known !== undefined &&
-        (nowMs - known.atMs < hintRenewalMs || known.hint.clientPorts.every((kept) => clientPorts.has(kept)));
-      if (this.#hints.size >= dependencyLimits.hints || (!isKept && clientPorts.size === 0)) continue;
+      const isLasting = known?.guess === undefined && known?.hint.clientPorts.every(isOpen) === true;
+      const isKept = known !== undefined && (isLasting || nowMs - known.atMs < hintRenewalMs);
+      if (this.#hints.size >= dependencyLimits.hints || (!isKept && !isNew)) return;
+      this.#hints.set(key, isKept ? known : next);
+    };
+    for (const edge of unknown) {
+      const { address, port, clientPorts, traces } = edge;
       const ports = [...clientPorts].slice(0, dependencyLimits.portsPerHint);
       const hint = { port, clientPorts: ports, connections: clientPorts.size };
-      this.#hints.set(key, isKept ? known : { hint, address, atMs: nowMs });
+      add(`${address} ${port}`, { hint, address, atMs: nowMs }, ports.length > 0, (kept) => clientPorts.has(kept));
+      const member = traces < minTraces ? undefined : guess(edge);
+      if (member === undefined) continue;
+      const rate = { port, clientPorts: [], connections: Math.min(65_535, traces) };
+      add(`${address} ${port} ${member}`, { hint: rate, address, atMs: nowMs, guess: member }, true, () => false);
     }
+  }
+
+  /** Returns true if the connections of a hint are still open, and the members have had time to answer the hint. */
+  isUnanswered({ address, port, clientPorts }: Edge, nowMs: number): boolean {
+    const known = this.#hints.get(`${address} ${port}`);
+    if (known === undefined || nowMs - known.atMs < answerMs) return false;
+    return known.hint.clientPorts.every((kept) => clientPorts.has(kept));
   }
 
   /** Returns the addresses for which exactly one member has answered this node's hint. */
   resolve(answers: readonly (readonly [server: NodeId, match: Match])[]): [address: string, server: NodeId][] {
-    return [...this.#hints.values()].flatMap(({ hint, address }): [string, NodeId][] => {
+    return [...this.#hints.values()].flatMap(({ hint, address, guess }): [string, NodeId][] => {
       const [answer, ...others] = answers.filter(
-        ([, { port, clientPort }]) => port === hint.port && clientPort === hint.clientPorts[0],
+        ([server, { port, clientPort }]) =>
+          port === hint.port && clientPort === (hint.clientPorts[0] ?? 0) && server === (guess ?? server),
       );
       return answer === undefined || others.length > 0 ? [] : [[address, answer[0]]];
     });
   }
+}
+
+/**
+ * Answers the hints about short connections that their client closes first. Such connections leave no socket on the server,
+ * so the server compares rates: it must accept about as many of them as its clients would open if they were all alike.
+ * @param untraced the connections that this machine has accepted in 30 s without keeping a trace
+ */
+export function matchRates(
+  clients: readonly (readonly [NodeId, Dependencies])[],
+  listening: ReadonlySet<number>,
+  untraced: number,
+): Match[] {
+  const rates = clients.flatMap(([client, { hints }]) =>
+    hints.flatMap((hint) => (hint.clientPorts.length === 0 && listening.has(hint.port) ? { client, hint } : [])),
+  );
+  const clientCount = rates.length + clients.filter(([, { uses }]) => uses.length > 0).length;
+  return rates
+    .filter(({ hint }) => untraced >= hint.connections / 2 && untraced <= 2 * hint.connections * clientCount)
+    .map(({ client, hint }) => ({ client: tagOf(client), port: hint.port, clientPort: 0 }));
 }
 
 /**
@@ -145,8 +199,7 @@ export function matchHints(
           matches.push({ client: tagOf(client), port, clientPort });
       }
   }
-  // A client withdraws its hint once it has an answer, which makes room for the next clients.
-  return matches.slice(0, servedLimits.matches);
+  return matches;
 }
 
 function endOf(port: number, clientPort: number): number {

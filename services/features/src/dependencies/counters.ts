@@ -3,6 +3,7 @@
  * connection leaves no other evidence. The counters cover the whole machine, so only a rise above their usual rate counts.
  */
 import type { Machine } from '../shared/machine/machine.js';
+import { traceWindowMs } from './flows.js';
 
 const windowMs = 60_000;
 /** The usual rate is an average over about this time. */
@@ -39,6 +40,8 @@ export class Counters {
   readonly resets = new Surge();
   /** The number of connections that were opened from or to this machine since its boot. */
   opened = 0;
+  /** The recent rate of accepted connections, per `traceWindowMs`. */
+  accepted = 0;
   #previous: { readonly atMs: number; readonly values: ReadonlyMap<string, number> } | null = null;
 
   /**
@@ -56,6 +59,7 @@ export class Counters {
     // `AttemptFails` without any `ActiveOpens`. A refusal within this machine also counts as a sent reset.
     const failed = Math.min(rise('ActiveOpens'), rise('AttemptFails') + rise('LockDroppedIcmps'));
     const elapsedMs = nowMs - previous.atMs;
+    this.accepted = (rise('PassiveOpens') * traceWindowMs) / elapsedMs;
     this.refusals.add(Math.max(0, failed - rise('OutRsts') - ownRefusals), elapsedMs, nowMs, isHeld);
     this.timeouts.add(rise('TCPTimeouts'), elapsedMs, nowMs, isHeld);
     this.resets.add(rise('OutRsts'), elapsedMs, nowMs, isHeld);

@@ -67,6 +67,33 @@ describe('an edge', () => {
     expect(town.edges()).toEqual(['app (shop.service) > db:6379 working', 'busy > web:80 working']);
   });
 
+  it.each([
+    ['the member that accepts them', dbAddress, [15], ['app > db-0:6379 working']],
+    ['nowhere if the member accepts none', dbAddress, [0], []],
+    ['nowhere if the member accepts far more', dbAddress, [200], []],
+    ['nowhere if two members may accept them', dbAddress, [15, 15], []],
+    ['nowhere if the server is in another subnet than all members', '198.51.100.7', [15], []],
+    ['outside if no member has the port', dbAddress, [], ['app > outside:6379 working']],
+  ])('of short connections to an unknown address leads %s', async (_title, address, acceptRates, edges) => {
+    const town = new Town();
+    const app = await town.add('app', outgoing(30, address, 6_379, trace));
+    town.connect(app, appAddress, await town.add('seed'), '192.0.2.9');
+    for (const [i, rate] of acceptRates.entries())
+      await town.add(`db-${i}`, [listen(6_379)], (db) => (db.rates = { PassiveOpens: rate }));
+    await town.run(4.5);
+    expect(town.edges()).toEqual(edges);
+    await town.run(20);
+    expect(town.edges()).toEqual(edges);
+  });
+
+  it('of lasting connections leads outside only after the members with that port have had time to answer', async () => {
+    const { town } = await pair(outgoing(2, '192.0.2.7', 6_379), []);
+    await town.run(4);
+    expect(town.edges()).toEqual([]);
+    await town.run(2);
+    expect(town.edges()).toEqual(['app > outside:6379 working']);
+  });
+
   it('is not learned from SSH, a login session, a desktop, cron, or the connections and probes of Starling', async () => {
     const { town, app } = await pair(
       [

@@ -78,6 +78,9 @@ export interface Edge extends Omit<SavedEdge, 'failure'> {
   /** The number of scans in a row that saw the edge in use, up to its last use. */
   streak: number;
   clientPorts: ReadonlySet<number>;
+  traces: number;
+  /** True while a server at an unknown address may be a member. Such an edge is not earned. */
+  isAmbiguous: boolean;
   /** True if only a login session or a scheduled job uses the server. Such an edge is not earned. */
   isIncidental: boolean;
   failure: Failure | null;
@@ -154,6 +157,7 @@ export class EdgeLedger {
     const evidence = new Map(this.all.map((edge) => [edge, evidenceOf(edge, sightings.get(edge) ?? [], elapsedMs)]));
     for (const [edge, seen] of evidence) {
       edge.clientPorts = new Set(sightings.get(edge)?.flatMap(({ flow }) => [...flow.clientPorts]));
+      edge.traces = sightings.get(edge)?.[0]?.flow.traces ?? 0;
       if (seen === 'used') this.#noteUse(edge, scan.nowMs);
     }
     const refused = this.#refusedEdges(scan, evidence);
@@ -172,7 +176,7 @@ export class EdgeLedger {
       const node = edge.node === null ? nodeAt(edge.address) : null;
       if (node === null) continue;
       this.#edges.delete(keyOf(edge));
-      const identified = { ...edge, node };
+      const identified = { ...edge, node, isAmbiguous: false };
       if (!this.#edges.has(keyOf(identified))) this.#edges.set(keyOf(identified), identified);
     }
   }
@@ -347,6 +351,8 @@ function newEdge(place: Place, nowMs: number): Edge {
     scansInUse: 0,
     streak: 0,
     clientPorts: new Set(),
+    traces: 0,
+    isAmbiguous: false,
     isIncidental: false,
     failure: null,
   };
@@ -356,6 +362,6 @@ function keyOf({ node, address, port }: Place): string {
   return `${node ?? address} ${port}`;
 }
 
-export function isEarned({ usedMs, scansInUse, isIncidental }: Edge): boolean {
-  return usedMs >= edgeLimits.earnMs && scansInUse >= 3 && !isIncidental;
+export function isEarned({ usedMs, scansInUse, isIncidental, isAmbiguous }: Edge): boolean {
+  return usedMs >= edgeLimits.earnMs && scansInUse >= 3 && !isIncidental && !isAmbiguous;
 }

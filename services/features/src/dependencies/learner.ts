@@ -11,10 +11,10 @@ import {
   type ShortClient,
   tagOf,
 } from '../shared/served-ports.js';
-import { AddressBook, matchHints, OwnHints } from './addresses.js';
+import { AddressBook, matchHints, matchRates, OwnHints } from './addresses.js';
 import { ClientNames } from './client-names.js';
 import type { Counters } from './counters.js';
-import { type Edge, EdgeLedger, type SavedEdge, type ServerState, type Sighting } from './edges.js';
+import { type Edge, EdgeLedger, isEarned, type SavedEdge, type ServerState, type Sighting } from './edges.js';
 import { emptyFlow, type Flow, isLoopback, sortIntoFlows } from './flows.js';
 import { OwnConnections } from './own-connections.js';
 import { PortJudge } from './ports.js';
@@ -105,8 +105,8 @@ export class Learner {
       serverState: (edge) => this.#serverState(edge),
     });
     const used = this.edges.all.filter(({ lastUsedMs }) => lastUsedMs === nowMs);
-    this.#hints.update(
-      used.filter(({ node, streak, isIncidental }) => node === null && streak >= 2 && !isIncidental),
+    this.#askForServers(
+      used.filter(({ node }) => node === null),
       nowMs,
     );
     const clients = [...this.#clients].filter(([client]) => !this.#absent.has(client));
@@ -115,7 +115,12 @@ export class Learner {
     );
     const { nodeAt } = this.#addresses;
     this.ports.onFlows(flows, new Set(usedByMembers), (address) => nodeAt(address) === this.#context.self.id, nowMs);
-    this.#matches = matchHints(new Map(clients.map(([client, { hints }]) => [client, hints])), flows.incoming, nodeAt);
+    const untraced = flows.incoming.reduce((rest, { traces }) => rest - traces, counters.accepted);
+    // A client withdraws its hint once it has an answer, which makes room for the next clients.
+    this.#matches = [
+      ...matchHints(new Map(clients.map(([client, { hints }]) => [client, hints])), flows.incoming, nodeAt),
+      ...matchRates(clients, new Set(this.ports.list(nowMs).map(({ port }) => port)), untraced),
+    ].slice(0, servedLimits.matches);
     this.#shortClients = this.#shortClientsOf(flows.incoming);
     for (const port of this.ports.suspects(nowMs)) this.ports.noteSilence(port, await isSilent(machine, port), nowMs);
     await this.#names.update(used, ownInodes);
@@ -151,6 +156,27 @@ export class Learner {
     );
     for (const [address, server] of this.#hints.resolve(answers)) this.#addresses.learn(address, server);
     this.edges.identify(this.#addresses.nodeAt);
+  }
+
+  /** Publishes hints for the servers at ports on which a member listens, and holds back their edges meanwhile. */
+  #askForServers(unknown: readonly Edge[], nowMs: number): void {
+    const { self, network } = this.#context;
+    const listeners = new Map(unknown.map(({ port }): [number, NodeId[]] => [port, []]));
+    for (const { id } of unknown.length === 0 ? [] : network.statuses())
+      for (const { port, state } of network.record(servedPortsKind, id)?.ports ?? [])
+        if (id !== self.id && !this.#absent.has(id) && state !== 'closed' && state !== 'loopback')
+          listeners.get(port)?.push(id);
+    const mayBeMember = ({ port }: Edge): boolean => listeners.get(port)?.length !== 0;
+    const asked = unknown.filter((edge) => mayBeMember(edge) && edge.streak >= 2 && !edge.isIncidental);
+    const guess = (edge: Edge): NodeId | undefined => {
+      const near = asked.filter(({ address, port }) => port === edge.port && this.#addresses.isNearMember(address));
+      if (near.length !== 1 || near[0] !== edge) return undefined;
+      const members = listeners.get(edge.port)?.filter((id) => this.#addresses.addressOf(id) === undefined);
+      return members?.length === 1 ? members[0] : undefined;
+    };
+    this.#hints.update(asked, guess, nowMs);
+    for (const edge of unknown)
+      if (!isEarned(edge)) edge.isAmbiguous = mayBeMember(edge) && !this.#hints.isUnanswered(edge, nowMs);
   }
 
   /** Returns what this machine and its servers have seen of its connections, without the connections of Starling. */

@@ -31,11 +31,12 @@ export interface Use {
   readonly awaitsServer: boolean;
 }
 
-/** The client's end of lasting connections to an unknown server. A member that has the other end answers with a `Match`. */
+/** The client's end of connections to an unknown server. A member that has the other end answers with a `Match`. */
 export interface Hint {
   readonly port: number;
+  /** The client's ports of lasting connections. Empty in a hint about short connections. */
   readonly clientPorts: readonly number[];
-  /** The number of all connections from the client to that server and port. */
+  /** The number of the client's open connections to that server and port, or of its short connections in 30 s. */
   readonly connections: number;
 }
 

@@ -78,7 +78,13 @@ export class TownMachine {
   constructor(name: string, time: VirtualTime) {
     this.name = name;
     this.id = createHash('sha256').update(name).digest('hex');
-    const counters: Record<string, number> = { ActiveOpens: 0, AttemptFails: 0, OutRsts: 0, TCPTimeouts: 0 };
+    const counters: Record<string, number> = {
+      ActiveOpens: 0,
+      PassiveOpens: 0,
+      AttemptFails: 0,
+      OutRsts: 0,
+      TCPTimeouts: 0,
+    };
     const host = new MemoryHost(time);
     time.scheduler.every(15_000, () => {
       for (const [counter, rate] of Object.entries(this.rates)) counters[counter] = (counters[counter] ?? 0) + rate;
