@@ -242,6 +242,16 @@ describe('no message is sent', () => {
     ]);
   });
 
+  it('for one failed sandbox before a slow start', async () => {
+    const cluster = await start();
+    blockStarts(cluster, 'no address');
+    await cluster.fleet.run('4s');
+    // The pod stays pending, but no further event is sent.
+    cluster.machineFaults.set('node-2', 'slow pull');
+    await cluster.fleet.run('100s');
+    expect(cluster.fleet.takeTexts()).toEqual([]);
+  });
+
   it('for the new kinds of findings after an upgrade', async () => {
     const cluster = await start({ STARLING_WORKLOADS: 'show', STARLING_KUBERNETES_PARTIAL_FAULTS: 'show' });
     cluster.replacePods('shop/web', 'missing Secret');

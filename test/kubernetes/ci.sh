@@ -54,7 +54,7 @@ STARLING_TEST_TIMED_DONE=$results/timed-done run_tests timed "$timed" >"$results
 timed_run=$!
 while [ ! -e "$results/timed-done" ] && kill -0 "$timed_run" 2>/dev/null; do sleep 1; done
 step "the timed tests are over"
-run_tests rest --maxWorkers 4 --exclude "$alone" --exclude "$timed"
+run_tests rest --maxWorkers 3 --exclude "$alone" --exclude "$timed"
 wait "$timed_run"
 cat "$results/timed.log"
 step "all tests are over"

@@ -22,6 +22,7 @@ const recordings = {
   'exit 0': 'worker',
   quota: 'limited',
   webhook: 'api',
+  'slow pull': null,
 } as const;
 
 export type PodFault = keyof typeof recordings;
@@ -262,6 +263,7 @@ export class MadeUpCluster {
   }
 
   #warn(fault: PodFault, object: string, machine: string): void {
+    if (recordings[fault] === null) return;
     const isOfPod = fault !== 'quota' && fault !== 'webhook';
     const warning = events
       .filter(

@@ -266,3 +266,16 @@ it('one member cannot pose as most machines by repeating a part', async () => {
   expect(decodeWith(failed)?.parts).toHaveLength(1);
   expect(decodeWith([...failed, ...failed])).toBeNull();
 });
+
+it('one member with a cluster of its own cannot call the API server slow', () => {
+  const quality = { usualMs: 20, slow: { isConfirmed: true, sinceMs: 1, typicalMs: 3_000 }, unreliable: null };
+  machineOf('n5').details = {
+    isNotifying: true,
+    parts: [{ part: 'api-server', state: 'working', sinceMs: 0, quality }],
+  };
+  const { record, ...view } = currentView();
+  const withScope: FinderView['record'] = (kind, id) =>
+    kind.name === 'machines' && id === 'n5' ? ({ scope: 'other', machines: [] } as never) : record(kind, id);
+  expect(clusterHealthFindings({ ...view, record: withScope })).toEqual([]);
+  expect(clusterHealthFindings({ ...view, record: withScope, asOf: { ...view.asOf, node: 'n5' } })).toHaveLength(1);
+});

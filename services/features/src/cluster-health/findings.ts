@@ -3,6 +3,7 @@ import type { Finding } from '@starling/contract';
 import { subjectId } from '../base/graph/subject.js';
 import { type FinderView, type FindingDraft, withText } from '../finder.js';
 import { type CommonFault, findCommonFault, type MachineFault } from '../shared/common-fault.js';
+import { watcherCount } from '../shared/kubernetes/agreement.js';
 import { groupBy } from '../shared/statistics.js';
 import { decideVerdict, reportDegradation, type Verdict } from '../shared/verdicts/verdict.js';
 import { allParts, leaseParts, type Part } from './details-record.js';
@@ -72,6 +73,8 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
   const nowMs = Date.parse(view.asOf.time);
   return [...groupBy(observationsOf(view), ({ scope }) => scope)].flatMap(([scope, observations]) => {
     const isNotifying = observations.filter((one) => one.isNotifying).length > observations.length / 2;
+    // A lying node could claim to be the only node of another cluster, and speak for a part of every cluster.
+    const isTrusted = observations.some(({ node }) => node.id === view.asOf.node || node !== observations[0]?.node);
     const findings = allParts.flatMap((part) => {
       const all = observations.filter((observation) => observation.part === part);
       const verdict = decideVerdict(all, { nowMs, roundMs: (all[0]?.windowMs ?? 0) / 2 });
@@ -79,10 +82,15 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
       const isReleased = (clusterParts as readonly Part[]).includes(part);
       return [
         ...failures(part, all, verdict, nowMs).map((finding) => ({ ...finding, isQuiet: !isReleased && !isNotifying })),
-        ...degradations(part, all, verdict).map((finding) => ({ ...finding, isQuiet: !isNotifying })),
+        ...(isTrusted ? degradations(part, all, verdict) : []).map((finding) => ({
+          ...finding,
+          isQuiet: !isNotifying,
+        })),
       ];
     });
-    return withEgress(findings, scope);
+    // A lost machine may have run both the API server and CoreDNS.
+    const hasLostMachine = view.nodes.some(({ state }) => state === 'failed' || state === 'suspect');
+    return hasLostMachine ? findings : withEgress(findings, scope);
   });
 }
 
@@ -99,9 +107,10 @@ function failures(
   );
   const common = findCommonFault(faults, all.length);
   const down = all.filter(({ state }) => state === 'down');
-  // One watcher whose Lease stands still has a hanging kubelet.
+  // Kubelets can hang one by one, so the Leases of three of them must stand still, or of all in a smaller cluster.
+  const needed = part === 'writes' ? Math.min(watcherCount, all.length) : 0;
   if (onMachine === undefined)
-    return common?.affected === all.length && down.length > 0 ? [commonFailure(part, down, common)] : [];
+    return common !== null && common.affected >= needed && down.length > 0 ? [commonFailure(part, down, common)] : [];
   if (common?.isConfirmed === true && down.some(({ phase }) => phase === 'failed'))
     return [commonFailure(part, down, common)];
   // At the start and the end of a common fault, the machines disagree only because they probe at different moments.

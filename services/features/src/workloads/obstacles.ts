@@ -42,6 +42,8 @@ export interface Hindrance {
   /** The machine of the pod; empty if the pod has none, or if the machine is unknown. */
   readonly machine: string;
   readonly reason: Reason;
+  /** When the obstacle was last met, as Unix time. */
+  readonly atMs?: number;
 }
 
 export interface Place {

@@ -29,6 +29,8 @@ export const workloadLimits = {
   machinesPerWorkload: 4,
   /** The clocks of the machines differ, and the first warning can come before the change of the status. */
   warningLeadMs: 10_000,
+  /** In its first minute, a lasting obstacle repeats its event within this time, so an older obstacle has passed. */
+  repeatMs: 50_000,
   pods: { maxRequests: 3, refreshMs: 30_000 },
   services: { maxRequests: 1, refreshMs: 60_000 },
 } as const;
@@ -181,7 +183,7 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
       else if (pod === null || (isPlaceable && pod?.isPending === false)) continue;
       else if (isCurrent || (history === undefined && isPlaceable && pod?.isPending === true)) {
         const reason = obstacle === 'crash' && pod?.lastEnd === 'out-of-memory' ? 'out-of-memory' : obstacle;
-        hindrances.push({ workload, machine: machine || (pod?.machine ?? ''), reason });
+        hindrances.push({ workload, machine: machine || (pod?.machine ?? ''), reason, atMs });
       }
     }
     this.#pods.refresh(wantedPods, this.#options.clock.now().monotonicMs);
@@ -196,7 +198,10 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
     agreed: readonly WorkloadReport[],
     nowMs: number,
   ): WorkloadReport[] {
-    const places = placesOf(hindrances, (name) => histories.get(name)?.workload, machineCount);
+    // Kubernetes throttles repeated events after some minutes, so a place that is already reported needs no fresh event.
+    const isReported = agreed.some(({ state, isOverdue }) => state === 'blocked' && isOverdue);
+    const lasting = hindrances.filter(({ atMs = nowMs }) => isReported || nowMs - atMs < workloadLimits.repeatMs);
+    const places = placesOf(lasting, (name) => histories.get(name)?.workload, machineCount);
     const firing = this.#blocked.update(
       places.map(({ machine }) => machine),
       nowMs,
