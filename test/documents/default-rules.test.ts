@@ -16,7 +16,11 @@ import { Machine, telemetryAt } from '../../services/node/src/telemetry/machine.
 const rules = Object.entries(defaultRules as Rules);
 const linkRules = rules.filter(([, { metric }]) => metric.startsWith('starling.link.'));
 /** The tests of these features evaluate their default rules on made-up machines. */
-const testedElsewhere = new Set([...Object.keys(expectationCauses), ...Object.keys(resourceCauses)]);
+const testedElsewhere = new Set([
+  ...Object.keys({ ...expectationCauses, ...resourceCauses }),
+  'disk-stalled',
+  'unit-throttled',
+]);
 const machine = new Machine();
 const measured: Reading[] = [];
 

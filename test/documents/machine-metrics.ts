@@ -24,7 +24,9 @@ export const meanings: Readonly<Record<string, string>> = {
   'system.filesystem.usage': 'Free bytes of each local file system, as `df` shows them',
   'system.filesystem.utilization': 'Used share of each local file system, as `df` shows it',
   'starling.filesystem.inode.utilization': 'Used share of the inodes of each local file system',
-  'starling.filesystem.read_only': '1 if the file system cannot be written, which may follow a disk error',
+  'starling.filesystem.read_only': '1 if the file system cannot be written, according to the table of mounts',
+  'starling.filesystem.forced_read_only':
+    '1 if an error has made the file system [read-only](../detect/resources.md#storage); published during a condition',
   'starling.filesystem.errors': 'Errors that ext4 or btrfs has recorded since its last check, if there are any',
   'starling.raid.degraded':
     '1 while a disk of a Linux RAID, of btrfs or of a ZFS pool has failed or is missing, or a Linux RAID is inactive',
@@ -47,6 +49,8 @@ export const meanings: Readonly<Record<string, string>> = {
   'starling.open_file.count': 'Open files of the machine',
   'starling.kernel.limit.utilization':
     'Used share of each [limit of the kernel](../detect/resources.md#limits-of-the-kernel)',
+  'starling.kernel.limit.refusals':
+    'Packets and entries that the kernel dropped because a table was full; published during a condition',
   'system.paging.utilization': 'Used share of the swap space',
   'starling.swap.shortage_ratio':
     'Used share of the swap space while less than a tenth of the memory is available; otherwise 0',

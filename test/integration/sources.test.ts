@@ -38,7 +38,9 @@ const failuresOf = (node: NodeProcess, id: string, count: number) =>
     `${count} sources have failed`,
     async () => {
       const conditions = (await node.node(id))?.conditions ?? [];
-      const texts = conditions.filter((one) => one.id.startsWith('source-failed')).map(({ text }) => text);
+      const texts = conditions
+        .filter((one) => /^(?:source-failed|mount-unusable)/.test(one.id))
+        .map(({ text }) => text);
       return texts.length === count && texts.sort();
     },
     90_000,
@@ -70,8 +72,8 @@ it('mounts that hang are conditions, and stop neither other measurements nor the
   machine.write('proc/self/mountinfo', mounts.join(''));
   const a = network.run({ ...(await network.prepare('a', [], settingsOfMachine())), prefix });
   expect(await failuresOf(a, await a.id(), 6)).toEqual([
+    ...hung.map((point, i) => `${point} cannot be used: it does not answer; type: ${types[i]}`),
     `Cannot read directory ${machine.root}/metrics: no answer within 10 s`,
-    ...hung.map((point) => `Cannot read mount ${point}: it does not answer`),
   ]);
   await eventually('/data is measured', () => a.metric('system_filesystem_utilization_ratio', '"/data"').then(Boolean));
   // The request for the directory of text files holds a thread, so only the signal can end the process.

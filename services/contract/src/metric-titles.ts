@@ -24,6 +24,8 @@ const titles: Readonly<Record<string, string>> = {
   'system.filesystem.usage': 'Disk $',
   'starling.filesystem.inode.utilization': 'Inodes of $ used',
   'starling.filesystem.read_only': 'Disk $ is read-only',
+  'starling.filesystem.forced_read_only': 'Disk $ is read-only after an error',
+  'starling.disk.stalled': 'Disk $ has stalled',
   'system.disk.io': 'Disk I/O $',
   'starling.check.up': 'Check passed $',
   'starling.check.duration': 'Check duration $',

@@ -113,6 +113,25 @@ export const acts: Readonly<Record<string, Act>> = {
       Object.assign(machine.mount('/srv'), { usedBytes, grownBytesPerSecond: 0 });
     },
   },
+  'a first backup fills a disk to 84 % in five minutes': {
+    on: ['search-1'],
+    perWeek: 1,
+    run: async (machine, fleet) => {
+      const { usedBytes, sizeBytes } = machine.mount('/srv');
+      machine.mount('/srv').grownBytesPerSecond = (0.84 * sizeBytes - usedBytes) / 300;
+      await fleet.sleep('5m');
+      Object.assign(machine.mount('/srv'), { usedBytes, grownBytesPerSecond: 0 });
+    },
+  },
+  'an administrator remounts a disk read-only for a minute': {
+    on: ['ops-1'],
+    perWeek: 2,
+    run: async (machine, fleet) => {
+      machine.mount('/srv').isReadOnly = true;
+      await fleet.sleep('1m');
+      machine.mount('/srv').isReadOnly = false;
+    },
+  },
   'logrotate frees the disk, and rotates the log of dpkg': {
     on: all,
     perWeek: 42,

@@ -43,7 +43,7 @@ const repeatWindowMs = 10_000;
 
 /** These default rules read the CPUs and the memory of the real machine, or its waiting for disks, which other tests use. */
 const sharedRules = [
-  ...['cpu-busy', 'cpu-steal', 'cpu-throttled', 'temperature', 'io-pressure'],
+  ...['cpu-busy', 'cpu-steal', 'cpu-throttled', 'temperature', 'io-pressure', 'disk-stalled', 'disk-growing'],
   ...['memory-used', 'memory-pressure', 'memory-limit', 'out-of-memory', 'running-out', 'swap-full', 'swap-thrashing'],
 ];
 /** All other default rules are on. Those about space look only at the host's own disk. */

@@ -1,4 +1,4 @@
-/** The default rules about a machine's workloads: OOM kills at a memory limit, and failed systemd units. */
+/** The default rules about a machine's workloads: OOM kills at a memory limit, and failed or throttled systemd units. */
 import type { Causes } from '../cause.js';
 
 export const consumerCauses: Causes = {
@@ -32,6 +32,23 @@ export const consumerCauses: Causes = {
       metric: 'starling.systemd.unit_failed',
       above: 0,
       text: 'Failed systemd unit: {unit}',
+    },
+  },
+  'unit-throttled': {
+    class: 'machine',
+    about: ['unit', 'unit'],
+    effect: 'impairs',
+    isFaultMetric: true,
+    phrases: ['has a throttled systemd unit', 'have throttled systemd units'],
+    meaning:
+      'A service has used up its `CPUQuota` nearly all the time. That is the purpose of a quota on a batch job, so the finding only explains other findings, such as a slow check.',
+    advice: 'Raise or remove `CPUQuota`, unless the unit is meant to run slowly.',
+    isQuiet: true,
+    rule: {
+      metric: 'starling.systemd.unit_throttled_ratio',
+      above: 0.8,
+      overSeconds: 120,
+      text: '{unit} was throttled by its CPU quota {value} of the time in the last {over}',
     },
   },
   'unit-failed-minor': {

@@ -13,6 +13,8 @@ export interface Usage {
 
 export interface GroupUsage extends Usage {
   readonly cacheBytes: number;
+  /** The scheduling periods in which the cgroup used up its CPU quota. Only cgroup v2 is asked. */
+  readonly throttledPeriods?: number;
   /**
    * False if the kernel does not account this cgroup's memory, as on Raspberry Pi OS. The memory usage then reads as 0.
    */
@@ -59,8 +61,10 @@ function version2({ read }: Machine): Cgroups {
     isExact: true,
     usage: (path) => {
       const memory = read(`${mountpoint}${path}/memory.stat`);
+      const cpu = read(`${mountpoint}${path}/cpu.stat`);
       return {
-        cpuSeconds: fieldOf(read(`${mountpoint}${path}/cpu.stat`), 'usage_usec') / 1e6,
+        cpuSeconds: fieldOf(cpu, 'usage_usec') / 1e6,
+        throttledPeriods: fieldOf(cpu, 'nr_throttled'),
         memoryBytes: fieldOf(memory, 'anon') + fieldOf(memory, 'shmem'),
         hasMemoryAccounting: memory !== '',
         cacheBytes: fieldOf(memory, 'file') - fieldOf(memory, 'shmem'),

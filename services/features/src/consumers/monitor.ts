@@ -5,7 +5,7 @@ import { describeCulprit, type MachineUsage, UsageMeter } from './culprit.js';
 import { MemoryGrowth } from './growth.js';
 import { KillLog } from './kill-log.js';
 import { type Kill, type MachineKills, withUnitResults } from './oom-kills.js';
-import type { Resource, TopConsumers } from './record.js';
+import type { Consumer, Resource, TopConsumers } from './record.js';
 import { Scanner } from './scanner.js';
 import { orUnknown } from '../shared/machine/errors.js';
 import { fieldOf } from '../shared/machine/files.js';
@@ -17,6 +17,8 @@ import type { Machine } from '../shared/machine/machine.js';
 export const minIntervalMs = 2_000;
 /** Below this memory utilization, an OOM kill is more likely due to a workload's own limit than to a full machine. */
 const plentyOfMemory = 0.8;
+/** A service has a series about its CPU quota only while it is throttled for this share of the time. */
+const notableThrottling = 0.5;
 
 /** Maps metric names to CPU, memory or I/O. Matching by metric lets users' own rules name the largest consumer too. */
 const resourcePatterns: readonly (readonly [RegExp, Resource])[] = [
@@ -50,6 +52,8 @@ export class ConsumerMonitor {
   /** The machine's highest memory utilization since OOM kills were last counted; undefined if it is unknown. */
   #peakUtilization: number | undefined;
   #utilization: number | undefined;
+  #throttled: readonly Consumer[] = [];
+  #hasStalledDisk = false;
 
   constructor(machine: Machine, isScanning: boolean, areFailedUnitsReported: () => boolean = () => true) {
     this.#areFailedUnitsReported = areFailedUnitsReported;
@@ -63,9 +67,10 @@ export class ConsumerMonitor {
     return this.#top;
   }
 
-  onReadings(readings: readonly Reading[]): void {
+  onReadings(readings: readonly Reading[], isComplete = false): void {
     const value = readings.find(({ metric }) => metric.name === 'system.memory.utilization')?.value;
     this.#utilization = value;
+    if (isComplete) this.#hasStalledDisk = readings.some(({ metric }) => metric.name === 'starling.disk.stalled');
     this.#meter.onReadings(readings);
     if (value !== undefined) this.#peakUtilization = Math.max(this.#peakUtilization ?? 0, value);
   }
@@ -87,12 +92,26 @@ export class ConsumerMonitor {
     return this.#totalKills === undefined ? [] : this.#kills.readings(now.monotonicMs - windowMs);
   }
 
+  throttlingReadings(): Reading[] {
+    return this.#throttled.map(({ name: unit, value }) => ({
+      metric: {
+        name: 'starling.systemd.unit_throttled_ratio',
+        attributes: { unit },
+        unit: '1',
+        type: 'gauge',
+        exponent: -2,
+      },
+      value: Math.min(1, value),
+    }));
+  }
+
   /**
    * Returns the phrase that names the culprit for an alert on this metric, such as `most: shop/postgres-0, 11.0 GiB`.
    */
   explain(metric: string, now: Now, hasBegun = false): string | undefined {
     const [, resource] = resourcePatterns.find(([pattern]) => pattern.test(metric)) ?? [];
-    if (resource === undefined) return undefined;
+    // A stalled disk moves no bytes, so the workload that moves the most bytes uses another disk.
+    if (resource === undefined || (resource === 'io' && this.#hasStalledDisk)) return undefined;
     if (hasBegun) this.scan(now);
     // For an OOM kill alert, name the killed workload. The workload that uses the most memory now may be unrelated.
     if (metric.endsWith('oom_kills')) return this.#kills.describeVictim();
@@ -140,6 +159,7 @@ export class ConsumerMonitor {
     if (count > 0) this.#addKills(scan.kills, kills, monotonicMs);
     this.#top = { measuredMs: Math.round(wallMs), ...scan.top };
     this.#usage = usage;
+    this.#throttled = scan.throttled.filter(({ value }) => value >= notableThrottling);
     this.#growth.add(scan.top.memory, usage.memory, totalBytes);
     this.#scannedAtMs = monotonicMs;
     return true;

@@ -48,13 +48,14 @@ export const consumersFeature: Feature<typeof settings> = {
       : [unmeasuredReading('consumers', offReasons[consumers === 'auto' ? 'auto' : 'false'])];
     let published: TopConsumers | null = null;
     return {
-      onReadings: (readings) => {
-        monitor.onReadings(readings);
+      onReadings: (readings, isComplete) => {
+        monitor.onReadings(readings, isComplete);
         const { top } = monitor;
         if (top !== null && top !== published && isWatched()) publish(consumersKind, (published = top));
       },
       readings: () => [
         ...monitor.readings(clock.now(), 1_000 * (rule('out-of-memory')?.overSeconds ?? defaultKillSeconds)),
+        ...monitor.throttlingReadings(),
         ...(units?.readings() ?? []),
         ...notices,
       ],

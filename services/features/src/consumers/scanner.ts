@@ -15,6 +15,8 @@ export interface Scan {
    */
   readonly top: Readonly<Record<Resource, readonly Consumer[]>>;
   readonly kills: readonly Kill[];
+  /** The systemd services that have used up their CPU quota, each with the share of the periods in which it did. */
+  readonly throttled: readonly Consumer[];
 }
 
 interface NamedUsage extends Usage {
@@ -26,6 +28,8 @@ interface Group extends Workload, GroupUsage, MemoryEvents, Pick<KillEvidence, '
   readonly isRecreated: boolean;
 }
 
+/** The kernel and systemd hand out a CPU quota in periods of 100 ms by default. */
+const periodsPerSecond = 10;
 const noEvents: MemoryEvents = { kills: 0, limitHits: 0 };
 
 export class Scanner {
@@ -59,8 +63,13 @@ export class Scanner {
       seconds > 0 ? topOf(usage, (one, key) => increase(this.#usage.get(key)?.[counter], one[counter]) / seconds) : [];
     const top = { cpu: rateOf('cpuSeconds'), memory: topOf(usage, (one) => one.memoryBytes), io: rateOf('ioBytes') };
     const kills = hasKills ? attributeKills(this.#evidence(groups), newKills, this.#cgroups.isExact) : [];
+    const throttled = topOf(groups, ({ name }, path) => {
+      const before = this.#groups.get(path)?.throttledPeriods;
+      if (before === undefined || seconds === 0 || !name.endsWith('.service')) return 0;
+      return increase(before, groups.get(path)?.throttledPeriods ?? 0) / (seconds * periodsPerSecond);
+    });
     [this.#groups, this.#usage, this.#scannedAtMs] = [groups, usage, nowMs];
-    return { top, kills };
+    return { top, kills, throttled };
   }
 
   /**

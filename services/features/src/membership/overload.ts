@@ -69,7 +69,8 @@ export function withOverloadSymptoms(findings: readonly Finding[]): readonly Fin
     if (!finding.subject.nodes.some((node) => overloaded.has(node))) return finding;
     // A flapping connection is a diagnosis itself, which the graph would not inhibit.
     if (finding.cause === 'connection-flapping') return [];
-    return finding.cause === 'source-failed' ? { ...finding, about: subjectId('machine', finding.node) } : finding;
+    const isTimeout = finding.cause === 'source-failed' || finding.cause === 'mount-unusable';
+    return isTimeout ? { ...finding, about: subjectId('machine', finding.node) } : finding;
   });
 }
 

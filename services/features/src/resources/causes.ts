@@ -10,10 +10,46 @@ export const resourceCauses: Causes = {
     phrases: ['will soon run out of a resource', 'will soon run out of a resource'],
     meaning: 'The use of memory, a disk or a limit has grown steadily, and will reach 100 % soon at that rate.',
     advice: 'Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.',
-    rule: { metric: 'starling.time_left', below: 24 * 60 * minute, text: '{resource} will run out in {reason}' },
+    rule: {
+      metric: 'starling.time_left',
+      except: { growth: ['may end'] },
+      below: 24 * 60 * minute,
+      text: '{resource} will run out in {reason}',
+    },
+  },
+  'disk-growing': {
+    class: 'machine',
+    phrases: ['has a disk that fills quickly', 'have disks that fill quickly'],
+    meaning:
+      'A disk fills in a way that often ends in time: for less than three hours, as during a backup, or with images that the kubelet will delete.',
+    advice: 'If no backup, copy or image pull explains the growth, find what writes to the disk.',
+    isQuiet: true,
+    rule: {
+      metric: 'starling.time_left',
+      where: { growth: ['may end'] },
+      below: 24 * 60 * minute,
+      text: '{resource} will run out in {reason}, unless the growth ends',
+    },
+  },
+  'kernel-refusals': {
+    class: 'machine',
+    about: ['limit', 'limit'],
+    effect: 'impairs',
+    phrases: ['drops packets at a limit of its kernel', 'drop packets at limits of their kernels'],
+    meaning: 'A table of the kernel was full, perhaps only for a moment, so the kernel dropped packets or connections.',
+    advice:
+      'Look for a flood, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.',
+    rule: {
+      metric: 'starling.kernel.limit.refusals',
+      measure: 'increase',
+      above: 50,
+      overSeconds: 10 * minute,
+      text: "The kernel's table of {limit} overflowed in the last {over}; drops: {value}",
+    },
   },
   'kernel-limit': {
     class: 'machine',
+    about: ['limit', 'limit'],
     phrases: ['is near a limit of its kernel', 'are near limits of their kernels'],
     meaning:
       'A table or pool of the kernel is nearly full. At the limit, the kernel drops packets or fails system calls. Watches of inotify and `fs.aio-max-nr` are not measured.',
@@ -21,6 +57,8 @@ export const resourceCauses: Causes = {
       'Find what uses the resource, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.',
     rule: {
       metric: 'starling.kernel.limit.utilization',
+      // The count of neighbours includes permanent entries, to which the limit does not apply.
+      except: { limit: ['ARP entries', 'IPv6 neighbours'] },
       above: 0.9,
       critical: 0.98,
       overSeconds: minute,

@@ -25,7 +25,7 @@ const parts = 6;
 const partSizes = [8, 6, 4, 3, 2];
 const maxPoints = parts * 8;
 const minWindowMs = 140_000;
-const maxHorizonMs = 12 * hourMs;
+export const maxHorizonMs = 12 * hourMs;
 /**
  * If a resource has been filling for less than this time, the warning is delayed until the resource is about to run
  * out. This avoids false alarms from backups and cache warm-ups, which grow steadily for an hour or two and then stop.
@@ -50,7 +50,7 @@ const peakMargin = 0.02;
  * A utilization peak above this level is never remembered as harmless. If the utilization falls from so high, the cause
  * was probably a crash or an emergency cleanup.
  */
-const exhaustedShare = 0.95;
+export const exhaustedShare = 0.95;
 /** After a longer gap between two measurements, the forecast discards its data and starts again. */
 const maxPauseMs = 150_000;
 
@@ -77,6 +77,12 @@ class Resolution {
     if (this.points.push(mean) > maxPoints) this.points.shift();
     return mean;
   }
+}
+
+export interface Prediction {
+  readonly leftMs: number;
+  /** True if the growth has been steady for less than about three hours. */
+  readonly isYoung: boolean;
 }
 
 export class Forecast {
@@ -114,7 +120,7 @@ export class Forecast {
    * @param isForecasting true while a forecast is already reported; the limits are then looser, so that the finding
    * does not flap
    */
-  timeLeftMs(isForecasting: boolean): number | null {
+  predict(isForecasting: boolean): Prediction | null {
     const newest = this.#newest;
     if (newest === null || (!isForecasting && newest.share <= (this.#peak?.share ?? 0) + peakMargin)) return null;
     for (const { points } of [...this.#resolutions].reverse())
@@ -124,8 +130,9 @@ export class Forecast {
         const slope =
           window.length === parts * size && windowMs >= minWindowMs ? steadySlope(window, size, newest) : null;
         const leftMs = slope === null ? Number.POSITIVE_INFINITY : Math.max(0, 1 - newest.share) / slope;
-        const horizonMs = Math.min(2 * windowMs, windowMs < youngGrowthMs ? youngHorizonMs : maxHorizonMs);
-        if (leftMs <= horizonMs * (isForecasting ? 1.5 : 1)) return leftMs;
+        const isYoung = windowMs < youngGrowthMs;
+        const horizonMs = Math.min(2 * windowMs, isYoung ? youngHorizonMs : maxHorizonMs);
+        if (leftMs <= horizonMs * (isForecasting ? 1.5 : 1)) return { leftMs, isYoung };
       }
     return null;
   }

@@ -7,11 +7,14 @@
  *
  *     shop-1: memory will run out in about 12 minutes; growing: shop.service
  *
+ * disks.ts finds stalled disks, and names the devices and mount points in findings about storage.
  * causes.ts also has the built-in rules about kernel limits, swap and hardware.
  */
 import { orUnknown } from '../shared/machine/errors.js';
 import { consumerSettings } from '../shared/machine/settings.js';
 import type { Feature, RunningFeature } from '../feature.js';
+import { Disks } from './disks.js';
+import { storageGraph, withOneForecast } from './findings.js';
 import { InterfaceErrors } from './interface-errors.js';
 import { openFileCounter, ProcessLimits, processScanIntervalMs } from './process-limits.js';
 import { onMonotonicClock, onWallClock, peaksFile, peaksSaveIntervalMs } from './stored-peaks.js';
@@ -27,17 +30,21 @@ export const resourcesFeature: Feature<typeof consumerSettings> = {
     processLimits.scan();
     scheduler.every(processScanIntervalMs, () => processLimits.scan());
     const interfaceErrors = new InterfaceErrors(() => machine.read('/proc/net/dev'));
+    const disks = new Disks(machine);
     return {
+      graph: storageGraph,
+      review: withOneForecast,
+      reviewStage: 'filter',
       onReadings: (readings, isComplete) => {
         if (!isComplete) return;
         timeLeft.update(readings, clock.now().monotonicMs);
         orUnknown(() => interfaceErrors.update(readings));
       },
-      readings: () => [...processLimits.readings(), ...timeLeft.readings()],
-      explainCondition: (_rule, { name, attributes }) =>
-        name === 'system.network.errors'
-          ? interfaceErrors.describe(attributes['network.io.direction'] ?? '')
-          : undefined,
+      readings: () => [...processLimits.readings(), ...timeLeft.readings(), ...disks.readings()],
+      explainCondition: (rule, metric) =>
+        metric.name === 'system.network.errors'
+          ? interfaceErrors.describe(metric.attributes['network.io.direction'] ?? '')
+          : disks.explain(rule, metric),
     };
   },
 };

@@ -15,10 +15,13 @@ export interface ShareKind {
    * filling their memory.
    */
   readonly fromAfterBoot?: number;
+  /** True for the space or the inodes of a disk. A backup or a copy fills a disk just as a fault does, and then ends. */
+  readonly isDisk?: true;
 }
 
 export const timeLeftMetric = 'starling.time_left';
-const mountpoint = 'system.filesystem.mountpoint';
+export const mountpoint = 'system.filesystem.mountpoint';
+const disk = { from: 0.7, until: 0.9, isDisk: true } as const;
 
 /** The utilization metrics that get a forecast, by metric name. */
 export const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
@@ -27,15 +30,13 @@ export const shareKinds: ReadonlyMap<string, ShareKind> = new Map(
     'starling.swap.shortage_ratio': { resource: () => 'swap space', from: 0.6, until: 0.9 },
     'system.filesystem.utilization': {
       resource: (attributes) => `space on ${attributes[mountpoint]}`,
-      from: 0.7,
-      until: 0.9,
+      ...disk,
     },
     'starling.filesystem.inode.utilization': {
       resource: (attributes) => `inodes on ${attributes[mountpoint]}`,
-      from: 0.7,
-      until: 0.9,
+      ...disk,
     },
-    'starling.zfs.pool.utilization': { resource: ({ pool }) => `space in ZFS pool ${pool}`, from: 0.7, until: 0.9 },
+    'starling.zfs.pool.utilization': { resource: ({ pool }) => `space in ZFS pool ${pool}`, ...disk },
     'starling.kernel.limit.utilization': { resource: ({ limit = '' }) => limit, from: 0.6, until: 0.9 },
     'starling.process.limit.utilization': {
       resource: ({ limit, process }) => `${limit} of ${process}`,

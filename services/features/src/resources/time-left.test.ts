@@ -21,7 +21,7 @@ const conntrack = gauge('starling.kernel.limit.utilization', { limit: 'conntrack
 /** Returns repeatable noise between -1 and 1, without a trend. */
 const noise = (minute: number): number => (Math.sin(minute * 12_989.8) * 43_758.5) % 1;
 
-/** Returns the messages of the rule `running-out`, each with its minute. */
+/** Returns the messages of a rule, each with its minute. */
 function messagesOf(
   metric: Reading['metric'],
   minutes: number,
@@ -29,8 +29,9 @@ function messagesOf(
   stepSeconds: number,
   uptimeAtStartSeconds = 86_400,
   timeLeft = new TimeLeft(),
+  { rule = 'running-out', othersAt = (_minute: number): Reading[] => [] } = {},
 ) {
-  const conditions = new ConditionMonitor({ 'running-out': defaultRules['running-out']! });
+  const conditions = new ConditionMonitor({ [rule]: defaultRules[rule]! });
   const messages: { minute: number; text: string }[] = [];
   for (let second = 0; second <= minutes * 60; second += stepSeconds) {
     const minute = second / 60;
@@ -41,7 +42,7 @@ function messagesOf(
     messages.push(...(changes?.begun ?? []).map(({ text }) => ({ minute, text })));
     messages.push(...(changes?.ended ?? []).map(() => ({ minute, text: 'Resolved' })));
     const uptime = { metric: gauge('system.uptime'), value: uptimeAtStartSeconds + second };
-    timeLeft.update([uptime, { metric, value: Math.min(1, shareAt(minute)) }], second * 1_000);
+    timeLeft.update([uptime, { metric, value: Math.min(1, shareAt(minute)) }, ...othersAt(minute)], second * 1_000);
   }
   return messages;
 }
@@ -102,6 +103,7 @@ describe.each([10, 15])('with a reading every %i s', (step) => {
     ['one large file', disk, (minute) => (minute < 30 ? 0.4 : 0.88)],
     ['one large file that takes 90 s', disk, (minute) => 0.4 + 0.48 * Math.min(1, Math.max(0, minute - 30) / 1.5)],
     ['a backup that takes a fifth of the free space', disk, (minute) => 0.7 + 0.06 * Math.min(1, minute / 20)],
+    ['a first backup that takes five minutes', disk, (minute) => 0.3 + 0.54 * Math.min(1, minute / 5)],
     ['a first backup that takes an hour', disk, (minute) => 0.5 + 0.35 * Math.min(1, minute / 60)],
     ['a first backup that takes two hours', disk, (minute) => 0.4 + 0.49 * Math.min(1, minute / 120)],
     ['a buffer pool that fills at a constant rate', memory, (minute) => Math.min(0.78, 0.2 + 0.01 * minute)],
@@ -115,6 +117,33 @@ describe.each([10, 15])('with a reading every %i s', (step) => {
   ])('%s predicts nothing', (name, metric, shareAt) => {
     expect(messagesOf(metric, /daily|day|hours/.test(name) ? 1_500 : 150, shareAt, step)).toEqual([]);
   });
+});
+
+it('a leak that moves from the memory into the swap space is one message, until the leak is ended', () => {
+  const leak = (minute: number) => (minute < 60 ? Math.min(0.93, 0.3 + 0.03 * minute) : 0.3);
+  const othersAt = (minute: number): Reading[] =>
+    ['system.paging.utilization', 'starling.swap.shortage_ratio'].map((name) => ({
+      metric: gauge(name),
+      value: minute < 60 ? Math.max(0, (minute - 21) / 40) : 0,
+    }));
+  const messages = messagesOf(memory, 70, leak, 15, 86_400, new TimeLeft(), { othersAt });
+  expect(messages.map(({ minute, text }) => [minute < 60, text.slice(0, 11)])).toEqual([
+    [true, 'memory will'],
+    [false, 'Resolved'],
+  ]);
+});
+
+it('a forecast does not resolve while its resource stays exhausted', () => {
+  expect(messagesOf(memory, 60, (minute) => Math.min(0.96, 0.3 + 0.03 * minute), 15)).toHaveLength(1);
+});
+
+it('a disk that the kubelet will clean is shown, and sends no message', () => {
+  const images = (minute: number) => 0.4 + minute / 2_000;
+  const metric = { ...disk, name: 'starling.kubernetes.disk.utilization' };
+  const othersAt = (minute: number): Reading[] => [{ metric, value: images(minute) }];
+  const countOf = (rule: string) =>
+    messagesOf(disk, 900, images, 60, 86_400, new TimeLeft(), { rule, othersAt }).length;
+  expect([countOf('disk-growing'), countOf('running-out')]).toEqual([1, 0]);
 });
 
 it('the growing consumer is named, and not the largest one or one that explains little', () => {
@@ -146,10 +175,10 @@ it('network errors name the interface that has them now', () => {
   expect([errors.describe('receive'), errors.describe('transmit')]).toEqual(['on eth1', undefined]);
 });
 
-it('a weekly backup is reported only in its first week', () => {
+it('a weekly backup is shown only in its first week', () => {
   const week = 7 * 1_440;
   const backup = (minute: number) => (minute % week < 40 ? 0.5 + (0.38 * (minute % week)) / 40 : 0.5);
-  const messages = messagesOf(disk, week + 200, backup, 60);
+  const messages = messagesOf(disk, week + 200, backup, 60, 86_400, new TimeLeft(), { rule: 'disk-growing' });
   expect(messages.map(({ minute }) => minute < week)).toEqual([true, true]);
 });
 

@@ -3,8 +3,8 @@
  * `starling.time_left`.
  */
 import type { Reading } from '../feature.js';
-import { Forecast } from './forecast.js';
-import { type ShareKind, shareKinds, timeLeftMetric } from './share-kinds.js';
+import { exhaustedShare, Forecast, maxHorizonMs } from './forecast.js';
+import { mountpoint, type ShareKind, shareKinds, timeLeftMetric } from './share-kinds.js';
 import type { Peak } from './stored-peaks.js';
 
 /** A resource below this utilization gets no forecast, so that many nearly empty file systems cost no memory. */
@@ -29,10 +29,30 @@ const reliefShare = 0.05;
  */
 const warmUpSeconds = 15 * 60;
 
+interface Estimate {
+  readonly leftMs: number;
+  readonly atMs: number;
+  readonly share: number;
+  /** The used share of the swap space at the time of an estimate for the memory. */
+  readonly swapShare: number | undefined;
+  /** True if the growth often ends without harm. The rule `disk-growing` then shows the forecast without a notification. */
+  readonly mayEnd: boolean;
+  /** True if the growth has ended, but only because the resource is all but exhausted. */
+  readonly hasPaused?: boolean;
+}
+
 interface Tracked {
   readonly forecast: Forecast;
-  estimate: { readonly leftMs: number; readonly atMs: number; readonly share: number } | null;
+  estimate: Estimate | null;
 }
+
+interface Measured extends Pick<Estimate, 'atMs' | 'share' | 'swapShare'> {
+  /** True for a disk on which the kubelet deletes unused images. The rule `kubelet-disk-full` notifies if that fails. */
+  readonly isCleaned: boolean;
+}
+
+/** A rise of the swap space's used share by this much shows that a leak continues there. */
+const minSwapGrowth = 0.002;
 
 export class TimeLeft {
   /** The forecasts by resource name. */
@@ -65,7 +85,9 @@ export class TimeLeft {
    */
   update(readings: readonly Reading[], nowMs: number): void {
     const tracked = new Map<string, Tracked>();
-    const uptimeSeconds = readings.find(({ metric }) => metric.name === 'system.uptime')?.value;
+    const named = (name: string): Reading[] => readings.filter(({ metric }) => metric.name === name);
+    const uptimeSeconds = named('system.uptime')[0]?.value;
+    const cleaned = named('starling.kubernetes.disk.utilization').map(({ metric }) => metric.attributes[mountpoint]);
     const isWarmingUp = uptimeSeconds !== undefined && uptimeSeconds < warmUpSeconds;
     for (const { metric, value: share } of readings) {
       const kind = shareKinds.get(metric.name);
@@ -77,7 +99,14 @@ export class TimeLeft {
       this.#restoredPeaks.delete(resource);
       tracked.set(resource, entry);
       const from = isWarmingUp ? (kind.fromAfterBoot ?? kind.from) : kind.from;
-      if (share !== undefined) estimate(entry, { ...kind, from }, share, nowMs);
+      if (share === undefined) continue;
+      const swapShare = resource === 'memory' ? named('system.paging.utilization')[0]?.value : undefined;
+      const isCleaned =
+        metric.name === 'system.filesystem.utilization' && cleaned.includes(metric.attributes[mountpoint]);
+      entry.forecast.add(share, nowMs);
+      // The forecast for the memory follows a leak into the swap space, which then needs no forecast of its own.
+      if (resource === 'swap space' && entry.estimate === null && this.#tracked.get('memory')?.estimate) continue;
+      entry.estimate = nextEstimate(entry, { ...kind, from }, { share, atMs: nowMs, swapShare, isCleaned });
     }
     this.#tracked = tracked;
   }
@@ -86,22 +115,32 @@ export class TimeLeft {
   readings(): Reading[] {
     return [...this.#tracked].flatMap(([resource, { estimate: last }]): Reading[] => {
       if (last === null) return [];
-      const metric = { name: timeLeftMetric, attributes: { resource }, unit: 's', type: 'gauge', exponent: 0 } as const;
-      return [{ metric, value: Math.round(last.leftMs / 1_000), reason: describeTime(last.leftMs) }];
+      const attributes = { resource, ...(last.mayEnd && { growth: 'may end' }) };
+      const reason = describeTime(last.leftMs) + (last.hasPaused === true ? ' if its use grows again' : '');
+      const metric = { name: timeLeftMetric, attributes, unit: 's', type: 'gauge', exponent: 0 } as const;
+      return [{ metric, value: Math.round(last.leftMs / 1_000), reason }];
     });
   }
 }
 
-function estimate(entry: Tracked, { from, until }: ShareKind, share: number, nowMs: number): void {
-  const last = entry.estimate;
-  entry.forecast.add(share, nowMs);
-  if (last === null && (share < from || share > until)) return;
-  const leftMs = entry.forecast.timeLeftMs(last !== null);
-  if (leftMs !== null) entry.estimate = { leftMs, atMs: nowMs, share };
-  else if (last !== null) {
-    const isOver = nowMs - last.atMs > Math.max(minHoldMs, last.leftMs / 10);
-    if (isOver || share < last.share - reliefShare) entry.estimate = null;
+function nextEstimate({ forecast, estimate: last }: Tracked, kind: ShareKind, measured: Measured): Estimate | null {
+  const { share, atMs, swapShare, isCleaned } = measured;
+  if (last === null && (share < kind.from || share > kind.until)) return null;
+  const prediction = forecast.predict(last !== null);
+  if (prediction !== null) {
+    const mayEnd = isCleaned || (kind.isDisk === true && prediction.isYoung && last?.mayEnd !== false);
+    return { leftMs: prediction.leftMs, atMs, share, swapShare, mayEnd };
   }
+  if (last === null) return null;
+  const isRelieved = share < last.share - reliefShare;
+  if (!isRelieved && atMs - last.atMs <= Math.max(minHoldMs, last.leftMs / 10)) return last;
+  const swapGrowth = (swapShare ?? 0) - (last.swapShare ?? 1);
+  if (swapGrowth >= minSwapGrowth && share >= kind.from) {
+    const leftMs = Math.min(maxHorizonMs, ((1 - (swapShare ?? 0)) * (atMs - last.atMs)) / swapGrowth);
+    return { leftMs, atMs, share, swapShare, mayEnd: false };
+  }
+  // A resource that has stopped growing because it is full must not be announced as resolved.
+  return share >= exhaustedShare && !last.mayEnd ? { ...last, hasPaused: true } : null;
 }
 
 function describeTime(leftMs: number): string {

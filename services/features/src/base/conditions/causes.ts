@@ -13,6 +13,7 @@ export const conditionCauses: Causes = {
     advice: 'The finding names the source and the reason. Repair the source, or remove it from the settings.',
     rule: {
       metric: 'starling.source.failed',
+      except: { kind: ['mount'] },
       above: 0,
       text: 'Cannot read {kind} {source}: {reason}',
     },

@@ -158,7 +158,7 @@ it('reports each increase of a counter for an hour', () => {
 
 it('reports a file system that becomes read-only while it runs, until it is writable again', () => {
   const readOnly = (value: number) =>
-    gauge(`starling.filesystem.read_only`, { 'system.filesystem.mountpoint': `/${value}` });
+    gauge(`starling.filesystem.forced_read_only`, { 'system.filesystem.mountpoint': `/${value}` });
   const rig = new Rig();
   const change = (value: number) =>
     rig.read([0, 1].map((before) => ({ metric: readOnly(before), value: rig.nowMs === 0 ? before : value })));

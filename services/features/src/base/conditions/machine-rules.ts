@@ -25,7 +25,8 @@ export const machineRuleCauses: Causes = {
     class: 'machine',
     about: ['disk', 'system.filesystem.mountpoint'],
     phrases: ['will soon have a full disk', 'will soon have full disks'],
-    meaning: 'A file system has grown steadily for hours, and will be full within a day at that rate.',
+    meaning:
+      'A file system has grown for hours, and will be full within a day at that rate. With the default threshold, no notification is sent until `running-out` takes over.',
     advice: 'Find the files that grow, often logs or backups. Rotate those files, or enlarge the file system.',
     rule: {
       metric: 'system.filesystem.utilization',
@@ -54,11 +55,12 @@ export const machineRuleCauses: Causes = {
     about: ['disk', 'system.filesystem.mountpoint'],
     effect: 'stops',
     phrases: ['has a read-only disk', 'have read-only disks'],
-    meaning: 'A file system that was writable is now read-only. The kernel does this after disk errors.',
+    meaning:
+      'The kernel has made a file system read-only after an error. A remount of ext4 or XFS by an administrator does not count.',
     advice:
       'Look for I/O errors in `dmesg`. Check the disk and run `fsck` before you mount the file system for writing.',
     rule: {
-      metric: 'starling.filesystem.read_only',
+      metric: 'starling.filesystem.forced_read_only',
       measure: 'increase',
       above: 0,
       critical: 0,
@@ -68,6 +70,7 @@ export const machineRuleCauses: Causes = {
   },
   'filesystem-errors': {
     class: 'machine',
+    about: ['disk', 'system.device'],
     phrases: ['has file system errors', 'have file system errors'],
     meaning: 'The kernel has recorded errors in a file system.',
     advice: 'Check the disk with `smartctl -a`, make a backup, and then check the file system.',
@@ -75,6 +78,37 @@ export const machineRuleCauses: Causes = {
       metric: 'starling.filesystem.errors',
       above: 0,
       text: 'The file system on {system.device} has recorded errors: {value}. Check the disk, then the file system',
+    },
+  },
+  'disk-stalled': {
+    class: 'machine',
+    about: ['disk', 'system.device'],
+    effect: 'stops',
+    isFaultMetric: true,
+    phrases: ['has a stalled disk', 'have stalled disks'],
+    meaning:
+      'A disk completes none of its waiting requests, or a logical volume is suspended. Programs that use it hang.',
+    advice: 'Read `dmesg`, and check the disk or its storage service. `dmsetup info` shows a suspended volume.',
+    rule: {
+      metric: 'starling.disk.stalled',
+      above: 0.9,
+      critical: 0.9,
+      overSeconds: 30,
+      text: 'Disk {system.device} has stalled',
+    },
+  },
+  'mount-unusable': {
+    class: 'machine',
+    about: ['disk', 'source'],
+    effect: 'stops',
+    phrases: ['has a mount that does not work', 'have mounts that do not work'],
+    meaning: 'A mount hangs or answers with an error, as an NFS mount does whose server is down.',
+    advice: '`findmnt <mount point>` names the server or the device. Check that server, and the network path to it.',
+    rule: {
+      metric: 'starling.source.failed',
+      where: { kind: ['mount'] },
+      above: 0,
+      text: '{source} cannot be used: {reason}',
     },
   },
   'raid-degraded': {

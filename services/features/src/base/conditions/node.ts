@@ -20,7 +20,7 @@ import { conditionsKind } from './record.js';
 import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.js';
 import { type RuleSummaries, rulesKind } from './rules-record.js';
 import { RulesSource } from './rules-source.js';
-import { conditionsFile } from './saved-conditions.js';
+import { conditionsFile, withoutEarlierLoad } from './saved-conditions.js';
 import { unmatchedRuleFindings } from './unmatched-rules.js';
 import { RecentWithdrawals, withdrawalsKind, withdrawalTexts } from './withdrawals.js';
 
@@ -87,7 +87,8 @@ class OwnConditions {
   #savedKey: string;
 
   constructor(context: Context, source: RulesSource, state: State<SavedConditions>) {
-    const saved = state.loaded;
+    const bootedAtMs = (): number => context.clock.now().wallMs - context.machine.uptimeMs();
+    const saved = state.loaded && withoutEarlierLoad(state.loaded, bootedAtMs);
     this.#context = context;
     this.#source = source;
     this.#state = state;
@@ -96,7 +97,7 @@ class OwnConditions {
     // after all metrics have been measured once.
     const savedDoubts = saved?.current.filter(({ id }) => id.startsWith('rule-doubtful:')) ?? [];
     this.#monitor.setNotices([...savedDoubts, ...source.notices]);
-    this.#savedKey = keyOf(saved ?? { rules: [], current: [] });
+    this.#savedKey = keyOf(state.loaded ?? { rules: [], current: [] });
     // Publish the alerts from before the restart at once. Otherwise other nodes would briefly report them as resolved.
     if (saved === null) return;
     if (saved.current.length > 0) context.publish(conditionsKind, saved.current);

@@ -1,7 +1,9 @@
 /** The file `conditions.json`, which preserves firing alerts and the list of watched series across a restart. */
+import { causeOf } from '../../causes.js';
 import { type StateDeclaration, stored } from '../../shared/state.js';
 import type { SavedConditions } from './condition-monitor.js';
-import { severities } from './record.js';
+import { ruleOf } from './overflow.js';
+import { type Condition, severities } from './record.js';
 
 const { text, number, list, object, orNull } = stored;
 const filledText = { type: 'string', pattern: '[^]' } as const;
@@ -35,3 +37,21 @@ export const conditionsFile: StateDeclaration<SavedConditions> = {
     current: list(condition),
   }),
 };
+
+/**
+ * Drops the alerts about the use of memory and CPUs that fired before the machine booted, because the boot has ended that
+ * use. An alert about a past event, such as an OOM kill, stays.
+ */
+export function withoutEarlierLoad({ rules, current }: SavedConditions, bootedAtMs: () => number): SavedConditions {
+  const isOver = (alert: Condition | null): boolean => {
+    if (alert === null) return false;
+    const { about: [type] = [], rule } = causeOf(ruleOf(alert));
+    const isOfLoad = (type === 'memory' || type === 'cpu') && rule?.measure !== 'increase';
+    const isForecast = /^running-out:(?:memory|swap space)$/.test(alert.id);
+    return (isOfLoad || isForecast) && alert.sinceMs < bootedAtMs();
+  };
+  return {
+    rules: rules.map((rule) => ({ ...rule, series: rule.series.filter((saved) => !isOver(saved.condition)) })),
+    current: current.filter((alert) => !isOver(alert)),
+  };
+}

@@ -195,7 +195,7 @@ describe('a series without a value', () => {
 
 describe('a restart', () => {
   const readOnly = (value: number) =>
-    reading('starling.filesystem.read_only', value, { 'system.filesystem.mountpoint': '/d' });
+    reading('starling.filesystem.forced_read_only', value, { 'system.filesystem.mountpoint': '/d' });
   const kills = (value: number) => reading('starling.memory.machine_oom_kills', value, {}, { type: 'counter' });
 
   it('keeps conditions and their start, also while their windows fill or their series are late', () => {

@@ -9,6 +9,7 @@ export const subjectTypes = [
   'memory',
   'disk',
   'mount',
+  'limit',
   'route',
   'unit',
   'port',
@@ -40,6 +41,7 @@ export interface Subject {
  *
  *     machine, cpu, memory, route, resolver   (node)                 `resolver` without a node is the DNS of all machines
  *     disk, mount                             (node, '/data')        `disk` without a name is any disk of the machine
+ *     disk, limit                             (node, 'sda'), (node, 'conntrack entries')
  *     unit, port, job                         (node, 'redis.service'), (node, '6379'), (node, 'backup'); without a node,
  *                                             the port or job of that name on whichever machine has it
  *     zone                                    ('', 'zone-b')

@@ -1,6 +1,7 @@
 /** Space, inodes and state of the local file systems, and whether network file systems answer. */
 import type { Mount, Space } from '@starling/features/node';
 import type { Collected, Collector } from '../collector.js';
+import { ForcedReadOnly } from '../forced-read-only.js';
 import { MountProber } from '../mount-prober.js';
 import { type FileSystem, findFileSystems } from '../mounts.js';
 import { gauge, type Measurement, type Rank, rounding, unmeasurable } from '../reading.js';
@@ -24,6 +25,7 @@ export const filesystem: Collector = {
     const { ask, measuredRemotes = [], claimOf = (volume: string): string => volume } = machine.mounts ?? {};
     const prober = new MountProber(machine, closing, ask);
     const wanted = measuredRemotes.map((mountpoint) => mountpoint.replace(/(?<=.)\/+$/, ''));
+    const forcedReadOnly = new ForcedReadOnly(machine);
     let writable: ReadonlySet<string> = new Set();
     return async () => {
       const all = findFileSystems(machine.read);
@@ -40,8 +42,10 @@ export const filesystem: Collector = {
       const local = answers.filter(({ kind }) => kind !== 'remote');
       // File systems that are out of reach take no place among the leading file systems.
       local.sort((a, b) => Number(a.outcome.state === 'unmeasured') - Number(b.outcome.state === 'unmeasured'));
+      const forced = forcedReadOnly.find(local.map(({ mount }) => mount));
       const collected: Collected = [
         ...local.flatMap((answer, i) => withIdentity(measurementsOf(answer, i, canFillUp(answer.mount)), answer)),
+        ...local.flatMap((answer) => withIdentity([forcedReadOnlyOf(answer, forced)], answer)),
         ...measureZfsPools(local.flatMap(({ mount, outcome: { value } }) => (value ? { mount, space: value } : []))),
         ...answers.flatMap((answer) => reportOf(answer, canFillUp(answer.mount))),
         ...wanted
@@ -157,6 +161,15 @@ function measurementsOf({ kind, mount, name, outcome }: Answer, position: number
     },
     readOnly,
   ];
+}
+
+function forcedReadOnlyOf({ mount, name }: Answer, forcedDevices: ReadonlySet<string>): Measurement {
+  const attributes = { 'system.filesystem.mountpoint': name };
+  return {
+    metric: gauge('starling.filesystem.forced_read_only', '', rounding.whole, attributes),
+    value: mount.isReadOnly === undefined ? undefined : Number(forcedDevices.has(mount.device)),
+    rank: 'local',
+  };
 }
 
 /** Undefined for a file system without a fixed size or number of inodes. */

@@ -1,6 +1,8 @@
 import type { Collected, Collector } from '../collector.js';
+import { Increase, sum } from '../counters.js';
+import { OutgoingPorts } from '../outgoing-ports.js';
 import { parseNumber, type ReadText, words } from '../proc.js';
-import { gauge, rounding } from '../reading.js';
+import { counter, gauge, type Measurement, rounding } from '../reading.js';
 
 type Usage = readonly [used: number | undefined, limit: number | undefined];
 
@@ -51,17 +53,54 @@ function readUsages(read: ReadText, root: string, isIsolated: boolean): Readonly
   };
 }
 
+/** The table in /proc/net/stat that counts the refusals of each limit. */
+const refusalTables = {
+  'conntrack entries': 'nf_conntrack',
+  'ARP entries': 'arp_cache',
+  'IPv6 neighbours': 'ndisc_cache',
+};
+
+/** Returns a function that counts how often a table was full, which a gauge misses between two readings. */
+function countRefusals(read: ReadText, limit: string, table: string): () => Measurement[] {
+  const metric = counter('starling.kernel.limit.refusals', '{refusal}', rounding.whole, { limit });
+  const increases = new Map<string, Increase>();
+  let total = 0;
+  return () => {
+    // The table has one row of hexadecimal counts for each CPU.
+    const [header = [], ...rows] = read(`/proc/net/stat/${table}`).trim().split('\n').map(words);
+    if (rows.length === 0) return [];
+    const increaseOf = (column: string): number => {
+      const increase = increases.get(column) ?? new Increase();
+      increases.set(column, increase);
+      return increase.next(sum(rows.map((row) => Number.parseInt(row[header.indexOf(column)] ?? '0', 16))));
+    };
+    // Two packets that race for one conntrack entry count as both `drop` and `insert_failed`, also on healthy machines.
+    const dropped = Math.max(0, increaseOf('drop') - increaseOf('insert_failed'));
+    total += dropped + increaseOf('early_drop') + increaseOf('table_fulls');
+    return [{ metric, value: total, rank: 'local' }];
+  };
+}
+
 export const kernelLimits: Collector = {
   name: 'kernel-limits',
-  description: 'Used shares of the limits of the kernel, such as conntrack entries, open files and threads',
+  description:
+    'Used shares and refusals of the limits of the kernel, such as conntrack entries, open files and threads',
   speed: 'slow',
-  open: ({ read, root }) => {
+  open: (machine) => {
+    const { read, root } = machine;
     const hasSetting = (path: string): boolean => read(`/proc/sys/net/ipv4/${path}`) !== '';
     const isIsolated = hasSetting('ip_forward') && !hasSetting('neigh/default/gc_thresh3');
     // A limit that was notable once stays published, so that the descriptor does not change back and forth.
     const published = new Set(mainLimits);
-    return () =>
-      Object.entries(readUsages(read, root, isIsolated)).flatMap(([limit, [used, max]]): Collected => {
+    const tables = isIsolated && root === '' ? [] : Object.entries(refusalTables);
+    const refusals = tables.map(([limit, table]) => countRefusals(read, limit, table));
+    const ports = new OutgoingPorts(machine);
+    return async () => {
+      const usages = {
+        ...readUsages(read, root, isIsolated),
+        ...(!isIsolated && { 'ports to one destination': await ports.measure() }),
+      };
+      const shares = Object.entries<Usage>(usages).flatMap(([limit, [used, max]]): Collected => {
         if (isIsolated && networkLimits.test(limit) && (used === undefined || max === undefined))
           return [{ kind: 'collector', name: `limit of ${limit}`, state: 'unmeasured', reason: isolatedReason }];
         if (used === undefined || max === undefined || !(max > 0 && Number.isFinite(max))) return [];
@@ -70,5 +109,7 @@ export const kernelLimits: Collector = {
         const metric = gauge('starling.kernel.limit.utilization', '1', rounding.thousandth, { limit });
         return [{ metric, value, rank: published.has(limit) ? 'machine' : 'local' }];
       });
+      return [...shares, ...refusals.flatMap((count) => count())];
+    };
   },
 };

@@ -68,9 +68,9 @@ it.each<[string, (second: number) => Files]>([
     }),
   ],
   [
-    "100 % of the kernel's limit of ARP entries is in use",
-    () => ({
-      'proc/net/stat/arp_cache': 'entries  allocs\n00000400 00000001\n',
+    "The kernel's table of ARP entries overflowed in the last 10 min; drops: 66",
+    (second) => ({
+      'proc/net/stat/arp_cache': `entries  table_fulls\n00000400 000000${second === 0 ? '00' : '42'}\n`,
       'proc/sys/net/ipv4/neigh/default/gc_thresh3': '1024\n',
     }),
   ],

@@ -1,0 +1,137 @@
+/** Faults of storage and limits of the kernel, replayed from the files that a real kernel showed during each fault. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { Fleet } from './rig/fleet.js';
+import { hosts } from './rig/layouts.js';
+import type { Machine } from './rig/machine.js';
+
+type Files = Readonly<Record<string, string>>;
+
+const recorded = JSON.parse(readFileSync(new URL('rig/debian-12-faults.json', import.meta.url), 'utf8')) as {
+  readonly slaves: readonly string[];
+} & Readonly<Record<string, Files>>;
+
+function replay({ files }: Machine, moment: string): void {
+  for (const [path, text] of Object.entries(recorded[moment] ?? {})) files.write(path, text);
+}
+
+function prepare(machine: Machine): void {
+  replay(machine, 'healthy');
+  for (const [path, target] of Object.entries(recorded['links'] ?? {})) machine.files.link(path, target);
+  for (const path of recorded.slaves) machine.files.makeDirectory(path);
+}
+
+/** Replays the errors of /logs, as if they had just happened. */
+function breakLogs(machine: Machine): void {
+  replay(machine, 'wiped');
+  machine.files.write('/sys/fs/ext4/dm-2/last_error_time', `${Math.floor(machine.wallMs() / 1_000)}\n`);
+}
+
+/** Keeps requests waiting on vdb, while a service writes to vda. */
+function stall(machine: Machine, blockedProcesses: number): void {
+  const { files } = machine;
+  const others = recorded['stalled']?.['/proc/diskstats']?.replace(/^.*\n/, '');
+  files.write('/proc/diskstats', () => {
+    const ms = Math.floor(machine.uptimeMs());
+    return `254 0 vda 1 0 8 1 ${ms} 0 ${ms} 1 0 1 1\n${others?.replace(/22200|21016/g, String(ms))}`;
+  });
+  files.write('/proc/stat', files.read('/proc/stat').replace(/procs_blocked \d+/, `procs_blocked ${blockedProcesses}`));
+}
+
+async function start(count: number, overrides: Parameters<typeof hosts>[1] = () => ({ prepare })): Promise<Fleet> {
+  return Fleet.start({ machines: hosts(count, overrides), warmUp: '1m' });
+}
+
+it('an ext4 that an error made read-only is one message until it is mounted again, and a remount is none', async () => {
+  const fleet = await start(2);
+  const machine = fleet.machine('host-2');
+  replay(machine, 'remounted');
+  await fleet.run('1m');
+  expect(fleet.sentences()).toEqual([]);
+  breakLogs(machine);
+  await fleet.run('1m');
+  expect(fleet.takeTexts()).toEqual([
+    expect.stringMatching(/^.*host-2: \/logs has become read-only; device: vg-logs on vdb/),
+  ]);
+  machine.node.restart();
+  await fleet.run('1m');
+  expect(fleet.sentences()).toContainEqual(expect.stringContaining('/logs has become read-only'));
+  // The new mount is writable, although the superblock keeps its errors.
+  const lastError = machine.files.read('/sys/fs/ext4/dm-2/last_error_time');
+  machine.files.remove('/sys/fs/ext4/dm-2');
+  replay(machine, 'wiped');
+  machine.files.write('/sys/fs/ext4/dm-2/last_error_time', lastError);
+  await fleet.run('30s');
+  expect(fleet.sentences()).toEqual([
+    expect.stringMatching(/on dm-2 has recorded errors: 6.*vg-logs on vdb holds \/logs/),
+  ]);
+});
+
+it('a stalled disk and a suspended volume are one message each, and a miscounted request is none', async () => {
+  const fleet = await start(3);
+  const [miscounting, stalled, suspended] = fleet.machines as [Machine, Machine, Machine];
+  stall(miscounting, 0);
+  stall(stalled, 2);
+  stalled.pressure.io = 0.97;
+  stalled.service('systemd-journald').writtenBytesPerSecond = 500_000;
+  replay(suspended, 'suspended');
+  await fleet.run('3m');
+  const messages = fleet.takeTexts().join('\n');
+  expect(messages.match(/host-\d: .*/g)?.sort()).toEqual([
+    expect.stringMatching(/^host-2: Disk vdb has stalled; vdb holds \/backup, \/cont, \/data and 1 more/),
+    expect.stringMatching(/^host-3: Disk dm-0 has stalled; vg-data on vdb holds \/data/),
+  ]);
+  expect(fleet.findings().filter(({ cause }) => cause === 'io-pressure')).toMatchObject([
+    {
+      role: 'affected',
+      text: expect.stringMatching(/2 min; busiest disk: vdb, with \/backup, \/cont, \/data and 1 more$/),
+    },
+  ]);
+});
+
+it('refusals of the kernel are findings, and permanent neighbours are none', async () => {
+  const fleet = await start(3, () => ({ prepare, services: [{ name: 'report' }] }));
+  const [healthy, flooded, client] = fleet.machines as [Machine, Machine, Machine];
+  replay(healthy, 'permanentNeighbours');
+  let throttledPeriods = 0;
+  healthy.files.write(
+    '/sys/fs/cgroup/system.slice/report.service/cpu.stat',
+    () => `nr_throttled ${throttledPeriods}\n`,
+  );
+  fleet.every('1s', () => (throttledPeriods += 10));
+  replay(flooded, 'flooded');
+  replay(flooded, 'tooManyNeighbours');
+  replay(client, 'portsTaken');
+  const connection = { localAddress: '127.0.0.1', remoteAddress: '127.0.0.1', remotePort: 7_000, state: 1, uid: 0 };
+  client.connections.push(() =>
+    Array.from({ length: 100 }, (_, i) => ({ ...connection, localPort: 40_000 + i, inode: i })),
+  );
+  await fleet.run('200s');
+  expect(
+    fleet
+      .findings()
+      .map(({ sentence, isQuiet }) => sentence + (isQuiet ? ' (quiet)' : ''))
+      .sort(),
+  ).toEqual([
+    expect.stringMatching(/^host-1: report.service was throttled by its CPU quota .* \(quiet\)$/),
+    "host-2: The kernel's table of ARP entries overflowed in the last 10 min; drops: 66",
+    "host-2: The kernel's table of conntrack entries overflowed in the last 10 min; drops: 1.25 k",
+    "host-3: 100 % of the kernel's limit of ports to one destination is in use",
+  ]);
+});
+
+it('a machine that returns from a power cut does not show its old memory finding', async () => {
+  const fleet = await start(2, () => ({ services: [{ name: 'worker' }] }));
+  const machine = fleet.machine('host-2');
+  machine.service('worker').memoryBytes = 0.93 * machine.memoryBytes;
+  await fleet.until(() => fleet.findings().some(({ cause }) => cause === 'memory-used'), '3m');
+  await fleet.run('10s');
+  machine.cutPower();
+  machine.service('worker').memoryBytes = 0;
+  await fleet.run('30s');
+  machine.boot();
+  await fleet.until(() => fleet.isAnswering('host-2'), '3m');
+  await fleet.run('10s');
+  for (const { name } of fleet.machines)
+    expect(fleet.findings(name).map(({ cause }) => cause)).not.toContain('memory-used');
+});
