@@ -31,8 +31,8 @@ export async function waitForPeer(host: HostFolder, checkRunning: () => void): P
   const { STARLING_NAME: name, STARLING_SEEDS: seeds = '' } = host.settings('node');
   const startedAtMs = performance.now();
   await poll(startMs.usual, () => true).catch(() => {
-    process.stdout.write(`${name} is still starting. Waiting for up to ${startMs.longest / 60_000} minutes.\n`);
     checkRunning();
+    process.stdout.write(`${name} is still starting. Waiting for up to ${startMs.longest / 60_000} minutes.\n`);
     return poll(startMs.longest, () => true);
   });
   const startDurationMs = performance.now() - startedAtMs;
