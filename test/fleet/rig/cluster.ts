@@ -172,6 +172,7 @@ export class MadeUpCluster {
         desired: replicas,
         ready: pods.filter(({ isReady }) => isReady).length,
         isRollingOut,
+        lacksPods: pods.filter((pod) => pod.revision === revision).length < replicas,
         isPastDeadline: isRollingOut && this.fleet.nowMs - rolledOutAtMs > deadlineMs,
         revision: String(revision),
       };

@@ -174,13 +174,17 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
       if (!this.#isSelected(object)) continue;
       const workload = workloadOf(object, kind, histories);
       const history = histories.get(workload);
+      // An event about a pod that could not be created outlives the fault, and a rollout may go on for minutes.
+      if (kind !== 'Pod' && history?.workload.lacksPods !== true) continue;
       const isPlaceable = reasons[obstacle].minWorkloads !== undefined;
+      // A pod that has started has overcome these obstacles, such as a Secret or an image that came a moment late.
+      const preventsStart = isPlaceable || obstacle === 'configuration' || obstacle === 'image-absent';
       const isCurrent = history?.isComplete === false && atMs >= history.completeAtMs - workloadLimits.warningLeadMs;
       if (kind === 'Pod' && (isCurrent || obstacle === 'crash' || (history === undefined && isPlaceable)))
         wantedPods.push(object);
       const pod = kind === 'Pod' ? this.#pods.get(object) : undefined;
       if (obstacle === 'crash' && pod?.lastEnd === 'finished' && !unlive.has(object)) finishing.add(workload);
-      else if (pod === null || (isPlaceable && pod?.isPending === false)) continue;
+      else if (pod === null || (preventsStart && pod?.isPending === false)) continue;
       else if (isCurrent || (history === undefined && isPlaceable && pod?.isPending === true)) {
         const reason = obstacle === 'crash' && pod?.lastEnd === 'out-of-memory' ? 'out-of-memory' : obstacle;
         hindrances.push({ workload, machine: machine || (pod?.machine ?? ''), reason, atMs });

@@ -1,8 +1,16 @@
 /** The pure rules. test/fleet/kubernetes.test.ts has whole incidents. */
 import { expect, it } from 'vitest';
-import type { ClusterWorkload, Obstacle } from '../shared/kubernetes/cluster.js';
+import type {
+  ClusterWarning,
+  ClusterWorkload,
+  Obstacle,
+  WorkloadSnapshot,
+  WorkloadWatch,
+} from '../shared/kubernetes/cluster.js';
 import { workloadOfPod } from '../shared/kubernetes/pod-names.js';
+import { VirtualTime } from '../shared/virtual-time.fixture.js';
 import { placesOf } from './obstacles.js';
+import { WorkloadReporter } from './reporter.js';
 import { namespaceFilter, serviceOfHost } from './selection.js';
 
 const healthy: ClusterWorkload = {
@@ -11,6 +19,7 @@ const healthy: ClusterWorkload = {
   desired: 3,
   ready: 2,
   isRollingOut: false,
+  lacksPods: false,
   isPastDeadline: false,
   revision: '1',
 };
@@ -40,6 +49,47 @@ it.each<[Obstacle, string, string[]]>([
   });
   expect(placesOf(hindrances, (name) => statuses[name], 3).map(({ machine }) => machine)).toEqual(machines);
 });
+
+/** Returns the states that are overdue 70 s after a healthy workload has changed and has got a single warning. */
+async function overdueAfter(
+  change: Partial<ClusterWorkload>,
+  warning: Pick<ClusterWarning, 'object' | 'kind' | 'obstacle'>,
+  isPending = false,
+): Promise<string[] | undefined> {
+  const clock = new VirtualTime();
+  const workload = { ...healthy, name: 'shop/web' };
+  let snapshot: WorkloadSnapshot = { workloads: [workload], warnings: [] };
+  const watch: WorkloadWatch = {
+    snapshot: () => snapshot,
+    readPod: async () => ({ machine: 'n2', isPending, lastEnd: null }),
+    podsBehind: async () => [],
+    stop: () => undefined,
+  };
+  const options = { clock, graceMs: 150_000, isSelected: () => true, checkedServices: () => new Map() };
+  const reporter = new WorkloadReporter(watch, options);
+  const round = { members: [], nodes: [], previous: [], agreed: [] };
+  await reporter.report(round);
+  const warnings = [{ ...warning, machine: '', atMs: clock.now().wallMs }];
+  snapshot = { workloads: [{ ...workload, ...change }], warnings };
+  await reporter.report(round);
+  await clock.advance(70_000);
+  return (await reporter.report(round))?.reports.flatMap(({ state, isOverdue }) => (isOverdue ? state : []));
+}
+
+it('a failed call of a webhook counts during a rollout only until the pods have been created', async () => {
+  const warning = { object: 'shop/web-568b57c6d5', kind: 'ReplicaSet', obstacle: 'webhook' } as const;
+  expect(await overdueAfter({ isRollingOut: true, lacksPods: true }, warning)).toEqual(['blocked']);
+  expect(await overdueAfter({ isRollingOut: true }, warning)).toEqual([]);
+});
+
+it.each<Obstacle>(['configuration', 'image-absent'])(
+  'the obstacle %s shortens the grace time only until the pod has started',
+  async (obstacle) => {
+    const warning = { object: 'shop/web-568b57c6d5-fdws8', kind: 'Pod', obstacle };
+    expect(await overdueAfter({ ready: 0 }, warning, true)).toEqual(['died']);
+    expect(await overdueAfter({ ready: 0 }, warning, false)).toEqual([]);
+  },
+);
 
 it.each([
   ['shop/pay-568b57c6d5-fdws8', 'shop/pay'],

@@ -5,7 +5,7 @@ import { eventually } from '../../../../test/support/eventually.js';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
 import { recorded } from '../../../../test/support/recorded-cluster.js';
 import { openClient } from './client.js';
-import { podStateOf, watchWorkloads } from './workloads.js';
+import { podStateOf, warningOf, watchWorkloads } from './workloads.js';
 
 let api: FakeKubernetesApi;
 let watch: WorkloadWatch;
@@ -74,6 +74,8 @@ it.each(['listed', 'watched'])(
         'shop/web 2/2 volume',
         'shop/worker 0/1 crash',
       ]);
+    const lacking = snapshot().workloads.flatMap(({ name, lacksPods }) => (lacksPods ? name : []));
+    expect(lacking.sort()).toEqual(['hooked/api', 'hooked/cache', 'hooked/ds', 'quota/limited']);
     expect(JSON.stringify(recorded('Event'))).toMatch(/hunter2/);
     expect(JSON.stringify(snapshot())).not.toMatch(/hunter2|10\.244\./);
     expect(snapshot().warnings.filter(({ atMs }) => !(atMs > Date.UTC(2026, 0)))).toEqual([]);
@@ -87,6 +89,12 @@ it('a role without the right to list workloads is told from an API server that f
   await eventually('the watch is forbidden', () => watch.snapshot() === 'forbidden');
   api.refusal = { to: 'all', status: 503, message: 'unavailable' };
   await eventually('the watch has no answer', () => watch.snapshot() === null);
+});
+
+it('a pod that waits for the network plugin of a new machine meets no obstacle', () => {
+  const involvedObject = { kind: 'Pod', namespace: 'kube-system', name: 'logs-25mvr' };
+  const obstacleOf = (reason: string): string | undefined => warningOf({ involvedObject, reason })?.obstacle;
+  expect(['NetworkNotReady', 'FailedCreatePodSandBox'].map(obstacleOf)).toEqual([undefined, 'sandbox']);
 });
 
 it('the pods behind a Service come from its EndpointSlices', async () => {

@@ -36,7 +36,8 @@ const obstacles: readonly (readonly [reason: RegExp, message: RegExp, obstacle: 
     /no (?:available )?IP(?: addresse)?s|failed to assign an IP|range is full|No IPs currently available/i,
     'no-address',
   ],
-  [/^(?:FailedCreatePodSandBox|NetworkNotReady)$/, /^/, 'sandbox'],
+  // NetworkNotReady is no obstacle: every new machine reports it until its network plugin runs, and is NotReady meanwhile.
+  [/^FailedCreatePodSandBox$/, /^/, 'sandbox'],
   [/^Failed$/, /^Failed to pull image.*(?:not found|manifest unknown|denied|unauthorized)/is, 'image-absent'],
   [/^Failed$/, /^Failed to pull image/, 'image'],
   [/^(?:ErrImageNeverPull|InspectFailed)$/, /^/, 'image-absent'],
@@ -118,14 +119,15 @@ function nameOf(object: { readonly namespace?: string; readonly name?: string } 
   return `${object?.namespace}/${object?.name}`;
 }
 
-export function deploymentOf({ metadata, spec, status = {} }: V1Deployment): ClusterWorkload {
+function deploymentOf({ metadata, spec, status = {} }: V1Deployment): ClusterWorkload {
+  const lacksPods = status.conditions?.some(isCreationFailure) === true;
   return {
     name: nameOf(metadata),
     kind: 'Deployment',
     desired: metadata?.deletionTimestamp ? 0 : (spec?.replicas ?? 1),
     ready: status.readyReplicas ?? 0,
-    isRollingOut:
-      (status.replicas ?? 0) > (status.updatedReplicas ?? 0) || status.conditions?.some(isCreationFailure) === true,
+    isRollingOut: (status.replicas ?? 0) > (status.updatedReplicas ?? 0) || lacksPods,
+    lacksPods,
     isPastDeadline: status.conditions?.some(({ reason }) => reason === 'ProgressDeadlineExceeded') === true,
     revision: metadata?.annotations?.['deployment.kubernetes.io/revision'] ?? '',
   };
@@ -136,25 +138,27 @@ function isCreationFailure({ type, status }: { readonly type: string; readonly s
   return type === 'ReplicaFailure' && status === 'True';
 }
 
-export function statefulSetOf({ metadata, spec, status }: V1StatefulSet): ClusterWorkload {
+function statefulSetOf({ metadata, spec, status }: V1StatefulSet): ClusterWorkload {
   return {
     name: nameOf(metadata),
     kind: 'StatefulSet',
     desired: metadata?.deletionTimestamp ? 0 : (spec?.replicas ?? 1),
     ready: status?.readyReplicas ?? 0,
     isRollingOut: (status?.replicas ?? 0) > (status?.updatedReplicas ?? 0),
+    lacksPods: (status?.replicas ?? 0) < (spec?.replicas ?? 1),
     isPastDeadline: false,
     revision: status?.updateRevision ?? '',
   };
 }
 
-export function daemonSetOf({ metadata, status }: V1DaemonSet): ClusterWorkload {
+function daemonSetOf({ metadata, status }: V1DaemonSet): ClusterWorkload {
   return {
     name: nameOf(metadata),
     kind: 'DaemonSet',
     desired: metadata?.deletionTimestamp ? 0 : (status?.desiredNumberScheduled ?? 0),
     ready: status?.numberReady ?? 0,
     isRollingOut: (status?.currentNumberScheduled ?? 0) > (status?.updatedNumberScheduled ?? 0),
+    lacksPods: (status?.currentNumberScheduled ?? 0) < (status?.desiredNumberScheduled ?? 0),
     isPastDeadline: false,
     revision: metadata?.annotations?.['deprecated.daemonset.template.generation'] ?? '',
   };

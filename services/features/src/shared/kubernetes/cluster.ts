@@ -58,6 +58,8 @@ export interface ClusterWorkload {
   readonly ready: number;
   /** True while pods of an earlier template exist. */
   readonly isRollingOut: boolean;
+  /** True while the controller has not been able to create all pods that it wants. */
+  readonly lacksPods: boolean;
   /** True if the rollout of a Deployment has made no progress for its `progressDeadlineSeconds`. */
   readonly isPastDeadline: boolean;
   /** Changes with the pod template. Empty until the workload's controller has seen the workload. */
