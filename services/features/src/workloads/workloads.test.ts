@@ -50,7 +50,7 @@ it.each<[Obstacle, string, string[]]>([
   expect(placesOf(hindrances, (name) => statuses[name], 3).map(({ machine }) => machine)).toEqual(machines);
 });
 
-/** Returns the states that are overdue 70 s after a healthy workload has changed and has got a single warning. */
+/** Returns the states that are overdue 70 s after a healthy workload has changed and has got a warning twice. */
 async function overdueAfter(
   change: Partial<ClusterWorkload>,
   warning: Pick<ClusterWarning, 'object' | 'kind' | 'obstacle'>,
@@ -69,10 +69,12 @@ async function overdueAfter(
   const reporter = new WorkloadReporter(watch, options);
   const round = { members: [], nodes: [], previous: [], agreed: [] };
   await reporter.report(round);
-  const warnings = [{ ...warning, machine: '', atMs: clock.now().wallMs }];
-  snapshot = { workloads: [{ ...workload, ...change }], warnings };
-  await reporter.report(round);
-  await clock.advance(70_000);
+  for (let i = 0; i < 2; i++) {
+    const warnings = [{ ...warning, machine: '', atMs: clock.now().wallMs }];
+    snapshot = { workloads: [{ ...workload, ...change }], warnings };
+    await reporter.report(round);
+    await clock.advance(35_000);
+  }
   return (await reporter.report(round))?.reports.flatMap(({ state, isOverdue }) => (isOverdue ? state : []));
 }
 
