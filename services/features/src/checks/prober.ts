@@ -152,7 +152,7 @@ export class Prober {
     const now = clock.now();
     const isRaised = isConclusive(outcome) && attempts.takeExtraAttempt(now);
     const regularDelayMs = Math.max(staggerMs, start.monotonicMs + check.intervalMs - now.monotonicMs);
-    this.#schedule(task, isRaised ? Math.min(raisedIntervalMs, check.intervalMs) : regularDelayMs);
+    this.#schedule(task, isRaised ? raisedDelayMs(check.intervalMs, hasFailed) : regularDelayMs);
     if (!hasFailed || attempts.isDown) this.#record(task, result, attempts.failingSinceMs ?? start.wallMs);
     if (hasLevelChanged(before, attempts.quality)) onQuality();
   }
@@ -210,4 +210,12 @@ function createTask(check: ServiceCheck, earlier: EarlierVote | undefined, nowMs
     lastFailure: earlier?.quality?.failure ?? null,
     timer: undefined,
   };
+}
+
+/**
+ * Returns the delay of an extra attempt. A failure is repeated soon. Other extra attempts raise a check's rate at most
+ * twelvefold, because a user who asks for rare probes may be checking an API with a rate limit.
+ */
+export function raisedDelayMs(intervalMs: number, hasFailed: boolean): number {
+  return Math.min(intervalMs, hasFailed ? raisedIntervalMs : Math.max(raisedIntervalMs, intervalMs / 12));
 }

@@ -251,6 +251,20 @@ describe('a path that worked', () => {
     expect(town.findings()).toMatchObject([{ isQuiet: false }]);
   });
 
+  it('stays a note if two machines each lose one of their outside web servers', async () => {
+    const sockets = (lost: string, state?: typeof retrying) => [
+      ...outgoing(1, '198.51.100.7', 443),
+      ...outgoing(1, lost, 443, state),
+    ];
+    const { town, app, db } = await pair(sockets('198.51.100.8'), sockets('198.51.100.9'));
+    await town.run(5);
+    app.sockets = sockets('198.51.100.8', retrying);
+    db.sockets = sockets('198.51.100.9', retrying);
+    await town.run(3);
+
+    expect(town.findings()).toMatchObject([{ evidence: { failingClients: 2 }, isQuiet: true }]);
+  });
+
   it('stays a note if another machine loses a packet to some outside server with the same port', async () => {
     const working = outgoing(1, '198.51.100.7', 443);
     const { town, app, db } = await pair([...working, ...outgoing(1, '198.51.100.8', 443)], working);

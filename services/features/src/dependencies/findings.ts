@@ -4,6 +4,9 @@ import type { Finder, FinderView, FindingDraft } from '../finder.js';
 import { portFaults } from '../shared/served-ports.js';
 import { type FailingTarget, failingTargets } from './targets.js';
 
+/** On these ports of mail and web, two machines that each lose one of their many outside servers have no fault in common. */
+const publicPorts: readonly number[] = [25, 80, 443];
+
 export const dependencyFindings: Finder = (view) => failingTargets(view).flatMap((target) => findingOf(target, view));
 
 function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
@@ -35,7 +38,9 @@ function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
       failingClients: failing.length,
       workingClients: target.working.length,
     },
-    isQuiet: deciding.length === 1 && deciding.every(({ isPartial }) => isPartial),
+    isQuiet:
+      (deciding.length === 1 || (server === null && publicPorts.includes(port))) &&
+      deciding.every(({ isPartial }) => isPartial),
     ...(!isConfirmed && { suspicion: 'early' }),
   };
 }

@@ -23,6 +23,8 @@ export interface ResolverContext extends Pick<FeatureContext, 'machine' | 'clock
  * domain is no finding. The answer "no such name" counts as success, so the test also passes without internet access.
  */
 const publicNames = ['example.com', 'a.root-servers.net'];
+/** How long the second name takes the place of a first name that has failed. */
+const secondNameMs = 3_600_000;
 const probeIntervalMs = 60_000;
 const retryIntervalMs = 15_000;
 const publicFailureDelays = { forMs: 60_000 } as const;
@@ -48,8 +50,8 @@ export class ResolverObserver implements Observer {
   readonly #context: ResolverContext;
   readonly #attempts = new Attempts();
   readonly #publicFailure = new Sustained();
-  /** The name that was resolved last comes first. */
-  #names = publicNames;
+  /** Until this time the second name is asked first. Resolvers cache that name for days, so it hides a lost upstream. */
+  #prefersSecondNameUntilMs = Number.NEGATIVE_INFINITY;
   #answer: Answer = { reach: 'public', reason: '' };
   #expectsPublicNames = false;
   #published: ResolverHealth = { quality: goodQuality, publicFailure: null };
@@ -137,7 +139,8 @@ export class ResolverObserver implements Observer {
   async #ask(): Promise<Answer> {
     const { machine, probes, clock } = this.#context;
     const { servers, searchDomains } = parseResolvConf(machine.read('/etc/resolv.conf'));
-    const [name = '', otherName = ''] = this.#names;
+    const isSwapped = clock.now().monotonicMs < this.#prefersSecondNameUntilMs;
+    const [name = '', otherName = ''] = isSwapped ? [...publicNames].reverse() : publicNames;
     const reasons = new Set<string>();
     for (const server of servers) {
       const startMs = clock.now().monotonicMs;
@@ -155,7 +158,7 @@ export class ResolverObserver implements Observer {
       return (await Promise.all(queries)).some((result: DnsResult) => result.ok || result.isAnswered);
     };
     const [isPublic, isInternal] = await Promise.all([isResolved(otherName), isResolved(searchDomains[0])]);
-    if (isPublic) this.#names = [otherName, name];
+    if (isPublic) this.#prefersSecondNameUntilMs = isSwapped ? 0 : clock.now().monotonicMs + secondNameMs;
     return { reach: isPublic ? 'public' : isInternal ? 'internal' : 'none', reason };
   }
 }

@@ -111,6 +111,15 @@ describe('a suspicion', () => {
     expect(incidentsOf([suspected('port/db/6379'), down('check//shop')])).toEqual(['port/db/6379 check//shop']);
   });
 
+  it('is critical only if one of its victims is', () => {
+    const severityWith = (severity: Finding['severity']) => {
+      const port = { ...suspected('port/db/6379'), severity: 'critical' } as const;
+      const { findings } = groupFindings([port, { ...down('check//shop'), severity }], graphOf(shop));
+      return groupByIncident(findings).map((incident) => incident.severity);
+    };
+    expect([severityWith('warning'), severityWith('critical')]).toEqual([['warning'], ['critical']]);
+  });
+
   it('gives its earlier start to the finding that confirms it', () => {
     const { findings } = groupFindings([closed('port/db/6379', 1.5), suspected('port/db/6379')], graphOf(shop));
     expect(findings).toEqual([closed('port/db/6379', 0)]);

@@ -43,6 +43,9 @@ export function groupFindings(all: readonly Finding[], graph: Graph): Grouping {
       ...finding,
       ...(victims.length > 0 && { role: 'cause' }),
       ...(awaitsCause && { awaitsCause }),
+      // An unconfirmed fault may be a harmless restart, so it must not make a page out of its victims' warnings.
+      ...(finding.suspicion === 'early' &&
+        victims.every(({ severity }) => severity === 'warning') && { severity: 'warning' }),
       ...(finding.suspicion === 'planned' && !isAlerting && { isQuiet: true }),
     };
   });
