@@ -62,6 +62,12 @@ filesystem-read-only:
 filesystem-errors:
   alert: StarlingFilesystemErrors
   advice: Check the disk with `smartctl -a`, make a backup, and then check the file system.
+disk-stalled:
+  alert: StarlingDiskStalled
+  advice: Read `dmesg`, and check the disk or its storage service. `dmsetup info` shows a suspended volume.
+mount-unusable:
+  alert: StarlingMountUnusable
+  advice: "`findmnt <mount point>` names the server or the device. Check that server, and the network path to it."
 raid-degraded:
   alert: StarlingRaidDegraded
   advice: Find the disk with `mdadm --detail <array>`, and replace the disk.
@@ -92,6 +98,9 @@ memory-limit:
 unit-failed:
   alert: StarlingUnitFailed
   advice: Read `systemctl status <unit>`. Restart the unit, or clear the failure with `systemctl reset-failed <unit>`.
+unit-throttled:
+  alert: StarlingUnitThrottled
+  advice: Raise or remove `CPUQuota`, unless the unit is meant to run slowly.
 unit-failed-minor:
   alert: StarlingUnitFailedMinor
   advice: If the unit matters, read `journalctl -u <unit>`. `systemctl reset-failed` clears the finding.
@@ -230,6 +239,12 @@ no-sender:
 running-out:
   alert: StarlingRunningOut
   advice: Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.
+disk-growing:
+  alert: StarlingDiskGrowing
+  advice: If no backup, copy or image pull explains the growth, find what writes to the disk.
+kernel-refusals:
+  alert: StarlingKernelRefusals
+  advice: Look for a flood, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.
 kernel-limit:
   alert: StarlingKernelLimit
   advice: Find what uses the resource, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.

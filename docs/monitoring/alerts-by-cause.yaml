@@ -12,7 +12,7 @@ groups:
       - alert: StarlingFinding
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|dependency-unreachable|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|overloaded|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|job-interrupted|job-hanging|policy-invalid|silenced-everywhere|workload-down|rollout-stuck|pods-cannot-start"}
+            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|disk-stalled|mount-unusable|raid-degraded|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|unit-throttled|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|dependency-unreachable|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|connection-flapping|overloaded|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|notifications-failing|no-sender|running-out|disk-growing|kernel-refusals|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|probers-failing|job-failed|job-overdue|job-interrupted|job-hanging|policy-invalid|silenced-everywhere|workload-down|rollout-stuck|pods-cannot-start"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
               starling:target_node:timestamp{job=~"starling|starling-network"}
@@ -448,6 +448,34 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Check the disk with `smartctl -a`, make a backup, and then check the file system.
+      - alert: StarlingDiskStalled
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="disk-stalled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Read `dmesg`, and check the disk or its storage service. `dmsetup info` shows a suspended volume.
+      - alert: StarlingMountUnusable
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-unusable"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: "`findmnt <mount point>` names the server or the device. Check that server, and the network path to it."
       - alert: StarlingRaidDegraded
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
@@ -574,6 +602,20 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Read `systemctl status <unit>`. Restart the unit, or clear the failure with `systemctl reset-failed <unit>`.
+      - alert: StarlingUnitThrottled
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="unit-throttled"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Raise or remove `CPUQuota`, unless the unit is meant to run slowly.
       - alert: StarlingUnitFailedMinor
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
@@ -1190,6 +1232,34 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.
+      - alert: StarlingDiskGrowing
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="disk-growing"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: If no backup, copy or image pull explains the growth, find what writes to the disk.
+      - alert: StarlingKernelRefusals
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="kernel-refusals"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Look for a flood, or raise the limit with `sysctl`. docs/detect/resources.md names the setting of each limit.
       - alert: StarlingKernelLimit
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
