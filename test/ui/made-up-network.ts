@@ -21,6 +21,10 @@ export const situations = {
   'shop-leak': 'a service of the shop leaks memory',
   'shop-dns': 'the shop runs on Kubernetes, and cluster DNS is dead',
   'shop-bad-day': 'the shop has all three faults',
+  'shop-database': 'the database of the shop is dead',
+  'shop-path': 'a firewall blocks the path from one application to the database',
+  'shop-workload': 'a Kubernetes workload of the shop is dead',
+  'shop-two-faults': 'the database is dead, and an unrelated service leaks memory',
 } as const;
 export type Situation = keyof typeof situations;
 
@@ -31,6 +35,10 @@ const shopFaults: Partial<Record<Situation, readonly ShopFault[]>> = {
   'shop-leak': ['leak'],
   'shop-dns': ['dns'],
   'shop-bad-day': ['web-server', 'leak', 'dns'],
+  'shop-database': ['database'],
+  'shop-path': ['path'],
+  'shop-workload': ['workload'],
+  'shop-two-faults': ['database', 'leak'],
 };
 
 export interface MadeUpNetworkOptions {

@@ -14,9 +14,13 @@ import { type Vote, votesKind } from '../../services/features/src/checks/record.
 import { clusterHealthKind, clusterParts } from '../../services/features/src/cluster-health/record.js';
 import { expectationsKind } from '../../services/features/src/expectations/record.js';
 import { longSpans, monthKind } from '../../services/features/src/history/long/record.js';
+import { dependenciesKind, type Use } from '../../services/features/src/dependencies/record.js';
+import { portUnitsKind, suspicionsKind } from '../../services/features/src/expectations/evidence.js';
+import { workloadsKind } from '../../services/features/src/shared/kubernetes/workloads-record.js';
+import { servedPortsKind, tagOf } from '../../services/features/src/shared/served-ports.js';
 import type { MadeUpNode } from './made-up-node.js';
 
-export type ShopFault = 'web-server' | 'leak' | 'dns';
+export type ShopFault = 'web-server' | 'leak' | 'dns' | 'database' | 'path' | 'workload';
 
 const minute = 60_000;
 const hour = 60 * minute;
@@ -33,10 +37,22 @@ export const shopMachines = [
   { name: 'mail-1', zone: 'b', ports: { 22: 'ssh', 25: 'postfix', 993: 'dovecot' } },
 ] as const;
 
+/** The client's machine and unit, and the server's machine and port. */
+const shopUses = [
+  ['web-1', 'nginx', 'app-1', 8080],
+  ['web-1', 'nginx', 'app-2', 8080],
+  ['app-1', 'checkout', 'db-1', 5432],
+  ['app-2', 'checkout', 'db-1', 5432],
+  ['app-2', 'checkout', 'mail-1', 25],
+  ['ops-1', 'grafana', 'db-1', 5432],
+] as const;
+
 const checks: readonly ServiceCheck[] = [
   { name: 'shop', url: 'https://shop.example/health', machine: 'web-1' },
   { name: 'database', url: 'tcp://db-1:5432', machine: null },
   { name: 'mail', url: 'tls://mail.example:993', machine: 'mail-1' },
+  { name: 'checkout', url: 'http://app-1:8080/health', machine: null },
+  { name: 'payments', url: 'http://pay.shop.svc/health', machine: null },
 ].map((check, id) => ({
   ...check,
   id,
@@ -50,6 +66,7 @@ const checks: readonly ServiceCheck[] = [
   isOnEachNode: false,
   severity: 'critical',
   limits: {},
+  needs: [],
 }));
 
 export class MadeUpShop {
@@ -60,32 +77,44 @@ export class MadeUpShop {
   readonly #nodes: ReadonlyMap<string, MadeUpNode>;
   readonly #journals = new Map<string, JournalEntry[]>();
   readonly #nowMs: number;
+  /** How each failing check fails, and since when. */
+  readonly #failures = new Map<string, Pick<Vote, 'outcome' | 'status' | 'sinceMs'>>();
 
   constructor(nodes: readonly MadeUpNode[], faults: readonly ShopFault[], nowMs: number) {
     this.#nodes = new Map(nodes.map((node) => [node.name, node]));
     this.#nowMs = nowMs;
     const probers = ['ops-1', 'app-2', 'app-1'].map((name) => this.#node(name).id);
     this.assignment = new Map(
-      checks.slice(0, faults.includes('dns') ? 1 : 3).map((check) => [check, { regular: probers }]),
+      checks
+        .slice(0, faults.includes('dns') ? 1 : faults.includes('workload') ? 5 : 4)
+        .map((check) => [check, { regular: probers }]),
     );
     this.#note('mail-1', makeChange('upgraded', nowMs - 5 * hour, 'openssl, libssl3'));
     this.#note('app-1', makeChange('restarted', nowMs - 3 * hour, 'checkout.service'));
     const webDownMs = faults.includes('web-server') ? nowMs - 11 * minute : null;
     if (webDownMs !== null) this.#note('web-1', makeChange('upgraded', webDownMs - 2 * minute, 'nginx, nginx-common'));
+    if (webDownMs !== null) this.#failures.set('shop', { outcome: 'refused', status: 0, sinceMs: webDownMs });
+    if (!faults.includes('dns')) this.#plantDependencies(faults);
+    if (faults.includes('workload')) this.#plantDeadWorkload();
     if (faults.includes('leak')) this.#plantLeak();
     if (faults.includes('dns')) this.#plantDeadDns();
     this.pastIncidents = [this.#plantFullDisk(), this.#pastOutage()];
+    const isClosed = (owner: string): boolean =>
+      (owner === 'nginx' && webDownMs !== null) || (owner === 'postgresql' && faults.includes('database'));
     for (const { name, ports } of shopMachines) {
       const node = this.#node(name);
       const expectations = Object.entries(ports).map(([port, owner]) => {
-        const state = webDownMs !== null && owner === 'nginx' ? 'missing' : 'working';
+        const state = isClosed(owner) ? 'missing' : 'working';
         return { kind: 'port', name: port, owner, state } as const;
       });
       node.addRecord(expectationsKind, () => ({ kinds: ['port'] as const, expectations, omitted: 0 }));
+      node.addRecord(portUnitsKind, () =>
+        Object.entries(ports).map(([port, owner]) => ({ port, unit: `${owner}.service` })),
+      );
       const changes = (this.#journals.get(name) ?? []).sort((a, b) => a.atMs - b.atMs);
       node.addRecord(journalKind, () => ({ isObserving: true, kernel: '6.1.0-28', system: 'Debian 12', changes }));
       if (probers.includes(node.id))
-        node.addRecord(votesKind, (atMs) => ({ atMs, votes: checks.map((check) => this.#vote(check, webDownMs)) }));
+        node.addRecord(votesKind, (atMs) => ({ atMs, votes: checks.map((check) => this.#vote(check)) }));
     }
     this.#node('ops-1').addRecord(notificationsKind, () => []);
   }
@@ -99,18 +128,77 @@ export class MadeUpShop {
     return change;
   }
 
-  #vote({ id, name, target }: ServiceCheck, webDownMs: number | null): Vote {
-    const failedAtMs = name === 'shop' ? webDownMs : null;
+  #vote({ id, name, target }: ServiceCheck): Vote {
+    const failure = this.#failures.get(name);
     const certificate = { notBeforeMs: this.#nowMs - 30 * day, notAfterMs: this.#nowMs + (60 - 9 * id) * day };
     return {
       check: id,
-      outcome: failedAtMs === null ? 'passed' : 'refused',
+      outcome: 'passed',
       status: 0,
-      durationMs: [84, 2, 31][id] ?? 0,
+      durationMs: [84, 2, 31, 12, 9][id] ?? 0,
       certificate: target.protocol === 'tcp' ? null : certificate,
-      sinceMs: failedAtMs ?? this.#nowMs - 3 * day,
-      strip: (failedAtMs === null ? '' : '3').padStart(stripSlots, '1'),
+      sinceMs: this.#nowMs - 3 * day,
+      strip: (failure === undefined ? '' : '3').padStart(stripSlots, '1'),
+      ...failure,
     };
+  }
+
+  /** Publishes who uses which port. The database may be dead, or a firewall may block the path from app-1 to the database. */
+  #plantDependencies(faults: readonly ShopFault[]): void {
+    const sinceMs = this.#nowMs - 4 * minute;
+    const isDead = faults.includes('database');
+    const isBlocked = faults.includes('path');
+    for (const { name, ports } of shopMachines) {
+      const node = this.#node(name);
+      const uses = shopUses
+        .filter(([client]) => client === name)
+        .map(([, unit, server, port]): Use => {
+          const fails = isBlocked && name === 'app-1';
+          return {
+            server: tagOf(this.#node(server).id),
+            port,
+            units: [`${unit}.service`],
+            state: fails ? 'failing' : 'working',
+            sinceMs: fails ? sinceMs : 0,
+            isRefused: false,
+            isPartial: false,
+            awaitsServer: false,
+          };
+        });
+      const served = Object.entries(ports).map(([port, owner]) => {
+        return { port: Number(port), owner, state: isDead && port === '5432' ? 'closed' : 'open' } as const;
+      });
+      node.addRecord(dependenciesKind, () => ({ uses, hints: [] }));
+      node.addRecord(servedPortsKind, () => ({ ports: served, shortClients: [], matches: [] }));
+    }
+    const unavailable = { outcome: 'wrong-status', status: 503, sinceMs: sinceMs + 9_000 } as const;
+    if (isDead || isBlocked) this.#failures.set('checkout', unavailable);
+    if (isBlocked) this.#note('app-1', makeChange('restarted', sinceMs - minute, 'nftables.service'));
+    if (!isDead) return;
+    this.#failures.set('shop', { ...unavailable, sinceMs: sinceMs + 21_000 });
+    this.#failures.set('database', { outcome: 'refused', status: 0, sinceMs: sinceMs + 4_000 });
+    this.#note('db-1', makeChange('upgraded', sinceMs - minute, 'postgresql-16'));
+    const closed = {
+      cause: 'port-closed',
+      name: '5432',
+      reason: '(postgresql) has stopped listening',
+      sinceMs,
+    } as const;
+    this.#node('db-1').addRecord(suspicionsKind, () => [closed]);
+  }
+
+  #plantDeadWorkload(): void {
+    const sinceMs = this.#nowMs - 5 * minute;
+    const report = { name: 'shop/pay', isOverdue: true, sinceMs };
+    const reports = [
+      { ...report, state: 'died', reason: '0 of 2 pods are ready: the image cannot be pulled' },
+      { ...report, state: 'watched', name: '', reason: '' },
+      { ...report, state: 'serves', reason: 'payments' },
+      { ...report, state: 'rollout', reason: '', sinceMs: sinceMs - minute },
+    ] as const;
+    this.#failures.set('payments', { outcome: 'refused', status: 0, sinceMs: sinceMs + 5_000 });
+    for (const node of this.#nodes.values())
+      node.addRecord(workloadsKind, () => ({ scope: 'shop', isNotifying: true, reports }));
   }
 
   /** The memory of app-2 has grown steadily since a deployment. */

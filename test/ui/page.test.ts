@@ -87,7 +87,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
   });
 
   it('says that all nodes report, lists their values and services, and draws their mesh while records arrive', async () => {
-    const page = await open('', { reducedMotion: 'no-preference' });
+    const page = await open('?layer=gossip', { reducedMotion: 'no-preference' });
     await waitForText(page, 'headline', 'All 4 nodes report.');
     await waitForText(page, 'graph-legend', /^\s*\d+ connections\s+records reach node-1/);
     const dots = (): Promise<string> =>
@@ -98,12 +98,16 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await waitForText(page, 'node-row', /node-1\s+up \d.*\s[\d.]+%\s+[\d.]+%\s+[\d.]+%.*B\/s/s);
     expect(await page.getByTestId('zone').allInnerTexts()).toEqual(['zone-a', 'zone-b']);
     expect(await text(page, 'hint')).toMatch(/starling kill shop.*starling kill node-4/s);
+    await expectReadable(page);
+    await page
+      .locator('[data-check=shop]', { hasText: /[\d.]+ m?s\s*$/ })
+      .getByRole('link')
+      .click();
     const check = page.locator('[data-check=shop]', { hasText: /up from 3 of 3 places\s*http:.*[\d.]+ m?s/ });
     await check
       .getByRole('img', { name: /^No failure since/ })
       .nth(2)
       .waitFor();
-    await expectReadable(page);
   });
 
   it('verifies the values of a node as they change, and detects a record with a flipped bit', async () => {
@@ -144,15 +148,13 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     expect((await fetch(`${cluster.url}/v1/changes?text=deploy+42`, { method: 'POST' })).status).toBe(200);
     await page.locator('[data-check=shop]').waitFor();
     await command('kill', 'shop');
-    await page
-      .locator('[data-check=shop]', { hasText: /down from 3 of 3 places since \d\d:\d\d: connection refused/ })
-      .waitFor();
+    await page.locator('[data-check=shop][data-state=down]').waitFor();
     await waitForText(page, 'headline', / is down \(since /);
-    await page.locator('[data-cause=check-down] button').press('Enter');
+    await page.locator('[data-cause=check-down] .item').press('Enter');
     await waitForText(
       page,
       'incidents',
-      /before: "deploy 42" was marked\s+Notified\s+webhook 127\.0\.0\.1\S* \(sent by node-\d\)/,
+      /Change\s+"deploy 42" was marked.*Notified\s+webhook 127\.0\.0\.1\S* \(sent by node-\d\)/s,
     );
     const [{ sender = '' } = {}] = receiver.about('shop', 'check-down');
     expect(await text(page, 'incidents')).toContain(`(sent by ${sender})`);
@@ -170,7 +172,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await command('kill', 'node-4');
     await waitForText(page, 'headline', /^node-4 is missing \(since \d\d:\d\d\)\.$/);
     expect(await page.title()).toMatch(/^1 needs attention – /);
-    await page.locator('[data-cause=missing] button').click();
+    await page.locator('[data-cause=missing] .item').click();
     await page.getByRole('button', { name: 'Forget this node' }).click();
     await page.getByRole('button', { name: 'Forget', exact: true }).click();
     await waitForText(page, 'headline', 'All 3 nodes report.');
@@ -185,7 +187,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       opened
         .at(-1)
         ?.complaints.splice(0)
-        .filter((complaint) => !/404.*\/v1\/nodes\//.test(complaint)),
+        .filter((complaint) => !/404.*\/v1\/(nodes\/|\w+\?node=)/.test(complaint)),
     ).toEqual([]);
   });
 

@@ -42,6 +42,13 @@ async function bottomOf(page: Page, selector: string): Promise<number> {
   return box === null ? Number.NaN : box.y + box.height;
 }
 
+/** Returns the names of the boxes and arrows of the dependency layer that have a mark. */
+function markedAs(page: Page, mark: string): Promise<(string | null)[]> {
+  return page
+    .locator(`[data-mark=${mark}]`)
+    .evaluateAll((items) => items.map((item) => item.getAttribute('data-box') ?? item.getAttribute('data-arrow')));
+}
+
 function transferredBytes(url: string): Promise<number> {
   return new Promise((resolve, reject) => {
     const request = http.get(url, { headers: { 'accept-encoding': 'gzip' } }, (response) => {
@@ -74,7 +81,10 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
         { timeout: 30_000 },
       )
       .toMatch(headline);
-    expect(await page.locator('[data-cause]').allInnerTexts()).toEqual([expect.stringMatching(cause)]);
+    // That comparison also removes the note about silent nodes, which the headline does not mention.
+    await expect
+      .poll(() => page.locator('[data-cause]').allInnerTexts(), { timeout: 30_000 })
+      .toEqual([expect.stringMatching(cause)]);
   });
 
   it('shows the network at a moment from before the page was opened', async () => {
@@ -114,10 +124,9 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       expect(await page.locator('[data-cause]').allInnerTexts()).toEqual([
         expect.stringMatching(/shop on web-1.*connection refused\s+2 min before, on web-1: nginx .*since \d/s),
         expect.stringMatching(/cluster DNS fails on all machines\s+1 min before.*coredns was rolled out.*since \d/s),
-        expect.stringMatching(/app-2\s*memory will run out in .*checkout was upgraded.*since \d/s),
+        expect.stringMatching(/app-2: memory will run out in .*checkout was upgraded.*since \d/s),
       ]);
-      await waitForText(page, '[data-check=shop]', /certificate until .* \(59 days\)/);
-      await waitForText(page, '[data-check="Cluster DNS"]', /down on 6 of 6 machines/);
+      await waitForText(page, '[data-check="Cluster DNS"]', /down/);
       expect(await page.locator('[data-check][data-state=up] .name').allInnerTexts()).toEqual([
         'Service addresses',
         'API server',
@@ -129,7 +138,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       expect(bytes.reduce((sum, size) => sum + size) / 1_000).toBeLessThan(maxFirstLoadKilobytes);
       await expectReadable(page);
 
-      await page.locator('[data-cause=cluster-dns] button').press('Enter');
+      await page.locator('[data-cause=cluster-dns] .item').press('Enter');
       await page
         .getByTestId('incidents')
         .getByRole('img', { name: /^Failures between/ })
@@ -139,7 +148,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
 
     it('leads from the leak to its chart with a forecast, and zooms all charts together', async () => {
       const page = await open(standIn(), '?view=map&range=15m');
-      await page.locator('[data-cause=running-out] button').click();
+      await page.locator('[data-cause=running-out] .item').click();
       const memory = page.getByTestId('chart').first();
       await memory.filter({ hasText: /^Memory.*median of others.*forecast\s*full at \d\d:\d\d/s }).waitFor();
       const titles = await page.getByTestId('chart').locator('strong').allInnerTexts();
@@ -163,10 +172,89 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       await link.press('Enter');
       await page.getByRole('img', { name: /^Disk \/srv\/data: used from 6\d\.\d % to 9\d\.\d %/ }).waitFor();
       expect(await page.getByTestId('incidents').innerText()).toMatch(
-        /Where\s+db-1\s+When\s+from .*5 h 31 min, resolved.*restore-dump\.service was started\s+Notified\s+slack/s,
+        /from .*5 h 31 min, resolved.*Change\s+db-1: restore-dump\.service was started.*Began.*Notified\s+slack.*Ended/s,
       );
       await waitForText(page, '[data-testid=chart]', /values at .*used\s*9\d\.\d %/s);
       await expectReadable(page);
+    });
+  });
+
+  it.each<[Situation, RegExp[], string[]]>([
+    [
+      'shop-path',
+      [/app-1 cannot reach port 5432 .*nftables\.service was restarted.*checkout.*on app-1\s+nc -vz db-1 5432/s],
+      ['app-1 needs db-1'],
+    ],
+    [
+      'shop-workload',
+      [/shop\/pay: 0 of 2 pods.*was rolled out.*payments.*kubectl -n shop describe pods pay/s],
+      ['shop/pay'],
+    ],
+    ['shop-two-faults', [/db-1: port 5432.*database.*checkout.*shop/s, /app-2: memory .*was upgraded/s], ['db-1']],
+  ])('has a card for each incident, and marks the cause in the graph: %s', async (situation, cards, causes) => {
+    const standIn = await startStandIn({ nodes: 6, situation, seed: 1 });
+    onTestFinished(() => standIn.close());
+    const page = await open(standIn);
+    await page.locator('[data-box]').first().waitFor();
+    expect(await page.locator('[data-cause]').allInnerTexts()).toEqual(
+      cards.map((card) => expect.stringMatching(card)),
+    );
+    expect(await markedAs(page, 'cause')).toEqual(causes);
+    expect(await bottomOf(page, '.attention')).toBeLessThan(await bottomOf(page, '.status'));
+  });
+
+  describe('of a shop with a dead database', () => {
+    const standIn = shareStandIn(6, 'shop-database');
+
+    it('shows one card and the paths to the victims, in a graph whose boxes stand where they stood before', async () => {
+      const healthy = await startStandIn({ nodes: 6, situation: 'shop', seed: 1 });
+      onTestFinished(() => healthy.close());
+      const placesOf = async (page: Page): Promise<unknown> => {
+        await page.locator('[data-box]').first().waitFor();
+        return page
+          .locator('[data-box]')
+          .evaluateAll((boxes) => boxes.map((box) => box.getBoundingClientRect().toJSON() as unknown));
+      };
+      const before = await placesOf(await open(healthy));
+      const page = await open(standIn());
+      expect(await placesOf(page)).toEqual(before);
+      expect(await page.locator('[data-cause]').allInnerTexts()).toEqual([
+        expect.stringMatching(
+          /db-1: port 5432 .*1 min before: postgresql-16 .*shop.*journalctl -u postgresql\.service/s,
+        ),
+      ]);
+      expect(await markedAs(page, 'affected')).toEqual(
+        expect.arrayContaining(['web-1 needs app-1', 'app-1 needs db-1']),
+      );
+      expect(await page.locator('[data-arrow="app-2 needs mail-1"]').getAttribute('data-mark')).toBeNull();
+      await expectReadable(page);
+      await page.getByRole('button', { name: 'Gossip' }).press('Enter');
+      await page.getByTestId('graph-legend').waitFor();
+    });
+
+    it('leads by keyboard to the timeline of the incident, to a service and to a machine', async () => {
+      const page = await open(standIn());
+      await page.getByRole('link', { name: 'Open incident' }).press('Enter');
+      await waitForText(page, '[data-testid=steps]', /Change.*upgraded.*Cause.*db-1.*Affected.*shop.*Notified/s);
+      await waitForText(page, '[data-testid=chains] ol', /shop.*443 on web-1.*8080 on app-\d.*5432 on db-1/s);
+      await page.locator('[data-check=database]').waitFor();
+      await waitForText(page, '[data-testid=chart]', /on db-1/);
+      await expectReadable(page);
+      await page.keyboard.press('Escape');
+      await page.getByRole('link', { name: 'shop', exact: true }).press('Enter');
+      await waitForText(
+        page,
+        'article',
+        /Cause: db-1: port 5432.*certificate until .* \(59 days\).*30 days\s*99\.9\d %/s,
+      );
+      await expectReadable(page);
+      await page.keyboard.press('Escape');
+      await page.locator('[data-box=app-1]').press('Enter');
+      await waitForText(
+        page,
+        '[data-testid=roles]',
+        /Serves.*checkout :8080.*Needs.*5432 on db-1 fails.*Needed by.*web-1/s,
+      );
     });
   });
 

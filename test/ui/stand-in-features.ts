@@ -1,5 +1,5 @@
 /** The features of a made-up node: the real finders and handlers, over the records that the made-up nodes publish. */
-import type { RouteHandlers } from '@starling/contract';
+import type { CheckInfo, RouteHandlers } from '@starling/contract';
 import { type FinderView, finderViewOf } from '@starling/features';
 import { fromHex } from '@starling/gossip';
 import { changeHandlers } from '../../services/features/src/changes/handlers.js';
@@ -16,11 +16,28 @@ import type { RetireRequests } from '../../services/features/src/expectations/re
 import type { FeatureContext } from '../../services/features/src/feature.js';
 import { Deliveries } from '../../services/features/src/notifications/deliveries.js';
 import { keysOf } from '../../services/features/src/notifications/told-counts.js';
+import { listGraph } from '../../services/features/src/base/graph/listing.js';
+import { checkGraph } from '../../services/features/src/checks/graph.js';
+import { dependencyFindings } from '../../services/features/src/dependencies/findings.js';
+import { dependencyGraph } from '../../services/features/src/dependencies/graph.js';
+import { portUnitGraph, suspicionFindings } from '../../services/features/src/expectations/evidence.js';
+import { workloadFindings, workloadGraph } from '../../services/features/src/workloads/findings.js';
 import type { Findings } from '../../services/node/src/findings.js';
 import { findingsOfView } from '../support/network-view.js';
 import type { MadeUpNetwork } from './made-up-network.js';
 import { shopReceivers } from './made-up-shop.js';
 import type { MadeUpView } from './made-up-view.js';
+
+/** Adds made-up totals, in which a check that is down has had no other outage. */
+function withHistory(check: CheckInfo): CheckInfo {
+  const downSeconds = check.state === 'down' ? (Date.now() - Date.parse(check.since ?? '')) / 1_000 : 0;
+  const totalsOf = (days: number): NonNullable<CheckInfo['history']>['day'] => ({
+    availability: 1 - downSeconds / (days * 86_400),
+    durationSeconds: check.durationSeconds,
+    observedSeconds: days * 86_400,
+  });
+  return { ...check, history: { day: totalsOf(1), month: totalsOf(30), year: totalsOf(364) } };
+}
 
 export function featuresOf(
   network: MadeUpNetwork,
@@ -33,7 +50,11 @@ export function featuresOf(
     findings.log.restore(shop.pastIncidents);
     findings.add({
       findings: (view) => [...checkFindings(verdicts(view), view, new VerdictMemory()), ...clusterHealthFindings(view)],
+      graph: (view) => checkGraph(() => verdicts(view), view),
     });
+    findings.add({ findings: suspicionFindings, graph: portUnitGraph });
+    findings.add({ findings: dependencyFindings, graph: dependencyGraph });
+    findings.add({ findings: workloadFindings, graph: workloadGraph });
     findings.add({ review: withPrecedingChanges, reviewStage: 'annotate' });
     const deliveries = new Deliveries(() => shopReceivers);
     const keys = findings.current().map((finding) => fromHex(keysOf(finding).begun) ?? new Uint8Array());
@@ -52,8 +73,13 @@ export function featuresOf(
     listChanges: changeHandlers(context, () => Promise.resolve()).listChanges,
     listChecks: () => {
       const view = finderViewOf({ asOf: state.asOf(), nodes: state.statuses(), record: state.record.bind(state) });
-      const checks = [...verdicts(view).map((verdict) => reportCheck(verdict, view)), ...clusterCheckRows(view)];
+      const own = verdicts(view).map((verdict) => withHistory(reportCheck(verdict, view)));
+      const checks = [...own, ...clusterCheckRows(view)];
       return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks };
+    },
+    getGraph: ({ query }) => {
+      const view = finderViewOf({ asOf: state.asOf(), nodes: state.statuses() });
+      return listGraph(findings.graph(), findings.current(), view, query.node);
     },
     getNetwork: () => ({ asOf: state.asOf(), nodes: [], zones: [], badLinks: network.badLinks(), findings: [] }),
   };

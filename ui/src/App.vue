@@ -1,53 +1,28 @@
 <script setup lang="ts">
 import { computed, defineAsyncComponent, onErrorCaptured, ref, useTemplateRef, watch } from 'vue';
 import { useEventListener, useTitle } from '@vueuse/core';
-import AttentionList from './components/AttentionList.vue';
-import Headline from './components/Headline.vue';
 import HelpDialog from './components/HelpDialog.vue';
-import NodeMap from './components/NodeMap.vue';
-import NodeTable from './components/NodeTable.vue';
-import Notice from './components/Notice.vue';
-import ServiceChecks from './components/ServiceChecks.vue';
+import Overview from './components/Overview.vue';
 import StateNotice from './components/StateNotice.vue';
 import Timeline from './components/Timeline.vue';
-import ToolBar from './components/ToolBar.vue';
 import TopBar from './components/TopBar.vue';
 import { formatCount } from './domain/format.js';
 import { nameOf } from './domain/network-view.js';
-import { viewNames } from './domain/page-url.js';
-import { maxOverviewNodes } from './domain/vitals.js';
 import { provideNetwork } from './stores/network.js';
 import { usePage } from './stores/page.js';
 
-/** Loaded on demand: vis-network is most of the code of the page. */
-const NetworkGraph = defineAsyncComponent(() => import('./components/NetworkGraph.vue'));
+const ServicePage = defineAsyncComponent(() => import('./components/service/ServicePage.vue'));
 const MachinePage = defineAsyncComponent(() => import('./components/machine/MachinePage.vue'));
 const IncidentList = defineAsyncComponent(() => import('./components/incident/IncidentList.vue'));
 const IncidentPage = defineAsyncComponent(() => import('./components/incident/IncidentPage.vue'));
 
-const maxDrawnNodes = 3_000;
-
 const page = usePage();
 const network = provideNetwork();
-const toolBar = useTemplateRef('toolBar');
-const list = useTemplateRef<{ focus: () => void }>('list');
-const graph = useTemplateRef<{ togglePause: () => void }>('graph');
+const overview = useTemplateRef('overview');
 const hasFailed = ref(false);
 let isUsingKeys = false;
 
-const canDraw = document.createElement('canvas').getContext('2d') !== null;
-const nodeCount = computed(() => network.view.value?.nodes.size ?? 0);
-/** Why the graph is not available; null when it is. */
-const noGraph = computed(() => {
-  if (!canDraw) return 'Not available: this browser has no canvas support';
-  return nodeCount.value > maxDrawnNodes ? `Not available for more than ${formatCount(maxDrawnNodes)} nodes` : null;
-});
-const isSmall = computed(() => nodeCount.value <= maxOverviewNodes);
-const preferred = computed(() => page.view ?? (isSmall.value ? 'graph' : 'map'));
-const shown = computed(() => (preferred.value === 'graph' && noGraph.value !== null ? 'table' : preferred.value));
-const isOverview = computed(() => shown.value === 'graph' && isSmall.value);
-const isOnSubpage = computed(() => page.node !== null || page.incident !== null);
-const hasMatches = computed(() => network.matches.value.size > 0 || page.search === '');
+const isOnSubpage = computed(() => page.node !== null || page.incident !== null || page.service !== null);
 
 /** Whether this element uses the keys itself. */
 function isTyping(target: EventTarget | null) {
@@ -68,16 +43,12 @@ useEventListener(window, 'keydown', (event: KeyboardEvent) => {
   isUsingKeys = true;
   if (event.ctrlKey || event.metaKey || event.altKey || isTyping(event.target) || event.defaultPrevented) return;
   const keys: Readonly<Record<string, () => void>> = {
-    v: () => {
-      if (isOnSubpage.value) return;
-      const available = viewNames.filter((name) => name !== 'graph' || noGraph.value === null);
-      page.show(available[(available.indexOf(shown.value) + 1) % available.length] ?? 'table');
-    },
-    '/': () => toolBar.value?.focusSearch(),
+    v: () => overview.value?.showNextView(),
+    '/': () => overview.value?.focusSearch(),
     '?': () => (page.helpOpen = !page.helpOpen),
     Escape: closeOne,
-    p: () => graph.value?.togglePause(),
-    ArrowDown: () => event.target === document.body && list.value?.focus(),
+    p: () => overview.value?.togglePause(),
+    ArrowDown: () => event.target === document.body && overview.value?.focusList(),
   };
   const act = keys[event.key];
   if (act === undefined) return;
@@ -102,7 +73,7 @@ useTitle(
 // The page of a machine takes the focus. A keyboard user continues in the list afterwards.
 watch(
   () => page.node,
-  (node) => node === null && isUsingKeys && list.value?.focus(),
+  (node) => node === null && isUsingKeys && overview.value?.focusList(),
   { flush: 'post' },
 );
 
@@ -125,23 +96,8 @@ onErrorCaptured(() => {
         :key="page.node"
         :node-id="page.node"
       />
-      <template v-else-if="network.view.value !== null">
-        <Headline />
-        <AttentionList />
-        <ServiceChecks />
-        <ToolBar ref="toolBar" :shown="shown" :no-graph="noGraph" :is-small="isSmall" @leave="list?.focus()" />
-        <div v-show="hasMatches" class="stage" :class="{ overview: isOverview }">
-          <NodeTable v-if="shown === 'table' || isOverview" ref="list" :is-brief="isOverview" />
-          <NodeMap v-else-if="shown === 'map'" ref="list" />
-          <div v-if="shown === 'graph'" class="drawn"><NetworkGraph ref="graph" :is-coloured="!isOverview" /></div>
-        </div>
-        <Notice v-if="!hasMatches" title="No matches">
-          None of the {{ formatCount(nodeCount) }} nodes matches “{{ page.search }}”.
-          <template #actions
-            ><button type="button" class="button" @click="page.search = ''">Clear search</button></template
-          >
-        </Notice>
-      </template>
+      <ServicePage v-else-if="network.view.value !== null && page.service !== null" :name="page.service" />
+      <Overview v-else-if="network.view.value !== null" ref="overview" />
     </main>
     <Timeline v-if="network.newest.value !== null && !isOnSubpage" class="timeline" />
     <HelpDialog />
@@ -168,22 +124,8 @@ onErrorCaptured(() => {
   flex-direction: column;
   min-width: 0;
   min-height: 0;
-  /* Only in a window that is too low for the nodes. */
+  position: relative;
   overflow: auto;
-}
-.stage {
-  flex: 1 0 160px;
-  min-height: 0;
-}
-.overview {
-  display: grid;
-  grid-template: minmax(0, 1fr) / minmax(0, 11fr) minmax(0, 9fr);
-}
-.drawn {
-  height: 100%;
-}
-.overview .drawn {
-  border-left: 1px solid var(--border);
 }
 .timeline {
   grid-area: timeline;
@@ -199,16 +141,6 @@ onErrorCaptured(() => {
   }
   .page.bare .main {
     min-height: 70vh;
-  }
-  .stage {
-    display: block;
-    flex: none;
-  }
-  .drawn {
-    height: clamp(440px, 62vh, 560px);
-  }
-  .overview .drawn {
-    border-left: 0;
   }
 }
 </style>

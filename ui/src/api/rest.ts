@@ -12,6 +12,7 @@ import {
   type EventsResponse,
   type ForgetResponse,
   type GatewayStatus,
+  type GraphResponse,
   type HistoryResponse,
   type IncidentResponse,
   type IncidentsResponse,
@@ -144,6 +145,8 @@ export const fetchDecodedRecord = (id: string, kind: string, from: string | null
   request<DecodedRecordResponse>(urlOf(paths.decodedRecord(id, kind), from));
 export const fetchLinks = (from: string | null) => request<NetworkResponse>(urlOf(paths.network, from));
 export const fetchChecks = (from: string | null) => request<ChecksResponse>(urlOf(paths.checks, from));
+export const fetchGraph = (from: string | null, node?: string): Promise<GraphResponse> =>
+  request(urlOf('/v1/graph', from, node === undefined ? {} : { node }));
 export const fetchConnections = () => request<ConnectionsResponse>(urlOf(paths.connections, null));
 export const fetchRevocations = (from: string | null) => request<RevocationsResponse>(urlOf(paths.revocations, from));
 export const fetchRecord = (id: string, from: string | null) => request<RecordResponse>(urlOf(paths.record(id), from));

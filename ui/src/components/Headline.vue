@@ -1,8 +1,8 @@
 <script setup lang="ts">
-/** Is the network whole? The answer in one sentence, with its age. */
-import { groupByIncident, headlineOf } from '@starling/contract';
+/** Is the network whole? The answer in one sentence, with its age. While cards show incidents, only screen readers get the sentence. */
+import { groupByIncident, headlineOf, isExpected } from '@starling/contract';
 import { computed } from 'vue';
-import { formatSince, formatSpan, formatTimeOfDay } from '../domain/format.js';
+import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.js';
 import { summarizeAges } from '../domain/network-view.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
@@ -20,11 +20,13 @@ const sentence = computed(() => {
   const nodes = [...view.nodes.values()].map(({ node }) => node);
   return headlineOf(nodes, network.findings.value, (iso) => formatSince(Date.parse(iso), network.shownMs.value));
 });
-/** The worst cause, and the rest of the sentence. */
-const parts = computed(() => sentence.value.split(/((?: \(since |, which |; \d+ other | Note: ).*)/s));
-const severity = computed(
-  () => groupByIncident(network.findings.value).find(({ isQuiet }) => !isQuiet)?.severity ?? 'good',
-);
+const isWell = computed(() => groupByIncident(network.findings.value).every(({ isQuiet }) => isQuiet));
+const isShown = computed(() => isWell.value || network.isLoading.value);
+const presence = computed(() => {
+  const nodes = [...(network.view.value?.nodes.values() ?? [])].map(({ node }) => node).filter(isExpected);
+  const alive = nodes.filter(({ state }) => state === 'alive');
+  return `${formatCount(alive.length)} of ${formatCount(nodes.length)} nodes report`;
+});
 const age = computed(() => {
   const { value: view } = network.view;
   const ages = view === null ? null : summarizeAges(view, network.shownMs.value);
@@ -33,59 +35,47 @@ const age = computed(() => {
 </script>
 
 <template>
-  <div class="headline" :class="{ outdated: network.isLoading.value || network.status.value.detail !== null }">
-    <div class="sentence" role="status">
-      <h1 data-testid="headline" :class="severity">
-        {{ parts[0] }}<span class="causes">{{ parts[1] }}</span>
-      </h1>
-      <ScopeLine v-if="severity === 'good' && page.pastMs === null" />
+  <div
+    class="headline"
+    :class="{ 'panel padded': isShown, outdated: network.isLoading.value || network.status.value.detail !== null }"
+  >
+    <div role="status" :class="isShown ? 'sentence' : 'visually-hidden'">
+      <h1 data-testid="headline">{{ sentence }}</h1>
+      <ScopeLine v-if="isWell && page.pastMs === null" />
     </div>
+    <span v-if="!isShown" class="secondary small">{{ presence }}</span>
+    <span class="secondary small">{{ age }}</span>
     <MixedVersions />
-    <span class="secondary age">{{ age }}</span>
     <Hint />
   </div>
 </template>
 
 <style scoped>
 .headline {
+  position: relative;
   display: flex;
   flex: none;
   flex-wrap: wrap;
+  align-content: start;
   align-items: baseline;
   gap: 0 16px;
-  padding: 12px 16px;
-  border-bottom: 1px solid var(--border);
-  background: var(--surface);
+}
+.panel {
+  row-gap: 8px;
+}
+.panel:only-child {
+  flex: 1 0 auto;
 }
 .sentence {
-  flex: 1 1 320px;
+  flex-basis: 100%;
 }
 h1 {
+  margin-bottom: 4px;
   font-size: var(--font-size-large);
   line-height: 24px;
-  overflow-wrap: anywhere;
-}
-/* A long red sentence is hard to read. */
-.causes {
-  color: var(--text);
-  font-weight: 400;
-}
-h1.good {
-  color: var(--text);
 }
 /* Another message explains why. */
-.outdated h1,
-.outdated .causes {
+.outdated {
   color: var(--text-muted);
-}
-/* On a phone the rest would take many lines, and the list below the headline repeats it. */
-@media (max-width: 760px) {
-  .headline:has(+ .attention) .causes {
-    position: absolute;
-    width: 1px;
-    height: 1px;
-    overflow: hidden;
-    clip-path: inset(50%);
-  }
 }
 </style>

@@ -15,7 +15,7 @@ import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import NodeRow, { type Gauge } from './NodeRow.vue';
 
-/** `isBrief`: only names and vital values, because the graph is beside it. */
+/** `isBrief`: only names and vital values, because the graph is above it. */
 const props = defineProps<{ isBrief: boolean }>();
 const network = useNetwork();
 const all = useAllValues();
@@ -223,6 +223,19 @@ defineExpose({ focus: () => body.value?.querySelector<HTMLElement>('[data-row-li
 .roomy.scroll {
   --row-height: 44px;
 }
+.brief.brief.scroll {
+  --row-height: 32px;
+}
+/* A brief row has its name and its summary in one line. */
+@container (min-width: 600px) {
+  .brief :deep(.name + div) {
+    display: inline;
+    margin-left: 8px;
+  }
+  .brief.brief th.gauge {
+    width: 15cqw;
+  }
+}
 .scroll {
   --row-height: 38px;
   height: 100%;
@@ -242,7 +255,7 @@ th {
   height: 32px;
   padding: 0 8px;
   border-bottom: 1px solid var(--border);
-  background: var(--background);
+  background: var(--surface);
   text-align: left;
   font-weight: 500;
 }

@@ -3,13 +3,13 @@
 import { computed, useTemplateRef } from 'vue';
 import { printable } from '@starling/contract';
 import { formatCount, printedUnit } from '../domain/format.js';
-import { viewNames, type ViewName } from '../domain/page-url.js';
+import { type LayerName, layerNames, viewNames, type ViewName } from '../domain/page-url.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import ChoiceMenu from './ChoiceMenu.vue';
 
-/** `noGraph`: why the graph is not available; null when it is. `isSmall`: the graph has the table beside it. */
-const props = defineProps<{ shown: ViewName; noGraph: string | null; isSmall: boolean }>();
+/** `noGraph`: why the graph is not available; null when it is. `isSmall`: the graph has the table below it. `layer`: null without a choice. */
+const props = defineProps<{ shown: ViewName; noGraph: string | null; isSmall: boolean; layer: LayerName | null }>();
 /** `leave`: from the search to the nodes found. */
 const emit = defineEmits<{ leave: [] }>();
 const network = useNetwork();
@@ -82,6 +82,17 @@ defineExpose({ focusSearch: () => searchField.value?.select() });
       >
     </template>
     <div class="choices">
+      <div v-if="layer !== null" class="segments" role="group" aria-label="Layer of the graph">
+        <button
+          v-for="name in layerNames"
+          :key="name"
+          type="button"
+          :aria-pressed="layer === name"
+          @click="page.layer = name"
+        >
+          {{ name === 'gossip' ? 'Gossip' : 'Dependencies' }}
+        </button>
+      </div>
       <ChoiceMenu
         v-if="shown === 'map' && network.groupBy.value !== null"
         label="Group nodes by"
@@ -93,7 +104,7 @@ defineExpose({ focusSearch: () => searchField.value?.select() });
         <span class="secondary">by</span> <span class="truncate">{{ printable(network.groupBy.value) }}</span>
       </ChoiceMenu>
       <ChoiceMenu
-        v-if="network.metric.value !== null && !(isSmall && shown === 'graph')"
+        v-if="network.metric.value !== null && !(isSmall && shown === 'graph') && layer !== 'dependencies'"
         label="Choose a metric"
         :title="shown === 'table' ? 'Add a column' : 'Colour nodes by'"
         :choices="metrics"
@@ -111,10 +122,11 @@ defineExpose({ focusSearch: () => searchField.value?.select() });
 .tools {
   display: flex;
   flex: none;
+  flex-wrap: wrap;
   align-items: center;
   gap: 8px;
   min-height: 44px;
-  padding: 4px 12px 4px 16px;
+  padding: 6px 8px;
   border-bottom: 1px solid var(--border);
 }
 .search {
@@ -143,9 +155,6 @@ defineExpose({ focusSearch: () => searchField.value?.select() });
   display: none;
 }
 @media (max-width: 760px) {
-  .tools {
-    flex-wrap: wrap;
-  }
   .search {
     flex: 1 1 120px;
     height: 36px;

@@ -41,7 +41,7 @@ it('lists an incident once under its cause, with the severity of its victims', (
         : { ...finding, about: 'port/0/80', causeKey: `${idOf(0)}/unit-failed` },
   );
   expect(attentionOf(view, findings)).toMatchObject([
-    { text: 'unit-failed', severity: 'critical', affected: expect.stringMatching(/^Affected: port 80 on /) as string },
+    { text: 'unit-failed', severity: 'critical', affected: [{ cause: 'port-closed' }] },
   ]);
 });
 

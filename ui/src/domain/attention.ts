@@ -1,9 +1,9 @@
 /** The list "Needs attention": the findings by machine or by shared cause, then hints. */
 import {
   compareNames,
-  describeAffected,
   type Finding,
   groupByIncident,
+  namesOfAffected,
   startOf,
   titleOf,
   traitsOf,
@@ -30,9 +30,9 @@ export interface AttentionItem {
   readonly nodes: readonly { readonly id: string; readonly name: string }[];
   /** The findings that the item stands for; absent for a hint. */
   readonly findings?: readonly Finding[];
-  /** Such as `Affected: checkout, shop`; absent unless the item is the cause of an incident. */
-  readonly affected?: string;
-  /** Whether the item above is about the same machine, so that the title need not be repeated. */
+  /** The victims; absent unless the item is the cause of an incident. */
+  readonly affected?: readonly Finding[];
+  /** Whether the item above is about the same machine. */
   readonly isContinued?: boolean;
 }
 
@@ -67,10 +67,25 @@ export function attentionOf(view: NetworkView, findings: readonly Finding[]): At
       nodes: [...named].map(([id, shown]) => ({ id, name: shown })).sort(compareNames),
       findings: row.findings,
       isContinued: row.isContinued,
-      ...(row.affected !== undefined && { affected: describeAffected(row.affected) }),
+      ...(row.affected !== undefined && { affected: row.affected }),
     };
   });
   return [...rows, ...rejectionItems(view, findings), ...outlierItems(view, new Set(findings.map(({ node }) => node)))];
+}
+
+/** Returns a row for each victim, services of the whole network first. The same fault on several machines is one row. */
+export function victimRowsOf(affected: readonly Finding[]): { key: string; name: string; text: string }[] {
+  const groups = new Map<string, [Finding, ...Finding[]]>();
+  for (const finding of [...affected].sort((a, b) => Number(a.node !== '') - Number(b.node !== ''))) {
+    const key = finding.node === '' ? finding.key : finding.id;
+    if (groups.get(key)?.push(finding) === undefined) groups.set(key, [finding]);
+  }
+  return [...groups].map(([key, group]) => {
+    const names = namesOfAffected(group);
+    const name = names.length > 2 ? `${formatCount(names.length)} machines` : names.join(', ');
+    const { text } = group[0];
+    return { key, name, text: text.startsWith(`${name} `) ? text.slice(name.length + 1) : text };
+  });
 }
 
 /** A row says its fault once: either the title names the cause, or the text does. */

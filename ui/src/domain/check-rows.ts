@@ -26,6 +26,20 @@ export function isCheckOf({ name, cause }: CheckInfo, finding: Finding): boolean
   return cause === undefined ? finding.evidence['check'] === name : finding.cause === cause;
 }
 
+/** Joins the strips of all places. A slot has failed only if it has failed in every place that has probed. */
+export function joinStrips(places: readonly { readonly strip: string }[]): string {
+  // The digit for passed and failed probes, 3, is the bitwise union of the digits for each of the two.
+  return Array.from(places[0]?.strip ?? '', (_, slot) =>
+    places.reduce((union, { strip }) => union | Number(strip[slot] ?? 0), 0),
+  ).join('');
+}
+
+/** Rounds down, so that a service that had an outage never shows 100 %. */
+export function availabilityText(share: number | null | undefined): string {
+  if (share === null || share === undefined) return '–';
+  return share === 1 ? '100 %' : `${(Math.floor(share * 10_000 + 1e-6) / 100).toFixed(2)} %`;
+}
+
 export function runsOf(strip: string): StripRun[] {
   return [...strip.matchAll(/(.)\1*/g)].map(({ 0: run, 1: digit, index }) => ({
     start: index,

@@ -48,8 +48,18 @@ export function chartWindowOf(
 }
 
 /** Fills the placeholders of advice. People paste its commands into a shell, so a value with other characters is left out. */
-export function fillAdvice(advice: string, { evidence }: Pick<Finding, 'evidence'>): string {
-  const values = { '<name>': evidence['check'], '<mount point>': mountpointOf(String(evidence['metric'])) };
+export function fillAdvice(
+  advice: string,
+  { evidence, about = '', node, name }: Pick<Finding, 'evidence'> & Partial<Finding>,
+): string {
+  const [type, , ...rest] = about.split('/');
+  const values = {
+    '<name>': evidence['check'],
+    '<mount point>': type === 'mount' ? rest.join('/') : mountpointOf(String(evidence['metric'])),
+    '<node>': node && name,
+    '<port>': type === 'port' && rest[0],
+    '<unit>': type === 'unit' && rest[0],
+  };
   return Object.entries(values).reduce(
     (text, [placeholder, value]) =>
       typeof value === 'string' && /^[\w/][\w./-]*$/.test(value) ? text.replaceAll(placeholder, value) : text,

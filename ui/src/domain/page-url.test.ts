@@ -6,6 +6,8 @@ import { idOf } from './sample-network.fixture.js';
 const plain: PageState = {
   node: null,
   incident: null,
+  service: null,
+  layer: null,
   view: null,
   group: null,
   metric: null,
@@ -26,6 +28,8 @@ it('parses what it formatted', () => {
   const state: PageState = {
     node: idOf(1),
     incident: '3fa2c41d-1798272000',
+    service: 'Cluster DNS',
+    layer: 'gossip',
     view: 'map',
     group: 'zone',
     metric: `system.disk.io{disk.io.direction="${'read'.repeat(100)}"}`,

@@ -7,11 +7,18 @@ import { type TimeSpan, timeSpanNames } from './time-axis.js';
 export const viewNames = ['graph', 'map', 'table'] as const;
 export type ViewName = (typeof viewNames)[number];
 
+export const layerNames = ['dependencies', 'gossip'] as const;
+export type LayerName = (typeof layerNames)[number];
+
 export interface PageState {
   /** Id of the selected node. */
   readonly node: string | null;
   /** The id of the incident that is shown, or `all` for the list of incidents. It takes precedence over `node`. */
   readonly incident: string | null;
+  /** The name of the check whose page is shown. */
+  readonly service: string | null;
+  /** The layer of the graph; null: the dependencies, if there are any. */
+  readonly layer: LayerName | null;
   /** Null: by the number of nodes. */
   readonly view: ViewName | null;
   /** The label that groups the nodes of the map; null: the most telling one. */
@@ -45,6 +52,8 @@ export function parseQuery(query: string): PageState {
   return {
     node: /^[0-9a-f]{64}$/.exec(text('node'))?.[0] ?? null,
     incident: text('incident') === 'all' || parseIncidentId(text('incident')) !== null ? text('incident') : null,
+    service: text('service') || null,
+    layer: layerNames.find((name) => name === text('layer')) ?? null,
     view: viewNames.find((name) => name === text('view')) ?? null,
     group: text('group') || null,
     // Not shortened, because ids with attributes are long.
@@ -66,6 +75,8 @@ export function formatQuery({ pastMs, sort, ...state }: PageState): string {
   const { from, view, group, node, incident, metric, search, span, range } = state;
   const fields = {
     ...{ from, view, group, node, incident, metric, search, span, range },
+    service: state.service,
+    layer: state.layer,
     sort: sortText === defaultSort.column ? null : sortText,
     at: pastMs === null ? null : new Date(pastMs).toISOString().replace('.000', ''),
   };

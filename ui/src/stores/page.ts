@@ -47,7 +47,7 @@ export const usePage = defineStore('page', () => {
   const updateUrlSoon = useDebounceFn(() => updateUrl(false), 200);
   watch(state, (now, before) => {
     // The back button returns to the previous node, view or target, not to each letter of a search.
-    const isStep = (['node', 'incident', 'view', 'from'] as const).some((key) => now[key] !== before[key]);
+    const isStep = (['node', 'incident', 'service', 'view', 'from'] as const).some((key) => now[key] !== before[key]);
     if (isStep) updateUrl(true);
     else void updateUrlSoon();
   });
@@ -73,15 +73,27 @@ export const usePage = defineStore('page', () => {
     sort.value = { column, direction: isSecond ? second : first };
   }
 
+  /** Returns the state with one page opened, and with every other page closed. */
+  const opening = (page: Partial<PageState>): PageState => ({
+    ...state.value,
+    node: null,
+    incident: null,
+    service: null,
+    ...page,
+  });
+
   return {
-    /** Choosing a node, or all nodes, leaves the page of an incident. */
     node: computed({
       get: () => state.value.node,
-      set: (node) => (state.value = { ...state.value, node, incident: null }),
+      set: (node) => (state.value = opening({ node })),
     }),
     incident: computed(() => state.value.incident),
-    showIncident: (incident: string) => (state.value = { ...state.value, node: null, incident }),
-    addressOfIncident: (incident: string) => formatQuery({ ...state.value, node: null, incident }),
+    showIncident: (incident: string) => (state.value = opening({ incident })),
+    addressOfIncident: (incident: string) => formatQuery(opening({ incident })),
+    service: computed(() => state.value.service),
+    showService: (service: string) => (state.value = opening({ service })),
+    addressOfService: (service: string) => formatQuery(opening({ service })),
+    layer: field('layer'),
     metric: field('metric'),
     search: field('search'),
     from: field('from'),
@@ -107,7 +119,7 @@ export const usePage = defineStore('page', () => {
         sort: { column: 'metric', direction: 'descending' },
       }),
     /** A link to the page of a node, or to all nodes. */
-    addressOf: (node: string | null) => formatQuery({ ...state.value, node, incident: null }) || '.',
+    addressOf: (node: string | null) => formatQuery(opening({ node })) || '.',
     /** A link to what the page shows. */
     address: () => new URL(path(), location.href).href,
     theme,

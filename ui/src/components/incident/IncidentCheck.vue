@@ -1,16 +1,18 @@
 <script setup lang="ts">
-/** The row of the check that an incident is about. Its strips are the chart of a service. */
+/** The check of the first finding that is about a check. Its strips are the chart of a service. */
 import { computed } from 'vue';
 import type { Finding } from '@starling/contract';
 import { isCheckOf } from '../../domain/check-rows.js';
 import { useChecks } from '../../stores/checks.js';
-import CheckList from '../CheckList.vue';
+import CheckDetails from '../service/CheckDetails.vue';
 
-const props = defineProps<{ finding: Finding }>();
+const props = defineProps<{ findings: readonly Finding[] }>();
 const { answer, error } = useChecks();
-const checks = computed(() => answer.value?.checks.filter((check) => isCheckOf(check, props.finding)) ?? []);
+const check = computed(
+  () => props.findings.flatMap((finding) => answer.value?.checks.find((each) => isCheckOf(each, finding)) ?? [])[0],
+);
 </script>
 
 <template>
-  <CheckList v-if="answer !== null && checks.length > 0" :answer="{ ...answer, checks }" :error="error" is-single />
+  <CheckDetails v-if="answer !== null && check !== undefined" :check="check" :answer="answer" :error="error" />
 </template>

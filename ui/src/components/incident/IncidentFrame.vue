@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The frame of the incident list and of an incident's page: the way back, the heading, and the state of the request. */
+/** The frame of the pages of incidents and services: the way back, the heading, and the state of the request. */
 import { onMounted, useTemplateRef } from 'vue';
 import { usePage } from '../../stores/page.js';
 import IncidentLink from './IncidentLink.vue';
@@ -19,7 +19,7 @@ onMounted(() => {
     <header class="head">
       <a :href="page.addressOf(null)" @click.exact.prevent="page.node = null">All nodes</a>
       <span class="muted" aria-hidden="true">/</span>
-      <template v-if="page.incident !== 'all'">
+      <template v-if="page.incident !== 'all' && page.incident !== null">
         <IncidentLink incident="all">Incidents</IncidentLink>
         <span class="muted" aria-hidden="true">/</span>
       </template>
@@ -58,7 +58,7 @@ h1 {
   line-height: 24px;
 }
 .body {
-  max-width: 1100px;
+  max-width: 1600px;
   padding: 12px 16px 32px;
 }
 .status {

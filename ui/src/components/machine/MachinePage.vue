@@ -1,5 +1,5 @@
 <script setup lang="ts">
-/** The page of one machine: what it is, what is wrong with it, its charts, and then the details. */
+/** The page of one machine: what it is, what is wrong with it, what it serves and needs, its charts, and then the details. */
 import { computed, onMounted, useTemplateRef } from 'vue';
 import { useTimeout } from '@vueuse/core';
 import { formatSince, formatSpan } from '../../domain/format.js';
@@ -19,6 +19,7 @@ import ForgetButton from './ForgetButton.vue';
 import MachineCharts from './MachineCharts.vue';
 import MachineDetails from './MachineDetails.vue';
 import MachineExpectations from './MachineExpectations.vue';
+import MachineRoles from './MachineRoles.vue';
 import UnknownNode from './UnknownNode.vue';
 import TopConsumers from './TopConsumers.vue';
 import SilenceButton from './SilenceButton.vue';
@@ -104,6 +105,7 @@ const areDetailsDue = useTimeout(detailsDelayMs);
           /></span>
         </li>
       </ul>
+      <MachineRoles v-if="known !== null" :node-id="nodeId" />
     </header>
     <UnknownNode v-if="known === null" :node-id="nodeId" />
     <div v-else class="body">

@@ -1,0 +1,205 @@
+<script setup lang="ts">
+/** The first screen: the incidents beside the graph, and below them the tables of services and machines. */
+import { computed, defineAsyncComponent, useTemplateRef } from 'vue';
+import { printable } from '@starling/contract';
+import { dependencyMapOf } from '../domain/dependency-map.js';
+import { formatCount } from '../domain/format.js';
+import { nameOf } from '../domain/network-view.js';
+import { labelOf } from '../domain/node-groups.js';
+import { viewNames } from '../domain/page-url.js';
+import { maxOverviewNodes } from '../domain/vitals.js';
+import { useChecks } from '../stores/checks.js';
+import { emptyGraph, useGraph } from '../stores/graph.js';
+import { useNetwork } from '../stores/network.js';
+import { usePage } from '../stores/page.js';
+import Headline from './Headline.vue';
+import IncidentCards from './IncidentCards.vue';
+import NodeMap from './NodeMap.vue';
+import NodeTable from './NodeTable.vue';
+import Notice from './Notice.vue';
+import ServiceTable from './service/ServiceTable.vue';
+import ToolBar from './ToolBar.vue';
+
+/** Only the shown layer is loaded, because vis-network is most of the code of the page. */
+const NetworkGraph = defineAsyncComponent(() => import('./NetworkGraph.vue'));
+const DependencyLayer = defineAsyncComponent(() => import('./graph/DependencyLayer.vue'));
+
+const maxDrawnNodes = 3_000;
+
+const page = usePage();
+const network = useNetwork();
+const graph = useGraph();
+const { answer: checks, error: checksError } = useChecks();
+const toolBar = useTemplateRef('toolBar');
+const list = useTemplateRef<{ focus: () => void }>('list');
+const gossip = useTemplateRef<{ togglePause: () => void }>('gossip');
+
+const canDraw = document.createElement('canvas').getContext('2d') !== null;
+const nodeCount = computed(() => network.view.value?.nodes.size ?? 0);
+const isSmall = computed(() => nodeCount.value <= maxOverviewNodes);
+/** Why the graph is not available; null when it is. */
+const noGraph = computed(() => {
+  if (!canDraw) return 'Not available: this browser has no canvas support';
+  return nodeCount.value > maxDrawnNodes ? `Not available for more than ${formatCount(maxDrawnNodes)} nodes` : null;
+});
+
+/** A large fleet has a box for each role, or else for each zone. The choice ignores faults, so that no box moves. */
+const groupLabel = computed(() => {
+  const labels = [page.group ?? '', 'role', 'pool', 'zone'];
+  return labels.find((label) => network.labels.value.includes(label)) ?? '';
+});
+const map = computed(() => {
+  const { value: view } = network.view;
+  if (view === null || graph.value === null || graph.value.edges.length === 0) return null;
+  const machines = [...view.nodes.values()].map(({ node }) => ({
+    id: node.id,
+    name: nameOf(view, node.id),
+    group: isSmall.value ? '' : printable(labelOf(node, groupLabel.value)) || 'other machines',
+  }));
+  return dependencyMapOf(graph.value, machines, network.findings.value);
+});
+/** What the dependency layer shows beyond the machines. */
+const additions = computed(() => [
+  ...(map.value?.arrows ?? []),
+  ...(map.value?.boxes ?? []).filter(({ nodes }) => nodes.length === 0),
+]);
+/** Only lasting dependencies choose the layer, so that an incident does not replace the picture. */
+const hasDependencies = computed(() => additions.value.some(({ isTransient }) => !isTransient));
+const layer = computed(() =>
+  additions.value.length === 0 ? null : (page.layer ?? (hasDependencies.value ? 'dependencies' : 'gossip')),
+);
+
+const preferred = computed(() => page.view ?? (isSmall.value || hasDependencies.value ? 'graph' : 'map'));
+const shown = computed(() => (preferred.value === 'graph' && noGraph.value !== null ? 'table' : preferred.value));
+const hasMachineTable = computed(() => shown.value === 'graph' && isSmall.value);
+const hasServices = computed(() => (checks.value?.checks.length ?? 0) > 0);
+const hasMatches = computed(() => network.matches.value.size > 0 || page.search === '');
+
+defineExpose({
+  focusList: (): void => list.value?.focus(),
+  focusSearch: (): void => toolBar.value?.focusSearch(),
+  togglePause: (): void => gossip.value?.togglePause(),
+  showNextView: (): void => {
+    const available = viewNames.filter((name) => name !== 'graph' || noGraph.value === null);
+    page.show(available[(available.indexOf(shown.value) + 1) % available.length] ?? 'table');
+  },
+});
+</script>
+
+<template>
+  <div class="overview" :class="`as-${shown}`">
+    <section class="status" aria-label="State of the network" tabindex="0">
+      <Headline />
+      <IncidentCards :graph="graph ?? emptyGraph" />
+    </section>
+    <div class="stage panel">
+      <ToolBar
+        ref="toolBar"
+        :shown="shown"
+        :no-graph="noGraph"
+        :is-small="isSmall"
+        :layer="shown === 'graph' ? layer : null"
+        @leave="list?.focus()"
+      />
+      <div v-show="hasMatches" class="content">
+        <NodeTable v-if="shown === 'table'" ref="list" :is-brief="false" />
+        <NodeMap v-else-if="shown === 'map'" ref="list" />
+        <DependencyLayer v-else-if="map !== null && layer === 'dependencies'" :map="map" />
+        <NetworkGraph v-else-if="graph !== null" ref="gossip" :is-coloured="!isSmall" />
+      </div>
+      <Notice v-if="!hasMatches" title="No matches">
+        None of the {{ formatCount(nodeCount) }} nodes matches “{{ page.search }}”.
+        <template #actions
+          ><button type="button" class="button" @click="page.search = ''">Clear search</button></template
+        >
+      </Notice>
+    </div>
+    <div v-if="hasServices || hasMachineTable" class="tables">
+      <ServiceTable
+        v-if="checks !== null && hasServices"
+        class="services panel"
+        :answer="checks"
+        :error="checksError"
+      />
+      <NodeTable v-if="hasMachineTable" ref="list" class="machines panel" is-brief />
+    </div>
+  </div>
+</template>
+
+<style scoped>
+/* The first row has a fixed height, so that an incident cannot shrink the graph. */
+.overview {
+  display: grid;
+  flex: 1 0 auto;
+  grid-template: minmax(400px, 56vh) auto / clamp(320px, 30%, 460px) minmax(0, 1fr);
+  align-content: start;
+  gap: 12px;
+  padding: 12px;
+}
+.overview:not(:has(.tables)) {
+  grid-template-rows: minmax(400px, 1fr);
+}
+.status,
+.stage {
+  display: flex;
+  flex-direction: column;
+  contain: size;
+}
+.status {
+  gap: 8px;
+  overflow: auto;
+}
+.stage {
+  overflow: hidden;
+}
+.content {
+  flex: 1;
+  min-height: 0;
+}
+.tables {
+  display: flex;
+  grid-column: 1 / -1;
+  flex-wrap: wrap;
+  align-items: start;
+  gap: 12px;
+}
+.services {
+  flex: 3 1 440px;
+  min-width: 0;
+}
+.tables .machines {
+  flex: 4 1 600px;
+  height: auto;
+}
+/* The full table needs the whole width. */
+.overview.as-table.as-table {
+  display: flex;
+  flex-direction: column;
+}
+.as-table .status {
+  max-height: 34vh;
+  contain: none;
+}
+.as-table .stage {
+  flex: 1 0 400px;
+}
+@media (max-width: 760px) {
+  .overview {
+    display: flex;
+    flex-direction: column;
+    padding: 8px;
+  }
+  .overview .status,
+  .overview .stage {
+    flex: none;
+    max-height: none;
+    contain: none;
+  }
+  .content {
+    flex: none;
+  }
+  .as-graph .content {
+    height: clamp(440px, 62vh, 560px);
+  }
+}
+</style>

@@ -1,0 +1,229 @@
+<script setup lang="ts">
+/** What needs what, as boxes and arrows. An incident marks its cause and the paths to its victims. */
+import { computed, useTemplateRef } from 'vue';
+import { useElementSize } from '@vueuse/core';
+import { boxSize, layoutDependencies, type Point, type Structure } from '../../domain/dependency-layout.js';
+import type { Box, DependencyMap } from '../../domain/dependency-map.js';
+import { formatCount } from '../../domain/format.js';
+import { useNetwork } from '../../stores/network.js';
+import { usePage } from '../../stores/page.js';
+import NodeName from '../NodeName.vue';
+import SeverityIcon from '../SeverityIcon.vue';
+import StateIcon from '../StateIcon.vue';
+
+const props = defineProps<{ map: DependencyMap }>();
+const network = useNetwork();
+const page = usePage();
+const { width, height } = useElementSize(useTemplateRef<HTMLElement>('frame'));
+
+/** The structure is a string, so that the layout is computed only when the structure changes, and not for each record. */
+const structure = computed(() => JSON.stringify(props.map, ['boxes', 'arrows', 'key', 'from', 'to', 'isTransient']));
+const layout = computed(() => layoutDependencies(JSON.parse(structure.value) as Structure, width.value, height.value));
+const styleAt = ({ x, y }: Point): Record<string, string> => ({ left: `${x}px`, top: `${y}px` });
+const nameOfBox = (key: string): string => props.map.boxes.find((box) => box.key === key)?.name ?? '';
+
+const arrows = computed(() =>
+  props.map.arrows.map((arrow, i) => {
+    const route = layout.value.routes[i] ?? [];
+    const [a = { x: 0, y: 0 }, b = a] = route.slice(Math.floor(route.length / 2) - 1);
+    return {
+      ...arrow,
+      text: `${nameOfBox(arrow.from)} needs ${nameOfBox(arrow.to)}`,
+      points: route.map(({ x, y }) => `${x},${y}`).join(' '),
+      middle: styleAt({ x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 }),
+    };
+  }),
+);
+
+const boxes = computed(() =>
+  props.map.boxes.map((box) => {
+    const states = box.nodes.map((id) => network.view.value?.nodes.get(id)?.node.state ?? 'left');
+    const needy = box.nodes.filter((id) => network.findingsByNode.value.has(id)).length;
+    const count = `${needy > 0 ? `${formatCount(needy)} of ` : ''}${formatCount(states.length)} machines`;
+    return {
+      ...box,
+      state: states.length === 1 ? states[0] : undefined,
+      lines: [states.length > 1 ? count : '', [...box.details].sort().join(', '), checksOf(box)]
+        .filter(Boolean)
+        .slice(0, 2),
+      isDimmed: page.search !== '' && !box.nodes.some((id) => network.matches.value.has(id)),
+      style: styleAt(layout.value.centres.get(box.key) ?? { x: 0, y: 0 }),
+    };
+  }),
+);
+
+function checksOf({ checks }: Box): string {
+  return checks.size === 0 ? '' : `${checks.size === 1 ? 'check' : 'checks'} ${[...checks].sort().join(', ')}`;
+}
+
+function open({ nodes: [first, ...others], name }: Box): void {
+  if (first === undefined) return;
+  if (others.length === 0) page.node = first;
+  else {
+    page.search = name;
+    page.show('table');
+  }
+}
+</script>
+
+<template>
+  <div class="layer" data-testid="dependencies">
+    <div ref="frame" class="frame" tabindex="0" role="group" aria-label="What needs what">
+      <template v-if="width > 0">
+        <svg :width="width" :height="layout.height" role="img" :aria-label="arrows.map(({ text }) => text).join('. ')">
+          <marker
+            v-for="tone in ['plain', 'marked']"
+            :id="`arrow-${tone}`"
+            :key="tone"
+            :class="tone"
+            viewBox="0 0 10 10"
+            refX="8"
+            refY="5"
+            markerWidth="11"
+            markerHeight="11"
+            markerUnits="userSpaceOnUse"
+            orient="auto"
+          >
+            <path d="M0 1l10 4-10 4z" />
+          </marker>
+          <polyline
+            v-for="{ from, to, text, points, mark, isIdle } in arrows"
+            :key="`${from} ${to}`"
+            :points="points"
+            :class="{ marked: mark !== null, dashed: isIdle || mark === 'cause' }"
+            :marker-end="`url(#arrow-${mark === null ? 'plain' : 'marked'})`"
+            :data-arrow="text"
+            :data-mark="mark"
+          />
+        </svg>
+        <template v-for="{ from, to, mark, middle } in arrows" :key="`${from} ${to}`">
+          <strong v-if="mark === 'cause'" class="blocked small" :style="middle">blocked</strong>
+        </template>
+        <component
+          :is="box.nodes.length > 0 ? 'button' : 'div'"
+          v-for="box in boxes"
+          :key="box.key"
+          class="box"
+          :class="{ dimmed: box.isDimmed }"
+          :style="{ ...box.style, width: `${boxSize.width}px`, height: `${boxSize.height}px` }"
+          :title="[box.name, ...box.lines].join('\n')"
+          :data-box="box.name"
+          :data-mark="box.mark"
+          @click="open(box)"
+        >
+          <span class="name">
+            <NodeName :name="box.name" />
+            <strong v-if="box.mark === 'cause'" class="role small">cause</strong>
+            <StateIcon v-else-if="box.state && (box.state !== 'alive' || box.mark === null)" :state="box.state" />
+            <SeverityIcon v-else-if="box.mark !== null" :severity="box.mark === 'warning' ? 'warning' : 'critical'" />
+            <span v-if="box.mark !== null && box.mark !== 'cause'" class="visually-hidden">{{ box.mark }}</span>
+          </span>
+          <span v-for="line in box.lines" :key="line" class="line small truncate">{{ line }}</span>
+        </component>
+      </template>
+    </div>
+    <p class="legend small secondary">
+      An arrow leads from a client to what it needs. Red arrows lead to the cause of an incident.
+      <template v-if="map.omitted > 0">{{ formatCount(map.omitted) }} more arrows are not drawn.</template>
+    </p>
+  </div>
+</template>
+
+<style scoped>
+.layer {
+  display: flex;
+  flex-direction: column;
+  height: 100%;
+}
+.frame {
+  position: relative;
+  flex: 1;
+  min-height: 0;
+  overflow: hidden auto;
+  outline-offset: -2px;
+}
+.frame > * {
+  position: absolute;
+}
+polyline {
+  fill: none;
+  stroke: var(--edge);
+  stroke-width: 1.3;
+  stroke-linejoin: round;
+}
+polyline.marked {
+  stroke: var(--failed);
+  stroke-width: 2;
+}
+.dashed {
+  stroke-dasharray: 5 4;
+}
+marker {
+  fill: var(--edge);
+}
+marker.marked {
+  fill: var(--failed);
+}
+.box {
+  display: grid;
+  grid-template-columns: minmax(0, 1fr);
+  align-content: center;
+  padding: 0 10px;
+  border: 1px solid var(--border-strong);
+  border-radius: 8px;
+  background: var(--surface);
+  text-align: left;
+  transform: translate(-50%, -50%);
+}
+button.box:hover {
+  border-color: var(--accent);
+}
+.name {
+  display: flex;
+  align-items: center;
+  justify-content: space-between;
+  gap: 4px;
+  font-weight: 600;
+}
+.name > :first-child {
+  min-width: 0;
+}
+.line {
+  color: var(--text-secondary);
+}
+.dimmed {
+  border-style: dotted;
+  color: var(--text-muted);
+}
+.box[data-mark='affected'] {
+  border-color: var(--failed);
+}
+.box[data-mark='warning'] {
+  border-color: var(--suspect);
+}
+.box[data-mark='cause'],
+.blocked {
+  border-color: var(--failed);
+  background: var(--failed);
+  box-shadow: 0 0 0 5px color-mix(in srgb, var(--failed) 20%, transparent);
+  color: var(--surface);
+}
+[data-mark='cause'] .line {
+  color: inherit;
+}
+.role {
+  padding: 0 5px;
+  border-radius: var(--radius);
+  background: var(--surface);
+  color: var(--failed);
+}
+.blocked {
+  z-index: 1;
+  padding: 1px 6px;
+  border-radius: var(--radius);
+  transform: translate(-50%, -50%);
+}
+.legend {
+  padding: 8px 16px;
+}
+</style>

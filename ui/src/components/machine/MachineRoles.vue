@@ -1,0 +1,72 @@
+<script setup lang="ts">
+/** What a machine serves, what it needs on other machines, and who needs it. */
+import { computed } from 'vue';
+import { printable } from '@starling/contract';
+import { fetchExpectations } from '../../api/expectations.js';
+import { emptyGraph, useGraph } from '../../stores/graph.js';
+import { usePage } from '../../stores/page.js';
+import { usePoll } from '../../stores/poll.js';
+
+const props = defineProps<{ nodeId: string }>();
+const maxItems = 12;
+const page = usePage();
+const graph = useGraph(props.nodeId);
+const { answer } = usePoll({
+  wanted: () => (page.pastMs === null ? props.nodeId : null),
+  intervalMs: () => 10_000,
+  request: () => fetchExpectations(props.nodeId, page.from),
+});
+
+const rows = computed(() => {
+  const { subjects, edges } = graph.value ?? emptyGraph;
+  const byId = new Map(subjects.map((subject) => [subject.id, subject]));
+  const isOwn = (id: string): boolean => byId.get(id)?.node === props.nodeId && !id.startsWith('endpoint/');
+  const neighbours = (own: 'from' | 'to', other: 'from' | 'to'): { text: string; node: string; isFailing: boolean }[] =>
+    edges
+      .filter((edge) => isOwn(edge[own]) && !isOwn(edge[other]) && /^(port\/\w|endpoint|check|job)/.test(edge.to))
+      .flatMap((edge) => {
+        const { type = '', text = '', node = '' } = byId.get(edge[other]) ?? {};
+        return { text: type === 'check' ? `check ${text}` : text, node, isFailing: edge.state === 'failing' };
+      });
+  const ports = (answer.value?.nodes[0]?.expectations ?? [])
+    .filter(({ kind, state }) => kind === 'port' && state !== 'retired' && state !== 'stopped')
+    .map(({ name, owner, state }) => ({
+      text: printable(`${owner} :${name}`),
+      node: '',
+      isFailing: state === 'missing' || state === 'failing',
+    }));
+  return Object.entries({ Serves: ports, Needs: neighbours('from', 'to'), 'Needed by': neighbours('to', 'from') })
+    .map(([title, items]) => ({ title, items: [...new Map(items.map((item) => [item.text, item])).values()] }))
+    .filter(({ items }) => items.length > 0);
+});
+</script>
+
+<template>
+  <dl v-if="rows.length > 0" data-testid="roles">
+    <template v-for="{ title, items } in rows" :key="title">
+      <dt class="secondary">{{ title }}</dt>
+      <dd>
+        <span v-for="{ text, node, isFailing } in items.slice(0, maxItems)" :key="text">
+          <a v-if="node !== ''" :href="page.addressOf(node)" @click.exact.prevent="page.node = node">{{ text }}</a>
+          <template v-else>{{ text }}</template>
+          <strong v-if="isFailing" class="failed"> fails</strong>
+        </span>
+        <span v-if="items.length > maxItems" class="secondary">and {{ items.length - maxItems }} more</span>
+      </dd>
+    </template>
+  </dl>
+</template>
+
+<style scoped>
+dl {
+  display: grid;
+  grid-template-columns: max-content minmax(0, 1fr);
+  gap: 4px 16px;
+  margin-top: 8px;
+}
+dd {
+  display: flex;
+  flex-wrap: wrap;
+  gap: 4px 20px;
+}
+</style>

@@ -1,0 +1,93 @@
+<script setup lang="ts">
+/** The services of the network, worst first: each with one strip, its availability and its duration. */
+import { computed } from 'vue';
+import type { ChecksResponse } from '@starling/contract';
+import { availabilityText, durationText, joinStrips, worstChecksFirst } from '../../domain/check-rows.js';
+import { usePage } from '../../stores/page.js';
+import CheckIcon from './CheckIcon.vue';
+import CheckStrip from './CheckStrip.vue';
+
+const props = defineProps<{ answer: ChecksResponse; error: string | null }>();
+const page = usePage();
+const sorted = computed(() => worstChecksFirst(props.answer.checks));
+const upCount = computed(() => sorted.value.filter(({ state }) => state === 'up' || state === 'partial').length);
+</script>
+
+<template>
+  <section aria-label="Services">
+    <table>
+      <thead class="small secondary">
+        <tr>
+          <th scope="col">Services{{ error === null ? `: ${upCount} of ${sorted.length} up` : '' }}</th>
+          <th scope="col" class="day">Last day</th>
+          <th scope="col" class="figure" title="Availability in the last 30 days">30 days</th>
+          <th scope="col" class="figure">Now</th>
+        </tr>
+      </thead>
+      <tbody>
+        <tr v-for="check in sorted" :key="check.name" :data-check="check.name" :data-state="check.state">
+          <td class="truncate">
+            <CheckIcon :check="check" :is-stale="error !== null" />
+            <a
+              class="name"
+              :href="page.addressOfService(check.name)"
+              @click.exact.prevent="page.showService(check.name)"
+              >{{ check.name }}</a
+            >
+          </td>
+          <td><CheckStrip :strip="joinStrips(check.places)" :is-down="check.state === 'down'" :answer="answer" /></td>
+          <td class="figure">{{ availabilityText(check.history?.month.availability) }}</td>
+          <td class="figure" :class="check.state === 'down' ? 'failed' : 'secondary'" :title="check.summary">
+            {{
+              (check.verdict ?? check.state) === 'up' && check.durationSeconds !== null
+                ? durationText(check.durationSeconds)
+                : (check.verdict ?? check.state)
+            }}
+          </td>
+        </tr>
+      </tbody>
+    </table>
+    <p v-if="error !== null" role="status" class="panel-text">Not up to date: {{ error }}</p>
+  </section>
+</template>
+
+<style scoped>
+table {
+  width: 100%;
+  border-collapse: collapse;
+  table-layout: fixed;
+}
+th,
+td {
+  height: 32px;
+  padding: 0 0 0 12px;
+  font-weight: inherit;
+  text-align: left;
+}
+td {
+  border-top: 1px solid var(--border);
+}
+.day {
+  width: 38%;
+}
+.figure {
+  width: 76px;
+  padding: 0 12px 0 0;
+  text-align: right;
+  white-space: nowrap;
+}
+.name {
+  margin-left: 8px;
+  color: inherit;
+  font-weight: 600;
+  text-decoration: none;
+}
+.name:hover {
+  color: var(--accent);
+}
+@media (max-width: 760px) {
+  .day {
+    width: 24%;
+  }
+}
+</style>

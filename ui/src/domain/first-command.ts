@@ -1,0 +1,59 @@
+/** Chooses the first command to try for the cause of an incident. Every command only reads. */
+import type { Finding } from '@starling/contract';
+import type { Graph } from './dependency-map.js';
+
+export interface FirstCommand {
+  readonly command: string;
+  /** The name of the machine on which the command runs; empty if any machine will do. */
+  readonly machine: string;
+}
+
+/** People paste the command into a shell, and a member chooses the names. So a name with other characters gives no command. */
+const safeName = /^[\w/][\w./@:-]*$/;
+
+export function firstCommandOf(finding: Finding, graph: Graph, nameOf: (node: string) => string): FirstCommand | null {
+  const { about = '', evidence } = finding;
+  const [type = '', node = '', ...rest] = about.split('/');
+  const name = rest.join('/');
+  const machine = node === '' ? '' : nameOf(node);
+  const on = (place: string, command: string, ...names: string[]): FirstCommand | null =>
+    names.every((each) => safeName.test(each)) ? { command, machine: place } : null;
+  const logOf = (unit: string): FirstCommand | null => on(machine, `journalctl -u ${unit} -n 50`, unit);
+  switch (type) {
+    case 'unit':
+      return logOf(name);
+    case 'port': {
+      const unit = graph.edges.find(({ from, to }) => from === about && /^unit\/\w+\/./.test(to))?.to.split('/')[2];
+      return unit === undefined ? on(machine, `ss -ltnp sport = :${name}`, name) : logOf(unit);
+    }
+    case 'disk':
+      return on(machine, `df -h ${name}`.trim(), name || '/');
+    case 'mount':
+      return on(machine, `findmnt ${name}`, name);
+    case 'memory':
+      return on(machine, 'top -o %MEM');
+    case 'cpu':
+      return on(machine, 'top');
+    case 'route':
+      return on(machine, 'ip route');
+    case 'resolver':
+      return on(machine, 'cat /etc/resolv.conf');
+    case 'check':
+      return on('', `starling checks ${name}`, name);
+    case 'workload':
+      return on('', `kubectl -n ${rest[0]} describe pods ${rest[1]}`, rest[0] ?? '', rest[1] ?? '');
+    case 'cluster':
+      return on('', 'kubectl get pods -n kube-system -o wide');
+    case 'machine':
+      return on('', `ping -c 3 ${machine}`, machine);
+    case 'path': {
+      const client = graph.edges.find(({ from, to }) => to === about && from.startsWith('unit/'))?.from.split('/')[1];
+      const port = String(evidence['port'] ?? '');
+      return client === undefined || name === 'to its servers'
+        ? on(machine, 'ip -s link')
+        : on(nameOf(client), `nc -vz ${machine} ${port}`, machine, port);
+    }
+    default:
+      return null;
+  }
+}

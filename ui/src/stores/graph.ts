@@ -1,0 +1,32 @@
+/** The graph of what needs what. */
+import { computed, type ComputedRef } from 'vue';
+import { fetchGraph, isNotFound } from '../api/rest.js';
+import type { Graph } from '../domain/dependency-map.js';
+import { maxOverviewNodes } from '../domain/vitals.js';
+import { useNetwork } from './network.js';
+import { usePage } from './page.js';
+import { usePoll } from './poll.js';
+
+export const emptyGraph: Graph = { subjects: [], edges: [] };
+
+/**
+ * The graph is null until the first answer. It is empty for the past, and for a node of a release without a graph.
+ * @param node limits the graph to what this machine needs, and to what needs this machine
+ */
+export function useGraph(node?: string): ComputedRef<Graph | null> {
+  const network = useNetwork();
+  const page = usePage();
+  const isSmall = (): boolean => (network.view.value?.nodes.size ?? 0) <= maxOverviewNodes;
+  // The graph of a large fleet is a large answer, so only a new cause repeats the request there.
+  const faults = (): string =>
+    network.presentFindings.value.flatMap(({ key, role }) => (isSmall() || role === 'cause' ? key : [])).join();
+  const { answer, error } = usePoll<Graph>({
+    wanted: () => (page.pastMs === null ? faults() : null),
+    intervalMs: () => (isSmall() ? 10_000 : 60_000),
+    request: () =>
+      fetchGraph(page.from, node).catch((cause: unknown) =>
+        isNotFound(cause) ? emptyGraph : Promise.reject(cause as Error),
+      ),
+  });
+  return computed(() => answer.value ?? (page.pastMs === null && error.value === null ? null : emptyGraph));
+}
