@@ -118,7 +118,7 @@ describe.skipIf(!['nginx', 'dnsmasq', 'redis-server'].every(isInstalled))('a sho
         await fleet.host(3).namespace.run(firewall);
         await fleet.untilMessage(/^Critical: host-2 cannot reach port 6379 .*on host-3/);
         await sleep(16_000);
-        expect(alarms()).toHaveLength(1);
+        expect(alarms()).toEqual([expect.stringContaining('host-2 cannot reach port 6379')]);
         await fleet.host(3).namespace.run('nft delete table inet tiers');
         await fleet.untilWell();
       }

@@ -207,6 +207,19 @@ describe('a path that worked', () => {
     expect(dependencyGraph(town.view()).needsOf?.(port)).toMatchObject([{ isClaimed: true }]);
   });
 
+  it.each([
+    [4, 'working'],
+    [10, 'suspect'],
+  ])('with a first attempt under way, %i s after the last short connection, is %s', async (age, state) => {
+    const { town, app } = await pair(outgoing(9, dbAddress, 6_379, trace), []);
+    await town.run(5);
+    const attempt = outgoing(1, dbAddress, 6_379, { state: 'SYN-SENT' }, 41_000);
+    app.sockets = [...outgoing(9, dbAddress, 6_379, { ...trace, age }), ...attempt];
+    await town.run(0.5);
+
+    expect(town.edges()).toEqual([`app > db:6379 ${state}`]);
+  });
+
   it('is not blamed for the refused probes of Starling, or for refusals that are usual on the machine', async () => {
     for (const isOwn of [true, false]) {
       const { town, app } = await pair();

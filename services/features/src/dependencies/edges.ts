@@ -270,7 +270,10 @@ function evidenceOf(edge: Edge, sightings: readonly Sighting[], elapsedMs: numbe
   const flows = sightings.map(({ flow }) => flow);
   const open = flows.reduce((sum, { clientPorts }) => sum + clientPorts.size, 0);
   const isUsed = sightings.some(isInUse);
-  const isConnecting = flows.some(({ isRetrying, connecting }) => isRetrying || (!isUsed && connecting > 0));
+  // A client that gives up within a second never sends its first packet again, so old traces must not hide its attempts.
+  const isConnecting = flows.some(
+    ({ isRetrying, connecting, traces }) => isRetrying || (connecting > 0 && (!isUsed || (open === 0 && traces > 0))),
+  );
   const isStuck = flows.reduce((sum, { stuck }) => sum + stuck, 0) > open;
   if (!isConnecting && !isStuck) return isUsed ? 'used' : 'nothing';
   const hasSucceeded = flows.some(

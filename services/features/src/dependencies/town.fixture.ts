@@ -21,6 +21,8 @@ export interface Socket {
   readonly inode?: number;
   readonly unread?: number;
   readonly retransmits?: number;
+  /** The age of a trace in seconds. */
+  readonly age?: number;
   /** The second line that `ss -i` prints. */
   readonly info?: string;
 }
@@ -232,8 +234,9 @@ function tableOf(sockets: readonly Socket[], isIpv6: boolean): string {
   const lines = sockets
     .filter(({ remote }) => remote.includes(':') === isIpv6)
     .map((socket) => {
-      const { localPort, remote, remotePort, state, unread = 0, retransmits = 0 } = socket;
-      const timer = state === 'TIME-WAIT' ? '03:000015E0' : retransmits > 0 ? '01:000000C8' : '00:00000000';
+      const { localPort, remote, remotePort, state, unread = 0, retransmits = 0, age = 4 } = socket;
+      const openTimer = retransmits > 0 ? '01:000000C8' : '00:00000000';
+      const timer = state === 'TIME-WAIT' ? `03:${hex(100 * (60 - age), 8)}` : openTimer;
       const ends = `${'0'.repeat(isIpv6 ? 32 : 8)}:${hex(localPort, 4)} ${hexAddress(remote)}:${hex(remotePort, 4)}`;
       return `   0: ${ends} ${hex(stateNumbers[state], 2)} 00000000:${hex(unread, 8)} ${timer} ${hex(retransmits, 8)}     0        0 ${inodeOf(socket)} 1\n`;
     });
