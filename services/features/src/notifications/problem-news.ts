@@ -194,7 +194,9 @@ export class ProblemNews {
     const changes = wanted.map((key): KeyChange => [key, 'odd']);
     if (isFirst) changes.push([keys.affected, 'even']);
     if (untold.length === 0) changes.push([keys.repeated, 'next']);
-    const isNewCause = !isTold && victims.some((victim) => victim.isTold && victim.problem.state === 'firing');
+    // A victim that people know only from the list of an earlier incident has had no message that this cause explains.
+    const isNewCause =
+      !isTold && victims.some((victim) => victim.isTold && !victim.isListed && victim.problem.state === 'firing');
     const note = this.#noteOf(untold, isPromoted) ?? (isNewCause ? 'new-cause' : undefined);
     this.#plan({ status: 'begun', keys: [...audienceKeys, ...changes], note, isUpdate: !isFirst, except }, nowMs);
   }
