@@ -86,7 +86,7 @@ it('shows and proves the last hour of a dead machine, also after another has rep
   const target = ['--url', network.cluster.url, '--from', late, '--trust', trust];
   expect(await main(['verify', '--history', dead, ...target])).toBe(0);
   expect(output).toMatch(/^node-4 \(\w+\): verified\n[^]*ok {7}History: This node signed what it measured from /);
-  expect(output).toMatch(/\nsystem\.cpu\.utilization +[▁▂▃▄▅▆▇█]{50,60} /);
+  expect(output).toMatch(/\nCPU busy +[▁▂▃▄▅▆▇█]{50,60} /);
 
   // Another machine, with its own key and certificate, gets the name.
   const deadId = /\((\w+)\)/.exec(output)?.[1] ?? '';

@@ -150,7 +150,7 @@ it.each([0, 2])('of two simultaneous edits through host-0 and host-%i, the loser
 it('a policy of the largest size passes the API and the gossip, and a larger one is rejected', async () => {
   const noise = createHash('shake256', { outputLength: 6_000 }).digest('base64');
   let text = `${policyText(75)}# ${noise}`;
-  expect((await run(applying(text))).output).toMatch(/the limit is 5400.*Nothing was changed/);
+  expect((await run(applying(text))).output).toMatch(/the limit of a signed policy is 5400.*Nothing was changed/);
   while (packPolicy(text).length > maxPackedPolicyBytes)
     text = text.slice(0, text.length - 1 - (packPolicy(text).length - maxPackedPolicyBytes));
   await run(applying(text));

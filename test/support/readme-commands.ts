@@ -35,7 +35,7 @@ export const demoWalkthrough: readonly ReadmeStep[] = [
     output: /node-7: missing/,
     exitCode: 3,
   },
-  { command: 'npx starling history node-7', output: /node-7[^]*system\.cpu\.utilization/ },
+  { command: 'npx starling history node-7', output: /node-7[^]*CPU busy/ },
   { command: 'npx starling verify node-3', output: /^node-3 .*: verified\n/ },
   { command: 'npx starling forget node-7', output: /^Every node forgets node-7/ },
   { command: 'npx starling rules node-3', output: /filesystem-full/ },
