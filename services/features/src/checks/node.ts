@@ -83,12 +83,10 @@ export const checksFeature: Feature<typeof settings> = {
       handlers: {
         listChecks: () => {
           const view = currentView();
-          const reports = checks
-            .verdicts(view)
-            .map((verdict) => ({
-              ...reportCheck(verdict, view, checks.memory.isStarting(verdict)),
-              history: reportHistory(checks.totalsOf(verdict.check.name)),
-            }));
+          const reports = checks.verdicts(view).map((verdict) => ({
+            ...reportCheck(verdict, view, checks.memory.isStarting(verdict)),
+            history: reportHistory(checks.totalsOf(verdict.check.name)),
+          }));
           return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: [...reports, ...context.builtInChecks(view)] };
         },
       },
