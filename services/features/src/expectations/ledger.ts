@@ -2,6 +2,7 @@
  * The ledger remembers what has worked on this machine, and decides when something that disappears is a fault. The same
  * logic applies to ports, mounts, routes, DNS resolvers and network links. The ledger does no I/O and has no clock.
  */
+import { scanJitterMs } from '../shared/machine/machine.js';
 import { type Expectation, expectationId, type ExpectationKind, type ExpectationState } from './record.js';
 
 const minuteMs = 60_000;
@@ -249,7 +250,7 @@ export class Ledger {
   #noteAbsence(entry: Entry, verdict: AbsenceVerdict, nowMs: number): void {
     this.#verdicts.set(entry, verdict);
     const absentMs = nowMs - (this.#absentSinceMs.get(entry) ?? nowMs);
-    const isOverdue = absentMs >= (entry.bootId === this.#bootId ? graceMs[entry.kind] : bootGraceMs);
+    const isOverdue = absentMs + scanJitterMs >= (entry.bootId === this.#bootId ? graceMs[entry.kind] : bootGraceMs);
     // Once a missing port or mount is classified as `ambiguous` (perhaps removed on purpose), keep it so. Otherwise a
     // later reboot would turn its absence into an alert.
     const wasAmbiguous = entry.state === 'stopped' && entry.isReported;

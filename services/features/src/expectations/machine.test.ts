@@ -131,6 +131,15 @@ describe('the network of a machine', () => {
     expect(await machine.run(160)).toEqual(['DNS has stopped working: no answer']);
   });
 
+  it('loses DNS, and scans that come a few milliseconds early do not delay the finding', async () => {
+    const machine = await start();
+    const startMs = machine.nowMs + 60_000;
+    await machine.monitor.scan(startMs);
+    machine.dns = noAnswer;
+    for (const scan of [1, 2, 3, 4]) await machine.monitor.scan(startMs + scan * 29_998);
+    expect(machine.monitor.list().filter(({ kind }) => kind === 'dns')).toMatchObject([{ state: 'missing' }]);
+  });
+
   const refused = { ok: false, isAnswered: false, reason: refusedReason } as const;
 
   it('loses the resolver of a closed network, which has always refused public names', async () => {

@@ -3,6 +3,7 @@
  * servers that lose queries, are slow, or resolve only internal names are published as `ResolverHealth`.
  */
 import type { FeatureContext } from '../feature.js';
+import { scanJitterMs } from '../shared/machine/machine.js';
 import { ifUnread } from '../shared/machine/errors.js';
 import { type DnsResult, dnsRetryMs, refusedReason } from '../shared/probes/dns.js';
 import { parseResolvConf } from '../shared/probes/resolv-conf.js';
@@ -63,7 +64,7 @@ export class ResolverObserver implements Observer {
   }
 
   async observe(known: readonly Readonly<Entry>[], nowMs: number): Promise<Sighting[] | null> {
-    if (nowMs < this.#nextProbeMs) return null;
+    if (nowMs + scanJitterMs < this.#nextProbeMs) return null;
     this.#expectsPublicNames = known.some(({ name, state }) => name === 'resolvers' && state === 'working');
     const isResolvingExpected = known.some(({ name, state }) => name === 'resolvers' && state !== 'new');
     const { reach, reason } = await this.#probe();

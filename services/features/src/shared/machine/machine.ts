@@ -17,6 +17,11 @@ import { Systemd, type Units } from './systemd.js';
 import { type Workload, WorkloadScanner } from './workloads.js';
 
 export const scanIntervalMs = 30_000;
+/**
+ * Two scans are a few milliseconds more or less than the interval apart. A delay that ends within this time after a scan
+ * counts as over, or the delay would last a whole interval longer.
+ */
+export const scanJitterMs = 500;
 
 export interface Inventory {
   /** The pods, containers, guests and services that have a control group. */
