@@ -69,7 +69,17 @@ it.skipIf(!canMakeNamespaces || !isInstalled('nginx'))(
       .toMatch(/^walled: fails only from .*zone-b: no connection within 5s/m);
     await expect.poll(sentences, { timeout: 60_000 }).toMatch(/^intranet: down /m);
     await fleet.finalTexts();
-    const announced = fleet.messages.flatMap(({ status, findings }) => findings.map(({ name }) => `${name} ${status}`));
-    expect(announced.sort()).toEqual(['dead begun', 'host-6 begun', 'hung begun', 'old begun', 'wrong begun']);
+    const announced = fleet.messages.flatMap(({ status, findings }) =>
+      findings.map(({ name, role }) => `${name} ${status} as ${role}`),
+    );
+    // The webhook is for programs, so it also gets the service of the missing machine, as a victim of that machine.
+    expect(announced.sort()).toEqual([
+      'dead begun as cause',
+      'host-6 begun as cause',
+      'hung begun as cause',
+      'intranet begun as affected',
+      'old begun as cause',
+      'wrong begun as cause',
+    ]);
   },
 );

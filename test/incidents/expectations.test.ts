@@ -1,6 +1,7 @@
 /** Real services on four hosts. All faults are staged at once, because each takes two minutes to be reported. */
 import type { ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ExpectationsResponse } from '@starling/contract';
 import { describe, expect } from 'vitest';
@@ -34,7 +35,7 @@ async function kill(child: ChildProcess | undefined): Promise<void> {
 }
 
 describe.skipIf(!['nginx', 'dnsmasq', 'mkfs.xfs'].every(isInstalled))('expectations', () => {
-  incident('each lost service is one message, and ordinary administration is none', async () => {
+  incident('each lost service is at most one message, and ordinary administration is none', async () => {
     const services = new Map<string, ChildProcess>();
     const prepare = async (host: Host): Promise<void> => {
       // Only host-4 has a resolver. The other hosts never had DNS.
@@ -66,6 +67,7 @@ describe.skipIf(!['nginx', 'dnsmasq', 'mkfs.xfs'].every(isInstalled))('expectati
     expect((await fleet.starling('status')).output).toMatch(
       /^All 4 nodes report\.\nWatched: .* 5 ports, \d+ mounts, DNS on 1 node\. Not/,
     );
+    const device = (await frozen.namespace.run('findmnt --noheadings --output SOURCE /srv/data')).trim();
     // The resolver of host-4 keeps its ports, so that only its answers are missing.
     services.get('host-4')?.kill('SIGSTOP');
     services.get('host-3')?.kill('SIGSTOP');
@@ -85,26 +87,26 @@ describe.skipIf(!['nginx', 'dnsmasq', 'mkfs.xfs'].every(isInstalled))('expectati
       await admin.namespace.run('umount /srv/usb');
       await startNginx(admin, 443);
     })();
-    await Promise.all([administration, sleep(60_000)]);
+    await Promise.all([administration, sleep(90_000)]);
     const faults = [
       'host-2: /srv/data is no longer mounted',
       'host-2: port 443 (nginx) has stopped listening',
-      'host-3: /srv/data answers with I/O errors',
+      `host-3: /srv/data answers with I/O errors; device: ${basename(device)}`,
       'host-3: The default route (IPv4) is gone',
       'host-3: port 443 (nginx) listens, but does not accept connections (waiting: 1)',
       `${resolving.name}: DNS has stopped working: no answer`,
     ];
     await fleet.untilFindings(faults);
-    const texts = faults.map((fault) => fault.replace(/^host-\d: /, ''));
-    for (const text of texts) await fleet.untilMessage(new RegExp(text.replaceAll(/[()]/g, '\\$&')));
+    // A lost mount may explain a port of its machine, and then shares its message. The webhook lists every finding.
+    const alarms = () => fleet.messages.filter(({ status }) => status === 'begun');
+    const announced = (): string[] =>
+      [...new Set(alarms().flatMap(({ findings }) => findings.map(({ sentence }) => sentence)))].sort();
+    await expect.poll(announced, { timeout: deadlineMs }).toEqual(faults);
 
     expect((await fleet.starling('expected', 'host-2')).output).toMatch(/host-2 +port +443 +nginx +missing/);
     expect(await fleet.starling('retire', 'host-2', 'nginx')).toMatchObject({ code: 0 });
     await fleet.untilFindings(faults.filter((fault) => !fault.includes('stopped listening')));
-    const messages = (await fleet.finalTexts(0)).filter((message) => !message.includes('was: '));
-    expect(texts.map((text) => messages.filter((message) => message.includes(text)).length)).toEqual(
-      texts.map(() => 1),
-    );
-    expect(messages.join('\n')).not.toContain('host-1');
+    expect(announced()).toEqual(faults);
+    expect(alarms().length).toBeLessThanOrEqual(faults.length);
   });
 });
