@@ -1,4 +1,4 @@
-/** The files of /proc and /sys that change while a made-up machine runs. Their formats are those of debian-12.json. */
+/** The files of /proc and /sys that change while a made-up machine runs. Formats follow debian-12.json. */
 import { debian, withValues } from './debian.js';
 import type { Machine, Mount } from './machine.js';
 

@@ -36,7 +36,7 @@ const deadPath: Path = { loss: 1, delayMs: 0 };
 export class Network {
   readonly random: Random;
   readonly machines = new Map<string, Machine>();
-  /** Names besides those of the machines, with the name of the machine to which each one resolves. */
+  /** Further host names, each with the name of the machine to which it resolves. */
   readonly aliases = new Map<string, string>();
   readonly resolver: Resolver = { address: '10.78.0.254', loss: 0, delayMs: 1 };
   /** Called whenever a path may have changed. */

@@ -1,6 +1,6 @@
 /**
  * Virtual time for many processes in one real process. Each event belongs to a process, and all promises settle before the
- * next event runs. So the timers and clocks of Node.js can be replaced by those of the process whose event is running.
+ * next event runs. So the process whose event is running can supply its own timers and clocks to Node.js.
  */
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';

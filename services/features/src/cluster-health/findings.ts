@@ -201,7 +201,7 @@ function degradations(
 }
 
 /**
- * Replaces the silence of both DNS and the API server by one finding. CoreDNS goes on answering without the API server, so
+ * Replaces the silence of both DNS and the API server by one finding. CoreDNS still answers without the API server, so
  * both rarely fail together, while a network policy in Starling's own namespace has exactly this effect.
  */
 function withEgress(findings: readonly FindingDraft[], scope: string): readonly FindingDraft[] {
