@@ -16,6 +16,7 @@ export function hostOf(machine: Machine, process: VirtualProcess): Host {
     system: { type: 'Linux', release: machine.kernel, architecture: 'x86_64', container: null },
     read: (path, options) => files.read(path).slice(options?.start ?? 0),
     readAsync: async (path) => files.read(path),
+    loadText: async (path) => files.read(path),
     list: (path) => files.list(path),
     listAsync: async (path) => files.list(path),
     openFile: async (path) => openText(files.read(path), files.stat(path)),

@@ -17,7 +17,6 @@ async function conditionsWith(daysLeft: number, obstacle: string | null = null):
     },
     clock: { now: () => ({ monotonicMs: 0, wallMs: notAfterMs - daysLeft * dayMs }) },
     log: { info: () => {}, warn: () => {} },
-    guard: () => {},
     policy: () => null,
     state: async () => ({ loaded: null, track: () => {}, save: async () => {} }),
     explanations: (rule: string, metric: MetricDefinition) => [feature.explainCondition?.(rule, metric) ?? []].flat(),

@@ -12,8 +12,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { findNodes, formatTimestamp, type NodeStatus, ProblemError, type RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
-import type { Feature, FeatureContext, Reading, RunningFeature } from '../../feature.js';
+import { type Feature, type FeatureContext, FeatureStartError, type Reading, type RunningFeature } from '../../feature.js';
 import type { State } from '../../shared/state.js';
+import { watchFile } from '../../shared/watch-file.js';
 import { type ConditionChanges, ConditionMonitor, type SavedConditions } from './condition-monitor.js';
 import { conditionFindings } from './findings.js';
 import { conditionsKind } from './record.js';
@@ -57,7 +58,7 @@ const countIntervalMs = 60_000;
 export const conditionsFeature: Feature<typeof settings> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
-    const source = new RulesSource(context.settings.rules, context.log, context.policy()?.ruleSet);
+    const source = await openRules(context);
     const conditions = new OwnConditions(context, source, await context.state(conditionsFile));
     return {
       findings: (view) => [...conditionFindings(view), ...unmatchedRuleFindings(view)],
@@ -69,6 +70,27 @@ export const conditionsFeature: Feature<typeof settings> = {
     };
   },
 };
+
+/**
+ * Reads the rules file, and keeps the returned source up to date with that file.
+ * @throws FeatureStartError if the rules file is unreadable or invalid at the start
+ */
+async function openRules(context: Context): Promise<RulesSource> {
+  const path = context.settings.rules;
+  const policyRules = context.policy()?.ruleSet;
+  const source = new RulesSource(policyRules);
+  if (path === null) return source;
+  await watchFile(context, { path }, (content, isFirst) => {
+    const error = source.setFile(content);
+    if (!isFirst && error === null) context.log.info({ path }, 'Rules reloaded');
+    if (!isFirst || error === null) return;
+    if (typeof content !== 'string') throw new FeatureStartError(`STARLING_RULES cannot be read: ${content.message}`);
+    // The rules file builds on the policy's rules, so a policy change can make the file invalid. A policy change must
+    // never keep nodes from starting.
+    if (policyRules === undefined) throw new FeatureStartError(`STARLING_RULES, ${path}: ${error}`);
+  });
+  return source;
+}
 
 class OwnConditions {
   readonly #context: Context;
@@ -91,6 +113,8 @@ class OwnConditions {
     const saved = state.loaded && withoutEarlierLoad(state.loaded, bootedAtMs);
     this.#context = context;
     this.#source = source;
+    // The monitor starts with the present rules, so the first reading of the rules file is no change.
+    source.takeChange();
     this.#state = state;
     this.#monitor = new ConditionMonitor(source.ruleSet.rules, { saved, explain: context.explanations });
     // Restore the saved warnings about likely mistakes in rules. Some of these mistakes can be detected again only
@@ -105,10 +129,10 @@ class OwnConditions {
   }
 
   onReadings(readings: readonly Reading[], isComplete: boolean): void {
-    const { clock, self, publish, guard } = this.#context;
+    const { clock, self, publish } = this.#context;
     const now = clock.now();
-    if (this.#source.setBase(this.#context.policy()?.ruleSet)) this.#applyRules();
-    guard(() => this.#reload(now));
+    this.#source.setBase(this.#context.policy()?.ruleSet);
+    if (this.#source.takeChange()) this.#applyRules();
     const all = [...readings, certificateReading(self.certificate(), now)];
     if (isComplete) {
       this.#metrics = all.map(({ metric }) => metric);
@@ -144,10 +168,6 @@ class OwnConditions {
     const summaries = network.record(rulesKind, id);
     if (summaries === undefined) return { ...about, detail: 'none', rules: [], omitted: 0 };
     return { ...about, detail: 'counts', rules: reportOtherRules(summaries, conditions), omitted: summaries.omitted };
-  }
-
-  async #reload({ monotonicMs }: Now): Promise<void> {
-    if (await this.#source.poll(monotonicMs)) this.#applyRules();
   }
 
   #applyRules(): void {

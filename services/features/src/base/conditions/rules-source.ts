@@ -1,23 +1,15 @@
 /**
- * Provides this node's alert rules, and reloads them when they change. The network's policy file overrides the built-in
- * rules, and the node's own rules file overrides both.
+ * Provides this node's alert rules. The network's policy file overrides the built-in rules, and the node's own rules
+ * file overrides both.
  */
 import type { MetricDefinition } from '@starling/gossip';
-import { loadTextFile, type Log, readTextFile } from '@starling/runtime';
-import { FeatureStartError } from '../../feature.js';
+import type { FileContent } from '../../shared/watch-file.js';
 import type { Notice } from './condition-monitor.js';
 import { defaultRuleSet, readRules, type RuleSet } from './rules-file.js';
 import { defaultRules } from './rules.js';
 import { findSeriesDoubts } from './series-doubts.js';
 
-/**
- * How often the rules file is read. Unlike a file watcher, polling notices when Kubernetes swaps a volume's symlink.
- */
-const pollMs = 1_000;
-
 export class RulesSource {
-  readonly #path: string | null;
-  readonly #log: Pick<Log, 'info'>;
   /** The default rules with the network-wide policy applied, but without this node's own rules file. */
   #base: RuleSet;
   #ruleSet: RuleSet;
@@ -26,46 +18,30 @@ export class RulesSource {
   /** Why the current content of the rules file was rejected; null if it is in force. */
   #error: string | null = null;
   #seriesDoubts: RuleSet['doubts'] = new Map();
-  /**
-   * The rules file is applied only after two polls have read the same content. These fields hold the content that was
-   * last applied and the content that was last read. For an unreadable file, the error text counts as the content.
-   */
-  #applied = '';
-  #seen = '';
-  #isReadable = true;
-  #nextPollAtMs = Number.NEGATIVE_INFINITY;
+  /** The current content of the rules file; null if the node has no such file. */
+  #content: FileContent | null = null;
+  #hasChanged = false;
 
-  /** @throws FeatureStartError if the rules file is unreadable or invalid */
-  constructor(path: string | null, log: Pick<Log, 'info'>, policyRules?: RuleSet) {
-    this.#base = policyRules ?? defaultRuleSet;
-    this.#ruleSet = this.#base;
-    this.#path = path;
-    this.#log = log;
-    if (path === null) return;
-    try {
-      this.#applied = readTextFile(path);
-    } catch (error) {
-      throw new FeatureStartError(`STARLING_RULES cannot be read: ${(error as Error).message}`);
-    }
-    this.#applyFile(this.#applied);
-    // Abort the start if the rules file is invalid, but not if the network-wide policy also defines rules. The rules
-    // file builds on the policy's rules, so a policy change can make the file invalid. A policy change must never keep
-    // nodes from starting.
-    if (this.#error !== null && policyRules === undefined)
-      throw new FeatureStartError(`STARLING_RULES, ${path}: ${this.#error}`);
+  constructor(base: RuleSet = defaultRuleSet) {
+    this.#base = base;
+    this.#ruleSet = base;
   }
 
-  /**
-   * Applies new rules from the network-wide policy, with the local rules file on top. Returns true if the policy's
-   * rules changed.
-   */
-  setBase(base: RuleSet = defaultRuleSet): boolean {
-    if (base === this.#base) return false;
+  /** Applies new rules from the network-wide policy, with the local rules file on top. */
+  setBase(base: RuleSet = defaultRuleSet): void {
+    if (base === this.#base) return;
+    this.#hasChanged = true;
     this.#base = base;
     const lastValid = readRules(this.#validText, base);
     this.#ruleSet = lastValid.ok ? lastValid.value : base;
-    if (this.#path !== null && this.#isReadable) this.#applyFile(this.#applied);
-    return true;
+    if (this.#content !== null) this.setFile(this.#content);
+  }
+
+  /** Returns true if the policy's rules or the rules file have changed since the last call. */
+  takeChange(): boolean {
+    const hasChanged = this.#hasChanged;
+    this.#hasChanged = false;
+    return hasChanged;
   }
 
   get ruleSet(): RuleSet {
@@ -101,36 +77,20 @@ export class RulesSource {
     return [{ id: 'rules-invalid', text: `The old rules apply, since the file is invalid: ${this.#error}` }, ...doubts];
   }
 
-  /**
-   * Reloads the rules file, and resolves to true if its content has changed. New content is applied only after two
-   * polls have read it, because the file may be half written.
-   */
-  async poll(nowMs: number): Promise<boolean> {
-    if (this.#path === null || nowMs < this.#nextPollAtMs) return false;
-    // Block further polls of the file until this read ends, so that reads do not pile up on a hanging file system.
-    this.#nextPollAtMs = Number.POSITIVE_INFINITY;
-    const content = await loadTextFile(this.#path).catch((error: NodeJS.ErrnoException) => error);
-    this.#nextPollAtMs = nowMs + pollMs;
-    const text =
-      typeof content === 'string'
-        ? content
-        : `it cannot be read (${content.code === 'EFBIG' ? content.message : (content.code ?? content.message)})`;
-    const isSteady = text === this.#seen;
-    this.#seen = text;
-    if (!isSteady || text === this.#applied) return false;
-    this.#applied = text;
-    this.#isReadable = typeof content === 'string';
-    if (this.#isReadable) this.#applyFile(text);
-    else this.#error = text;
-    if (this.#error === null) this.#log.info({ path: this.#path }, 'Rules reloaded');
-    return true;
-  }
-
-  #applyFile(text: string): void {
-    const read = readRules(text, this.#base);
+  /** Applies the content of the rules file. Returns why the content was rejected, or null if the content is in force. */
+  setFile(content: FileContent): string | null {
+    this.#content = content;
+    this.#hasChanged = true;
+    if (typeof content !== 'string') {
+      this.#error = `it cannot be read (${content.code === 'EFBIG' ? content.message : (content.code ?? content.message)})`;
+      return this.#error;
+    }
+    const read = readRules(content, this.#base);
     this.#error = read.ok ? null : read.reason;
-    if (!read.ok) return;
-    this.#ruleSet = read.value;
-    this.#validText = text;
+    if (read.ok) {
+      this.#ruleSet = read.value;
+      this.#validText = content;
+    }
+    return this.#error;
   }
 }

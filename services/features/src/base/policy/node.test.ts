@@ -6,6 +6,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { RulesSource } from '../conditions/rules-source.js';
 import type { FeatureContext } from '../../feature.js';
 import { finderViewOf } from '../../finder.js';
+import { openSystemHost } from '../../shared/machine/system-host.js';
 import { type EntrySigner, type ReplicatedEntry, signEntry } from '../../shared/replicated/entries.js';
 import { createSigner } from '../../shared/replicated/replicated.fixture.js';
 import { MemoryDirectory, VirtualTime } from '../../shared/virtual-time.fixture.js';
@@ -49,6 +50,7 @@ async function start(path: string | null = null) {
     ...new MemoryDirectory(time).context,
     settings: { policy: path, operatorKeys: [operator.id], checks: true },
     self: { id: 'self', name: 'self', cluster: 'starling', labels: () => labels.current },
+    machine: { host: openSystemHost() },
     isQuiet: () => false,
     log: { info: () => {}, warn: () => {} },
     guard: (call: () => unknown) => work.push(call()),
@@ -156,11 +158,12 @@ describe('a policy file', () => {
 
 it('the rules file stays on top of a new policy, and a rule that the policy drops does not stop the node', async () => {
   const baseOf = async (rules: object) => ruleSetFor(await validPolicy({ rules }), { name: 'self', labels: {} });
-  const path = temporaryFile('{ "queue": { "above": 50 } }');
-  const log = { info: () => {} };
-  const source = new RulesSource(path, log, await baseOf({ queue: { metric: 'queue', above: 10 } }));
-  expect(source.setBase(await baseOf({ queue: { metric: 'queue', above: 20, critical: 99 } }))).toBe(true);
+  const file = '{ "queue": { "above": 50 } }';
+  const source = new RulesSource(await baseOf({ queue: { metric: 'queue', above: 10 } }));
+  source.setFile(file);
+  source.setBase(await baseOf({ queue: { metric: 'queue', above: 20, critical: 99 } }));
   expect(source.ruleSet.rules['queue']).toMatchObject({ above: 50, critical: 99 });
-  const restarted = new RulesSource(path, log, await baseOf({}));
+  const restarted = new RulesSource(await baseOf({}));
+  restarted.setFile(file);
   expect(restarted.notices).toMatchObject([{ id: 'rules-invalid' }]);
 });

@@ -19,10 +19,10 @@ import type { ReplicatedEntry } from '../../shared/replicated/entries.js';
 import type { EntryRejection } from '../../shared/replicated/entry-set.js';
 import { type Replica, replicate } from '../../shared/replicated/node.js';
 import { operatorKeySettings } from '../../shared/replicated/operator-keys.js';
+import { watchFile } from '../../shared/watch-file.js';
 import { policyFindings } from './findings.js';
 import { OwnPolicy } from './own-policy.js';
-import { unpackPolicy } from './packing.js';
-import { watchPolicyFile } from './policy-file.js';
+import { maxPolicyBytes, unpackPolicy } from './packing.js';
 import { policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from './record.js';
 
 const settings = {
@@ -61,7 +61,8 @@ export const policyFeature: Feature<typeof settings> = {
       const reason = 'the signed policy is damaged, or has the format of a later release';
       return (applying = own.receive('signed', text === null ? { ok: false, reason } : { ok: true, value: text }));
     };
-    if (path !== null) await watchPolicyFile(context, path, (content) => own.receive('file', content));
+    if (path !== null) await watchFile(context, { path, maxBytes: maxPolicyBytes }, (content) =>
+own.receive('file', typeof content === 'string' ? { ok: true, value: content } : { ok: false, reason: `the file cannot be read: ${content.message}` }));
     // Without operator keys, no signed policy can be accepted, so do not spend a file and a timer on storing one.
     const replica =
       operatorKeys.length === 0

@@ -13,6 +13,8 @@ export interface Host {
   read(path: string, options?: ReadOptions): string;
   /** Reads a large file, or a file behind which a driver may wait for a lock or a device. */
   readAsync(path: string): Promise<string>;
+  /** Reads a text file that a person wrote, in any common encoding. Rejects with `EFBIG` above `maxBytes` (1 MiB). */
+  loadText(path: string, maxBytes?: number): Promise<string>;
   list(path: string): readonly string[];
   /** Use this for a directory whose file system may hang. */
   listAsync(path: string): Promise<readonly string[]>;

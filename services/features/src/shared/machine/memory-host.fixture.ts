@@ -50,6 +50,10 @@ export class MemoryHost implements Host {
     return this.read(path);
   }
 
+  async loadText(path: string): Promise<string> {
+    return this.read(path);
+  }
+
   list(path: string): string[] {
     const names = new Set(this.#below(path).map(([name = '']) => name));
     return this.#require(path, names.size === 0 ? undefined : [...names]);

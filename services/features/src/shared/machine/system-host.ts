@@ -5,6 +5,7 @@ import * as fs from 'node:fs';
 import type { Socket } from 'node:net';
 import * as os from 'node:os';
 import { StringDecoder } from 'node:string_decoder';
+import { loadTextFile } from '@starling/runtime';
 import type { Host, ReadOptions } from './host.js';
 import { askMounts, programEnvironment } from './statfs.js';
 
@@ -27,6 +28,7 @@ export function openSystemHost(): Host {
     },
     read,
     readAsync: (path) => fs.promises.readFile(path, 'utf8'),
+    loadText: loadTextFile,
     list: (path) => fs.readdirSync(path),
     listAsync: (path) => fs.promises.readdir(path),
     openFile: (path) => fs.promises.open(path, withoutWaiting),
