@@ -12,7 +12,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { findNodes, formatTimestamp, type NodeStatus, ProblemError, type RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
-import { type Feature, type FeatureContext, FeatureStartError, type Reading, type RunningFeature } from '../../feature.js';
+import {
+  type Feature,
+  type FeatureContext,
+  FeatureStartError,
+  type Reading,
+  type RunningFeature,
+} from '../../feature.js';
 import type { State } from '../../shared/state.js';
 import { watchFile } from '../../shared/watch-file.js';
 import { type ConditionChanges, ConditionMonitor, type SavedConditions } from './condition-monitor.js';

@@ -61,8 +61,15 @@ export const policyFeature: Feature<typeof settings> = {
       const reason = 'the signed policy is damaged, or has the format of a later release';
       return (applying = own.receive('signed', text === null ? { ok: false, reason } : { ok: true, value: text }));
     };
-    if (path !== null) await watchFile(context, { path, maxBytes: maxPolicyBytes }, (content) =>
-own.receive('file', typeof content === 'string' ? { ok: true, value: content } : { ok: false, reason: `the file cannot be read: ${content.message}` }));
+    if (path !== null)
+      await watchFile(context, { path, maxBytes: maxPolicyBytes }, (content) =>
+        own.receive(
+          'file',
+          typeof content === 'string'
+            ? { ok: true, value: content }
+            : { ok: false, reason: `the file cannot be read: ${content.message}` },
+        ),
+      );
     // Without operator keys, no signed policy can be accepted, so do not spend a file and a timer on storing one.
     const replica =
       operatorKeys.length === 0
