@@ -186,6 +186,17 @@ it('an unrelated rollout and an unrelated fault of the cluster are no causes of 
   ]);
 });
 
+it('a full etcd is no cause of a lossy DNS, whose pods keep running', async () => {
+  const cluster = await start();
+  cluster.isEtcdFull = true;
+  cluster.dnsLoss = 0.3;
+  await cluster.fleet.run('3m');
+  expect(cluster.fleet.takeTexts().sort()).toEqual([
+    expect.stringMatching(/^Critical: the control plane cannot write(?!.*DNS)/s),
+    expect.stringMatching(/^Warning: cluster DNS is unreliable/),
+  ]);
+});
+
 describe('no message is sent', () => {
   it('for rollouts, slow starts, drains, a short outage of the API server and a worker that exits with 0', async () => {
     const cluster = await start({}, (early) => {

@@ -12,9 +12,13 @@ export function workloadFindings(view: FinderView): FindingDraft[] {
   return reportedClusters(view).flatMap((cluster) =>
     cluster.reports.flatMap((report) => {
       if (report.state === 'blocked') return placeFinding(report, cluster, view) ?? [];
-      return ['died', 'down', 'stuck'].includes(report.state) ? workloadFinding(report, cluster, view) : [];
+      return lacksPods(report) ? workloadFinding(report, cluster, view) : [];
     }),
   );
+}
+
+function lacksPods({ state }: WorkloadReport): boolean {
+  return state === 'died' || state === 'down' || state === 'stuck';
 }
 
 /** The watchers have dated a report by their own clocks, and a report must not begin in the future. */
@@ -92,7 +96,7 @@ export function workloadGraph(view: FinderView): GraphPart {
       if (type !== 'check' && type !== 'workload' && type !== 'cluster') return [];
       needs ??= reportedNeeds(view);
       const reported = needs.get(type === 'check' ? subjectId(type, '', name) : id) ?? [];
-      return type === 'workload' && !hasOwnFault(name, view) ? [...reported, ...clusterNeeds(name)] : reported;
+      return type === 'workload' ? [...reported, ...clusterNeeds(name, view)] : reported;
     },
   };
 }
@@ -116,18 +120,19 @@ function reportedNeeds(view: FinderView): ReadonlyMap<string, readonly Need[]> {
 }
 
 /** Returns true if the reason of a dead workload, such as a wrong image, rules out the parts of the cluster as its cause. */
-function hasOwnFault(workload: string, view: FinderView): boolean {
-  const ownTexts = Object.values(reasons).flatMap(({ text, isVague }) => (isVague === true ? [] : text));
-  return reportedClusters(view).some(({ reports }) =>
-    reports.some(({ name, reason }) => name === workload && ownTexts.some((text) => reason.includes(text))),
-  );
+function hasOwnFault({ reason }: WorkloadReport): boolean {
+  return Object.values(reasons).some(({ text, isVague }) => isVague !== true && reason.includes(text));
 }
 
 /** Nobody knows which parts of the cluster a workload uses, so a fault of such a part is only a probable cause. */
-function clusterNeeds(workload: string): Need[] {
+function clusterNeeds(workload: string, view: FinderView): Need[] {
+  const reports = reportedClusters(view).flatMap((cluster) => cluster.reports.filter(({ name }) => name === workload));
+  if (reports.some(hasOwnFault)) return [];
   // DNS and Services are provided by workloads of this namespace, so edges to these parts would form a cycle.
-  const parts = workload.startsWith('kube-system/') ? [] : ['dns', 'services'];
-  return [...parts, 'api-server', 'writes', 'scheduler', 'controllers'].map((part) => ({
+  const network = workload.startsWith('kube-system/') ? [] : ['dns', 'services'];
+  // Pods that run keep serving without the control plane, which is needed only to start new pods.
+  const controlPlane = reports.some(lacksPods) ? ['api-server', 'writes', 'scheduler', 'controllers'] : [];
+  return [...network, ...controlPlane].map((part) => ({
     subject: subjectId('cluster', '', part),
     origin: 'learned',
     isAssumed: true,
