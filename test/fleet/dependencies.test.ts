@@ -133,6 +133,17 @@ it('the shop learns its graph, which leads from the site to a firewall and to a 
   expect(await onlyMessage(fleet)).toMatch(/^Critical: db-1: .*(6379|redis)[^]*affected: .*checkout.*shop/i);
 });
 
+it('a rolling reboot of the proxy and of one application sends no message', async () => {
+  const site = { shop: { ...shopChecks.shop, machine: 'lb-1' } };
+  const fleet = await Fleet.start(shop({ warmUp: '270s', policy: { checks: site } }));
+  fleet.machine('lb-1').reboot('90s');
+  await fleet.run('10s');
+  fleet.machine('app-1').reboot('3m');
+  await fleet.run('4m');
+
+  expect(fleet.takeTexts()).toEqual([]);
+});
+
 it('three machines that lose an outside database send one message, and nothing that a node sends has an address', async () => {
   const send = vi.spyOn(FleetTransport.prototype, 'send');
   onTestFinished(() => send.mockRestore());

@@ -142,7 +142,8 @@ export class Findings implements FindingsReader {
           reviewStage === stage && review ? review(findings, view, graph) : findings,
         given,
       );
-    const grouping = groupFindings(this.log.withFixedStarts(review('merge', review('filter', found)), now), graph);
+    const reviewed = this.log.withFixedStarts(review('merge', review('filter', found)), now);
+    const grouping = groupFindings(reviewed, graph, (finding) => this.#tracker.wasExpected(finding));
     const findings = this.#withLastKnown(review('silence', review('annotate', grouping.findings)), view);
     const listed = new Set(findings.map(({ key }) => key));
     // A planned stop that has lost its victims is over, whereas other findings that were set aside may return.

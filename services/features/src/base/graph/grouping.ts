@@ -21,7 +21,12 @@ export interface Grouping {
   readonly inhibited: readonly Finding[];
 }
 
-export function groupFindings(all: readonly Finding[], graph: Graph): Grouping {
+/** @param wasExpected returns true if a planned reboot has muted the finding so far */
+export function groupFindings(
+  all: readonly Finding[],
+  graph: Graph,
+  wasExpected: (finding: Finding) => boolean = () => false,
+): Grouping {
   const { kept, inhibited } = inhibit(withoutConfirmedSuspicions(all, graph), graph);
   const blames = blameWithSuspicions(kept, graph);
   const victimsOf = new Map<Finding, Finding[]>();
@@ -32,10 +37,10 @@ export function groupFindings(all: readonly Finding[], graph: Graph): Grouping {
   }
   const findings = kept.flatMap((finding): Finding | [] => {
     const blamed = blames.get(finding);
-    if (blamed !== undefined) return finding.suspicion === undefined ? asVictim(finding, blamed) : [];
+    if (blamed !== undefined) return finding.suspicion === undefined ? asVictim(finding, blamed, wasExpected) : [];
     const victims = victimsOf.get(finding) ?? [];
     if (finding.suspicion !== undefined && victims.length === 0) return [];
-    const isAlerting = victims.some((victim) => asVictim(victim, blames.get(victim)).isQuiet !== true);
+    const isAlerting = victims.some((victim) => asVictim(victim, blames.get(victim), wasExpected).isQuiet !== true);
     const { isSymptom, isTransient } = causeOf(finding.cause);
     const hasNeeds = finding.about !== undefined && graph.needsOf(finding.about).length > 0;
     const awaitsCause = (isSymptom === true && hasNeeds) || (isTransient === true && isAlerting);
@@ -52,11 +57,12 @@ export function groupFindings(all: readonly Finding[], graph: Graph): Grouping {
   return { findings, inhibited };
 }
 
-function asVictim(finding: Finding, blamed: Blame | undefined): Finding {
+function asVictim(finding: Finding, blamed: Blame | undefined, wasExpected: (finding: Finding) => boolean): Finding {
   if (blamed === undefined) return finding;
   const { cause, doubt, isRemote } = blamed;
-  // The services of a machine are expected to be down during its planned reboot. Their clients are not.
-  const isExpected = cause.suspicion === 'planned' && !isRemote;
+  // The services of a machine are expected to be down during its planned reboot. Their clients are not, unless a
+  // client is still recovering from its own reboot when the next machine of a rolling reboot goes down.
+  const isExpected = cause.suspicion === 'planned' && (!isRemote || wasExpected(finding));
   const certainty = certainties[doubt] ?? 'possible';
   return { ...finding, role: 'affected', causeKey: cause.key, certainty, ...(isExpected && { isQuiet: true }) };
 }

@@ -94,6 +94,12 @@ export class ProblemTracker implements Problems {
     return { ...problem.finding, incident: rootOf(problem).incidentId };
   }
 
+  /** Returns true if the finding is a victim that a planned reboot has muted so far. */
+  wasExpected({ key }: Finding): boolean {
+    const problem = this.#open.get(key);
+    return problem?.cause?.finding.suspicion === 'planned' && problem.finding.isQuiet === true;
+  }
+
   #add(finding: Finding, state: Problem['state']): Tracked {
     const { wallMs, monotonicMs } = this.#now;
     const startMs = finding.since === null ? Math.floor(wallMs / 1_000) * 1_000 : Date.parse(finding.since);
