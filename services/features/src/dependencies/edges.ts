@@ -284,7 +284,8 @@ function evidenceOf(edge: Edge, sightings: readonly Sighting[], elapsedMs: numbe
   return hasSucceeded ? 'used' : isConnecting ? 'connecting' : 'stuck';
 }
 
-function noteFailure(edge: Edge, isRefused: boolean, { nowMs, wallMs, serverState }: EdgeScan): void {
+function noteFailure(edge: Edge, isRefused: boolean, { nowMs, wallMs, refusedSinceMs, serverState }: EdgeScan): void {
+  const isNew = edge.failure === null;
   const server = serverState(edge);
   const delayMs = failingAfterMs[server];
   const delay = new Sustained();
@@ -297,6 +298,8 @@ function noteFailure(edge: Edge, isRefused: boolean, { nowMs, wallMs, serverStat
     delay,
     wasServerDown: false,
   });
+  // The kernel counts refusals at once, whereas a scan sees only later that the connections are gone.
+  if (isNew && isRefused) delay.update(true, Math.max(refusedSinceMs ?? nowMs, nowMs - freshMs), { forMs: delayMs });
   if (server !== failure.server) {
     // The delay starts again when the server has changed, because the client needs time to notice the change.
     if (isDown(failure.server) && server === 'open') failure.delay = delay;
