@@ -44,6 +44,8 @@ it.each(isThorough ? [1, 2, 3, 4, 5, 6, 7, 8] : [1])(
         expect(fleet.messages.at(-1)?.atMs, fleet.describe()).toBeGreaterThan(startMs);
         await fleet.run(outageMs - trueWhileDownMs);
       }
+      // A short outage can begin just after a probe, and counts as a flap only once it was announced.
+      if (i < 3) await fleet.until(() => lastText().startsWith('Critical'), '1m');
       service.failureShare = 0;
       await fleet.run(i < 3 ? 90_000 : pick([70_000, 120_000]));
     }
