@@ -63,6 +63,13 @@ describe('the cause of an incident', () => {
     expect(incidentsOf([down('check//a'), down('check//b')], graph)).toEqual(['check//a', 'check//b']);
   });
 
+  it('is found although many checks of one port have failed since', () => {
+    const checks = Array.from({ length: 20 }, (_, i) => `check//page${i}`);
+    const graph = graphOf(Object.fromEntries(checks.map((check) => [check, [target('port/lb/80')]])));
+    const findings = [findingAbout('machine/lb/', 'missing'), ...checks.map((check) => down(check, 1))];
+    expect(incidentsOf(findings, graph)).toEqual([['machine/lb/', ...checks.sort()].join(' ')]);
+  });
+
   it.each([
     ['began long before its victim', closed('port/db/6379', -16)],
     ['began long after its victim', closed('port/db/6379', 4)],
