@@ -48,6 +48,12 @@ describe.skipIf(process.platform !== 'linux')('a command under starling job', ()
       /^USR1\n(?:INT\nQUIT\nTERM\n){2}exit code 3\n$/,
       3,
     ],
+    [
+      'gets variables whose names a shell does not accept',
+      `env "a.b=it's \\$HOME" x-y= $JOB printenv a.b x-y`,
+      /^it's \$HOME\n\n$/,
+      0,
+    ],
     ['ends with the signal that killed it', `$JOB sh -c 'kill -PIPE $$'; echo $?`, /^141\n$/, 141],
   ])('%s', async (_, script, expected, exitCode) => {
     const [alone, wrapped] = await Promise.all([run(script, ''), run(script, wrapper)]);

@@ -79,8 +79,16 @@ starling_wait() {
   done
 }
 
+# Prints the variables with names such as `a.b`, which dash drops from the environment, as quoted words.
+starling_dropped_variables() {
+  LC_ALL=C sed -znE "/^[A-Za-z_][A-Za-z0-9_]*=/d; /^[^-=][^=]*=/ { s/'/'\\\\''/g; s/.*/'&' /p; }" "/proc/$$/environ" | tr -d '\0'
+}
+
 starling_run() {
   shift $((starling_own_words + 1))
+  starling_word=$(starling_dropped_variables 2>/dev/null)
+  # `nice` keeps `env` from taking a command with `=` in its path for a variable.
+  [ -z "$starling_word" ] || eval "set -- env $starling_word nice -n 0 \"\$@\""
   # A shell cannot trap a signal that its parent ignores, and such a signal must stay ignored.
   starling_env= starling_fd= starling_caught= starling_has_ended=
   for starling_signal in INT QUIT; do
