@@ -66,7 +66,7 @@ disk-stalled:
   alert: StarlingDiskStalled
   advice: Read `dmesg`, and check the disk or its storage service. `dmsetup info` shows a suspended volume.
 mount-unusable:
-  alert: StarlingMountUnusable
+  alert: StarlingSourceFailed
   advice: "`findmnt <mount point>` names the server or the device. Check that server, and the network path to it."
 raid-degraded:
   alert: StarlingRaidDegraded

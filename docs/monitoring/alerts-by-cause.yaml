@@ -462,7 +462,7 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Read `dmesg`, and check the disk or its storage service. `dmsetup info` shows a suspended volume.
-      - alert: StarlingMountUnusable
+      - alert: StarlingSourceFailed
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role) (
             starling_finding{job=~"starling|starling-network",quiet="false",cause="mount-unusable"}

@@ -52,14 +52,12 @@ it('a unit that is killed at its memory limit and restarted is named without a d
   expect(fleet.takeTexts()).toEqual([expect.stringContaining('shop.service was killed at its memory limit of 32 MiB')]);
 });
 
-it('a unit that is killed at its memory limit again and again is one incident, which tells of the loop once', async () => {
+it('a unit that is killed at its memory limit again and again is one message', async () => {
   const { fleet, machine } = await start({ ...shop, restart: 'on-failure' });
   fleet.every('20s', () => machine.service('shop').killAtMemoryLimit(32 * 2 ** 20));
   await fleet.run('5m');
-  expect(fleet.takeTexts()).toEqual([
-    expect.stringContaining('shop.service was killed at its memory limit of 32 MiB'),
-    expect.stringMatching(/keeps restarting .*oom-kill.*cause of an earlier message/),
-  ]);
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining('shop.service was killed at its memory limit of 32 MiB')]);
+  expect(fleet.findings().find(({ cause }) => cause === 'unit-restarting')).toMatchObject({ role: 'affected' });
 });
 
 it('a unit that the machine kills for lack of memory is one message', async () => {

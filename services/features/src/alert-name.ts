@@ -4,6 +4,8 @@ const releasedNames: ReadonlyMap<string, string> = new Map([
   ['filesystem-full', 'StarlingFileSystemFull'],
   ['memory-used', 'StarlingMemoryShort'],
   ['cut-off', 'StarlingNodeIsolated'],
+  // Release 0.2.0 reported a mount that hangs as `source-failed`.
+  ['mount-unusable', 'StarlingSourceFailed'],
 ]);
 
 /**

@@ -33,6 +33,11 @@ export interface Cause {
    * cause. A finding without an effect, such as a forecast, is never the cause of another subject's fault.
    */
   readonly effect?: 'stops' | 'impairs' | 'impairs-if-critical';
+  /**
+   * The causes that only tell more about this fault if they have the same subject, as a full disk does about its forecast.
+   * Such a finding is a victim of this finding, and so sends no message, until it becomes critical.
+   */
+  readonly covers?: readonly string[];
   /** True if the fault usually has a deeper cause, as a failed check has. Its first message waits briefly for evidence. */
   readonly isSymptom?: true;
   /** True if the finding says all about its subject, so that it inhibits the other findings about that subject. */

@@ -6,6 +6,7 @@ export const consumerCauses: Causes = {
     class: 'machine',
     about: ['unit', 'consumer'],
     effect: 'impairs',
+    covers: ['unit-restarting'],
     isFaultMetric: true,
     phrases: ['runs a workload that exceeds its memory limit', 'run workloads that exceed their memory limits'],
     meaning:

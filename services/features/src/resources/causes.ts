@@ -6,6 +6,18 @@ const minute = 60;
 export const resourceCauses: Causes = {
   'running-out': {
     class: 'machine',
+    about: ['limit', 'resource'],
+    covers: [
+      'filesystem-filling',
+      'filesystem-full',
+      'inodes-used',
+      'zfs-pool-full',
+      'memory-used',
+      'memory-pressure',
+      'swap-full',
+      'swap-thrashing',
+      'kernel-limit',
+    ],
     isFaultMetric: true,
     phrases: ['will soon run out of a resource', 'will soon run out of a resource'],
     meaning: 'The use of memory, a disk or a limit has grown steadily, and will reach 100 % soon at that rate.',
@@ -19,6 +31,7 @@ export const resourceCauses: Causes = {
   },
   'disk-growing': {
     class: 'machine',
+    about: ['limit', 'resource'],
     phrases: ['has a disk that fills quickly', 'have disks that fill quickly'],
     meaning:
       'A disk fills in a way that often ends in time: for less than three hours, as during a backup, or with images that the kubelet will delete.',

@@ -1,12 +1,12 @@
 /** Makes one failing disk one incident, and gives one filling disk one forecast. */
 import type { Finding } from '@starling/contract';
-import { type GraphPart, type Need, parseSubject, subjectId } from '../base/graph/subject.js';
+import { type GraphPart, type Need, parseSubject, type SubjectId, subjectId } from '../base/graph/subject.js';
 import { causeOf } from '../causes.js';
 import { completeFinding, type FinderView } from '../finder.js';
 import { conditionFindings } from '../base/conditions/findings.js';
-import { timeLeftIdOf } from './share-kinds.js';
 
 const brokenFileSystem = ['filesystem-read-only', 'mount-failing'];
+const forecasts = ['running-out', 'disk-growing'];
 
 /**
  * Other nodes do not know which mount points lie on which device. So the fault of a device is assumed to belong to a file
@@ -25,21 +25,33 @@ export function storageGraph(view: FinderView): GraphPart {
 }
 
 /**
+ * Gives each forecast the subject of its resource, so that the forecast and the later shortage are one incident.
+ *
  * With its default threshold, `filesystem-filling` is only an early notice, because a straight line through six hours also
- * alarms about a disk that is cleaned up every night. The notice ends when the disk has a time left.
+ * alarms about a disk that is cleaned up every night. The notice alerts once another finding confirms it, because people
+ * route its released alert name. A time left that does not alert replaces the notice.
  */
-export function withOneForecast(findings: readonly Finding[]): readonly Finding[] {
+export function withOneForecast(all: readonly Finding[]): readonly Finding[] {
   const defaultThreshold = causeOf('filesystem-filling').rule?.above;
-  const isNotice = ({ cause, evidence }: Finding): boolean =>
-    cause === 'filesystem-filling' && evidence['threshold'] === defaultThreshold;
-  if (!findings.some(isNotice)) return findings;
-  const forecasts = new Set(
-    findings.map(({ node, evidence }) => `${node} ${String(evidence['metric']).replace('growth="may end",', '')}`),
+  const findings = all.map((finding) =>
+    forecasts.includes(finding.cause) ? { ...finding, about: forecastSubjectOf(finding) } : finding,
   );
+  const confirmed = new Set(
+    findings.flatMap(({ cause, about }) => (causeOf(cause).covers?.includes('filesystem-filling') ? about : [])),
+  );
+  const growing = new Set(findings.flatMap(({ cause, about }) => (cause === 'disk-growing' ? about : [])));
   return findings.flatMap((finding) => {
-    if (!isNotice(finding)) return finding;
-    const attributes = { 'system.filesystem.mountpoint': parseSubject(finding.about ?? '').name };
-    const timeLeft = timeLeftIdOf({ name: 'system.filesystem.utilization', attributes });
-    return forecasts.has(`${finding.node} ${timeLeft}`) ? [] : { ...finding, isQuiet: true };
+    const { cause, evidence, about = '' } = finding;
+    if (cause !== 'filesystem-filling' || evidence['threshold'] !== defaultThreshold || confirmed.has(about))
+      return finding;
+    return growing.has(about) ? [] : { ...finding, isQuiet: true };
   });
+}
+
+/** The table of causes takes every resource for a limit. This function reads the names that share-kinds.ts gives. */
+function forecastSubjectOf({ node, about = '' }: Finding): SubjectId {
+  const resource = parseSubject(about).name;
+  if (resource === 'memory' || resource === 'swap space') return subjectId('memory', node);
+  const disk = /^(?:space on|inodes on|space in ZFS pool) (.+)/.exec(resource)?.[1];
+  return disk === undefined ? about : subjectId('disk', node, disk);
 }

@@ -10,6 +10,7 @@ export const machineRuleCauses: Causes = {
     class: 'machine',
     about: ['disk', 'system.filesystem.mountpoint'],
     effect: 'impairs-if-critical',
+    covers: ['filesystem-filling'],
     phrases: ['has a full disk', 'have full disks'],
     meaning: 'A file system has little free space left. Writes fail when the file system is full.',
     advice:
@@ -26,7 +27,7 @@ export const machineRuleCauses: Causes = {
     about: ['disk', 'system.filesystem.mountpoint'],
     phrases: ['will soon have a full disk', 'will soon have full disks'],
     meaning:
-      'A file system has grown for hours, and will be full within a day at that rate. With the default threshold, no notification is sent until `running-out` takes over.',
+      'A file system has grown for hours, and will be full within a day at that rate. With the default threshold, the finding alerts only together with `running-out` or `filesystem-full`, as their victim.',
     advice: 'Find the files that grow, often logs or backups. Rotate those files, or enlarge the file system.',
     rule: {
       metric: 'system.filesystem.utilization',

@@ -59,11 +59,10 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
   if (placed.length < 2) return new Map();
   const faultsAt = spreadFaults(placed, graph);
   const order = new Map(placed.map((finding, i) => [finding, i]));
-  const leads = new Map<SubjectId | undefined, Finding>();
+  const leads = leadsBySubject(placed);
   const candidates = new Map<Finding, Fault[]>();
   for (const finding of placed) {
     const lead = leads.get(finding.about) ?? finding;
-    leads.set(finding.about, lead);
     const below = (faultsAt.get(finding.about ?? '') ?? []).filter(
       ({ cause, isHearsay }) => cause.about !== finding.about && isHearsay !== true,
     );
@@ -86,6 +85,26 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
     if (best !== undefined) parents.set(finding, best);
   }
   return rootsOf(placed, parents, order);
+}
+
+/** Returns the finding that speaks for each subject. `findings` must be in the order of `compareLeads`. */
+function leadsBySubject(findings: readonly Finding[]): Map<SubjectId | undefined, Finding> {
+  const leads = new Map<SubjectId | undefined, Finding>();
+  for (const finding of findings) {
+    const lead = leads.get(finding.about);
+    const takesOver = lead?.severity === 'warning' && finding.isQuiet !== true && covers(finding, lead);
+    if (lead === undefined || takesOver) leads.set(finding.about, finding);
+  }
+  return leads;
+}
+
+function covers(finding: Finding, other: Finding): boolean {
+  return finding.about === other.about && causeOf(finding.cause).covers?.includes(other.cause) === true;
+}
+
+/** Returns true if the first finding covers the second, and one of them is a forecast, which may be hours older. */
+function isForetold(finding: Finding, other: Finding): boolean {
+  return covers(finding, other) && [finding, other].some(({ cause }) => causeOf(cause).effect === undefined);
 }
 
 /** Returns the doubt with which a finding explains the findings above it, or null if the finding is never a cause. */
@@ -114,8 +133,10 @@ function compareTexts(a: string, b: string): number {
  * Returns the fault with the doubt that the start times add, or null if they are too far apart. A finding without a start,
  * such as a node that is late at this moment, fits any time. A job fails only at its next run.
  */
-function inTimeFor({ since, about = '' }: Finding, fault: Fault): Fault | null {
+function inTimeFor(finding: Finding, fault: Fault): Fault | null {
+  const { since, about = '' } = finding;
   if (fault.cause.since === null || since === null) return fault;
+  if (isForetold(fault.cause, finding) || isForetold(finding, fault.cause)) return fault;
   const leadMs = Date.parse(since) - Date.parse(fault.cause.since);
   if (leadMs > blameLimits.leadMs || -leadMs > blameLimits.lagMs) return null;
   const isLate = leadMs > blameLimits.certainLeadMs && about !== fault.cause.about && !about.startsWith('job/');

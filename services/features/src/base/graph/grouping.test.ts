@@ -80,6 +80,19 @@ describe('the cause of an incident', () => {
     expect(incidentsOf([down('check//shop'), fault])).toHaveLength(2);
   });
 
+  it('is the forecast of a disk that fills hours later, until the disk is critical', () => {
+    const stage = (cause: string, minute: number): Finding =>
+      findingAbout('disk/db//', cause, minute, { severity: 'warning' });
+    const rolesOf = (...findings: Finding[]): unknown[] =>
+      groupFindings(findings, graphOf(shop)).findings.map(({ role }) => role);
+    const notice = stage('filesystem-filling', -600);
+    const forecast = stage('running-out', -300);
+    const full = stage('filesystem-full', 0);
+    expect(rolesOf(notice, forecast, full)).toEqual(['affected', 'cause', 'affected']);
+    expect(rolesOf(notice, full)).toEqual(['affected', 'cause']);
+    expect(rolesOf(notice, forecast, { ...full, severity: 'critical' })).toEqual(['affected', 'affected', 'cause']);
+  });
+
   it('is no fault below a subject that is proven to work', () => {
     const findings = [findingAbout('job/a/orders', 'job-failed'), closed('port/db/6379')];
     expect(incidentsOf(findings)).toHaveLength(1);
