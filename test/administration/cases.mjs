@@ -1,0 +1,53 @@
+/** The cases of the day of administration. host.sh has the commands of each case. */
+
+/**
+ * @typedef {object} Case
+ * @property {string} name
+ * @property {RegExp} [message] The one message that a fault must cause. An ordinary act must cause no message.
+ * @property {RegExp} [finding] What `starling status` must show about a fault that is meant to send no message.
+ * @property {number} [seconds] How long a fault lasts. A fault must outlast the delays of the rules that it could trigger.
+ * @property {boolean} [reboots]
+ */
+
+/**
+ * The cases of one round run at the same time, to save waiting. Faults that could explain each other are in different
+ * rounds, and no round keeps the CPU of a slow host busy for the ten minutes after which `cpu-busy` fires.
+ * @type {readonly (readonly Case[])[]}
+ */
+export const rounds = [
+  [
+    { name: 'stop' },
+    { name: 'failed-command' },
+    { name: 'stop-after-timeout' },
+    { name: 'remount' },
+    { name: 'backup' },
+    { name: 'snapshot' },
+    { name: 'raid-check' },
+    { name: 'podman' },
+    { name: 'docker' },
+  ],
+  [{ name: 'pgbench' }, { name: 'pg-dump' }, { name: 'page-cache' }, { name: 'swap' }, { name: 'hidepid' }],
+  [{ name: 'reinstall-postgresql' }],
+  [{ name: 'reboot', reboots: true }],
+  [{ name: 'reinstall-kernel' }],
+  [
+    { name: 'read-only', message: /^Critical: .*\/srv\/logs has become read-only; device: main-logs on loop\d/ },
+    { name: 'raid', message: /^Critical: .*RAID array md\d+ is degraded.* holds \/srv\/db/ },
+    { name: 'memory-limit', message: /cache\.service; result: oom-kill, memory limit 32 MiB.*port 8002/s },
+    { name: 'conntrack', message: /table of conntrack entries overflowed/ },
+    { name: 'full-disk', message: /\/srv\/uploads is 9\d(?:\.\d)? % full/ },
+    { name: 'cpu-quota', finding: /report\.service was throttled by its CPU quota/, seconds: 200 },
+  ],
+  [
+    { name: 'stalled-disk', message: /^Critical: .*Disk loop\d has stalled; loop\d holds \/srv\/archive/ },
+    { name: 'memory-limit-loop', message: /worker\.service was killed at its memory limit of 32 MiB/, seconds: 200 },
+  ],
+  [
+    { name: 'suspended-volume', message: /^Critical: .*has stalled; main-data on loop\d holds \/srv\/data/ },
+    { name: 'nfs', message: /\/srv\/nfs cannot be used: .*type: nfs4/ },
+  ],
+  [{ name: 'leak', message: /memory.*leak\.service/, seconds: 420 }],
+  [{ name: 'bad-configuration', message: /nginx\.service; result: exit-code.*port 80/s, reboots: true, seconds: 100 }],
+  [{ name: 'starved-node', message: /overloaded: its node keeps stalling/ }],
+  [{ name: 'power-cut', message: /^Critical: .*missing/, reboots: true, seconds: 100 }],
+];
