@@ -1,12 +1,20 @@
 /**
  * Asks file systems for their space. A request to a dead server or disk may never return. In this process it would hold one
- * of the four threads of Node.js for ever and prevent the exit, so the program `stat` makes the requests.
+ * of the four threads of Node.js for ever and prevent the exit, so the program `stat` makes the requests. Only the common
+ * local file systems, which answer from the kernel's memory, are asked without starting a process.
  */
 import { spawn } from 'node:child_process';
-import { stat, statfs } from 'node:fs/promises';
+import { readFileSync, type StatsFs, statfsSync } from 'node:fs';
+import { statfs } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
 import { reasonOf, Unmeasurable } from './errors.js';
 import type { SpaceAnswer } from './host.js';
+import { type Mount, parseMounts } from './mount-table.js';
+
+const typesAnsweringFromMemory =
+  /^(?:ext[234]|xfs|btrfs|f2fs|vfat|squashfs|erofs|overlay|tmpfs|devtmpfs|ramfs|rootfs)$/;
+/** These types take no lock that a write may hold, so the request needs no thread either. */
+const typesWithoutLocks = /^(?:ext[234]|tmpfs|devtmpfs)$/;
 
 export function programEnvironment(): NodeJS.ProcessEnv {
   return { PATH: `${process.env['PATH'] ?? '/usr/bin'}:/usr/bin:/bin:/usr/sbin:/sbin`, LC_ALL: 'C' };
@@ -18,8 +26,50 @@ export async function askMounts(paths: readonly string[], cancelled: AbortSignal
   await setImmediate();
   cancelled.throwIfAborted();
   if (process.platform !== 'linux') return askInThisProcess(paths);
-  // With a slash at the end, a mounted file is an error.
-  const directories = paths.map((path) => path.replace(/\/?$/, '/'));
+  const types = typesOfSafeMounts(readOwnMounts());
+  const answers = new Map<string, SpaceAnswer | undefined>();
+  for (const path of paths) {
+    const type = types.get(asDirectory(path));
+    if (type === undefined) continue;
+    if (typesWithoutLocks.test(type)) answers.set(path, askAtOnce(path));
+    // While a request is pending, as it might be on a dying disk, no further thread is put at risk.
+    else if (waitingPaths.size === 0) answers.set(path, await askOne(path));
+  }
+  const others = paths.filter((path) => !answers.has(path));
+  cancelled.throwIfAborted();
+  const otherAnswers = others.length === 0 ? [] : await askInChildProcess(others, cancelled);
+  others.forEach((path, i) => answers.set(path, otherAnswers[i]));
+  return paths.map((path) => answers.get(path) ?? null);
+}
+
+/**
+ * Returns the type of each mount whose path crosses no file system that may hang, such as NFS, FUSE or an automount. The
+ * keys are the mount points, with a slash at the end.
+ */
+export function typesOfSafeMounts(mounts: readonly Mount[]): ReadonlyMap<string, string> {
+  const risky = mounts.flatMap(({ type, mountpoint }) =>
+    typesAnsweringFromMemory.test(type) ? [] : asDirectory(mountpoint),
+  );
+  const isSafe = (directory: string): boolean => !risky.some((parent) => directory.startsWith(parent));
+  const types = mounts.map(({ mountpoint, type }) => [asDirectory(mountpoint), type] as const);
+  return new Map(types.filter(([directory]) => isSafe(directory)));
+}
+
+function readOwnMounts(): readonly Mount[] {
+  try {
+    return parseMounts(readFileSync('/proc/self/mountinfo', 'utf8'));
+  } catch {
+    return [];
+  }
+}
+
+/** With a slash at the end of its path, a mounted file is an error. */
+function asDirectory(path: string): string {
+  return path.endsWith('/') ? path : `${path}/`;
+}
+
+function askInChildProcess(paths: readonly string[], cancelled: AbortSignal): Promise<readonly SpaceAnswer[]> {
+  const directories = paths.map(asDirectory);
   return new Promise((resolve, reject) => {
     const child = spawn('stat', ['-f', '-c', '%S %b %f %a %c %d %n', '--', ...directories], {
       env: programEnvironment(),
@@ -85,12 +135,22 @@ async function askOne(path: string): Promise<SpaceAnswer> {
   if (waitingPaths.size >= 2) return new Error('other mounts do not answer, and the program stat cannot be started');
   waitingPaths.add(path);
   try {
-    if (!(await stat(path)).isDirectory()) return null;
-    const { bsize, blocks, bfree, bavail, files, ffree } = await statfs(path);
-    return { blockBytes: bsize, blocks, free: bfree, available: bavail, inodes: files, freeInodes: ffree };
+    return spaceOf(await statfs(asDirectory(path)));
   } catch (error) {
     return answerOfError(reasonOf(error));
   } finally {
     waitingPaths.delete(path);
   }
+}
+
+function askAtOnce(path: string): SpaceAnswer {
+  try {
+    return spaceOf(statfsSync(asDirectory(path)));
+  } catch (error) {
+    return answerOfError(reasonOf(error));
+  }
+}
+
+function spaceOf({ bsize, blocks, bfree, bavail, files, ffree }: StatsFs): SpaceAnswer {
+  return { blockBytes: bsize, blocks, free: bfree, available: bavail, inodes: files, freeInodes: ffree };
 }

@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import { parseMounts } from './mount-table.js';
+import { typesOfSafeMounts } from './statfs.js';
+
+it('a mount is asked without a child process only if nothing on its path can hang', () => {
+  const table = [
+    ['/', 'ext4'],
+    ['/mnt/share', 'nfs4'],
+    ['/mnt/share/image', 'ext4'],
+    ['/mnt/shared', 'xfs'],
+    ['/covered', 'tmpfs'],
+    ['/covered', 'fuse.sshfs'],
+    ['/tank', 'zfs'],
+  ].map(([mountpoint, type]) => `1 1 8:1 / ${mountpoint} rw - ${type} source rw`);
+  expect(Object.fromEntries(typesOfSafeMounts(parseMounts(table.join('\n'))))).toEqual({
+    '/': 'ext4',
+    '/mnt/shared/': 'xfs',
+  });
+});
