@@ -160,9 +160,9 @@ const failure: EngineEvent = {
 const comparison: EngineEvent = { type: 'views-compared', agreeing: 1, total: 1, views: 1 };
 
 it.each([
-  ['at rest', []],
-  ['while nodes keep failing', [failure, comparison]],
-])('writes a large file within its daily budget %s', async (_, events) => {
+  ['at rest', [], 1 / 3],
+  ['while nodes keep failing', [failure, comparison], 1],
+])('writes a large file within its daily budget %s', async (_, events, share) => {
   const large = bundleOf(failed, { sequence: 2, records: [{ kind: 100, payload: new Uint8Array(15_000) }] });
   learn(
     0,
@@ -176,7 +176,7 @@ it.each([
       vi.advanceTimersByTime(600_000);
     }
   }
-  expect(written / dailySaveBudget).toBeCloseTo(1, 0.6);
+  expect(written / dailySaveBudget).toBeCloseTo(share, 0.6);
 });
 
 it('remembers 200 machines although their months and years do not all fit in the file', async () => {

@@ -67,7 +67,8 @@ export const memoryFile = { name: 'nodes.json', maxBytes: 8_000_000, content: 'r
 const maxSavedLength = 4_000_000;
 /** Months and years are saved after all other bundles, up to this total, so that they never displace a machine. */
 const maxLengthWithLongHistory = 5_000_000;
-const saveIntervalMs = 300_000;
+/** Saves that only refresh the records write this many characters a day, within these bounds of their interval. */
+const refresh = { dailyLength: 4_000_000, minIntervalMs: 300_000, maxIntervalMs: 12 * 3_600_000 } as const;
 /** The mean rate at which nodes that come and go may cause the file to be written, characters per millisecond. */
 const maxSaveRate = 20;
 /** Characters that may be written in a day, and at once. Only dismissals and the stop of the node are saved beyond it. */
@@ -203,8 +204,10 @@ export class NetworkMemory {
   #check(): void {
     const { replacedOrRemoved, sampleIntervalMs, random } = this.#options;
     this.dismiss(replacedOrRemoved());
+    const pacedMs = (86_400_000 * this.#savedLength) / refresh.dailyLength;
+    const refreshIntervalMs = Math.min(refresh.maxIntervalMs, Math.max(refresh.minIntervalMs, pacedMs));
     // Saves that only refresh the records leave half of the budget to the saves after a change.
-    if (this.#unsavedMs >= saveIntervalMs && this.#budgetLeft - this.#savedLength >= dailySaveBudget / 2)
+    if (this.#unsavedMs >= refreshIntervalMs && this.#budgetLeft - this.#savedLength >= dailySaveBudget / 2)
       this.#saveSoon();
     // Several nodes may know that a pod was removed. At different times, since the first one dismisses it for all.
     this.#after(checkIntervals * sampleIntervalMs * (0.5 + random()), () => this.#check());

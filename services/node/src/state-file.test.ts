@@ -1,5 +1,14 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom } from '@starling/gossip';
@@ -33,6 +42,21 @@ it('returns what was written last', async () => {
   const file = open();
   await Promise.all([file.write('1'), file.write('2'), file.write('3')]);
   expect(await open().read(parse)).toBe(3);
+  expect(warnings).toEqual([]);
+});
+
+it('overwrites the recent history in place, and replaces the file if it is gone or has another size', async () => {
+  const file = new StateFile({ dataDir: folder, ...recentHistoryFile, log: { warn: () => warnings.push('') } });
+  const recentPath = join(folder, recentHistoryFile.name);
+  writeFileSync(recentPath, '"of an earlier release"');
+  await file.write('"a long first text"');
+  // The second link keeps the inode, and so shows whether the file is replaced.
+  linkSync(recentPath, path);
+  await file.write('2');
+  expect([await file.read(parse), parse(readFileSync(path, 'utf8'))]).toEqual([2, 2]);
+  rmSync(recentPath);
+  await file.write('3');
+  expect(await file.read(parse)).toBe(3);
   expect(warnings).toEqual([]);
 });
 

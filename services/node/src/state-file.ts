@@ -2,25 +2,29 @@
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StoredFile, StoredFileOptions } from '@starling/features/node';
-import { readWhole, writeDurably } from './identity/durable-file.js';
+import { overwrite, readWhole, writeDurably } from './identity/durable-file.js';
 
 export interface StateFileOptions extends StoredFileOptions {
   readonly dataDir: string;
   readonly log: { warn(fields: object, text: string): void };
 }
 
+const blockBytes = 4_096;
+
 export class StateFile implements StoredFile {
   readonly #path: string;
   readonly #maxBytes: number;
   readonly #content: string;
+  readonly #isOverwritten: boolean;
   readonly #log: StateFileOptions['log'];
   #lastWrite: Promise<void> = Promise.resolve();
   #hasWriteError = false;
 
-  constructor({ dataDir, name, maxBytes, content, log }: StateFileOptions) {
+  constructor({ dataDir, name, maxBytes, content, isOverwritten = false, log }: StateFileOptions) {
     this.#path = join(dataDir, name);
     this.#maxBytes = maxBytes;
     this.#content = content;
+    this.#isOverwritten = isOverwritten;
     this.#log = log;
   }
 
@@ -59,7 +63,9 @@ export class StateFile implements StoredFile {
 
   async #write(text: string): Promise<void> {
     try {
-      await writeDurably(this.#path, text);
+      const isOneBlock = this.#isOverwritten && text.length <= blockBytes;
+      const content = isOneBlock ? text.padEnd(blockBytes, '\n') : text;
+      if (!isOneBlock || !(await overwrite(this.#path, Buffer.from(content)))) await writeDurably(this.#path, content);
       this.#hasWriteError = false;
     } catch (error) {
       const reason = (error as Error).message;

@@ -17,7 +17,12 @@ import { openHistory } from './history.js';
 import { incrementKind } from './increment.js';
 
 export const historyFile = { name: 'history', maxBytes: 32_768, content: 'history of this machine' } as const;
-export const recentHistoryFile = { name: 'history-recent', maxBytes: 4_096, content: 'recent history' } as const;
+export const recentHistoryFile = {
+  name: 'history-recent',
+  maxBytes: 4_096,
+  content: 'recent history',
+  isOverwritten: true,
+} as const;
 
 export const historyFeature: Feature = {
   start: async ({ self, network, publish, storage, clock, nodesWithout, guard }) => {

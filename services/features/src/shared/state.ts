@@ -13,6 +13,11 @@ export interface StoredFileOptions {
   readonly maxBytes: number;
   /** What the file contains, for log messages, such as `history of this machine`. */
   readonly content: string;
+  /**
+   * Overwrites a short content in place, which spares the disk the new directory entry and inode of an atomic replacement.
+   * The format must have a checksum, and must tolerate line breaks at its end.
+   */
+  readonly isOverwritten?: boolean;
 }
 
 /** A file in the node's data directory. Errors are logged, so the promises never reject. */
@@ -22,7 +27,7 @@ export interface StoredFile {
    * it.
    */
   read<T>(parse: (text: string) => T): Promise<T | null>;
-  /** Replaces the file's content atomically. */
+  /** Replaces the file's content, atomically unless the file `isOverwritten`. */
   write(text: string): Promise<void>;
   /** True if the last completed `write` has failed, as on a full disk. The file then has its previous content. */
   readonly hasWriteError?: boolean;

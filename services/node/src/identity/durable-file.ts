@@ -44,6 +44,23 @@ export async function readWhole(path: string, maxFileBytes = maxIdentityFileByte
 }
 
 /**
+ * Writes the bytes over a file of the same size, and waits for the disk. Resolves to false if there is no such file, or if the
+ * write fails. A power failure during the write may damage the file.
+ */
+export async function overwrite(path: string, bytes: Uint8Array): Promise<boolean> {
+  try {
+    const file = await open(path, constants.O_WRONLY | constants.O_DSYNC | constants.O_NONBLOCK | constants.O_NOFOLLOW);
+    try {
+      return (await file.stat()).size === bytes.length && (await file.write(bytes)).bytesWritten === bytes.length;
+    } finally {
+      await file.close();
+    }
+  } catch {
+    return false;
+  }
+}
+
+/**
  * Replaces the file atomically, readable by the owner only. Once it resolves, the new content survives a power failure; when
  * it rejects, the old content is intact. Two calls for one path must not overlap.
  * @throws IdentityError
