@@ -3,7 +3,7 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readlinkSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   type TestAuthority,
   clientAuth,
@@ -228,6 +228,17 @@ describe('refresh', () => {
     const before = source.current();
     expect(await source.refresh()).toEqual({ type: 'unchanged' });
     expect(source.current()).toBe(before);
+  });
+
+  it('notices a renewed leaf by the status of its file', async () => {
+    // Files count as settled only some seconds after their last change.
+    const clock = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 10_000);
+    onTestFinished(() => clock.mockRestore());
+    await writeGoodFiles();
+    const source = await open();
+    expect(await source.refresh()).toEqual({ type: 'unchanged' });
+    writeLeaf(await root.sign(signingRequest.signingRequestPem));
+    expect(await source.refresh()).toMatchObject({ type: 'changed', leafRenewed: true });
   });
 
   it('uses a renewed leaf', async () => {

@@ -7,6 +7,7 @@ import {
   checkCertificates,
   type LeafFiles,
   readCertificateFiles,
+  stampOfCertificateFiles,
   type TlsCertificates,
   toCertificateError,
   type TrustedRoots,
@@ -65,8 +66,11 @@ export async function createCertificateSource(load: () => Promise<NodeCertificat
 /** From directories that another program writes. @throws CertificateError */
 export function openFilesSource(options: SourceOptions & CertificatePaths): Promise<CertificateSource> {
   let last: { readonly leaf: LeafFiles; readonly certificates: NodeCertificates } | null = null;
+  let lastRead: { readonly stamp: string | null; readonly leaf: LeafFiles; readonly roots: TrustedRoots } | undefined;
   return createCertificateSource(async () => {
-    const { leaf, roots } = await readCertificateFiles(options);
+    const stamp = await stampOfCertificateFiles(options);
+    if (stamp === null || stamp !== lastRead?.stamp) lastRead = { stamp, ...(await readCertificateFiles(options)) };
+    const { leaf, roots } = lastRead;
     if (last !== null && last.certificates.rootsPem === roots.pem && isDeepStrictEqual(last.leaf, leaf)) {
       try {
         checkPeriod(last.certificates, leaf.leafName, options.wallMs());

@@ -23,6 +23,7 @@ const maxFileBytes = 262_144;
 const maxTrustFiles = 64;
 /** A program that replaces files between two of our reads has finished by the next. */
 const maxReads = 5;
+const timestampResolutionMs = 3_000;
 
 /** @throws CertificateError */
 export async function readCertificateFiles({
@@ -36,6 +37,31 @@ export async function readCertificateFiles({
     rootPems: await readRootPems(trustDir, 'STARLING_TRUST_DIR'),
   }));
   return { leaf: { ...leaf, leafName, keyName }, roots: parseRoots(rootPems, trustDir) };
+}
+
+/**
+ * Returns a text that changes whenever a certificate file changes, which is cheaper than reading the files. Returns null
+ * if a file is unreadable, or is so new that a further change could get the same timestamp.
+ */
+export async function stampOfCertificateFiles({ certificateDir, trustDir }: CertificatePaths): Promise<string | null> {
+  try {
+    const roots = (await readdir(trustDir)).filter(isRootName).map((name) => join(trustDir, name));
+    const paths = [join(certificateDir, 'tls.crt'), join(certificateDir, 'tls.key'), ...roots];
+    const stamps: unknown[] = [];
+    // The requests run one after the other, so that a file system that hangs holds only one thread.
+    for (const path of paths) {
+      const { ino, size, ctimeMs } = await stat(path);
+      if (Date.now() - ctimeMs < timestampResolutionMs) return null;
+      stamps.push(path, ino, size, ctimeMs);
+    }
+    return stamps.join();
+  } catch {
+    return null;
+  }
+}
+
+function isRootName(name: string): boolean {
+  return !name.startsWith('.') && /\.(?:crt|pem)$/.test(name);
 }
 
 /** Reads until two reads in a row agree: Kubernetes swaps a whole directory behind a link, but others write file by file. */
@@ -67,7 +93,7 @@ async function readRootPems(trustDir: string, setting: string): Promise<Readonly
   const names = await readdir(trustDir).catch((error: unknown) => {
     throw unreadable(trustDir, setting, error);
   });
-  const rootNames = names.filter((name) => !name.startsWith('.') && /\.(?:crt|pem)$/.test(name)).sort();
+  const rootNames = names.filter(isRootName).sort();
   if (rootNames.length === 0)
     throw new CertificateError(
       `${trustDir} holds no *.crt and no *.pem. Put the certificate of the authority there, or correct ${setting}.`,

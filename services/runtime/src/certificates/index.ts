@@ -9,7 +9,13 @@ export {
   sha256,
 } from './certificate.js';
 export { CertificateError, toCertificateError } from './certificate-error.js';
-export { type CertificatePaths, parseRoots, readCertificateFiles, readRoots } from './certificate-files.js';
+export {
+  type CertificatePaths,
+  parseRoots,
+  readCertificateFiles,
+  stampOfCertificateFiles,
+  readRoots,
+} from './certificate-files.js';
 export {
   type CertificateHolder,
   type Certificates,
