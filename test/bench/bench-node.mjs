@@ -9,7 +9,7 @@ import { openAuthority } from '../../services/cli/dist/authority/authority.js';
 import { freePorts } from '../../services/cli/dist/cluster/free-ports.js';
 import { clusterTagOf, makeCredential, verifyCredential } from '../../services/node/dist/certificates/credential.js';
 import { TrustedRoots } from '@starling/runtime/certificates';
-import { createRandom, systemClock } from '../../services/node/dist/clock.js';
+import { createRandom, systemClock, systemScheduler } from '../../services/node/dist/clock.js';
 import { Driver } from '../../services/node/dist/driver/driver.js';
 import { createSignatureVerifier } from '../../services/node/dist/identity/verify-signature.js';
 import { openQuicTransport } from '../../services/node/dist/transport/quic-transport.js';
@@ -119,6 +119,7 @@ export async function openBenchNode({
     ],
     persistIncarnation: async () => {},
     clock: systemClock,
+    scheduler: systemScheduler,
     random,
     onEvent: (event) => {
       if (event.type !== 'bundle-merged' || event.via === null) return;

@@ -264,7 +264,7 @@ ${metricsTable(registries.gateway)}
 
 ## Process and Node.js
 
-Node and gateway also export the default metrics of prom-client: ${runtimeList()}. The delays of the event loop, except \`nodejs_eventloop_lag_seconds\`, are measured every 500 ms and do not contain this interval.`,
+Node and gateway also export the default metrics of prom-client: ${runtimeList()}. The delays of the event loop, except \`nodejs_eventloop_lag_seconds\`, say how late timers have expired. A gateway runs a timer every 500 ms, and a node at least every 2.5 s while it has peers.`,
   );
 }
 

@@ -242,10 +242,12 @@ export const limits = {
   /** Interval of samples, measurements and digests while a node is quiet. */
   quietIntervalMs: 15_000,
   /**
-   * Interval of the other periodic work of a quiet node: twice the keep-alive interval of an idle connection (PROTOCOL
-   * 2.5).
+   * Keep-alives are sent on the wall clock's multiples of this interval (PROTOCOL 2.5). The interval of all periodic work of
+   * a quiet node is a multiple of it, so that the work needs no wake-up of its own.
    */
-  quietCheckMs: 3_600,
+  tickMs: 2_500,
+  /** Interval at which a quiet node checks its deadlines and connections. */
+  quietCheckMs: 5_000,
   /** No node of a larger network is quiet. */
   maxQuietMembers: 500,
   /** In a record of lost peers. */

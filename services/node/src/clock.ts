@@ -1,7 +1,8 @@
-/** The clocks and the random numbers that the process injects into the engine. */
+/** The clocks, the timer and the random numbers that the process injects into the node. */
 import { randomFillSync } from 'node:crypto';
 import { uptime } from 'node:os';
-import type { StartTimer } from '@starling/features/node';
+import { createHistogram } from 'node:perf_hooks';
+import { type StartTimer, TimerScheduler } from '@starling/features/node';
 import type { Now, Random } from '@starling/gossip';
 
 export interface Clock {
@@ -57,11 +58,30 @@ export const systemClock = createClock({
 /** The longest delay of `setTimeout`. The scheduler starts another timer if no work is due at the expiry. */
 const maxTimerMs = 2 ** 31 - 1;
 
+/**
+ * The wall clock has whole milliseconds, so the tasks of one tick are due at slightly different times. A long timer expires
+ * this much later, and then finds all of these tasks due.
+ */
+const tickSpreadMs = 2;
+const minLongTimerMs = 50;
+
+/** How late the timers of `systemScheduler` have expired, in nanoseconds. This measurement needs no timer of its own. */
+export const timerDelays = createHistogram({ lowest: 1_000, highest: 3_600e9, figures: 2 });
+
 /** Starts a timer that does not keep the process alive. */
 export const startSystemTimer: StartTimer = (delayMs, onExpiry) => {
-  const timer = setTimeout(onExpiry, Math.min(Math.ceil(delayMs), maxTimerMs)).unref();
-  return { cancel: () => clearTimeout(timer) };
+  const timerMs = Math.min(Math.ceil(delayMs) + (delayMs < minLongTimerMs ? 0 : tickSpreadMs), maxTimerMs);
+  const dueAtMs = performance.now() + timerMs;
+  const timer = setTimeout(() => {
+    timerDelays.record(Math.max(1, Math.round(1e6 * (performance.now() - dueAtMs))));
+    onExpiry();
+  }, timerMs).unref();
+  // Node.js keeps the list of a cleared timer, and wakes up for that list, unless the timer is referenced.
+  return { cancel: () => clearTimeout(timer.ref()) };
 };
+
+/** The transport, the engine and the features share this scheduler, and therefore their wake-ups. */
+export const systemScheduler = new TimerScheduler(systemClock, startSystemTimer);
 
 const bytesPerNumber = 8;
 

@@ -6,10 +6,9 @@ import {
   openReceiverClient,
   openSystemHost,
   openSystemProbes,
-  TimerScheduler,
 } from '@starling/features/node';
 import { formatHostPort, parseSeeds } from '@starling/runtime';
-import { createRandom, startSystemTimer, systemClock } from './clock.js';
+import { createRandom, systemClock, systemScheduler } from './clock.js';
 import { DeprecatedFields } from './api/deprecated-fields.js';
 import { StartError, withListenErrors } from './errors.js';
 import { Findings } from './findings.js';
@@ -47,7 +46,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
   try {
     const clock = systemClock;
     const kubernetesApi = await openKubernetesApi(settings);
-    const scheduler = new TimerScheduler(clock, startSystemTimer);
+    const scheduler = systemScheduler;
     const base: NodeBase = {
       ...context,
       settings,
@@ -97,11 +96,8 @@ async function startParts(base: NodeBase, onStop: (stop: Stop) => void): Promise
   const certificates = await platform.openCertificates(base, (reason) => (endpoint.requestWaitsFor = reason));
   const labels = await readNodeLabels(base);
   const features = new RunningFeatures();
-  const measuring = startMeasuring(
-    base,
-    labels,
-    features,
-    (): string[] => view.self().conditions?.flatMap(({ metric }) => metric ?? []) ?? [],
+  const measuring = startMeasuring(base, labels, features, (): string[] =>
+    view.ownConditions().flatMap(({ metric }) => metric ?? []),
   );
   onStop(() => measuring.stop());
 
@@ -110,6 +106,7 @@ async function startParts(base: NodeBase, onStop: (stop: Stop) => void): Promise
     labels: labels(),
     seeds: seeds.value,
     sample: (nextInMs) => measuring.sampler.sample(nextInMs),
+    onMessageCounted: (event) => endpoint.metrics.onEvent(event),
     onEvent: (event, now) => {
       base.onWork?.(now.monotonicMs);
       endpoint.metrics.onEvent(event);

@@ -95,7 +95,7 @@ export async function startIsolated(
     historyReadings: () => attempt(() => feature.historyReadings?.()) ?? [],
     explainCondition: (...condition) => attempt(() => feature.explainCondition?.(...condition)),
     onReadings: (readings, isComplete) => attempt(() => feature.onReadings?.(readings, isComplete)),
-    onEvent: (event, now) => attempt(() => feature.onEvent?.(event, now)),
+    ...(feature.onEvent && { onEvent: (event, now) => attempt(() => feature.onEvent?.(event, now)) }),
     stop: async () => {
       tasks.cancelAll();
       await feature.stop?.();

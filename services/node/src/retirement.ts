@@ -1,28 +1,30 @@
 /** `starling leave` creates a file in the data directory. It is no route of the API, so that only this machine can retire its node. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Scheduler } from '@starling/features/node';
+import { limits } from '@starling/gossip';
 import type { Log } from '@starling/runtime';
 
 interface RetirementContext {
   readonly settings: { readonly dataDir: string };
   readonly log: Log;
+  readonly scheduler: Scheduler;
   readonly stopProcess: () => void;
 }
 
-const checkIntervalMs = 2_000;
-
 /** Calls `retire`, stops the process, and removes the file to confirm the request. Returns a function that ends the checks. */
 export function watchRetirementRequest(
-  { settings, log, stopProcess }: RetirementContext,
+  { settings, log, scheduler, stopProcess }: RetirementContext,
   retire: () => void,
 ): () => void {
   const path = join(settings.dataDir, 'retire');
-  const timer = setInterval(() => {
+  // A watch on the directory would wake the node for each file that it saves, whereas this check shares the keep-alives' tick.
+  const checks = scheduler.every(limits.tickMs, () => {
     if (!existsSync(path)) return;
     log.info('This node is retired, and stops');
     retire();
     stopProcess();
     rmSync(path, { force: true });
-  }, checkIntervalMs).unref();
-  return () => clearInterval(timer);
+  });
+  return () => checks.cancel();
 }

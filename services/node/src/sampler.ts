@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Scheduler, Task } from '@starling/features/node';
-import { type Descriptor, type Input, type MetricDefinition, metricId } from '@starling/gossip';
+import { type Descriptor, type Input, limits, type MetricDefinition, metricId } from '@starling/gossip';
 import type { RankedReading as Reading } from './telemetry/reading.js';
 import { selectionKeyOf, selectSeries } from './telemetry/selection.js';
 
@@ -36,7 +36,7 @@ export interface SamplerOptions {
 const slowReadingInterval = 10;
 const minSlowReadingInterval = 2;
 /** Where samples are rare, the slow metrics are read this long before the next one: longer than any source is awaited. */
-const slowReadingLeadMs = 3_000;
+const slowReadingLeadMs = limits.tickMs;
 
 export class Sampler {
   readonly #options: SamplerOptions;

@@ -34,6 +34,8 @@ export class V8Tuning {
     for (const compiler of this.#compilers) process.setFlag(`--no-${compiler}`);
     process.setFlag('--optimize-for-size');
     process.setFlag('--semi-space-growth-factor=1');
+    // Waking the helper threads takes longer than collecting a small young generation alone.
+    process.setFlag('--no-parallel-scavenge');
     // The HTTP parser of undici is WebAssembly. Optimizing it for a few notifications would take 30 MiB at the peak.
     process.setFlag('--no-wasm-dynamic-tiering');
     process.setFlag('--no-wasm-tier-up');
@@ -58,6 +60,7 @@ export class V8Tuning {
     for (const compiler of this.#compilers) this.#process.setFlag(`--${compiler}`);
     this.#process.setFlag('--no-optimize-for-size');
     this.#process.setFlag('--semi-space-growth-factor=2');
+    this.#process.setFlag('--parallel-scavenge');
     return true;
   }
 }

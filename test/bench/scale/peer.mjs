@@ -13,7 +13,7 @@ import {
   SlabAllocator,
 } from '@starling/gossip';
 import { clusterTagOf, makeCredential } from '../../../services/node/dist/certificates/credential.js';
-import { createRandom, systemClock } from '../../../services/node/dist/clock.js';
+import { createRandom, systemClock, systemScheduler } from '../../../services/node/dist/clock.js';
 import { Driver } from '../../../services/node/dist/driver/driver.js';
 import { openQuicTransport } from '../../../services/node/dist/transport/quic-transport.js';
 import { cluster } from '../bench-node.mjs';
@@ -84,6 +84,7 @@ export async function openPeer({ identity, port, model, records, verifyCredentia
     sample: () => [{ type: 'sampled', values, slowValues }],
     persistIncarnation: async () => {},
     clock: systemClock,
+    scheduler: systemScheduler,
     random,
     onEvent: (event) => {
       if (event.type === 'peer-up' && event.connection > 0) nodeConnection = event.connection;

@@ -18,9 +18,9 @@ import type { VirtualProcess } from './time.js';
 
 export const gossipPort = 9_740;
 const latencyMs = 1;
-/** A dead path is noticed after 4 s without an answer, and a packet is sent at least every 2 s (PROTOCOL 2.5). */
-const unansweredMs = 4_000;
-const keepAliveMs = 2_000;
+/** A dead path is noticed 3.4 s after an unanswered PING, which is sent at least every 2.7 s (PROTOCOL 2.5). */
+const unansweredMs = 3_400;
+const keepAliveMs = 2_700;
 
 /** One end of a connection. */
 interface End {

@@ -18,8 +18,8 @@ const dialDeadlineMs = 4_000;
  * A dead path is noticed when something that was sent over it is not answered for this long, and something is sent at least this
  * often, milliseconds (docs/PROTOCOL.md 2.5).
  */
-const unansweredMs = 4_000;
-const keepAliveMs = 2_000;
+const unansweredMs = 3_400;
+const keepAliveMs = 2_700;
 /** A close arrives so much later than the last message before it, milliseconds: in a later tick than the message. */
 const afterLastMs = 20;
 /** A datagram is dropped if it had to wait longer than this for the uplink, milliseconds. */

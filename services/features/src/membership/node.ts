@@ -109,9 +109,9 @@ export const membershipFeature: Feature<typeof settings> = {
 function publishStalls({ clock, scheduler, publish }: Pick<FeatureContext, 'clock' | 'scheduler' | 'publish'>): void {
   let stalls: readonly Stall[] = [];
   let previousRunMs: number | undefined;
-  scheduler.every(limits.quietCheckMs, () => {
+  scheduler.every(limits.tickMs, () => {
     const { monotonicMs, wallMs } = clock.now();
-    const durationMs = monotonicMs - (previousRunMs ?? monotonicMs) - limits.quietCheckMs;
+    const durationMs = monotonicMs - (previousRunMs ?? monotonicMs) - limits.tickMs;
     previousRunMs = monotonicMs;
     if (durationMs < stallLimits.minMs || durationMs > stallLimits.maxMs) return;
     stalls = [...stalls, { atMs: wallMs, durationMs }].slice(-stallLimits.maxPublished);

@@ -45,7 +45,7 @@ type Context = FeatureContext<{ readonly networkWindowMs: number }>;
  * In the power-saving idle mode, links are checked less often, but still at least this many times in each evaluation
  * window.
  */
-const minQuietTicks = 8;
+const minQuietTicks = 6;
 /**
  * The pause between two runs of fault localization grows by this much for each node. In a large network, the pause is
  * then half the time between two measurements of a node.

@@ -10,10 +10,12 @@
  * For example, db-1 goes missing, and the node whose turn is first is down too. The second node posts "db-1: missing" 5
  * s later. The third node learns of that and sends nothing.
  */
+import { limits } from '@starling/gossip';
 import { readText, setting, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
 import { type Feature, type FeatureContext, type Reading, type RunningFeature } from '../feature.js';
 import { probeSettings } from '../shared/probes/settings.js';
+import type { Task } from '../shared/scheduler.js';
 import { readHeartbeatAddress, readPageUrl, readSinks } from './addresses.js';
 import { Deliveries } from './deliveries.js';
 import { senderFindings } from './findings.js';
@@ -119,8 +121,18 @@ async function startSender(context: Context): Promise<RunningFeature> {
     notifier.onTick();
     if (notifier.expectsMessage) client.prepare?.();
     if (notifier.isWaiting) notifier.update();
+    setPace();
   };
-  context.scheduler.every(tickMs, tick);
+  // The fast ticks run only while a message is expected, because they would wake an idle node every second.
+  let fastTicks: Task | undefined;
+  const setPace = (): void => {
+    if (notifier.expectsMessage || notifier.isWaiting) fastTicks ??= context.scheduler.every(tickMs, tick);
+    else fastTicks = void fastTicks?.cancel();
+  };
+  context.scheduler.every(limits.tickMs, () => {
+    notifier.onTick();
+    setPace();
+  });
   return {
     findings: senderFindings,
     readings: () => statuses().map(readingOfSink),
@@ -129,7 +141,9 @@ async function startSender(context: Context): Promise<RunningFeature> {
         notifier.onPushed(event.origin, event.bundle.timeMs);
       // This event occurs at the same moment on all nodes. If a notification is already due, sending it now could make
       // two nodes send the same message. So let the notifier's timer send it.
-      if (event.type === 'views-compared' && !notifier.isWaiting) notifier.update();
+      if (event.type !== 'views-compared') return;
+      if (!notifier.isWaiting) notifier.update();
+      setPace();
     },
     handlers: {
       listReceivers: () => listReceivers(context),

@@ -27,7 +27,7 @@ export class WakeUp {
   }
 
   /**
-   * Detects that the process was suspended. Call this at least once a second. The wall clock is checked too, since the
+   * Detects that the process was suspended. Call this every few seconds. The wall clock is checked too, since the
    * monotonic clock stops in a paused virtual machine.
    */
   onRunning(now: Now): void {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { TaskGroup, withDeadline } from './scheduler.js';
+import { TaskGroup, TimerScheduler, withDeadline } from './scheduler.js';
 import { VirtualTime } from './virtual-time.fixture.js';
 
 it('periodic tasks that begin at different times share their ticks', async () => {
@@ -19,6 +19,17 @@ it('delayed tasks run once, in the order of their times, unless they are cancell
   tasks[2]?.cancel();
   await time.advance(10_000);
   expect(runs).toEqual([100, 300]);
+});
+
+it('a cancelled task leaves no timer that would wake the process', () => {
+  const timers = new Set<number>();
+  const scheduler = new TimerScheduler({ now: () => ({ monotonicMs: 0, wallMs: 0 }) }, (delayMs) => {
+    timers.add(delayMs);
+    return { cancel: () => void timers.delete(delayMs) };
+  });
+  scheduler.after(2_500, () => undefined);
+  scheduler.after(100, () => undefined).cancel();
+  expect([...timers]).toEqual([2_500]);
 });
 
 it('a periodic task is skipped while its previous run is pending', async () => {

@@ -47,7 +47,12 @@ export class TimerScheduler implements Scheduler {
     const entry = { dueAtMs: this.#clock.now().monotonicMs + delayMs, work };
     this.#entries.add(entry);
     if (this.#timer === null || entry.dueAtMs < this.#timer.dueAtMs) this.#setTimer(entry.dueAtMs);
-    return { cancel: () => void this.#entries.delete(entry) };
+    return {
+      cancel: () => {
+        // A timer without work would wake the process in vain.
+        if (this.#entries.delete(entry) && entry.dueAtMs === this.#timer?.dueAtMs) this.#resetTimer();
+      },
+    };
   }
 
   every(intervalMs: number | (() => number), work: () => unknown): Task {
@@ -86,17 +91,23 @@ export class TimerScheduler implements Scheduler {
 
   #runDueWork(): void {
     const latestMs = this.#clock.now().monotonicMs + timerToleranceMs;
-    const due = [...this.#entries].filter(({ dueAtMs }) => dueAtMs <= latestMs).sort((a, b) => a.dueAtMs - b.dueAtMs);
+    const due: Entry[] = [];
+    for (const entry of this.#entries) if (entry.dueAtMs <= latestMs) due.push(entry);
+    due.sort((a, b) => a.dueAtMs - b.dueAtMs);
     try {
       // Earlier work may cancel later work, in which case `delete` returns false.
       for (const entry of due) if (this.#entries.delete(entry)) entry.work();
     } finally {
-      this.#timer?.cancel();
-      this.#timer = null;
-      let earliestMs = Number.POSITIVE_INFINITY;
-      for (const { dueAtMs } of this.#entries) earliestMs = Math.min(earliestMs, dueAtMs);
-      if (this.#entries.size > 0) this.#setTimer(earliestMs);
+      this.#resetTimer();
     }
+  }
+
+  #resetTimer(): void {
+    this.#timer?.cancel();
+    this.#timer = null;
+    let earliestMs = Number.POSITIVE_INFINITY;
+    for (const { dueAtMs } of this.#entries) earliestMs = Math.min(earliestMs, dueAtMs);
+    if (this.#entries.size > 0) this.#setTimer(earliestMs);
   }
 }
 

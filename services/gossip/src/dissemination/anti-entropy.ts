@@ -296,11 +296,14 @@ export class AntiEntropy {
   }
 
   #schedule(): void {
-    const { config, timers, nowMs, isQuiet, peers } = this.#context;
+    const { config, timers, now, nowMs, isQuiet, peers } = this.#context;
     // The comparison with a new peer may have to continue in the next round.
     const canWait = isQuiet && peers.connected().every(({ catchUp }) => catchUp === null);
     const intervalMs = canWait ? limits.quietIntervalMs : limits.antiEntropyIntervalMs;
-    timers.set('anti-entropy', nowMs + intervalMs * randomBetween(config.random, 0.8, 1.2));
+    const waitMs = intervalMs * randomBetween(config.random, 0.8, 1.2);
+    // A quiet node sends its digest on the nearest tick, where the digest replaces a keep-alive.
+    const tickWallMs = limits.tickMs * Math.round((now.wallMs + waitMs) / limits.tickMs);
+    timers.set('anti-entropy', nowMs + (canWait ? tickWallMs - now.wallMs : waitMs));
   }
 }
 

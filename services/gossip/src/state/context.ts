@@ -107,7 +107,7 @@ export class Context {
 
   /** The time until the next periodic work of a quiet node. Such work shares the wake-ups of the keep-alives. */
   get untilQuietCheckMs(): number {
-    return untilTickMs(this.now.wallMs, this.isAlert ? limits.quietCheckMs / 2 : limits.quietCheckMs);
+    return untilTickMs(this.now.wallMs, this.isAlert ? limits.tickMs : limits.quietCheckMs);
   }
 
   /** The unit of the deadlines by which this node judges others (PROTOCOL 8.2). */

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { TimerScheduler } from '@starling/features/node';
 import type { Log } from '@starling/runtime';
 import type { NodeCertificates, RefreshResult } from './certificate-source.js';
 import { startRenewal, type RenewalOptions } from './renewal.js';
@@ -9,7 +10,7 @@ const logged: string[] = [];
 let looks = 0;
 
 beforeEach(() => {
-  vi.useFakeTimers();
+  vi.useFakeTimers({ now: 0 });
   logged.length = 0;
   looks = 0;
 });
@@ -23,7 +24,10 @@ function start(answers: readonly (() => RefreshResult)[], over: Partial<RenewalO
   return startRenewal({
     source: { current: () => certificates, refresh },
     log,
-    random: () => 0.5,
+    scheduler: new TimerScheduler({ now: () => ({ monotonicMs: Date.now(), wallMs: Date.now() }) }, (delayMs, work) => {
+      const timer = setTimeout(work, delayMs);
+      return { cancel: () => clearTimeout(timer) };
+    }),
     onLeafRenewed: () => undefined,
     onTrustChanged: () => undefined,
     ...over,

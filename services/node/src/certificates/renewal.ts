@@ -2,6 +2,7 @@
  * Refreshes the certificates of the node at intervals and reports changes. An error leaves the last good ones in use.
  * certificate-source.ts reads files that another program renews; request-source.ts requests a new leaf from cert-manager.
  */
+import type { Scheduler } from '@starling/features/node';
 import type { TrustedRoots } from '@starling/runtime/certificates';
 import type { Log } from '@starling/runtime';
 import type { CertificateSource, NodeCertificates, RefreshResult } from './certificate-source.js';
@@ -9,25 +10,23 @@ import type { CertificateSource, NodeCertificates, RefreshResult } from './certi
 export interface RenewalOptions {
   readonly source: CertificateSource;
   readonly log: Log;
-  readonly random: () => number;
+  readonly scheduler: Scheduler;
   readonly isQuiet?: () => boolean;
   readonly onLeafRenewed: (certificates: NodeCertificates) => void;
   readonly onTrustChanged: (roots: TrustedRoots) => void;
 }
 
-/** Plus or minus 20 %. */
 const intervalsMs = { awake: 10_000, quiet: 30_000 } as const;
 
 /** Returns a function that stops it. */
 export function startRenewal({
   source,
   log,
-  random,
+  scheduler,
   isQuiet,
   onLeafRenewed,
   onTrustChanged,
 }: RenewalOptions): () => void {
-  let timer: NodeJS.Timeout;
   let stopped = false;
   let lastError = '';
   const onRefreshed = (result: RefreshResult) => {
@@ -53,16 +52,10 @@ export function startRenewal({
       // A certificate that cannot be used must not end a node that runs.
       log.error({ err: error }, 'The new certificates could not be applied everywhere; restart this node');
     }
-    if (!stopped) schedule();
   };
-  const schedule = () => {
-    const intervalMs = isQuiet?.() === true ? intervalsMs.quiet : intervalsMs.awake;
-    timer = setTimeout(() => void refresh(), intervalMs * (0.8 + 0.4 * random()));
-    timer.unref();
-  };
-  schedule();
+  const refreshes = scheduler.every(() => (isQuiet?.() === true ? intervalsMs.quiet : intervalsMs.awake), refresh);
   return () => {
     stopped = true;
-    clearTimeout(timer);
+    refreshes.cancel();
   };
 }

@@ -63,6 +63,12 @@ function options(overrides: Partial<DriverOptions> = {}): DriverOptions {
     sample: () => [{ type: 'sampled', values: [1, undefined] }],
     persistIncarnation: async () => {},
     clock: { now: () => ({ monotonicMs: nowMs, wallMs: 0 }) },
+    scheduler: {
+      after: (delayMs, work) => {
+        const timer = setTimeout(work, delayMs);
+        return { cancel: () => clearTimeout(timer) };
+      },
+    },
     random: () => 0.5,
     onEvent: () => {},
     onFatalError: (error) => {
@@ -117,6 +123,13 @@ describe('Driver', () => {
     // A sample waits up to 100 ms for the next message.
     expect(lateMs).toBeGreaterThanOrEqual(0);
     expect(lateMs).toBeLessThanOrEqual(110);
+  });
+
+  it('lets no work of an idle node wait for an input', async () => {
+    Object.assign(engine.current, { intervalMs: 15_000, wakeupAtMs: 500 });
+    await new Driver(options()).start();
+    await advance(500);
+    expect(engine.current.types()).toContain('wake-up');
   });
 
   it('does work that is due together with the next input', async () => {

@@ -2,6 +2,7 @@
  * Runs the event loop around the engine: passes inputs to `Engine.step`, one at a time, carries out its requests and
  * forwards its events. It decides nothing about the protocol.
  */
+import type { Scheduler, Task } from '@starling/features/node';
 import {
   type Address,
   type ConnectionId,
@@ -38,6 +39,7 @@ export interface DriverOptions {
   readonly sample: (nextInMs: number) => readonly Input[];
   readonly persistIncarnation: (incarnation: number) => Promise<void>;
   readonly clock: Clock;
+  readonly scheduler: Pick<Scheduler, 'after'>;
   readonly random: Random;
   /** Called for every event of the engine, in order. Must not throw and must not call the driver. */
   readonly onEvent: (event: EngineEvent, now: Now) => void;
@@ -72,7 +74,7 @@ export class Driver {
   #roundTripsAtMs = never;
   #leaveByMs = never;
   #onLeft: (() => void) | null = null;
-  #timer: NodeJS.Timeout | null = null;
+  #timer: Task | null = null;
   #timerAtMs = never;
   #stepping = false;
   /** The inputs that wait for the start, such as restored records, are completed before the node answers anybody. */
@@ -128,7 +130,7 @@ export class Driver {
     this.feed({ type: 'leaving', retires: this.#retires });
     await left;
     this.#stopped = true;
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer?.cancel();
     await this.#transport?.shutdown();
   }
 
@@ -167,11 +169,14 @@ export class Driver {
 
   #setTimer(): void {
     if (this.#stopped) return;
-    const wakeupAtMs = this.#options.engine.nextWakeup(toleranceMs)?.atMs ?? never;
+    const { engine } = this.#options;
+    // An idle node rarely gets a message. Its work is due on the ticks, where the keep-alives wake the process anyway.
+    const waitMs = engine.measurementIntervalMs() >= limits.quietIntervalMs && engine.isQuiet() ? 0 : toleranceMs;
+    const wakeupAtMs = engine.nextWakeup(waitMs)?.atMs ?? never;
     const nextMs = Math.min(
       wakeupAtMs,
-      this.#sampleAtMs + this.#sampleToleranceMs,
-      this.#roundTripsAtMs + toleranceMs,
+      this.#sampleAtMs + Math.min(waitMs, this.#sampleToleranceMs),
+      this.#roundTripsAtMs + waitMs,
       this.#leaveByMs,
     );
     if (nextMs === never) return;
@@ -179,9 +184,9 @@ export class Driver {
     const atMs = Math.max(nextMs, nowMs);
     // An earlier timer is kept: it finds nothing due and is set again. Resetting it for each input would starve it under load.
     if (this.#timer !== null && this.#timerAtMs <= atMs) return;
-    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.#timerAtMs = atMs;
-    this.#timer = setTimeout(() => this.#onTimer(), Math.ceil(atMs - nowMs));
+    this.#timer = this.#options.scheduler.after(Math.ceil(atMs - nowMs), () => this.#onTimer());
   }
 
   get #sampleToleranceMs(): number {

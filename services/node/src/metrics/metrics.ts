@@ -2,6 +2,7 @@
 import { type Counts, type Peer, tcpReasonTexts } from '@starling/contract';
 import { type EngineEvent, rejectionReasons, reportedLimits } from '@starling/gossip';
 import { type ProcessMetricsSources, type Registry, addScrapedMetric, createRegistry } from '@starling/runtime/http';
+import { timerDelays } from '../clock.js';
 import { Counter, Gauge, Histogram } from 'prom-client';
 import { addSourceMetrics, type MeasuredSource } from './source-metrics.js';
 import { addTransportMetrics } from './transport-metrics.js';
@@ -41,7 +42,7 @@ const hopBuckets = [1, 2, 3, 4, 5, 6, 8, 10, 15, 20, 64];
  * network-exposition.ts for metrics per node.
  */
 export function createMetrics(sources: MetricsSources): Metrics {
-  const registry = createRegistry(sources);
+  const registry = createRegistry(sources, timerDelays);
   addGauges(registry, sources);
   addTransportMetrics(registry, () => sources.transportCounters());
   addSourceMetrics(registry, () => sources.sources?.() ?? []);

@@ -80,7 +80,7 @@ it('a collector that hangs delays one reading, is not started again, and fails a
   const first = telemetry.readSlow();
   await vi.advanceTimersByTimeAsync(2_500);
   expect(valuesOf(await first)).toMatchObject({ b: 1 });
-  await vi.advanceTimersByTimeAsync(7_500);
+  await vi.advanceTimersByTimeAsync(7_800);
   expect(valuesOf(await telemetry.readSlow())).toMatchObject({ b: 1 });
   expect(telemetry.sources()[0]).toMatchObject({ state: 'failed', reason: 'no answer within 10 s' });
   expect(hang).toHaveBeenCalledOnce();

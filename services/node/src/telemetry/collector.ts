@@ -43,7 +43,7 @@ export type Collector = { readonly name: string; readonly description: string } 
   | { readonly speed: 'slow'; open(files: MeasuredMachine, closing: AbortSignal): () => Collected | Promise<Collected> }
 );
 
-export const collectorLimits: TimeLimits = { waitMs: 2_500, deadlineMs: 10_000 };
+export const collectorLimits: TimeLimits = { waitMs: 2_200, deadlineMs: 10_000 };
 /** Code that blocks cannot be cancelled. A fast collector that takes longer so many times in a row is paused. */
 const fastLimits = { deadlineMs: 500, overruns: 3, pausedReadings: 60 } as const;
 
@@ -55,6 +55,9 @@ export class CollectorRunner {
   readonly #sources: readonly string[];
   readonly #poller: Poller<Collected>;
   #collect: (() => Collected | Promise<Collected>) | undefined;
+  readonly #clock: MeasuredMachine['clock'];
+  /** The collection that `#poller` waits for. */
+  #pending: Promise<Collected> = Promise.resolve([]);
   #outcome: Outcome<Collected> = { state: 'pending' };
   /** The result of the last successful collection. */
   #collected: Collected = [];
@@ -66,7 +69,8 @@ export class CollectorRunner {
     this.#open = () => collector.open(files, closing);
     this.#closing = closing;
     this.#sources = [sourceId({ kind: 'collector', name: collector.name })];
-    this.#poller = new Poller(async () => requireValue(await this.#run()), limits, files);
+    this.#poller = new Poller(async () => requireValue(await this.#pending), limits, files);
+    this.#clock = files.clock;
   }
 
   /** Runs a fast collector. */
@@ -90,8 +94,19 @@ export class CollectorRunner {
     });
   }
 
-  /** Runs a slow collector. */
+  /** Runs a slow collector. Most slow collectors return at once, and then need none of the poller's timers. */
   async runAsync(): Promise<void> {
+    if (!this.#poller.isRunning && !this.#closing.aborted) {
+      const startMs = this.#clock.now().monotonicMs;
+      const elapsedMs = (): number => this.#clock.now().monotonicMs - startMs;
+      try {
+        const result = this.#run();
+        if (result instanceof Promise) this.#pending = result;
+        else return this.#accept({ state: 'ok', value: requireValue(result), durationMs: elapsedMs() });
+      } catch (error) {
+        return this.#accept(outcomeOfError(error, elapsedMs()));
+      }
+    }
     this.#accept(await this.#poller.poll(this.#closing));
   }
 

@@ -78,8 +78,8 @@ export abstract class BaseConnection<
   }
 
   /** To be called when something is sent that the peer must acknowledge. */
-  expectAnswer(): void {
-    this.unansweredAtMs = Math.min(this.unansweredAtMs, performance.now() + transportLimits.unansweredMs);
+  expectAnswer(withinMs: number = transportLimits.unansweredMs): void {
+    this.unansweredAtMs = Math.min(this.unansweredAtMs, performance.now() + withinMs);
   }
 
   /** Messages sent or dropped since the last call. */

@@ -2,8 +2,9 @@
  * Processes the connections of one socket: each once per turn of the event loop in which something happened to it, and
  * when its deadline comes.
  */
+import type { Task } from '@starling/features/node';
 import type { ConnectionId } from '@starling/gossip';
-import { systemClock } from '../clock.js';
+import { systemClock, systemScheduler } from '../clock.js';
 import { requestCollection, residentBytes, residentLimitBytes } from './native-memory.js';
 import type { QuicConnection } from './quic-connection.js';
 import { authenticatePeer } from './peer-authentication.js';
@@ -22,10 +23,8 @@ const nativeDelayMs = 1;
 const maxTimerDelayMs = 500;
 /** A timer that is due this soon is moved when the deadlines have moved, milliseconds. */
 const postponeWithinMs = 250;
-/** Keep-alives that are due this soon are sent with the present ones, milliseconds. */
+/** Keep-alives and acknowledgements that are due this soon are sent with the present ones, milliseconds. */
 const timerSlackMs = 20;
-/** `setTimeout` fires at once for anything longer, milliseconds. */
-const maxTimerMs = 0x7fffffff;
 
 const packet = Buffer.alloc(transportLimits.payloadBytes);
 
@@ -53,7 +52,7 @@ export class ConnectionLoop {
   #failedHandshakes = 0;
   #memoryCheckAtMs = 0;
   readonly #residentLimitBytes = residentLimitBytes(transportLimits.maxResidentBytes);
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Task | undefined;
   #timerAtMs = Number.POSITIVE_INFINITY;
   /** On `systemClock`, which includes sleep. */
   #lastActiveAtMs = 0;
@@ -97,7 +96,7 @@ export class ConnectionLoop {
   /** Removes every connection without telling the peers. */
   stop(): void {
     this.#stopped = true;
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     for (const connection of this.#all()) this.remove(connection);
   }
 
@@ -269,10 +268,10 @@ export class ConnectionLoop {
   /** `atMs` is on the clock of `performance.now()`. */
   #wakeNoLaterThan(atMs: number): void {
     if (this.#stopped || atMs >= this.#timerAtMs) return;
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.#timerAtMs = atMs;
     const delayMs = Math.max(0, Math.ceil(atMs - performance.now()));
-    this.#timer = setTimeout(() => this.#onTimer(), Math.min(maxTimerMs, delayMs));
+    this.#timer = systemScheduler.after(delayMs, () => this.#onTimer());
   }
 
   /** Most deadlines move before they come: without this, most timers would run in vain. */
@@ -297,10 +296,8 @@ export class ConnectionLoop {
       // Answers that arrived during a stall of this process have not been read yet.
       if (wasStalled && connection.unansweredAtMs !== Number.POSITIVE_INFINITY)
         connection.unansweredAtMs = nowMs + transportLimits.unansweredMs;
-      if (
-        connection.deadlineMs > nowMs &&
-        (connection.phase !== 'open' || connection.keepAliveAtMs > nowMs + timerSlackMs)
-      ) {
+      const sendAtMs = Math.min(connection.keepAliveAtMs, connection.acknowledgeAtMs);
+      if (connection.deadlineMs > nowMs && (connection.phase !== 'open' || sendAtMs > nowMs + timerSlackMs)) {
         this.#wakeNoLaterThan(connection.deadlineMs);
         continue;
       }

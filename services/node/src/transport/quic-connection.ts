@@ -286,13 +286,13 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
     this.keepAliveAtMs = performance.now() + transportLimits.keepAliveMs;
     this.#isKeepingAlive = true;
     this.native.sendAckEliciting();
-    this.expectAnswer();
+    this.expectAnswer(transportLimits.unansweredPingMs);
   }
 
   onPacketSent(): void {
-    const { keepAliveMs, diallerKeepAliveMs } = transportLimits;
-    const diallerMs = this.#isKeepingAlive ? untilTickMs(Date.now(), diallerKeepAliveMs) : diallerKeepAliveMs;
-    this.keepAliveAtMs = performance.now() + (this.options.direction === 'dialled' ? diallerMs : keepAliveMs);
+    const isDialler = this.options.direction === 'dialled';
+    const waitMs = isDialler ? untilDiallerPingMs(Date.now(), this.#isKeepingAlive) : transportLimits.keepAliveMs;
+    this.keepAliveAtMs = performance.now() + waitMs;
     this.#isKeepingAlive = false;
   }
 
@@ -321,6 +321,16 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
     if (local !== null && !local.isApp) return `refused here: ${describeTransportError(local.errorCode)}`;
     return this.native.isTimedOut() ? unanswered : 'closed';
   }
+}
+
+/**
+ * Returns the time from a sent packet until the dialler's next PING, which is normally on the next tick. Between the ticks,
+ * the dialler may have answered the PING of an older release, whose interval is 2 s. A PING on the tick would then be redundant.
+ */
+export function untilDiallerPingMs(wallMs: number, isAfterPing: boolean): number {
+  const tickMs = untilTickMs(wallMs, limits.tickMs);
+  const isAfterTick = tickMs > 0.8 * limits.tickMs;
+  return isAfterPing || isAfterTick ? Math.min(tickMs, transportLimits.maxDiallerKeepAliveMs) : limits.tickMs;
 }
 
 /** The name of an error of the library, for a counter: `CryptoFail`, `TlsFail`, ... */

@@ -47,8 +47,8 @@ it('pings regularly, whether the peer answers or not', () => {
     connection.pingIfDue(startMs + ms);
     return written().length;
   };
-  const { keepAliveMs } = transportLimits;
-  expect([0, keepAliveMs - 1, keepAliveMs, 2 * keepAliveMs].map(pingsAfter)).toEqual([1, 1, 2, 3]);
+  const { tcpPingMs } = transportLimits;
+  expect([0, tcpPingMs - 1, tcpPingMs, 2 * tcpPingMs].map(pingsAfter)).toEqual([1, 1, 2, 3]);
 });
 
 it('continues with its queue after a ping that had to wait', () => {

@@ -115,7 +115,7 @@ export class TcpConnection extends BaseConnection<TcpConnectionOptions> {
   /** Pings regularly, to measure the round trip, to keep the mapping of a NAT, and to notice that the peer is gone. */
   pingIfDue(nowMs: number): void {
     if (nowMs < this.pingAtMs) return;
-    this.pingAtMs = nowMs + transportLimits.keepAliveMs;
+    this.pingAtMs = nowMs + transportLimits.tcpPingMs;
     // The peer must answer the buffered frames anyway. If it never reads, more pings would only fill the memory.
     if (this.#isCongested) return this.expectAnswer();
     this.#pingedAtMs = nowMs;

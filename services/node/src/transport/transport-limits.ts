@@ -13,10 +13,16 @@ export const transportLimits = {
    * mapping, or the network is gone. Peers that notice this are how a failure is detected (docs/PROTOCOL.md 8.12).
    */
   unansweredMs: 4_000,
-  /** An end that sent nothing for this long sends a PING. */
-  keepAliveMs: 2_000,
-  /** The end that dialled does so sooner, and then on ticks of the wall clock: its peer only answers, and all share a wake-up. */
-  diallerKeepAliveMs: 1_800,
+  /**
+   * An end that sent nothing for this long sends a PING. The end that dialled does so sooner, on the ticks of the wall clock
+   * (`limits.tickMs`), so its peer only answers.
+   */
+  keepAliveMs: 2_700,
+  maxDiallerKeepAliveMs: 2_600,
+  /** Replaces `unansweredMs` for a PING, so that a dead peer is noticed after about 6 s. As many repetitions fit into this time. */
+  unansweredPingMs: 3_400,
+  /** TCP: the interval of pings. */
+  tcpPingMs: 2_000,
   /** From the first packet until both certificates are verified. */
   handshakeMs: 4_000,
   /** A closed connection is kept this long to tell the peer. */

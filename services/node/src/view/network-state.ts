@@ -13,7 +13,7 @@ import type {
   TimelineEvent,
 } from '@starling/contract';
 import { findNodes, ProblemError } from '@starling/contract';
-import type { LoggedIncident, RecordKind } from '@starling/features';
+import type { Condition, LoggedIncident, RecordKind } from '@starling/features';
 import type { EngineEvent, NodeId, Now, Random } from '@starling/gossip';
 import type { ChangeListener, HistorySelection, NetworkReader, NodeProof, TimeRange } from '../network-reader.js';
 import { proofOf } from './node-proof.js';
@@ -243,6 +243,10 @@ export class NetworkState implements NetworkReader {
     const { self, name, clock } = this.#table.options;
     const now = clock.now();
     return this.detail(self) ?? { ...this.#table.create(self, now).detail(now, null), name };
+  }
+
+  ownConditions(): readonly Condition[] {
+    return this.#table.nodes.get(this.#table.options.self)?.conditions ?? [];
   }
 
   proof(id: NodeId): NodeProof | null {

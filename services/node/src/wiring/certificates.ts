@@ -69,13 +69,13 @@ interface RenewalDependencies {
 
 /** Returns a function that stops the renewal. */
 export function startCertificateRenewal(
-  { log, random }: NodeBase,
+  { log, scheduler }: NodeBase,
   { certificates, engine, driver, api }: RenewalDependencies,
 ): () => void {
   return startRenewal({
     source: certificates,
     log,
-    random,
+    scheduler,
     isQuiet: () => engine.isQuiet(),
     onLeafRenewed: ({ credential }) => {
       driver.feed({ type: 'credential-renewed', credential });

@@ -28,6 +28,8 @@ export interface FeatureDependencies extends Pick<Gossip, 'view' | 'driver' | 'e
 
 export class RunningFeatures {
   readonly #running: RunningFeature[] = [];
+  /** The features that have `onEvent`. Events are frequent, and most features need none. */
+  readonly #listening: RunningFeature[] = [];
 
   /** @throws StartError */
   async start(
@@ -42,6 +44,7 @@ export class RunningFeatures {
         const options = { name, self: identity.nodeId, clock, scheduler, storage, log };
         const running = await startIsolated((parts) => feature.start({ ...context, ...parts }), options);
         this.#running.push(running);
+        if (running.onEvent !== undefined) this.#listening.push(running);
         dependencies.findings.add(running);
       } catch (error) {
         throw error instanceof FeatureStartError ? new StartError(error.message) : error;
@@ -62,7 +65,7 @@ export class RunningFeatures {
   }
 
   onEvent(event: EngineEvent, now: Now): void {
-    for (const feature of this.#running) feature.onEvent?.(event, now);
+    for (const feature of this.#listening) feature.onEvent?.(event, now);
   }
 
   async stop(): Promise<void> {

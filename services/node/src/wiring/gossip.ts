@@ -21,7 +21,9 @@ export interface GossipOptions {
   readonly labels: Settings['labels'];
   readonly seeds: readonly Seed[];
   readonly sample: DriverOptions['sample'];
-  /** Called for every event of the engine, after the view has applied it. */
+  /** Gets the most frequent event, which concerns only the metrics and the log. */
+  readonly onMessageCounted: (event: EngineEvent) => void;
+  /** Called for every other event of the engine, after the view has applied it. */
   readonly onEvent: (event: EngineEvent, now: Now) => void;
 }
 
@@ -93,8 +95,13 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     discover: discovery.discover,
     sample: options.sample,
     clock,
+    scheduler: base.scheduler,
     random,
     onEvent: (event, now) => {
+      if (event.type === 'message-counted') {
+        eventLog.onEvent(event, now);
+        return options.onMessageCounted(event);
+      }
       view.onEvent(event, now);
       memory.onEvent(event);
       if (event.type === 'peer-up') discovery.onPeerUp(event.address);

@@ -2,13 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Registry } from 'prom-client';
 import { it } from 'vitest';
 import { eventually } from '../../../../test/support/eventually.js';
-import { addEventLoopDelays } from './process-metrics.js';
+import { monitorDelays } from './process-metrics.js';
 
 it('measures how late timers run while the event loop is blocked', async () => {
   const registry = new Registry();
   const intervalMs = 20;
   const blockedMs = 200;
-  addEventLoopDelays(registry, intervalMs);
+  monitorDelays(registry, intervalMs);
   const longestDelay = async () => {
     const text = await registry.metrics();
     return Number(/^nodejs_eventloop_lag_max_seconds (\S+)$/m.exec(text)?.[1]) * 1_000;

@@ -1,4 +1,4 @@
-import { monitorEventLoopDelay } from 'node:perf_hooks';
+import { type Histogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import { Counter, Gauge, Registry, collectDefaultMetrics } from 'prom-client';
 
 export interface ScrapedMetric {
@@ -37,10 +37,15 @@ const eventLoopDelayIntervalMs = 500;
 /** The longest interval of a timer: prom-client never measures. */
 const neverMs = 0x7fffffff;
 
-/** Replaces prom-client's metrics of the event loop. Unlike there, the interval is not part of the delay. */
-export function addEventLoopDelays(registry: Registry, intervalMs: number = eventLoopDelayIntervalMs): void {
+/** Measures the delay of the event loop with a timer of its own. */
+export function monitorDelays(registry: Registry, intervalMs: number = eventLoopDelayIntervalMs): void {
   const delays = monitorEventLoopDelay({ resolution: intervalMs });
   delays.enable();
+  addEventLoopDelays(registry, delays, intervalMs);
+}
+
+/** Replaces prom-client's metrics of the event loop. `intervalMs` is the part of each recorded time that is no delay. */
+function addEventLoopDelays(registry: Registry, delays: Histogram, intervalMs: number): void {
   const seconds = (nanoseconds: number) => Math.max(0, nanoseconds / 1e9 - intervalMs / 1_000);
   const statistics: Readonly<Record<string, () => number>> = {
     min: () => seconds(delays.min),
@@ -56,7 +61,7 @@ export function addEventLoopDelays(registry: Registry, intervalMs: number = even
     registry.removeSingleMetric(name);
     addScrapedMetric(registry, {
       name,
-      help: `How late timers ran since the last scrape, measured every ${intervalMs} ms: ${statistic}`,
+      help: `How late timers ran since the last scrape: ${statistic}`,
       read: () => {
         const value = delays.count === 0 ? null : read();
         // The maximum is read last, so reset the histogram now.
@@ -75,12 +80,16 @@ export interface ProcessMetricsSources {
   readonly logLinesDropped: () => number;
 }
 
-/** Creates a registry with the metrics that node and gateway have in common. */
-export function createRegistry(sources: ProcessMetricsSources): Registry {
+/**
+ * Creates a registry with the metrics that node and gateway have in common. A process that records how late its timers
+ * expire passes these `timerDelays`, in nanoseconds.
+ */
+export function createRegistry(sources: ProcessMetricsSources, timerDelays?: Histogram): Registry {
   const registry = new Registry();
   // These keep their usual names, which common dashboards expect.
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: neverMs });
-  addEventLoopDelays(registry);
+  if (timerDelays === undefined) monitorDelays(registry);
+  else addEventLoopDelays(registry, timerDelays, 0);
   const validity = (field: 'notBeforeMs' | 'notAfterMs') => () => {
     const certificate = sources.certificate();
     return certificate === null ? null : certificate[field] / 1_000;
