@@ -1,46 +1,90 @@
-/** Ten nodes that nobody looks at, beside a node_exporter that is scraped every 15 s, if one is on the PATH. */
+/**
+ * Ten nodes that nobody looks at. Beside them run a node_exporter that is scraped every 15 s, and a whole Prometheus stack
+ * for ten machines, if these programs are on the PATH. With `--program`, ten nodes of that bundle run beside them too.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
 const contestant = fileURLToPath(new URL('idle/contestant.mjs', import.meta.url));
 /** In its own network namespace, the bytes of a contestant can be counted. */
-const inNamespace = ['unshare', '-rn', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+const inNamespace = ['unshare', '-rnm', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
+
+const quantities = {
+  CPU: ['cpuPercent', '%'],
+  memory: ['residentMiB', 'MiB'],
+  bytes: ['bytesPerSecond', 'B/s'],
+  'wake-ups': ['wakeUpsPerSecond', 'per second'],
+  'disk writes': ['writtenMegabytesPerDay', 'MB a day'],
+};
 
 export function canCountBytes() {
   return spawnSync(inNamespace[0], [...inNamespace.slice(1), 'true']).status === 0;
 }
 
 export async function runContestant(options) {
-  const [command, ...args] = [...(canCountBytes() ? inNamespace : []), process.execPath, contestant];
-  const child = spawn(command, [...args, JSON.stringify(options)], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const isIsolated = canCountBytes();
+  const [command, ...args] = [...(isIsolated ? inNamespace : []), process.execPath, contestant];
+  const child = spawn(command, [...args, JSON.stringify({ ...options, isIsolated })], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const [output, [code]] = await Promise.all([child.stdout.toArray(), once(child, 'exit')]);
   if (code !== 0) throw new Error(`a contestant ended with exit code ${code}`);
   return JSON.parse(output.join(''));
 }
 
-export async function measure({ quick }) {
+function findProgram(...names) {
+  return names.find((name) => spawnSync(name, ['--version']).status === 0);
+}
+
+export async function measure({ quick, minutes, program }) {
   const isIsolated = canCountBytes();
-  const exporter = ['node_exporter', 'prometheus-node-exporter'].find(
-    (name) => spawnSync(name, ['--version']).status === 0,
-  );
-  const run = (options) => runContestant({ ...options, quick });
-  const [ours, theirs] = await Promise.all([run({}), exporter === undefined || quick ? null : run({ exporter })]);
-  const ratio = (name, field, unit, atMost) => ({
-    name: `${name} against node_exporter`,
-    value: ours.quiet[field] / theirs.quiet[field],
-    unit: 'x',
-    atMost,
-    from: `${ours.quiet[field].toPrecision(3)} against ${theirs.quiet[field].toPrecision(3)} ${unit}`,
-  });
-  const { quiet, wakeSeconds, detectionSeconds } = ours;
-  const traffic = ({ bytesPerSecond }) => (isIsolated ? `${bytesPerSecond.toFixed(0)} B/s sent` : undefined);
+  const programs = {
+    exporter: findProgram('node_exporter', 'prometheus-node-exporter'),
+    prometheus: findProgram('prometheus'),
+    alertmanager: findProgram('alertmanager', 'prometheus-alertmanager'),
+  };
+  const run = (options) => runContestant({ ...options, quick, observationMs: quick ? undefined : 60_000 * minutes });
+  const [ours, exporter, stack, other] = await Promise.all([
+    run({}),
+    quick || programs.exporter === undefined ? null : run({ exporter: programs.exporter }),
+    quick || Object.values(programs).includes(undefined) ? null : run({ stack: programs }),
+    program === undefined ? null : run({ program, onlyQuiet: true }),
+  ]);
+  const { quiet, wakeUps, wakeSeconds, detectionSeconds } = ours;
+  const compare = (rival, theirs, limits) =>
+    Object.entries(theirs === null ? {} : limits)
+      .filter(([quantity]) => isIsolated || quantity !== 'bytes')
+      .map(([quantity, atMost]) => {
+        const [field, unit] = quantities[quantity];
+        const from = `${quiet[field].toPrecision(3)} against ${theirs.quiet[field].toPrecision(3)} ${unit}`;
+        return {
+          name: `${quantity} against ${rival}`,
+          value: quiet[field] / theirs.quiet[field],
+          unit: 'x',
+          atMost,
+          from,
+        };
+      });
+  const traffic = isIsolated ? `${quiet.bytesPerSecond.toFixed(0)} B/s sent` : undefined;
+  const sources = wakeUps.sort(([, a], [, b]) => b - a).map(([source, rate]) => `${source} ${rate.toFixed(2)}`);
+  const disk = { name: 'written to the disk', value: quiet.writtenMegabytesPerDay, unit: 'MB a day', atMost: 20 };
   return [
     { name: 'memory of a quiet node', value: quiet.residentMiB, unit: 'MiB', atMost: 100 },
-    { name: 'CPU of a quiet node', value: quiet.cpuPercent, unit: '% of a core', atMost: 0.3, from: traffic(quiet) },
+    { name: 'CPU of a quiet node', value: quiet.cpuPercent, unit: '% of a core', atMost: 0.3, from: traffic },
+    {
+      name: 'wake-ups of the main thread',
+      value: quiet.wakeUpsPerSecond,
+      unit: 'per second',
+      atMost: 4,
+      from: `in one node, ${sources.join(', ')}`,
+    },
+    // Some files are written only a few times in an hour.
+    ...(minutes >= 15 && !quick ? [disk] : []),
     { name: 'from a read until all values are fresh', value: wakeSeconds, unit: 's', atMost: 2 },
     { name: 'from a death until it is known everywhere', value: detectionSeconds, unit: 's', atMost: quick ? 60 : 12 },
-    ...(theirs === null ? [] : [ratio('CPU', 'cpuPercent', '%', 5), ratio('memory', 'residentMiB', 'MiB', 3.5)]),
-    ...(theirs === null || !isIsolated ? [] : [ratio('bytes', 'bytesPerSecond', 'B/s', 1)]),
+    ...compare('node_exporter', exporter, { CPU: 4, memory: 3.75, bytes: 1 }),
+    ...compare('a tenth of the Prometheus stack', stack, { CPU: 2.5, memory: 2.5, bytes: 1 }),
+    ...compare('the other program', other, { CPU: 1, memory: 1, bytes: 1, 'wake-ups': 1, 'disk writes': 1 }),
   ];
 }

@@ -1,9 +1,10 @@
 /**
  * `npm run bench`: speed and memory, mostly as ratios within one run, because other work on the machine changes absolute
  * figures. `latency`, `idle`, `telemetry` and the first figure of `simulator` are absolute.
- * `--only quic,delivery` runs some parts, `--minutes 10` lengthens the memory part, `--json FILE` writes the figures, and
+ * `--only quic,delivery` runs some parts, `--minutes 10` lengthens `idle`, `past` and `memory`, `--json FILE` writes the figures, and
  * `--quick` runs each part for a moment: it shows that the part works, and its figures mean nothing.
  * For `scale`, `--machines 10000` sets the size of the network, and `--program FILE` measures another bundle of the node.
+ * For `idle`, that bundle runs beside this one.
  */
 import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';

@@ -11,7 +11,7 @@ import { freePorts } from '../../services/cli/dist/cluster/free-ports.js';
 import { root } from '../../services/cli/setup.mjs';
 import { recentSampleLimits } from '../../services/node/dist/view/past/recent-samples.js';
 import { cluster } from './bench-node.mjs';
-import { policyText } from './scale/fleet-records.mjs';
+import { maxVictims, policyText } from './scale/fleet-records.mjs';
 import { templateId } from './scale/machines.mjs';
 import { issue, prepareNode, RealNode } from './scale/real-node.mjs';
 import { checkMs } from './signature-check.mjs';
@@ -21,6 +21,7 @@ const reads = [
   ...['/v1/nodes?at=2h', '/v1/history?from=24h', '/v1/history?from=15m', '/v1/events'],
   ...['/v1/stream?deprecated=false', '/v1/stream'],
 ];
+const incidentReads = ['/v1/findings', '/v1/incidents', '/v1/graph', '/metrics/network', '/v1/stream'];
 const patienceMs = 600_000;
 /** A sample with its signature. */
 const usualBundleBytes = 250;
@@ -50,6 +51,8 @@ export async function measure({ quick, machines: wanted, program = join(root, 's
       ...(await measureRest(node, { machines, peers, quick })),
       ...(await measureReads(node, machines)),
     ];
+    feeder.send('incident');
+    figures.push(...(await measureIncident(node, (await fromFeeder()).victims)));
     return [...figures, peakMemory(node, machines)];
   } finally {
     await node?.stop();
@@ -176,16 +179,40 @@ async function measureRest(node, { machines, peers, quick }) {
 async function measureReads(node, machines) {
   const figures = [];
   for (const path of reads) {
-    const { body, stallMs, cpuMs } = await node.timeRead(path);
-    if (body === null) throw new Error(`the node did not answer ${path}`);
-    const from = `${megabytes(body.length)} in ${cpuMs} ms of CPU, ${node.usage().peakMiB.toFixed(0)} MiB`;
-    figures.push({ name: `longest stall from ${path}`, value: stallMs, unit: 'ms', atMost: 100, from });
+    const { body, figure } = await timeRead(node, path);
+    figures.push(figure);
     if (path !== '/metrics/network') continue;
     const listed = body.toString().match(/^system_memory_utilization_ratio\{/gm)?.length ?? 0;
     const name = `machines against those with values in ${path}`;
     figures.push({ name, value: machines / listed, unit: 'x', atMost: 1, from: `${listed} of ${machines}` });
   }
   return figures;
+}
+
+/** Waits until the node blames one closed port for the failed units of all victims, and reads what shows the incident. */
+async function measureIncident(node, victims) {
+  await waitFor(node, `it blamed one cause for ${victims} victims`, async () => {
+    const { findings } = JSON.parse(await node.get('/v1/findings'));
+    const affected = findings.filter(({ cause, role }) => cause === 'unit-failed' && role === 'affected');
+    return affected.length >= victims ? true : null;
+  });
+  const figures = [];
+  for (const path of incidentReads) {
+    // The findings are computed again after the node's next measurement.
+    await sleep(victims < maxVictims ? 0 : limits.maxMeasurementIntervalMs);
+    figures.push((await timeRead(node, path, ` with ${victims} victims`)).figure);
+  }
+  return figures;
+}
+
+async function timeRead(node, path, situation = '') {
+  const { body, stallMs, cpuMs } = await node.timeRead(path);
+  if (body === null) throw new Error(`the node did not answer ${path}`);
+  const from = `${megabytes(body.length)} in ${cpuMs} ms of CPU, ${node.usage().peakMiB.toFixed(0)} MiB`;
+  return {
+    body,
+    figure: { name: `longest stall from ${path}${situation}`, value: stallMs, unit: 'ms', atMost: 100, from },
+  };
 }
 
 /** The recent samples reach their limit only after 15 minutes, so it is added. Their references take an eighth more. */

@@ -1,49 +1,72 @@
-/** Runs ten nodes or one node_exporter for `../idle.mjs`, and prints what one process costs. */
-import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+/** Runs ten nodes, one node_exporter or a Prometheus stack for `../idle.mjs`, and prints the cost for one machine. */
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { openAuthority } from '../../../services/cli/dist/authority/authority.js';
 import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
 import { root } from '../../../services/cli/setup.mjs';
+import { apartFromMachine } from '../../support/probes-off.mjs';
 import { prepareNode, RealNode } from '../scale/real-node.mjs';
 import { cluster } from '../bench-node.mjs';
 import { storeFullPast } from './full-past.mjs';
+import { startNameServer } from './name-server.mjs';
+import { scrapeIntervalMs, startExporter, startStack } from './prometheus.mjs';
 
 /** `past` is `full` or `none` for `../past.mjs`, which also sets the times. */
-const { exporter, quick, past, onlyQuiet, ...times } = JSON.parse(process.argv[2]);
+const { exporter, stack, program, isIsolated, quick, past, onlyQuiet, ...times } = JSON.parse(process.argv[2]);
 /** V8 compiles and collects in the first minutes what the start has left. */
 const settleMs = times.settleMs ?? (quick ? 0 : 180_000);
 const observationMs = times.observationMs ?? (quick ? 500 : 120_000);
-const scrapeIntervalMs = 15_000;
 const patienceMs = 150_000;
+const machines = quick ? 3 : 10;
+/** This node counts its wake-ups by source. Counting costs CPU time and memory, so the means leave this node out. */
+const countingNode = machines >> 1;
 
-process.stdout.write(JSON.stringify(exporter === undefined ? await measureNodes() : await measureExporter()));
+const folder = mkdtempSync(join(tmpdir(), 'starling-bench-'));
+try {
+  const measure = stack !== undefined ? measureStack : exporter !== undefined ? measureExporter : measureNodes;
+  process.stdout.write(JSON.stringify(await measure()));
+} finally {
+  rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+}
 
 async function measureExporter() {
   const [port] = await freePorts(1);
-  // Debian's build turns the systemd collector on, and the original does not.
-  const flags = [`--web.listen-address=127.0.0.1:${port}`, '--no-collector.systemd'];
-  const child = spawn(exporter, flags, { stdio: 'ignore' });
+  const child = startExporter(exporter, `127.0.0.1:${port}`);
   const scrape = async () => (await fetch(`http://127.0.0.1:${port}/metrics`)).arrayBuffer();
   const scraping = setInterval(scrape, scrapeIntervalMs);
   try {
     await sleep(settleMs + scrapeIntervalMs / 2);
-    return { quiet: await observe([child.pid], observationMs) };
+    return { quiet: await observe([child.pid]) };
   } finally {
     clearInterval(scraping);
     child.kill();
   }
 }
 
+async function measureStack() {
+  const children = await startStack(stack, machines, folder);
+  const pids = children.map(({ pid }) => pid);
+  try {
+    await sleep(settleMs);
+    return { quiet: await observe(pids, machines) };
+  } finally {
+    await Promise.all(children.map((child) => child.kill('SIGKILL') && once(child, 'exit')));
+  }
+}
+
 async function measureNodes() {
-  const folder = mkdtempSync(join(tmpdir(), 'starling-bench-'));
   const nodes = [];
+  const wakeUpsFile = join(folder, 'wake-ups.json');
+  // Inside their own namespaces, the nodes may run all features.
+  const hasAllFeatures = isIsolated && past === undefined;
+  if (hasAllFeatures) startNameServer(folder);
   try {
     const authority = await openAuthority(folder, cluster);
     const seeds = [];
-    for (let i = 0; i < (quick ? 3 : 10); i++) {
+    for (let i = 0; i < machines; i++) {
       const ownSeeds = past === undefined ? seeds.slice(0, 3) : seeds;
       const options = await prepareNode({ folder, authority, name: `node-${i}`, seeds: ownSeeds });
       // Each connection adds keep-alives, so two networks can be compared only if both have every connection.
@@ -51,7 +74,12 @@ async function measureNodes() {
       seeds.push(options.settings.STARLING_LISTEN);
       options.settings.STARLING_CHANGES = String(past !== 'none');
       if (past === 'full') storeFullPast(options.settings.STARLING_DATA_DIR, Date.now());
-      nodes.push(new RealNode({ ...options, program: join(root, 'services/node/dist/bundle.js') }));
+      if (hasAllFeatures) for (const name of Object.keys(apartFromMachine)) options.settings[name] = undefined;
+      if (i === countingNode) {
+        options.settings.NODE_OPTIONS = `--require "${join(import.meta.dirname, 'wake-ups.cjs')}"`;
+        options.settings.WAKE_UPS_FILE = wakeUpsFile;
+      }
+      nodes.push(new RealNode({ ...options, program: program ?? join(root, 'services/node/dist/bundle.js') }));
     }
     const pids = nodes.map(({ pid }) => pid);
     const untilAll = (some, family, label, value) =>
@@ -59,10 +87,18 @@ async function measureNodes() {
     const untilQuiet = () => quick || untilAll(nodes, 'starling_sample_interval_seconds', undefined, 15);
     await untilAll(nodes, 'starling_members', 'alive', nodes.length);
     await sleep(settleMs);
-    const quiet = await observe(pids, observationMs);
+    const takeWakeUps = async () => {
+      rmSync(wakeUpsFile, { force: true });
+      process.kill(pids[countingNode], 'SIGUSR2');
+      await until('the wake-ups', () => statSync(wakeUpsFile, { throwIfNoEntry: false })?.size > 0);
+      return Object.entries(JSON.parse(readFileSync(wakeUpsFile, 'utf8')));
+    };
+    await takeWakeUps();
+    const quiet = await observe(pids.toSpliced(countingNode, 1), machines - 1, machines);
+    const wakeUps = (await takeWakeUps()).map(([source, count]) => [source, (1_000 * count) / observationMs]);
     if (onlyQuiet) {
       const scrapes = await Promise.all(nodes.map((node) => node.scrape()));
-      return { quiet, connections: scrapes.reduce((sum, scraped) => sum + scraped('starling_peers'), 0) / 2 };
+      return { quiet, wakeUps, connections: scrapes.reduce((sum, scraped) => sum + scraped('starling_peers'), 0) / 2 };
     }
 
     const read = async () => JSON.parse(await nodes[0].get('/v1/nodes')).nodes;
@@ -79,10 +115,9 @@ async function measureNodes() {
       await sleep(8_000);
       await untilAll(nodes.slice(1), 'starling_members', 'failed', 1);
     });
-    return { quiet, wakeSeconds, detectionSeconds };
+    return { quiet, wakeUps, wakeSeconds, detectionSeconds };
   } finally {
     await Promise.all(nodes.map((node) => node.stop()));
-    rmSync(folder, { recursive: true, force: true });
   }
 }
 
@@ -97,21 +132,43 @@ async function timed(act) {
   return (performance.now() - startMs) / 1_000;
 }
 
-/** Means over the processes. Each packet of the network namespace counts once, with its IP header. */
-async function observe(pids, durationMs) {
-  const mean = (read) => pids.reduce((sum, pid) => sum + read(pid), 0) / pids.length;
-  const [cpuBefore, bytesBefore] = [mean(cpuMsOf), sentBytes()];
-  await sleep(durationMs);
+/**
+ * Returns the cost of the processes, divided by the number of machines that they stand for. Each packet of the network
+ * namespace counts once, with its IP header, and is divided by `senders`.
+ */
+async function observe(pids, machineCount = 1, senders = machineCount) {
+  const mean = (read) => pids.reduce((sum, pid) => sum + read(pid), 0) / machineCount;
+  const fieldOf = (file, name) =>
+    mean((pid) => Number(readProc(pid, file).split(`\n${name}:`)[1].trim().split(/\s/)[0]));
+  const totals = () => ({
+    cpuMs: mean(cpuMsOf),
+    sentBytes: sentBytes() / senders,
+    wakeUps: fieldOf('status', 'voluntary_ctxt_switches'),
+    writtenBytes: fieldOf('io', 'write_bytes'),
+  });
+  const before = totals();
+  await sleep(observationMs);
+  const after = totals();
+  const perSecond = (name) => (1_000 * (after[name] - before[name])) / observationMs;
   return {
-    cpuPercent: (100 * (mean(cpuMsOf) - cpuBefore)) / durationMs,
-    bytesPerSecond: (1_000 * (sentBytes() - bytesBefore)) / pids.length / durationMs,
-    residentMiB: mean((pid) => /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1] / 1_024),
+    cpuPercent: perSecond('cpuMs') / 10,
+    bytesPerSecond: perSecond('sentBytes'),
+    wakeUpsPerSecond: perSecond('wakeUps'),
+    writtenMegabytesPerDay: (86_400 * perSecond('writtenBytes')) / 1e6,
+    residentMiB: fieldOf('status', 'VmRSS') / 1_024,
   };
 }
 
+function readProc(pid, file) {
+  return readFileSync(`/proc/${pid}/${file}`, 'utf8');
+}
+
+/** Returns the CPU time of all threads, and of the programs that the process has run. */
 function cpuMsOf(pid) {
-  const threadMs = (thread) => readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'utf8').split(' ')[0] / 1e6;
-  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + threadMs(thread), 0);
+  const threadMs = (thread) => readProc(pid, `task/${thread}/schedstat`).split(' ')[0] / 1e6;
+  const [userTicks, systemTicks] = readProc(pid, 'stat').split(') ').at(-1).split(' ').slice(13, 15).map(Number);
+  const programsMs = 10 * (userTicks + systemTicks);
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, thread) => sum + threadMs(thread), programsMs);
 }
 
 function sentBytes() {

@@ -6,7 +6,7 @@ import { encodeMessage, limits, viewDigestBytes } from '@starling/gossip';
 import { TrustedRoots } from '@starling/runtime/certificates';
 import { clusterTagOf, verifyCredential } from '../../../services/node/dist/certificates/credential.js';
 import { cluster } from '../bench-node.mjs';
-import { assignChecks, featureSources, labelsOf } from './fleet-records.mjs';
+import { assignChecks, featureSources, labelsOf, maxVictims, startIncident } from './fleet-records.mjs';
 import { createIdentities, Machine, modelOf } from './machines.mjs';
 import { openPeer } from './peer.mjs';
 import { routeOf } from './routes.mjs';
@@ -69,6 +69,10 @@ for (const peer of connected)
     isRelayed: (machine) => routes.get(machine).children.includes(peer),
   });
 process.send({ peers: connected.length });
+
+await once(process, 'message');
+startIncident();
+process.send({ victims: Math.min(maxVictims, machines.length - 1) });
 
 function publishDue() {
   const nowMs = Date.now();

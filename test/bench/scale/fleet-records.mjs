@@ -11,6 +11,7 @@ import { clusterParts } from '../../../services/features/dist/cluster-health/rec
 import { policyVersionOf } from '../../../services/features/dist/base/policy/packing.js';
 import { readPolicy } from '../../../services/features/dist/base/policy/policy.js';
 import * as kinds from '../../../services/features/dist/record-kinds.js';
+import { tagOf } from '../../../services/features/dist/shared/served-ports.js';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -21,6 +22,10 @@ const conditionMs = hourMs / 2;
 const machinesPerBadLink = 500;
 /** A journal has this many changes in a network of more than 200 nodes. */
 const journalLength = 12;
+/** In the incident, the database on the first machine closes its port, and a unit fails on each of these many machines. */
+export const maxVictims = 300;
+const databasePort = 5_432;
+let incidentAtMs = 0;
 const passingDay = '1'.repeat(48);
 
 /** Only played machines have the label `role`, so the real node never probes these targets. */
@@ -41,6 +46,10 @@ const policyStatus = {
   applied: policyVersionOf(policyText),
   error: '',
 };
+
+export function startIncident() {
+  incidentAtMs = Date.now();
+}
 
 export function labelsOf(index) {
   return { zone: zones[index % zones.length], role: index % 10 === 0 ? 'web' : 'app' };
@@ -73,7 +82,9 @@ export function featureSources(index, identities, checks = []) {
     constant(kinds.restartsKind, [{ atMs: startedAtMs - index, isAfterCrash: false, isAfterBoot: true }]),
     constant(kinds.clusterHealthKind, { atMs: startedAtMs - index, windowMs: 60_000, parts }),
     constant(kinds.expectationsKind, expectationsOf(index)),
-    sourceOf(kinds.conditionsKind, conditionSchedule()),
+    ...(identities.length > 0 && index <= maxVictims
+      ? incidentSources(index, identities[0])
+      : [sourceOf(kinds.conditionsKind, conditionSchedule())]),
     sourceOf(kinds.linksKind, { changedAt: every(30_000), valueAt: () => linksOf(index, identities) }),
     { ...sourceOf(kinds.journalKind, { changedAt: every(hourMs), valueAt: journalAt }), isRepublished: false },
     ...(checks.length === 0
@@ -85,6 +96,49 @@ export function featureSources(index, identities, checks = []) {
 function sourceOf(kind, { changedAt, valueAt }) {
   const recordAt = (atMs) => ({ kind: kind.number, payload: kind.encode(valueAt(atMs)) });
   return { changedAt, recordAt, isRepublished: true };
+}
+
+/** Returns the sources of the database, whose index is 0, or of one of its clients. */
+function incidentSources(index, database) {
+  const changedAt = () => incidentAtMs;
+  const [rule, name, value] =
+    index === 0 ? ['port-closed', 'port', databasePort] : ['unit-failed', 'unit', 'app.service'];
+  const condition = {
+    id: `${rule}:${value}`,
+    severity: 'critical',
+    metric: `starling.failure{${name}="${value}"}`,
+    value: 1,
+    threshold: 0,
+    text: `${name} ${value} has failed`,
+  };
+  const portsAt = (atMs) => ({
+    ports: [{ port: databasePort, state: atMs === 0 ? 'open' : 'closed', owner: 'postgres' }],
+    shortClients: [],
+    matches: [],
+  });
+  const use = { server: tagOf(database.nodeId), port: databasePort, units: ['app.service'] };
+  const usesAt = (atMs) => ({
+    uses: [
+      {
+        ...use,
+        state: atMs === 0 ? 'working' : 'failing',
+        sinceMs: atMs,
+        isRefused: atMs > 0,
+        isPartial: false,
+        awaitsServer: false,
+      },
+    ],
+    hints: [],
+  });
+  return [
+    sourceOf(kinds.conditionsKind, {
+      changedAt,
+      valueAt: (atMs) => (atMs === 0 ? [] : [{ ...condition, sinceMs: atMs }]),
+    }),
+    index === 0
+      ? sourceOf(kinds.servedPortsKind, { changedAt, valueAt: portsAt })
+      : sourceOf(kinds.dependenciesKind, { changedAt, valueAt: usesAt }),
+  ];
 }
 
 function conditionSchedule() {
