@@ -15,7 +15,7 @@ const timeoutsMs = { GET: 10_000, POST: 15_000 } as const;
 
 const anyHostAdvice = 'Any other host can answer: run the command there, without --url.';
 
-/** The flags of every command that asks a gateway; `gatewayUrl` and `queryFor` take their values. */
+/** The flags of every command that asks a gateway; `ApiClient.open` takes their values. */
 export const gatewayFlags = {
   url: {
     value: 'address',
@@ -73,12 +73,6 @@ async function localClusterUrl(): Promise<string> {
 /** Whether a result of `gatewayUrl` stands for a node, which lacks the paths of a gateway. */
 export function isHostFolder(url: string): boolean {
   return isAbsolute(url);
-}
-
-/** @param target the node that answers; undefined for the designated one */
-export function queryFor(target: string | undefined, fields: Readonly<Record<string, string>> = {}): string {
-  const query = new URLSearchParams(target === undefined ? fields : { target, ...fields }).toString();
-  return query === '' ? '' : `?${query}`;
 }
 
 /**

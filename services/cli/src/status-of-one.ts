@@ -1,6 +1,5 @@
 /** `starling status NAME`: what is wrong with one machine or service, who needs it, and what it needs. */
 import {
-  apiRoutes,
   describeGroup,
   type Finding,
   findNodes,
@@ -11,7 +10,7 @@ import {
   printableJson,
   stateText,
 } from '@starling/contract';
-import { fetchFrom, queryFor } from './gateway-client.js';
+import type { ApiClient } from './api-client.js';
 import { formatTable } from './table.js';
 import { CommandError, commandExitCodes } from './usage.js';
 
@@ -30,8 +29,7 @@ export interface StatusOfOne extends Pick<GraphResponse, 'subjects' | 'isTruncat
 }
 
 export interface StatusRequest {
-  readonly gateway: string;
-  readonly from: string | undefined;
+  readonly api: ApiClient;
   readonly name: string;
   readonly all: boolean;
   readonly json: boolean;
@@ -42,16 +40,14 @@ const serviceTypes: readonly string[] = ['check', 'job', 'unit', 'workload'];
 
 /** Returns the exit code. */
 export async function printStatusOfOne(
-  { gateway, from, name, all, json }: StatusRequest,
+  { api, name, all, json }: StatusRequest,
   answer: NodesResponse,
   findings: readonly Finding[],
 ): Promise<number> {
   const [node, ...others] = findNodes(answer.nodes, name);
   if (node !== undefined && others.length > 0)
     throw new CommandError(`Several nodes match. Use an id: ${[node, ...others].map(({ id }) => id).join(', ')}`);
-  const { path, response } = apiRoutes.getGraph;
-  const query = queryFor(from, node === undefined ? {} : { node: node.id });
-  const graph = await fetchFrom<GraphResponse>(gateway, `${path}${query}`, response);
+  const graph = await api.ask('getGraph', { node: node?.id });
   const status = statusOfOne(node ?? { name }, graph, findings);
   const state = node === undefined ? undefined : stateText(node);
   process.stdout.write(json ? `${printableJson(status)}\n` : formatStatusOfOne(status, state, answer.asOf.time, all));

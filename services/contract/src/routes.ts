@@ -156,8 +156,10 @@ export const apiRoutes = {
 } as const satisfies Readonly<Record<string, ApiRoute>>;
 
 type Routes = typeof apiRoutes;
-type Names<Route, Part extends string> = Route extends Record<Part, infer Parameters> ? keyof Parameters : never;
-type Answer<Id extends keyof Routes> = FromSchema<Routes[Id]['response']>;
+/** The names of the parameters in the path or the query of a route. */
+export type RouteNames<Id extends keyof Routes, Part extends 'params' | 'query'> =
+  Routes[Id] extends Record<Part, infer Parameters> ? keyof Parameters : never;
+export type Answers = { [Id in keyof Routes]: FromSchema<Routes[Id]['response']> };
 
 /** The holder of the certificate with which a request was sent. */
 export interface ApiClient {
@@ -170,9 +172,9 @@ export interface ApiClient {
 /** One function for each route. It throws a `ProblemError` to reject the request. */
 export type RouteHandlers = {
   readonly [Id in keyof Routes]: (request: {
-    readonly params: Readonly<Record<Names<Routes[Id], 'params'>, string>>;
-    readonly query: Readonly<Partial<Record<Names<Routes[Id], 'query'>, string>>>;
+    readonly params: Readonly<Record<RouteNames<Id, 'params'>, string>>;
+    readonly query: Readonly<Partial<Record<RouteNames<Id, 'query'>, string>>>;
     /** Present for a POST request over TLS. */
     readonly client?: ApiClient | undefined;
-  }) => Answer<Id> | Promise<Answer<Id>>;
+  }) => Answers[Id] | Promise<Answers[Id]>;
 };

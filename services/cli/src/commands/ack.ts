@@ -1,7 +1,8 @@
 /** `starling ack`: says that somebody works on an incident. */
-import { type AcknowledgeResponse, apiRoutes, printable, printableJson } from '@starling/contract';
+import { printable, printableJson } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { commandExitCodes } from '../usage.js';
 
 export const ackCommand = defineCommand({
@@ -16,10 +17,9 @@ export const ackCommand = defineCommand({
     json: { help: 'print JSON' },
     ...queryFlags,
   },
-  async run({ name, comment = '', json, url, dir, from }): Promise<number> {
-    const { path, response } = apiRoutes.acknowledge;
-    const query = queryFor(from, { name, comment });
-    const answer = await fetchFrom<AcknowledgeResponse>(await gatewayUrl(url, dir), path + query, response, 'POST');
+  async run({ name, comment = '', json, ...target }): Promise<number> {
+    const api = await ApiClient.open(target);
+    const answer = await api.ask('acknowledge', { name, comment });
     const lines = answer.causes.map(({ sentence }) => `Acknowledged: ${printable(sentence)}\n`);
     process.stdout.write(json ? `${printableJson(answer)}\n` : lines.join(''));
     return commandExitCodes.done;

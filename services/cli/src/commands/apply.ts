@@ -1,17 +1,6 @@
 /** `starling apply`: validates a policy, signs it with the operator key, and waits until the nodes confirm it. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  apiRoutes,
-  listOf,
-  type NodesResponse,
-  paths,
-  type PolicyResponse,
-  type ReceiversResponse,
-  printable,
-  schemas,
-} from '@starling/contract';
-import { type ReplicatedEntry, signEntry, signingInputOfEntry } from '@starling/features';
-import { isEntrySignature } from '@starling/features/node';
+import { listOf, type NodesResponse, printable } from '@starling/contract';
+import { signEntry } from '@starling/features';
 import {
   describeSelector,
   findItemsAfterRelease,
@@ -22,19 +11,17 @@ import {
   policyEntryKey,
   policyKind,
 } from '@starling/features/policy';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { isFileError } from '../files.js';
-import { fetchFrom, gatewayFlags, gatewayUrl, queryFor } from '../gateway-client.js';
-import type { NetworkSettings } from '../hosts/invitation.js';
+import { gatewayFlags } from '../gateway-client.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import { describeDifference } from '../policy/difference.js';
 import { readPolicyFile } from '../policy/policy-file.js';
 import { formatPolicyProgress, isAppliedEverywhere } from '../policy/progress.js';
 import { doubtsAboutRoutes } from '../policy/route-doubts.js';
+import { awaitConfirmations, formatEntry, verifiedEntries } from '../signed-entries.js';
 import { CommandError, commandExitCodes } from '../usage.js';
-
-const confirmationMs = 10_000;
-const pollMs = 250;
 
 export const apply = defineCommand({
   name: 'apply',
@@ -65,14 +52,12 @@ export const apply = defineCommand({
       return commandExitCodes.done;
     }
     if (sizeError !== null) throw new CommandError(`${sizeError}. Nothing was changed.`);
-    const gateway = await gatewayUrl(url);
-    const exchange = (fields?: Record<string, string>): Promise<PolicyResponse> =>
-      fetchFrom(gateway, paths.policy + queryFor(from, fields), apiRoutes.getPolicy.response, fields ? 'POST' : 'GET');
-    const before = await exchange();
-    const { nodes } = await fetchFrom<NodesResponse>(gateway, paths.nodes + queryFor(from), schemas.nodesResponse);
+    const api = await ApiClient.open({ url, from });
+    const before = await api.ask('getPolicy');
+    const { nodes } = await api.ask('listNodes');
     const isUnchanged = before.received === policy.version;
     printLines(isUnchanged ? ['The policy is unchanged.'] : describeDifference(before.text ?? '', policy.text));
-    printDoubts([...policy.doubts, ...doubtsAboutNodes(policy, nodes), ...(await routeDoubts(policy, gateway, from))]);
+    printDoubts([...policy.doubts, ...doubtsAboutNodes(policy, nodes), ...(await routeDoubts(policy, api))]);
     const oldNames = nodes.flatMap(({ name, state, version }) =>
       state !== 'left' && version.startsWith('0.2.') ? name : [],
     );
@@ -91,22 +76,21 @@ export const apply = defineCommand({
     const folder = new OperatorFolder(dir);
     const network = folder.network();
     const signer = folder.signer();
-    const previous = verifiedEntry(before, network);
+    // The new entry gets a higher version than the previous entry, so a node must not be able to invent a version.
+    const [previous] = verifiedEntries(policyKind, before.entry ?? '', network);
     let answer = before;
     // An unchanged text is signed again if the key has changed, so that the old key can be removed from the nodes.
     if (!isUnchanged || previous?.signer !== signer.id) {
       const scope = { cluster: network.cluster, kind: policyKind };
       const draft = { key: policyEntryKey, expiresAtMs: null, value };
       const entry = signEntry(scope, draft, signer, { previous, nowMs: Date.now() });
-      const encoded = Buffer.from(policyKind.encode([entry])).toString('base64url');
-      answer = await exchange({ entry: encoded, replaces: before.received ?? '' });
+      answer = await api.ask('applyPolicy', { entry: formatEntry(policyKind, entry), replaces: before.received ?? '' });
     }
-    const isWaiting = (): boolean =>
-      answer.received === policy.version && answer.pending.some(({ reason }) => reason === 'unconfirmed');
-    for (const endMs = performance.now() + confirmationMs; isWaiting() && performance.now() < endMs;) {
-      await sleep(pollMs);
-      answer = await exchange();
-    }
+    answer = await awaitConfirmations(
+      answer,
+      () => api.ask('getPolicy'),
+      ({ received }) => received === policy.version,
+    );
     if (answer.received !== policy.version)
       throw new CommandError(
         'Your policy is not in force: somebody else applied another policy at the same time. Run the command again with --dry-run to see the difference.',
@@ -119,7 +103,8 @@ export const apply = defineCommand({
 /** Returns true if a local cluster, or the node of this host, answers without `--url`. */
 async function hasDefaultNetwork(): Promise<boolean> {
   try {
-    await fetchFrom(await gatewayUrl(undefined), paths.policy, apiRoutes.getPolicy.response);
+    const api = await ApiClient.open({});
+    await api.ask('getPolicy');
     return true;
   } catch (error) {
     if (error instanceof CommandError || isFileError(error)) return false;
@@ -135,11 +120,10 @@ function printLines(lines: readonly string[]): void {
   process.stdout.write(lines.map((line) => `${printable(line.replaceAll('\t', '  '))}\n`).join(''));
 }
 
-async function routeDoubts(policy: Policy, gateway: string, from: string | undefined): Promise<string[]> {
+async function routeDoubts(policy: Policy, api: ApiClient): Promise<string[]> {
   if (policy.routes.length === 0) return [];
-  const { path, response } = apiRoutes.listReceivers;
   try {
-    return doubtsAboutRoutes(policy, await fetchFrom<ReceiversResponse>(gateway, path + queryFor(from), response));
+    return doubtsAboutRoutes(policy, await api.ask('listReceivers'));
   } catch (error) {
     return [`routes: the receivers are unknown, so their names are not checked: ${(error as Error).message}`];
   }
@@ -157,15 +141,4 @@ function doubtsAboutNodes({ rules, checks, routes, windows }: Policy, nodes: Nod
   return items
     .filter(({ on }) => !nodes.some((node) => isSelected(on, node)))
     .map(({ subject, on }) => `${subject}: no node has ${describeSelector(on)}`);
-}
-
-/** The new entry gets a higher version than this entry, so a node must not be able to invent a version. */
-function verifiedEntry(
-  answer: PolicyResponse,
-  { cluster, operatorKeys }: NetworkSettings,
-): ReplicatedEntry | undefined {
-  return (policyKind.decode(Buffer.from(answer.entry ?? '', 'base64url')) ?? []).find((entry) => {
-    const message = signingInputOfEntry({ cluster, kind: policyKind }, entry);
-    return operatorKeys.includes(entry.signer) && isEntrySignature(entry.signer, message, entry.signature);
-  });
 }

@@ -1,21 +1,12 @@
 /** `starling changes` lists the journals of the machines, and `starling mark` adds a change to them. */
-import {
-  apiRoutes,
-  type Change,
-  type ChangesResponse,
-  listOf,
-  printable,
-  printableJson,
-  timeOf,
-} from '@starling/contract';
+import { type Change, type ChangesResponse, listOf, printable, printableJson, timeOf } from '@starling/contract';
 import { formatDuration, parseTimeAgo, readTime } from '@starling/runtime';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { formatTable } from '../table.js';
 import { commandExitCodes, UsageError } from '../usage.js';
 import { csvCell } from './history.js';
-
-const { listChanges, addMark } = apiRoutes;
 
 export const changesCommand = defineCommand({
   name: 'changes',
@@ -30,11 +21,11 @@ export const changesCommand = defineCommand({
     json: { help: 'print JSON' },
     csv: { help: 'print CSV' },
   },
-  async run({ node, url, dir, from, since, json, csv }): Promise<number> {
+  async run({ node, since, json, csv, ...target }): Promise<number> {
     if (json && csv) throw new UsageError('Choose either --json or --csv.');
-    const query = queryFor(from, { from: readStart(since), ...(node !== undefined && { node }) });
-    const gateway = await gatewayUrl(url, dir);
-    const answer = await fetchFrom<ChangesResponse>(gateway, listChanges.path + query, listChanges.response);
+    const from = readStart(since);
+    const api = await ApiClient.open(target);
+    const answer = await api.ask('listChanges', { from, node });
     process.stdout.write(json ? `${printableJson(answer)}\n` : csv ? changesCsv(answer) : formatChanges(answer));
     if (answer.omitted > 0)
       process.stderr.write(`${answer.omitted} older changes are left out. Name one node to see them.\n`);
@@ -58,14 +49,9 @@ export const markCommand = defineCommand({
     node: { value: 'name', help: 'the machine that was changed' },
     json: { help: 'print JSON' },
   },
-  async run({ text, node, url, dir, from, json }): Promise<number> {
-    const query = queryFor(from, { text, ...(node !== undefined && { node }) });
-    const answer = await fetchFrom<ChangesResponse>(
-      await gatewayUrl(url, dir),
-      addMark.path + query,
-      addMark.response,
-      'POST',
-    );
+  async run({ text, node, json, ...target }): Promise<number> {
+    const api = await ApiClient.open(target);
+    const answer = await api.ask('addMark', { text, node });
     const lines = answer.changes.map(
       ({ subject, name, time }) =>
         `Marked "${subject}" for ${name || 'the whole network'} at ${timeOf(time, answer.asOf.time)}.`,

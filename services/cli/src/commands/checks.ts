@@ -1,17 +1,10 @@
 /** `starling checks`: the state of each check of the policy. */
 import { setTimeout as delay } from 'node:timers/promises';
-import {
-  apiRoutes,
-  type CheckInfo,
-  type ChecksResponse,
-  paths,
-  printable,
-  printableJson,
-  timeOf,
-} from '@starling/contract';
+import { type CheckInfo, type ChecksResponse, printable, printableJson, timeOf } from '@starling/contract';
 import { suggestName } from '@starling/runtime';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { commandName } from '../installation.js';
 import { formatTable } from '../table.js';
 import { CommandError, commandExitCodes, UsageError } from '../usage.js';
@@ -32,11 +25,10 @@ export const checks = defineCommand({
   examples: ['checks', 'checks shop', 'checks --csv'],
   arguments: { name: { help: 'the name of one check, to see each place with its last day' } },
   flags: { ...queryFlags, json: { help: 'print JSON' }, csv: { help: 'print CSV, with availability and duration' } },
-  async run({ name, url, dir, from, json, csv }): Promise<number> {
+  async run({ name, json, csv, ...target }): Promise<number> {
     if (json && csv) throw new UsageError('Choose either --json or --csv.');
-    const path = `${paths.checks}${queryFor(from)}`;
-    const gateway = await gatewayUrl(url, dir);
-    const ask = (): Promise<ChecksResponse> => fetchFrom<ChecksResponse>(gateway, path, apiRoutes.listChecks.response);
+    const api = await ApiClient.open(target);
+    const ask = (): Promise<ChecksResponse> => api.ask('listChecks');
     const isAwaited = (check: CheckInfo): boolean =>
       check.verdict === 'starting' && check.name === (name ?? check.name);
     let all = await ask();

@@ -1,18 +1,10 @@
 /** `starling expected` lists what machines are expected to have, and `starling retire` ends an expectation. */
-import {
-  apiRoutes,
-  compareNames,
-  type ExpectationsResponse,
-  listOf,
-  printable,
-  printableJson,
-} from '@starling/contract';
+import { compareNames, type ExpectationsResponse, listOf, printable, printableJson } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { formatTable } from '../table.js';
 import { commandExitCodes } from '../usage.js';
-
-const { listExpectations, retireExpectation } = apiRoutes;
 
 export const expected = defineCommand({
   name: 'expected',
@@ -21,9 +13,9 @@ export const expected = defineCommand({
   examples: ['expected', 'expected web-1'],
   arguments: { node: { help: 'the name of a node or the beginning of its id; by default all' } },
   flags: { json: { help: 'print JSON' }, ...queryFlags },
-  async run({ node, json, url, dir, from }): Promise<number> {
-    const path = `${listExpectations.path}${queryFor(from, node === undefined ? {} : { node })}`;
-    const answer = await fetchFrom<ExpectationsResponse>(await gatewayUrl(url, dir), path, listExpectations.response);
+  async run({ node, json, ...target }): Promise<number> {
+    const api = await ApiClient.open(target);
+    const answer = await api.ask('listExpectations', { node });
     process.stdout.write(json ? `${printableJson(answer)}\n` : formatExpectations(answer));
     return commandExitCodes.done;
   },
@@ -40,14 +32,9 @@ export const retire = defineCommand({
     what: { help: 'a port, the owner of ports, a mount point, an interface, "route" or "dns"', required: true },
   },
   flags: queryFlags,
-  async run({ node, what, url, dir, from }): Promise<number> {
-    const path = `${retireExpectation.path}${queryFor(from, { node, what })}`;
-    const { nodes } = await fetchFrom<ExpectationsResponse>(
-      await gatewayUrl(url, dir),
-      path,
-      retireExpectation.response,
-      'POST',
-    );
+  async run({ node, what, ...target }): Promise<number> {
+    const api = await ApiClient.open(target);
+    const { nodes } = await api.ask('retireExpectation', { node, what });
     for (const { name, expectations } of nodes) {
       const retired = listOf(expectations.map((expectation) => `${expectation.kind} ${expectation.name}`));
       process.stdout.write(`${printable(`${name} stops expecting ${retired} as soon as the request reaches it.`)}\n`);

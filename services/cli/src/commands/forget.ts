@@ -1,7 +1,8 @@
 /** `starling forget`: removes an absent node that will not return from every node. */
-import { type ForgetResponse, paths, printable, schemas } from '@starling/contract';
+import { printable } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { commandExitCodes } from '../usage.js';
 
 export const forget = defineCommand({
@@ -12,10 +13,9 @@ export const forget = defineCommand({
     'Use it for a machine that is missing or has shut down, and will not return. Its finding ends, and its history is deleted. If the machine returns, it is watched again. On a host that still runs, use "leave".',
   arguments: { node: { help: 'the name of one node, or the beginning of its id', required: true } },
   flags: queryFlags,
-  async run({ node, url, dir, from }): Promise<number> {
-    const query = queryFor(from);
-    const path = `${paths.forget(encodeURIComponent(node))}${query}`;
-    await fetchFrom<ForgetResponse>(await gatewayUrl(url, dir), path, schemas.forgetResponse, 'POST');
+  async run({ node, ...target }): Promise<number> {
+    const api = await ApiClient.open(target);
+    await api.ask('forgetNode', {}, node);
     process.stdout.write(
       `Every node forgets ${printable(node)} within seconds. Nodes that are offline forget it when they reconnect.\n`,
     );

@@ -5,15 +5,14 @@ import {
   formatMetric,
   type HistoryResponse,
   knownTitle,
-  paths,
   printable,
   printableJson,
-  schemas,
   timeOf,
 } from '@starling/contract';
 import { formatDuration, parseTimeAgo, readTime } from '@starling/runtime';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { commandExitCodes, UsageError } from '../usage.js';
 
 type Values = HistoryResponse['series'][number]['means'];
@@ -43,22 +42,19 @@ export const history = defineCommand({
     csv: { help: 'print CSV' },
     trim: { help: 'with --csv, leave out the time before the first value, such as before the network existed' },
   },
-  async run({ node, url, dir, from, metric, since: sinceText, events, json, csv, trim }): Promise<number> {
-    const since = sinceText === undefined ? undefined : readSince(sinceText, events ? 7 : 366);
+  async run({ node, metric, since: sinceText, events, json, csv, trim, ...target }): Promise<number> {
+    const from = sinceText ? readSince(sinceText, events ? 7 : 366) : undefined;
     if (events && metric !== undefined) throw new UsageError('--events lists what happened, and takes no --metric.');
     if (json && csv) throw new UsageError('Choose either --json or --csv.');
     if (trim && !csv) throw new UsageError('--trim needs --csv.');
-    const base = await gatewayUrl(url, dir);
+    const api = await ApiClient.open(target);
     if (events) {
-      const query = queryFor(from, { ...(node && { node }), ...(since && { from: since }) });
-      const answer = await fetchFrom<EventsResponse>(base, `${paths.events}${query}`, schemas.eventsResponse);
+      const answer = await api.ask('listEvents', { node: node || undefined, from });
       process.stdout.write(json ? `${printableJson(answer)}\n` : csv ? eventsCsv(answer) : listEvents(answer));
       return commandExitCodes.done;
     }
-    const path = node === undefined ? paths.history : paths.nodeHistory(encodeURIComponent(node));
-    const wanted = metric ?? (node === undefined ? defaultMetric : undefined);
-    const query = queryFor(from, { ...(wanted && { metric: wanted }), ...(since && { from: since }) });
-    const answer = await fetchFrom<HistoryResponse>(base, `${path}${query}`, schemas.historyResponse);
+    const query = { metric: (metric ?? (node === undefined ? defaultMetric : '')) || undefined, from };
+    const answer = await (node === undefined ? api.ask('getHistory', query) : api.ask('getNodeHistory', query, node));
     const text = json
       ? `${printableJson(answer)}\n`
       : csv
@@ -71,7 +67,6 @@ export const history = defineCommand({
 
 /** Returns the start of the period as nodes of every release read it. @throws UsageError */
 export function readSince(text: string, maxDays: number, nowMs: number = Date.now()): string {
-  if (text === '') return '';
   const agoMs = parseTimeAgo(text);
   if (agoMs === null) {
     const time = readTime(text, nowMs);

@@ -1,6 +1,5 @@
 /** `starling incidents`: what went wrong in the last month, and one incident with advice. */
 import {
-  apiRoutes,
   describeChangesBefore,
   formatSpan,
   type IncidentInfo,
@@ -13,13 +12,12 @@ import {
   printableJson,
   timeOf,
 } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { formatTable } from '../table.js';
 import { commandExitCodes, UsageError } from '../usage.js';
 import { csvCell, readSince } from './history.js';
-
-const { listIncidents, getIncident } = apiRoutes;
 
 const outcomeNotes: Readonly<Record<string, string>> = {
   open: ', still open',
@@ -43,19 +41,17 @@ export const incidentsCommand = defineCommand({
     json: { help: 'print JSON' },
     csv: { help: 'print CSV' },
   },
-  async run({ node, url, dir, from, since, cause, json, csv }): Promise<number> {
+  async run({ node, since, cause, json, csv, ...target }): Promise<number> {
     if (json && csv) throw new UsageError('Choose either --json or --csv.');
-    const fields = { ...(since && { from: readSince(since, Number.POSITIVE_INFINITY) }), ...(cause && { cause }) };
-    const base = await gatewayUrl(url, dir);
+    const from = since ? readSince(since, Number.POSITIVE_INFINITY) : undefined;
+    const api = await ApiClient.open(target);
     if (node !== undefined && parseIncidentId(node) !== null) {
-      const path = `${listIncidents.path}/${node}${queryFor(from, {})}`;
-      const answer = await fetchFrom<IncidentResponse>(base, path, getIncident.response);
+      const answer = await api.ask('getIncident', {}, node);
       const text = csv ? incidentsCsv([answer.incident]) : formatIncident(answer);
       process.stdout.write(json ? `${printableJson(answer)}\n` : text);
       return commandExitCodes.done;
     }
-    const path = `${listIncidents.path}${queryFor(from, { ...fields, ...(node && { node }) })}`;
-    const answer = await fetchFrom<IncidentsResponse>(base, path, listIncidents.response);
+    const answer = await api.ask('listIncidents', { from, cause: cause || undefined, node: node || undefined });
     const text = csv ? incidentsCsv(answer.incidents) : formatIncidentList(answer);
     process.stdout.write(json ? `${printableJson(answer)}\n` : text);
     return commandExitCodes.done;

@@ -1,14 +1,14 @@
 /** `starling invitations`: what became of each invitation. */
 import { printable, printableJson, stateWords } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { gatewayFlags, gatewayUrl } from '../gateway-client.js';
+import { gatewayFlags } from '../gateway-client.js';
 import { fetchKeyedNodes } from '../hosts/members.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import { invitedSenders } from '../hosts/receivers.js';
 import { commandName } from '../installation.js';
 import { formatTable } from '../table.js';
 import { commandExitCodes } from '../usage.js';
-import { exchangeRevocations } from './revoke.js';
 
 export const invitations = defineCommand({
   name: 'invitations',
@@ -19,10 +19,10 @@ export const invitations = defineCommand({
   async run({ url, from, dir, json }): Promise<number> {
     const folder = new OperatorFolder(dir);
     folder.network();
-    const gateway = await gatewayUrl(url);
-    const { revocations } = await exchangeRevocations(gateway, from);
+    const api = await ApiClient.open({ url, from });
+    const { revocations } = await api.ask('listRevocations');
     // A node that is left out would make its invitation look unused.
-    const nodes = await fetchKeyedNodes(gateway, from, (error) => {
+    const nodes = await fetchKeyedNodes(api, (error) => {
       throw error;
     });
     const list = folder.invitations().map((invitation) => {

@@ -2,9 +2,8 @@
 import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { paths, type PeersResponse, schemas } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom } from '../gateway-client.js';
 import { HostFolder, systemDataFolder } from '../hosts/host-folder.js';
 import { removeUnit, requireSystemd } from '../hosts/systemd.js';
 import { CommandError, commandExitCodes } from '../usage.js';
@@ -25,7 +24,7 @@ export const leave = defineCommand({
     const { STARLING_NAME: name = 'This host', STARLING_DATA_DIR: dataDir = '' } = host.runningSettings();
     if (!host.has('node'))
       throw new CommandError(`This host has not joined: ${host.settingsFile('node')} does not exist.`);
-    const answer = await fetchFrom<PeersResponse>(host.path, paths.peers, schemas.peersResponse).catch(() => null);
+    const answer = await new ApiClient(host.path).ask('listPeers').catch(() => null);
     const isRetired = await requestRetirement(dataDir);
     if (dir === undefined) for (const program of ['gateway', 'node'] as const) removeUnit(program);
     // The node writes its files once more while it stops.

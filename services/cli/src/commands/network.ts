@@ -4,13 +4,13 @@ import {
   describeGroup,
   formatMetric,
   type NetworkResponse,
-  paths,
   printable,
   printableJson,
-  schemas,
 } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
+import { formatTable } from '../table.js';
 import { commandExitCodes } from '../usage.js';
 
 type Figures = Pick<NetworkResponse['nodes'][number], 'links' | 'lossRatio' | 'roundTripSeconds'>;
@@ -30,9 +30,9 @@ export const networkCommand = defineCommand({
     all: { help: `list all rows, not only the worst ${maxRows} of each table` },
     json: { help: 'print JSON' },
   },
-  async run({ url, dir, from, all, json }): Promise<number> {
-    const path = `${paths.network}${queryFor(from)}`;
-    const answer = await fetchFrom<NetworkResponse>(await gatewayUrl(url, dir), path, schemas.networkResponse);
+  async run({ all, json, ...target }): Promise<number> {
+    const api = await ApiClient.open(target);
+    const answer = await api.ask('getNetwork');
     const rows = all ? Number.POSITIVE_INFINITY : maxRows;
     process.stdout.write(json ? `${printableJson(answer)}\n` : formatNetwork(answer, rows));
     return answer.findings.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
@@ -109,8 +109,6 @@ function faultText(link: NetworkResponse['badLinks'][number]): string {
 function tableOf(header: readonly string[], rows: readonly (readonly string[])[], limit: number): string {
   if (rows.length === 0) return '';
   const shown = [header, ...rows.slice(0, limit)].map((cells) => cells.map((cell) => printable(cell)));
-  const widths = header.map((_, i) => Math.max(...shown.map((cells) => cells[i]?.length ?? 0)));
-  const lines = shown.map((cells) => cells.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join('  '));
   const rest = rows.length > limit ? `... and ${rows.length - limit} more (--all shows them)\n` : '';
-  return `${lines.map((line) => `${line.trimEnd()}\n`).join('')}${rest}`;
+  return `${formatTable(shown)}${rest}`;
 }

@@ -1,15 +1,8 @@
 /** `starling notify test`: sends a sample message through a node. */
-import {
-  apiRoutes,
-  listOf,
-  type NotificationTestResponse,
-  paths,
-  printable,
-  type ReceiversResponse,
-  schemas,
-} from '@starling/contract';
+import { listOf, printable, type ReceiversResponse } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { commandExitCodes } from '../usage.js';
 
 export const notify = defineCommand({
@@ -19,19 +12,13 @@ export const notify = defineCommand({
   examples: ['notify test --from node-1', 'notify test --dry-run'],
   arguments: { action: { help: 'the action "test"', required: true, choices: ['test'] } },
   flags: { 'dry-run': { help: 'send nothing, and show which receiver gets what' }, ...queryFlags },
-  async run({ 'dry-run': isDryRun, url, dir, from }): Promise<number> {
-    const query = queryFor(from);
+  async run({ 'dry-run': isDryRun, ...target }): Promise<number> {
+    const api = await ApiClient.open(target);
     if (isDryRun) {
-      const { path, response } = apiRoutes.listReceivers;
-      process.stdout.write(formatReceivers(await fetchFrom(await gatewayUrl(url, dir), path + query, response)));
+      process.stdout.write(formatReceivers(await api.ask('listReceivers')));
       return commandExitCodes.done;
     }
-    const answer = await fetchFrom<NotificationTestResponse>(
-      await gatewayUrl(url, dir),
-      `${paths.notificationTest}${query}`,
-      schemas.notificationTestResponse,
-      'POST',
-    );
+    const answer = await api.ask('testNotifications');
     const name = printable(answer.asOf.name);
     if (answer.sinks.length === 0)
       process.stdout.write(

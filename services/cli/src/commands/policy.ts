@@ -1,8 +1,9 @@
 /** `starling policy`: prints the policy in force. */
-import { apiRoutes, paths, type PolicyResponse, printableJson } from '@starling/contract';
+import { printableJson } from '@starling/contract';
 import { policySchema } from '@starling/features/policy';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { commandName } from '../installation.js';
 import { formatPolicyProgress } from '../policy/progress.js';
 import { commandExitCodes } from '../usage.js';
@@ -18,13 +19,13 @@ export const policy = defineCommand({
     schema: { help: 'print the JSON Schema of a policy, for editors' },
     json: { help: 'print JSON' },
   },
-  async run({ url, dir, from, schema, json }): Promise<number> {
+  async run({ schema, json, ...target }): Promise<number> {
     if (schema) {
       process.stdout.write(`${JSON.stringify(policySchema(), null, 2)}\n`);
       return commandExitCodes.done;
     }
-    const path = `${paths.policy}${queryFor(from)}`;
-    const answer = await fetchFrom<PolicyResponse>(await gatewayUrl(url, dir), path, apiRoutes.getPolicy.response);
+    const api = await ApiClient.open(target);
+    const answer = await api.ask('getPolicy');
     if (json) {
       process.stdout.write(`${printableJson(answer)}\n`);
       return commandExitCodes.done;

@@ -1,20 +1,12 @@
 /** `starling revoke`: signs a revocation, hands it to one node, and waits until the others confirm it. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { paths, printable, type RevocationsResponse, schemas, type SilencesResponse } from '@starling/contract';
-import {
-  mergeRevocations,
-  type ReplicatedEntry,
-  type Revocation,
-  revocationsIn,
-  revocationsKind,
-  signingInputOfEntry,
-} from '@starling/features';
-import { isEntrySignature } from '@starling/features/node';
+import { printable } from '@starling/contract';
+import { mergeRevocations, type Revocation, revocationsIn, revocationsKind } from '@starling/features';
 import { readTextFile } from '@starling/runtime';
 import { keyIdOf, OpenSslCertificate, parseCertificates } from '@starling/runtime/certificates';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayFlags, gatewayUrl, queryFor } from '../gateway-client.js';
-import { isHostName, type NetworkSettings } from '../hosts/invitation.js';
+import { gatewayFlags } from '../gateway-client.js';
+import { isHostName } from '../hosts/invitation.js';
 import { fetchKeyedNodes, type KeyedNode } from '../hosts/members.js';
 import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import {
@@ -27,10 +19,8 @@ import {
   targetsOfKey,
 } from '../hosts/revocation-plan.js';
 import { commandName } from '../installation.js';
+import { awaitConfirmations, formatEntry, verifiedEntries } from '../signed-entries.js';
 import { CommandError, commandExitCodes, UsageError } from '../usage.js';
-
-const confirmationMs = 10_000;
-const pollMs = 250;
 
 export const revoke = defineCommand({
   name: 'revoke',
@@ -57,14 +47,15 @@ export const revoke = defineCommand({
     const network = folder.network();
     const signer = folder.signer();
     const key = certificate === undefined ? null : readKeyId(certificate, name);
-    const gateway = await gatewayUrl(url);
-    let answer = await exchangeRevocations(gateway, from);
-    const present = verifiedEntries(answer, network);
+    const api = await ApiClient.open({ url, from });
+    let answer = await api.ask('listRevocations');
+    // The operator signs these entries again, so a node must not be able to slip in an entry of its own.
+    const present = verifiedEntries(revocationsKind, answer.entries, network);
     const revoked = mergeRevocations(folder.revocations(), revocationsIn(present));
     // A thief may have signed with a copy of the operator key. Signing such revocations again would make them permanent.
     const own = adopt ? revoked : folder.revocations();
     // The key alone expels a node, so an unreadable record must not stop the command.
-    const nodes = await fetchKeyedNodes(gateway, from, (error, node) =>
+    const nodes = await fetchKeyedNodes(api, (error, node) =>
       process.stderr.write(
         `Cannot read the key of ${printable(node.name)} (node ${node.id}): ${(error as Error).message}\n`,
       ),
@@ -79,9 +70,10 @@ export const revoke = defineCommand({
     const wanted = mergeRevocations(own, added);
     const foreign = revoked.filter((revocation) => !isCoveredBy(wanted, revocation));
     // Read first: the answering node may drop a silence that other nodes keep.
-    const warnings = await silenceWarnings(gateway, from, nodes, [...wanted, ...foreign]);
+    const warnings = await silenceWarnings(api, nodes, [...wanted, ...foreign]);
     const plan = { cluster: network.cluster, signer, listId: folder.listIdOf(signer), present, nowMs };
-    for (const entry of planEntries(wanted, plan)) answer = await exchangeRevocations(gateway, from, entry);
+    for (const entry of planEntries(wanted, plan))
+      answer = await api.ask('addRevocations', { entry: formatEntry(revocationsKind, entry) });
     folder.saveRevocations(wanted);
     process.stdout.write([...targets.map((target) => describeTarget(target, nodes)), ...warnings].join(''));
     if (foreign.length > 0) process.stdout.write(describeForeign(foreign));
@@ -93,11 +85,7 @@ export const revoke = defineCommand({
       );
       return commandExitCodes.unhealthy;
     }
-    const isWaiting = (): boolean => answer.pending.some(({ reason }) => reason === 'unconfirmed');
-    for (const endMs = performance.now() + confirmationMs; isWaiting() && performance.now() < endMs;) {
-      await sleep(pollMs);
-      answer = await exchangeRevocations(gateway, from);
-    }
+    answer = await awaitConfirmations(answer, () => api.ask('listRevocations'));
     process.stdout.write(`${formatProgress(answer)}\n`);
     return answer.pending.every(({ reason }) => reason === 'absent')
       ? commandExitCodes.done
@@ -105,28 +93,15 @@ export const revoke = defineCommand({
   },
 });
 
-/** Reads the revocations of a node, after adding `entry` to them if it is given. */
-export function exchangeRevocations(
-  url: string,
-  from: string | undefined,
-  entry?: ReplicatedEntry,
-): Promise<RevocationsResponse> {
-  const fields = entry && { entry: Buffer.from(revocationsKind.encode([entry])).toString('base64url') };
-  const path = `${paths.revocations}${queryFor(from, fields)}`;
-  return fetchFrom<RevocationsResponse>(url, path, schemas.revocationsResponse, entry ? 'POST' : 'GET');
-}
-
 /** A node that has forgotten the signer of a silence may not know its key, and so cannot tell whether it is revoked. */
 async function silenceWarnings(
-  url: string,
-  from: string | undefined,
+  api: ApiClient,
   nodes: readonly KeyedNode[],
   revoked: readonly Revocation[],
 ): Promise<string[]> {
   const known = new Set([...nodes.map(({ id }) => id), ...revoked.map(({ node }) => node)]);
   try {
-    const path = `${paths.silences}${queryFor(from)}`;
-    const { silences } = await fetchFrom<SilencesResponse>(url, path, schemas.silencesResponse);
+    const { silences } = await api.ask('listSilences');
     return silences
       .filter(({ signer }) => !known.has(signer))
       .map(
@@ -136,17 +111,6 @@ async function silenceWarnings(
   } catch (error) {
     return [`Cannot read the silences, so those of a forgotten host may still count: ${(error as Error).message}\n`];
   }
-}
-
-/** The operator signs these again, so a node must not be able to slip in one of its own. */
-function verifiedEntries(
-  { entries }: RevocationsResponse,
-  { cluster, operatorKeys }: NetworkSettings,
-): ReplicatedEntry[] {
-  return (revocationsKind.decode(Buffer.from(entries, 'base64url')) ?? []).filter((entry) => {
-    const message = signingInputOfEntry({ cluster, kind: revocationsKind }, entry);
-    return operatorKeys.includes(entry.signer) && isEntrySignature(entry.signer, message, entry.signature);
-  });
 }
 
 function readKeyId(file: string, name: string): string {

@@ -1,7 +1,8 @@
 /** `starling rules`: the rules of a node, and what each of them matches now. */
-import { paths, printable, printableJson, type RuleInfo, type RulesResponse, schemas } from '@starling/contract';
+import { printable, printableJson, type RuleInfo, type RulesResponse } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { commandExitCodes } from '../usage.js';
 
 /** Maximum number of series shown for one rule, without --all. */
@@ -19,9 +20,9 @@ export const rules = defineCommand({
     all: { help: `list more than ${maxShown} series of each rule` },
     json: { help: 'print JSON' },
   },
-  async run({ node, url, dir, from, all, json }): Promise<number> {
-    const path = `${paths.rules}${queryFor(from, { ...(node && { node }) })}`;
-    const answer = await fetchFrom<RulesResponse>(await gatewayUrl(url, dir), path, schemas.rulesResponse);
+  async run({ node, all, json, ...target }): Promise<number> {
+    const api = await ApiClient.open(target);
+    const answer = await api.ask('listRules', { node: node || undefined });
     process.stdout.write(json ? `${printableJson(answer)}\n` : formatRules(answer, all));
     return answer.detail === 'none' ? commandExitCodes.error : commandExitCodes.done;
   },

@@ -1,8 +1,9 @@
 /** `starling silence`: mutes notifications for a time, and lists and cancels silences. */
-import { listOf, paths, printable, printableJson, schemas, type SilencesResponse, timeOf } from '@starling/contract';
+import { listOf, printable, printableJson, type SilencesResponse, timeOf } from '@starling/contract';
 import { formatDuration, parseDuration } from '@starling/runtime';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, queryFlags, queryFor } from '../gateway-client.js';
+import { queryFlags } from '../gateway-client.js';
 import { commandName } from '../installation.js';
 import { commandExitCodes, UsageError } from '../usage.js';
 
@@ -46,13 +47,9 @@ export const silenceCommand = defineCommand({
     const durationMs = parseDuration(fields['for'] ?? '');
     if (durationMs !== null) fields['for'] = formatDuration(durationMs);
     if (fields['start'] !== undefined) fields['start'] = withTimeZone(fields['start'], new Date());
-    const path = action === 'cancel' ? paths.cancelSilence(encodeURIComponent(id ?? '')) : paths.silences;
-    const answer = await fetchFrom<SilencesResponse>(
-      await gatewayUrl(url, dir),
-      `${path}${queryFor(from, fields)}`,
-      schemas.silencesResponse,
-      action === 'list' ? 'GET' : 'POST',
-    );
+    const api = await ApiClient.open({ url, dir, from });
+    const operations = { add: 'addSilence', list: 'listSilences', cancel: 'cancelSilence' } as const;
+    const answer = await api.ask(operations[action], fields, id);
     process.stdout.write(json ? `${printableJson(answer)}\n` : formatSilences(action, answer));
     if (fields['start'] !== undefined && !answer.silences.some((silence) => beginsLater(silence, answer.asOf.time)))
       process.stderr.write('The silence has begun already: its start has passed, or the node is older than 0.3.0.\n');

@@ -1,6 +1,5 @@
 /** `starling status`: whether the network is whole, what needs attention, and a table of the nodes. */
 import {
-  apiRoutes,
   compareNames,
   describeAcknowledgement,
   describeAffected,
@@ -24,15 +23,15 @@ import {
   printable,
   printableJson,
   schemas,
-  type ScopeResponse,
   sortFindings,
   stateText,
   tcpReasonTexts,
   timeOf,
 } from '@starling/contract';
 import { findingsOf, runningElsewhere, withOtherSides } from '@starling/features';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, isHostFolder, queryFlags, queryFor } from '../gateway-client.js';
+import { fetchFrom, isHostFolder, queryFlags } from '../gateway-client.js';
 import { formatTable } from '../table.js';
 import { commandExitCodes } from '../usage.js';
 import { printStatusOfOne } from '../status-of-one.js';
@@ -56,23 +55,22 @@ export const status = defineCommand({
     json: { help: 'print JSON' },
   },
   async run({ name, url, from, all, json, dir }): Promise<number> {
-    const gateway = await gatewayUrl(url, dir);
-    const query = queryFor(from);
-    const answer = await fetchFrom<NodesResponse>(gateway, `${paths.nodes}${query}`, schemas.nodesResponse);
-    if (from === undefined && !isHostFolder(gateway)) await explainFallback(gateway, answer.asOf.time);
+    const api = await ApiClient.open({ url, dir, from });
+    const answer = await api.ask('listNodes');
+    if (from === undefined && !isHostFolder(api.url)) await explainFallback(api.url, answer.asOf.time);
     // A node that is too old to compute findings must not look healthy.
     const own = answer.findings ?? findingsOf(answer);
-    const disagreement = await fetchDisagreement(gateway, answer);
+    const disagreement = await fetchDisagreement(api.url, answer);
     const findings = sortFindings(withOtherSides(own, answer, disagreement));
-    if (name !== undefined) return printStatusOfOne({ gateway, from, name, all, json }, answer, findings);
+    if (name !== undefined) return printStatusOfOne({ api, name, all, json }, answer, findings);
     if (json)
       process.stdout.write(
         `${printableJson(disagreement === null ? answer : { ...answer, findings, disagreement })}\n`,
       );
     else {
-      const peers = await fetchFrom<PeersResponse>(gateway, `${paths.peers}${query}`, schemas.peersResponse);
+      const peers = await api.ask('listPeers');
       const rows = all ? answer.nodes.length : maxRows;
-      const scope = findings.every(({ isQuiet }) => isQuiet === true) ? await fetchScope(gateway, query) : null;
+      const scope = findings.every(({ isQuiet }) => isQuiet === true) ? await fetchScope(api) : null;
       process.stdout.write(`${formatStatus(answer, findings, rows, disagreement, scope)}${formatTcpPeers(peers)}`);
     }
     return findings.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
@@ -93,9 +91,8 @@ async function fetchDisagreement(gateway: string, { counts }: NodesResponse): Pr
 }
 
 /** Returns the line that says what a green answer covers, or null if the node is too old to tell. */
-async function fetchScope(gateway: string, query: string): Promise<string | null> {
-  const { path, response } = apiRoutes.getScope;
-  return fetchFrom<ScopeResponse>(gateway, `${path}${query}`, response).then(
+async function fetchScope(api: ApiClient): Promise<string | null> {
+  return api.ask('getScope').then(
     ({ text }) => text,
     () => null,
   );

@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import {
   type AsOf,
   findNodes,
-  type NodesResponse,
   type NodeSummary,
   paths,
   printable,
@@ -17,10 +16,11 @@ import { recapSteps } from '@starling/features';
 import { readTextFile } from '@starling/runtime';
 import { parseRoots, readRoots } from '@starling/runtime/certificates';
 import type { Verification } from '@starling/verification';
+import { ApiClient } from '../api-client.js';
 import { localClusterName } from '../cluster/local-cluster.js';
 import { clusterPaths } from '../cluster/cluster-paths.js';
 import { defineCommand } from '../command.js';
-import { fetchFrom, gatewayUrl, isHostFolder, queryFlags, queryFor } from '../gateway-client.js';
+import { fetchFrom, isHostFolder, queryFlags } from '../gateway-client.js';
 import { openHostFolder } from '../hosts/container.js';
 import { formatHistory } from './history.js';
 import { CommandError, commandExitCodes } from '../usage.js';
@@ -43,11 +43,10 @@ export const verify = defineCommand({
     history: { help: 'also show its signed history of the last hour, even if the node is missing' },
   },
   async run({ node, url, dir, from, ...given }): Promise<number> {
-    const base = await gatewayUrl(url, dir);
-    const host = isHostFolder(base) ? openHostFolder(base).runningSettings() : {};
+    const api = await ApiClient.open({ url, dir, from });
+    const host = isHostFolder(api.url) ? openHostFolder(api.url).runningSettings() : {};
     const roots = await readOwnRoots(given.trust ?? host['STARLING_TRUST_DIR'], url);
-    const query = queryFor(from);
-    const { nodes } = await fetchFrom<NodesResponse>(base, paths.nodes + query, schemas.nodesResponse);
+    const { nodes } = await api.ask('listNodes');
     const found = findNodes(nodes, node);
     const [only] = found;
     if (only === undefined)
@@ -61,8 +60,9 @@ export const verify = defineCommand({
       throw new CommandError(
         `"${node}" matches several nodes: ${found.map(({ id }) => id).join(', ')}. Use more digits of the id.`,
       );
-    const record = await fetchFrom<RecordResponse>(base, paths.record(only.id) + query, schemas.recordResponse);
-    const trust = roots?.trust ?? (await fetchFrom<TrustResponse>(base, paths.trust + query, schemas.trustResponse));
+    const record = await api.ask('getNodeRecord', {}, only.id);
+    const trust =
+      roots?.trust ?? (await fetchFrom<TrustResponse>(api.url, paths.trust + api.search(), schemas.trustResponse));
     const cluster = clusterOf(record, given.cluster ?? host['STARLING_CLUSTER'], roots);
     // The certificate library is loaded only now, because it would slow down the start of every command.
     // In the bundle, the library's chunk would run before the polyfill that it needs.

@@ -1,8 +1,8 @@
 /** Which key each node of a network uses. */
-import { type NodesResponse, type NodeSummary, paths, type RecordResponse, schemas } from '@starling/contract';
+import type { NodeSummary } from '@starling/contract';
 import { decodeCertificate, decodeCredential, parseSpiffeId } from '@starling/gossip/format';
 import { keyIdOf } from '@starling/runtime/certificates';
-import { fetchFrom, queryFor } from '../gateway-client.js';
+import type { ApiClient } from '../api-client.js';
 
 export interface KeyedNode extends Pick<NodeSummary, 'id' | 'name' | 'state'> {
   /** Null if all nodes share it. */
@@ -13,17 +13,15 @@ const parallelRequests = 8;
 
 /** `onError` gets a node whose record cannot be read, for example because it has just been removed. */
 export async function fetchKeyedNodes(
-  url: string,
-  from: string | undefined,
+  api: ApiClient,
   onError: (error: unknown, node: Pick<KeyedNode, 'id' | 'name'>) => void,
 ): Promise<KeyedNode[]> {
-  const query = queryFor(from);
-  const { nodes } = await fetchFrom<NodesResponse>(url, `${paths.nodes}${query}`, schemas.nodesResponse);
+  const { nodes } = await api.ask('listNodes');
   const waiting = nodes.values();
   const found: KeyedNode[] = [];
   const work = async (): Promise<void> => {
     for (const { id, name, state } of waiting)
-      await fetchFrom<RecordResponse>(url, `${paths.record(id)}${query}`, schemas.recordResponse).then(
+      await api.ask('getNodeRecord', {}, id).then(
         ({ credential }) => found.push({ id, name, state, key: ownKeyOf(credential) }),
         (error: unknown) => onError(error, { id, name }),
       );

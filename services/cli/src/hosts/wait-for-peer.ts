@@ -1,7 +1,7 @@
 /** The end of `join`: waits until the node has a peer, or says why it has none. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listOf, paths, type PeersResponse, printable, schemas } from '@starling/contract';
-import { fetchFrom } from '../gateway-client.js';
+import { listOf, printable } from '@starling/contract';
+import { ApiClient } from '../api-client.js';
 import { commandExitCodes } from '../usage.js';
 import type { HostFolder } from './host-folder.js';
 import { checkSeed, seedTargetsOf } from './seed-check.js';
@@ -15,7 +15,7 @@ const pollMs = 200;
 /** `checkRunning` throws if the node has ended. Returns the exit code. @throws CommandError */
 export async function waitForPeer(host: HostFolder, checkRunning: () => void): Promise<number> {
   const readPeers = async (): Promise<string[]> => {
-    const { peers } = await fetchFrom<PeersResponse>(host.path, paths.peers, schemas.peersResponse);
+    const { peers } = await new ApiClient(host.path).ask('listPeers');
     // A peer has a name when its records have arrived, so it has accepted this node too.
     return peers.flatMap(({ name }) => (name === null ? [] : printable(name)));
   };

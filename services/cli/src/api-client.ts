@@ -1,0 +1,41 @@
+/** Asks a node by the operation ids of the API, which decide the path, the method and the type of the answer. */
+import { type Answers, apiRoutes, type RouteNames } from '@starling/contract';
+import { fetchFrom, gatewayUrl } from './gateway-client.js';
+
+type OperationId = keyof typeof apiRoutes;
+type Query<Id extends OperationId> = { readonly [Name in RouteNames<Id, 'query'>]?: string | undefined };
+
+export class ApiClient {
+  /** A result of `gatewayUrl`. */
+  readonly url: string;
+  /** The node that answers; undefined for the gateway's designated node. */
+  readonly #target: string | undefined;
+
+  constructor(url: string, target?: string) {
+    this.url = url;
+    this.#target = target;
+  }
+
+  /** Takes the values of `queryFlags`. */
+  static async open(flags: Partial<Record<'url' | 'dir' | 'from', string | undefined>>): Promise<ApiClient> {
+    return new ApiClient(await gatewayUrl(flags.url, flags.dir), flags.from);
+  }
+
+  /**
+   * Sends a request. Undefined fields of the query are left out, and `id` replaces `:id` in the route's path.
+   * @throws CommandError
+   */
+  ask<Id extends OperationId>(operationId: Id, query: Query<Id> = {}, id = ''): Promise<NoInfer<Answers[Id]>> {
+    const { method, path, response } = apiRoutes[operationId];
+    const search = this.search(query);
+    return fetchFrom(this.url, path.replace(':id', encodeURIComponent(id)) + search, response, method);
+  }
+
+  /** Returns the query string that selects the node that answers, with the given fields. */
+  search(query: Readonly<Record<string, string | undefined>> = {}): string {
+    const fields = new URLSearchParams();
+    for (const [name, value] of Object.entries({ target: this.#target, ...query }))
+      if (value !== undefined) fields.set(name, value);
+    return fields.size === 0 ? '' : `?${fields.toString()}`;
+  }
+}
