@@ -295,7 +295,9 @@ describe.skipIf(reason !== '')(title, () => {
     await node('beta-1').kill('SIGTERM');
     const { program } = node('beta-1');
     fillQueues(node('beta-1'), {});
-    const upgraded = network.run({ ...program, script: today.node });
+    // This release did not store which nodes had failed, so a node waits 60 intervals for them.
+    const settings = { ...program.settings, STARLING_SAMPLE_INTERVAL: '200ms' };
+    const upgraded = network.run({ ...program, settings, script: today.node });
     await expectWhole((path) => upgraded.get(path), { id, incarnation, missing, forgotten });
     expect(readdirSync(program.dataDir).join()).not.toContain('damaged');
   });

@@ -42,6 +42,8 @@ it(`a node opens the data directory of ${beta} whole`, async () => {
   onTestFinished(() => network.close());
   const program = await network.prepare('old-1', [], {
     ...queueSettings(network, 'old-1'),
+    // This release did not store which nodes had failed, so a node waits 60 intervals for them.
+    STARLING_SAMPLE_INTERVAL: '200ms',
     // TLS would check the certificates against the real clock.
     STARLING_API_PLAINTEXT: 'true',
     NODE_OPTIONS: clockOption(offsetMs),

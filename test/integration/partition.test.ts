@@ -178,58 +178,61 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
     },
   );
 
-  it('does not judge others failed from a host that has lost its network', { timeout: busyMs }, async () => {
-    const { partition, server, left, right, all } = await start(1, 2);
-    partition.split();
-    for (const node of right)
-      await eventually(
-        `${node.program.name} judges left-1 failed`,
-        async () => failedIn(await node.get<NodesResponse>('/v1/nodes')).join() === 'left-1',
-        deadlineMs,
-      );
-    const [message] = await eventually(
-      'left-1 tells people that it is cut off',
-      () => {
-        const messages = server.about('left-1', 'cut-off');
-        return messages.length > 0 && messages;
-      },
-      deadlineMs,
-    );
-    expect(message?.text).toMatch(/^left-1: cut off from right-\d and right-\d: no other node can be reached, since /);
-    partition.heal();
-    await agree(all);
-    expect(left[0]?.output).toContain('Node is suspect');
-    expect(left[0]?.output).not.toContain('Node is missing');
-  });
+  it(
+    'uses TCP while UDP is blocked, and a host that loses its network judges no other host failed',
+    { timeout: busyMs },
+    async () => {
+      const { partition, server, left, right, all } = await start(1, 2);
+      /** Reasons of the connections between the sides; null for QUIC. */
+      const crossing = async () => {
+        const peers = await Promise.all(
+          left.map(async (node) => (await node.get<PeersResponse>('/v1/peers'))?.peers ?? []),
+        );
+        return peers
+          .flat()
+          .filter(({ name }) => name?.startsWith('right') === true)
+          .map(({ tcpReason }) => tcpReason ?? null);
+      };
+      const cross = (reason: string | null) =>
+        eventually(
+          `connections cross with the reason ${reason}`,
+          async () => {
+            const reasons = await crossing();
+            return reasons.length > 0 && reasons.every((one) => one === reason);
+          },
+          deadlineMs,
+        );
+      await cross(null);
+      partition.blockUdp();
+      await cross('udp-unanswered');
+      await agree(all);
+      partition.allowUdp();
+      await cross(null);
+      await agree(all);
+      for (const node of [...left, ...right]) expect(node.output).not.toContain('Node is missing');
 
-  it('continues over TCP when UDP is blocked, and returns to QUIC', { timeout: busyMs }, async () => {
-    const { partition, left, right, all } = await start(1, 2);
-    /** Reasons of the connections between the sides; null for QUIC. */
-    const crossing = async () => {
-      const peers = await Promise.all(
-        left.map(async (node) => (await node.get<PeersResponse>('/v1/peers'))?.peers ?? []),
-      );
-      return peers
-        .flat()
-        .filter(({ name }) => name?.startsWith('right') === true)
-        .map(({ tcpReason }) => tcpReason ?? null);
-    };
-    const cross = (reason: string | null) =>
-      eventually(
-        `connections cross with the reason ${reason}`,
-        async () => {
-          const reasons = await crossing();
-          return reasons.length > 0 && reasons.every((one) => one === reason);
+      partition.split();
+      for (const node of right)
+        await eventually(
+          `${node.program.name} judges left-1 failed`,
+          async () => failedIn(await node.get<NodesResponse>('/v1/nodes')).join() === 'left-1',
+          deadlineMs,
+        );
+      const [message] = await eventually(
+        'left-1 tells people that it is cut off',
+        () => {
+          const messages = server.about('left-1', 'cut-off');
+          return messages.length > 0 && messages;
         },
         deadlineMs,
       );
-    await cross(null);
-    partition.blockUdp();
-    await cross('udp-unanswered');
-    await agree(all);
-    partition.allowUdp();
-    await cross(null);
-    await agree(all);
-    for (const node of [...left, ...right]) expect(node.output).not.toContain('Node is missing');
-  });
+      expect(message?.text).toMatch(
+        /^left-1: cut off from right-\d and right-\d: no other node can be reached, since /,
+      );
+      partition.heal();
+      await agree(all);
+      expect(left[0]?.output).toContain('Node is suspect');
+      expect(left[0]?.output).not.toContain('Node is missing');
+    },
+  );
 });

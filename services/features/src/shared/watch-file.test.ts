@@ -11,7 +11,7 @@ it('a watched file is passed on at the start and once after each change, but not
   await watchFile(context, { path: '/rules' }, (content) => void received.push(String(content)));
 
   host.files.set('/rules', 'sec');
-  await time.advance(2_100);
+  await time.advance(2_600);
   host.files.set('/rules', 'second');
   await time.advance(10_000);
   host.files.delete('/rules');

@@ -4,7 +4,7 @@
  */
 import type { FeatureContext } from '../feature.js';
 
-const pollMs = 2_000;
+const pollMs = 2_500;
 /** An idle node measures its machine at this interval, so the polls add no wake-up. */
 const idlePollMs = 15_000;
 /** A changed file is read again after this time, since it may be half written. */

@@ -1,0 +1,45 @@
+/** A silence outlives the host that took it, and a restart of the sender. */
+import { expect, it } from 'vitest';
+import { runCommand } from './rig/command-line.js';
+import { Fleet } from './rig/fleet.js';
+import { hosts, nginx } from './rig/layouts.js';
+
+const addresses = 'slack:http://chat.example/,alertmanager:http://alerts.example/';
+
+it('a silenced host is switched off, the sender restarts, and nobody is paged until the silence ends', async () => {
+  const fleet = await Fleet.start({
+    machines: hosts(3, (number) =>
+      number === 1
+        ? { settings: { STARLING_NOTIFY: addresses } }
+        : { services: [nginx], settings: { STARLING_NOTIFY: '' } },
+    ),
+    policy: { checks: { shop: { url: 'http://host-3/' } } },
+    warmUp: '30s',
+  });
+  const sender = fleet.machine('host-1');
+  const repaired = fleet.machine('host-2');
+  const sentTo = (type: string): string[] =>
+    fleet.receivers.deliveries.filter((delivery) => delivery.type === type).map(({ body }) => body);
+
+  const { output } = await runCommand(repaired, ['silence', 'host-2', '--for', '2h', '--reason', 'new disk']);
+  expect(output).toMatch(/^Silenced host-2 until .* UTC: new disk/);
+  await fleet.run('10s');
+  repaired.cutPower();
+  sender.node.restart();
+  await fleet.run('2m');
+  expect(fleet.findings('host-1')).toMatchObject([
+    { name: 'host-2', cause: 'missing', silence: { reason: 'new disk', by: 'host-2' } },
+  ]);
+
+  // A later problem that is not silenced shows that the sender has had its chance.
+  fleet.machine('host-3').service('nginx').failureShare = 1;
+  await fleet.until(() => sentTo('slack').length > 0 && sentTo('alertmanager').length > 0);
+  expect(sentTo('slack')).toEqual([expect.stringContaining('Critical: shop: down')]);
+  expect(sentTo('alertmanager').join()).not.toContain('missing');
+
+  const { silences } = await fleet.api('listSilences', { from: 'host-1' });
+  await runCommand(sender, ['silence', 'cancel', ...silences.map(({ id }) => id)]);
+  await fleet.run('30s');
+  expect(sentTo('slack').slice(1)).toEqual([expect.stringContaining('Critical: host-2: missing because it stopped')]);
+  expect(sentTo('alertmanager').join()).toContain('missing');
+});
