@@ -5,6 +5,7 @@ export * from './routes.js';
 export type * from './feature-routes.js';
 export * from './finding-text.js';
 export { describeChangesBefore } from './change-text.js';
+export { groupBy } from './group-by.js';
 export * from './headers.js';
 export { mainMetrics } from './main-metrics.js';
 export { headlineOf, isExpected, startOf, titleOf, traitsOf } from './headline.js';

@@ -64,6 +64,19 @@ export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text
  */
 export type Finder = (view: FinderView) => readonly FindingDraft[];
 
+/** Returns the view of the network as a node sees it now. */
+export function currentViewOf(network: {
+  asOf(): AsOf;
+  statuses(): readonly NodeStatus[];
+  readonly record: FinderView['record'];
+}): FinderView {
+  return finderViewOf({
+    asOf: network.asOf(),
+    nodes: network.statuses(),
+    record: (kind, node) => network.record(kind, node),
+  });
+}
+
 export function finderViewOf({ asOf, nodes, record = (): undefined => undefined }: NetworkSnapshot): FinderView {
   let names: ReadonlyMap<NodeId, string> | undefined;
   const nameOf = (id: NodeId): string =>

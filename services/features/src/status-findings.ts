@@ -3,9 +3,8 @@
  * records.
  */
 import type { Finding } from '@starling/contract';
-import { causeOf } from './causes.js';
 import { conditionFindings } from './base/conditions/findings.js';
-import { type Finder, finderViewOf, type NetworkSnapshot, type Phrases, runFinders } from './finder.js';
+import { type Finder, finderViewOf, type NetworkSnapshot, runFinders } from './finder.js';
 import { membershipFindings } from './membership/findings.js';
 
 export const statusFinders: readonly Finder[] = [membershipFindings, conditionFindings];
@@ -16,9 +15,4 @@ export const statusFinders: readonly Finder[] = [membershipFindings, conditionFi
  */
 export function findingsOf(snapshot: NetworkSnapshot): Finding[] {
   return runFinders(statusFinders, finderViewOf(snapshot));
-}
-
-/** Returns the singular and plural headline wording for a kind of finding, for callers that have only its name. */
-export function phrasesOfCause(cause: string): Phrases {
-  return causeOf(cause).phrases;
 }

@@ -6,8 +6,8 @@ import { type Finding, isExpected, sortFindings } from '@starling/contract';
 import {
   CauseSearch,
   conditionFindings,
+  currentViewOf,
   type FinderView,
-  finderViewOf,
   Graph,
   groupFindings,
   IncidentLog,
@@ -75,8 +75,6 @@ export class Findings implements FindingsReader {
       onNodeChanged: (_id, change) => (change === 'record' ? void (this.#hasNewRecord = true) : this.#onStateChanged()),
       onStatisticsChanged: ({ refused }) => (refused ? undefined : this.invalidate()),
       onNodeForgotten: () => this.#onStateChanged(),
-      onPeersChanged: () => undefined,
-      onTimelineEvent: () => undefined,
     });
   }
 
@@ -122,12 +120,7 @@ export class Findings implements FindingsReader {
     this.computedAtMs = now.monotonicMs;
     this.hasStateChanged = false;
     this.#hasNewRecord = false;
-    const network = this.#view;
-    const view = finderViewOf({
-      asOf: network.asOf(),
-      nodes: network.statuses(),
-      record: (kind, node) => network.record(kind, node),
-    });
+    const view = currentViewOf(this.#view);
     const found = runFinders(
       this.#features.flatMap((feature) => feature.findings ?? []),
       view,

@@ -1,3 +1,4 @@
+import { TimerScheduler } from '@starling/features/node';
 import {
   decodeBundle,
   decodeBundleReferences,
@@ -10,6 +11,7 @@ import {
 } from '@starling/gossip';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { bundleOf, firstBundleOf, sampleOf, toyKey } from '../../../test/support/core-rig.js';
+import { startSystemTimer } from './clock.js';
 import { dailySaveBudget, NetworkMemory } from './network-memory.js';
 
 const failed = toyKey(21, 1);
@@ -31,6 +33,7 @@ afterEach(() => void vi.useRealTimers());
 
 async function start(): Promise<NetworkMemory> {
   const startedAtMs = Date.now();
+  const clock = { now: () => ({ wallMs: Date.now(), monotonicMs: Date.now() - startedAtMs }) };
   const memory = new NetworkMemory({
     file: {
       read: (parse) => Promise.resolve(file === null ? null : parse(file)),
@@ -45,7 +48,9 @@ async function start(): Promise<NetworkMemory> {
     bundlesOf: (id) => known.get(id) ?? [],
     feed: (input) => inputs.push(input),
     sampleIntervalMs: 1_000,
-    clock: { now: () => ({ wallMs: Date.now(), monotonicMs: Date.now() - startedAtMs }) },
+    clock,
+    scheduler: new TimerScheduler(clock, startSystemTimer),
+    onError: (error) => expect.unreachable(String(error)),
     random: () => 0.5,
     log: { info: () => undefined },
   });

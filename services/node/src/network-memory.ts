@@ -2,6 +2,7 @@
  * What a node remembers of the others across restarts: their last records, and the absent nodes that it dismissed. So a machine
  * that does not return after a power cut of the whole network is missed, and a dismissed one stays forgotten.
  */
+import { type Scheduler, TaskGroup } from '@starling/features/node';
 import {
   type BundleReference,
   decodeBundle,
@@ -33,7 +34,9 @@ export interface NetworkMemoryOptions {
   readonly feed: (input: Input) => void;
   readonly sampleIntervalMs: number;
   readonly clock: { now(): Now };
+  readonly scheduler: Scheduler;
   readonly random: Random;
+  readonly onError: (error: unknown) => void;
   readonly log: { info(fields: object, text: string): void };
 }
 
@@ -94,10 +97,11 @@ export class NetworkMemory {
   #isCatchingUp = false;
   #haveMembersChanged = false;
   #saveIsDue = false;
-  readonly #timers = new Set<NodeJS.Timeout>();
+  readonly #tasks: TaskGroup;
 
   constructor(options: NetworkMemoryOptions) {
     this.#options = options;
+    this.#tasks = new TaskGroup(options.scheduler, options.onError);
     this.#savedAtMs = options.clock.now().monotonicMs;
     this.#budget = new TokenBucket(dailySaveBudget / 86_400, dailySaveBudget, this.#savedAtMs);
   }
@@ -117,9 +121,9 @@ export class NetworkMemory {
     // The file of an earlier release does not say which nodes had failed. Nodes that do not appear in time count as
     // failed.
     if (failed !== undefined) this.#restoreCredentials(maxRestoredAtStart);
-    this.#after(restoreIntervals * sampleIntervalMs, () => {
+    this.#tasks.after(restoreIntervals * sampleIntervalMs, () => {
       this.#restoreCredentials(this.#unrestored.size);
-      this.#after(restoreIntervals * sampleIntervalMs, () => this.#unrestored.clear());
+      this.#tasks.after(restoreIntervals * sampleIntervalMs, () => this.#unrestored.clear());
     });
     this.#check();
   }
@@ -169,7 +173,7 @@ export class NetworkMemory {
 
   /** Saves once more. Never rejects. */
   async stop(): Promise<void> {
-    for (const timer of this.#timers) clearTimeout(timer);
+    this.#tasks.cancelAll();
     await this.#save();
   }
 
@@ -193,14 +197,6 @@ export class NetworkMemory {
       if (bundles.every(({ createdAtMs }) => createdAtMs < oldestMs)) this.#unrestored.delete(id);
   }
 
-  #after(delayMs: number, act: () => void): void {
-    const timer = setTimeout(() => {
-      this.#timers.delete(timer);
-      act();
-    }, delayMs).unref();
-    this.#timers.add(timer);
-  }
-
   #check(): void {
     const { replacedOrRemoved, sampleIntervalMs, random } = this.#options;
     this.dismiss(replacedOrRemoved());
@@ -210,7 +206,7 @@ export class NetworkMemory {
     if (this.#unsavedMs >= refreshIntervalMs && this.#budgetLeft - this.#savedLength >= dailySaveBudget / 2)
       this.#saveSoon();
     // Several nodes may know that a pod was removed. At different times, since the first one dismisses it for all.
-    this.#after(checkIntervals * sampleIntervalMs * (0.5 + random()), () => this.#check());
+    this.#tasks.after(checkIntervals * sampleIntervalMs * (0.5 + random()), () => this.#check());
   }
 
   #publishDismissals(): void {
@@ -249,7 +245,7 @@ export class NetworkMemory {
   #saveSoon(): void {
     if (this.#saveIsDue) return;
     this.#saveIsDue = true;
-    this.#after(this.#options.sampleIntervalMs, () => void this.#save());
+    this.#tasks.after(this.#options.sampleIntervalMs, () => void this.#save());
   }
 
   #save(): Promise<void> {

@@ -39,7 +39,7 @@ export interface TimedValue {
 
 export interface NetworkReader {
   /** Returns a function that ends the subscription. */
-  subscribe(listener: ChangeListener): () => void;
+  subscribe(listener: Partial<ChangeListener>): () => void;
   asOf(): AsOf;
   sampleIntervalSeconds(): number;
   counts(): Counts;

@@ -23,6 +23,7 @@ import {
   readLogFormat,
   readLogLevel,
   readOneOf,
+  readPath,
   readRatio,
   readSampleInterval,
   readTable,
@@ -39,7 +40,6 @@ import { StartError } from './errors.js';
 import { readCollectorNames } from './telemetry/telemetry.js';
 import { withoutQuery } from './telemetry/user-sources.js';
 
-const path = readText(/^[^\0]+$/, 'a path');
 const kubernetesName = readText(/^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/, 'a Kubernetes name');
 
 /** URLs without a user or password, because errors name them. */
@@ -100,7 +100,7 @@ const ownSettings = {
   dataDir: setting(
     'DATA_DIR',
     './starling-data',
-    path,
+    readPath,
     'Directory with the identity of this node and all that it remembers, such as its history (docs/operate/upgrade.md). Must survive restarts.',
   ),
   certificates: setting(
@@ -112,12 +112,12 @@ const ownSettings = {
   certificateDir: setting(
     'CERTIFICATE_DIR',
     null,
-    path,
+    readPath,
     'With `files`: directory with tls.crt and tls.key. Changes take effect without a restart.',
   ),
   trustDir: requiredSetting(
     'TRUST_DIR',
-    path,
+    readPath,
     'Directory with the trusted roots (every *.crt and *.pem). Changes take effect without a restart.',
   ),
   seeds: setting(
@@ -174,7 +174,7 @@ const ownSettings = {
   textfiles: setting(
     'TEXTFILES',
     null,
-    path,
+    readPath,
     'Directory with metrics of your own: the node publishes every *.prom in it, such as `backup_age_seconds 12` (Prometheus text format).',
   ),
   scrape: setting(
@@ -205,13 +205,13 @@ const ownSettings = {
   hostRoot: setting(
     'HOST_ROOT',
     null,
-    path,
+    readPath,
     'In a container that measures its machine: directory where the root of the machine is mounted, such as /host.',
   ),
   mountHelper: setting(
     'MOUNT_HELPER',
     null,
-    path,
+    readPath,
     'In a pod of the chart: socket of the container that measures the file systems below `HOST_ROOT`.',
   ),
   requestPod: setting('REQUEST_POD', null, kubernetesName, 'With `request`: name of this pod.'),

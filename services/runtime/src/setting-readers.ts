@@ -49,6 +49,8 @@ export function readText(pattern: RegExp, description: string): (text: string) =
   return (text) => (pattern.test(text) ? valid(text) : invalid(`"${text}" is not ${description}`));
 }
 
+export const readPath = readText(/^[^\0]+$/, 'a path');
+
 export function readClusterName(text: string): Result<string> {
   return isClusterName(text)
     ? valid(text)

@@ -1,6 +1,6 @@
 import { formatSpan, formatTimestamp, timeOf } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
-import { formatDuration, parseDuration, parseSize, readDuration, readSize, readTime } from './units.js';
+import { formatDuration, parseDuration, parseSize, readDuration, readTime } from './units.js';
 
 describe('a duration', () => {
   it.each([
@@ -85,9 +85,5 @@ describe('a size', () => {
 
   it.each(['', 'MB', '10Mb', '10Mbit', '1,5G', '-1G', '5min'])('"%s" is rejected', (text) => {
     expect(parseSize(text)).toBeNull();
-  });
-
-  it('is rejected outside its range, with the range', () => {
-    expect(readSize(0, 2 ** 20)('2MB')).toEqual({ ok: false, reason: '2MB is not between 0 bytes and 1 MiB' });
   });
 });

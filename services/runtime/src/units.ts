@@ -135,17 +135,6 @@ export function parseSize(text: string): number | null {
   return Math.round(Number(number) * base ** ('kmgtp'.indexOf(prefix.toLowerCase()) + 1));
 }
 
-/** Returns a reader for sizes within the given range. The reader's value is in bytes. */
-export function readSize(minBytes: number, maxBytes: number): (text: string) => Result<number> {
-  return (text) => {
-    const bytes = parseSize(text);
-    if (bytes === null) return { ok: false, reason: `"${text}" is not a size, such as 500MB or 2GiB` };
-    return bytes >= minBytes && bytes <= maxBytes
-      ? { ok: true, value: bytes }
-      : { ok: false, reason: `${text} is not between ${formatSize(minBytes)} and ${formatSize(maxBytes)}` };
-  };
-}
-
 /** Writes a size exactly, in the largest binary unit that divides it, such as `64 KiB`. */
 export function formatSize(bytes: number): string {
   const units = ['bytes', 'KiB', 'MiB', 'GiB', 'TiB'];

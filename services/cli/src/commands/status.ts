@@ -4,20 +4,21 @@ import {
   describeAcknowledgement,
   describeAffected,
   describeGroup,
+  describeMixedVersions,
   type Disagreement,
   disagreementText,
-  describeMixedVersions,
   fallbackText,
   type Finding,
   type FindingGroup,
   formatSpan,
   type GatewayStatus,
+  groupBy,
   groupByIncident,
   groupByVersion,
   headlineOf,
   listOf,
-  type NodeSummary,
   type NodesResponse,
+  type NodeSummary,
   paths,
   type PeersResponse,
   printable,
@@ -138,11 +139,7 @@ export function formatStatus(
 
 /** Lists each incident once, with its cause first. Lone findings of one kind stand together. */
 function attentionLines(findings: readonly Finding[], now: string): string[] {
-  const blocks = new Map<string, FindingGroup[]>();
-  for (const incident of groupByIncident(findings)) {
-    const key = `${incident.isQuiet} ${incident.cause.cause}`;
-    if (blocks.get(key)?.push(incident) === undefined) blocks.set(key, [incident]);
-  }
+  const blocks = groupBy(groupByIncident(findings), ({ isQuiet, cause }) => `${isQuiet} ${cause.cause}`);
   return [...blocks.values()].flatMap((incidents) => [
     ...linesOfCause(incidents, now),
     silenceLines(
@@ -154,11 +151,7 @@ function attentionLines(findings: readonly Finding[], now: string): string[] {
 
 /** A line for each different text, so that two full disks of one machine are both named. */
 function linesOfCause(incidents: readonly FindingGroup[], now: string): string[] {
-  const byText = new Map<string, [FindingGroup, ...FindingGroup[]]>();
-  for (const incident of incidents) {
-    const key = incident.affected.length > 0 ? incident.cause.key : incident.cause.text;
-    if (byText.get(key)?.push(incident) === undefined) byText.set(key, [incident]);
-  }
+  const byText = groupBy(incidents, ({ cause, affected }) => (affected.length > 0 ? cause.key : cause.text));
   const groups = [...byText.values()];
   const lines = groups.slice(0, maxLinesOfCause).map(([{ cause, affected, severity, isQuiet }, ...alike]) => {
     const sentence = describeGroup([cause, ...alike.map((incident) => incident.cause)], now);

@@ -2,7 +2,7 @@
 import { type ChangesResponse, ProblemError, type RouteHandlers } from '@starling/contract';
 import { readTime } from '@starling/runtime';
 import type { FeatureContext } from '../feature.js';
-import { type FinderView, finderViewOf } from '../finder.js';
+import { currentViewOf, type FinderView } from '../finder.js';
 import { findNode } from '../shared/find-node.js';
 import { type PlacedChange, toListedChange } from './change-types.js';
 import { changesBetween, observedJournalOf } from './network-journal.js';
@@ -15,15 +15,9 @@ export function changeHandlers(
   { network, self, clock }: Pick<FeatureContext, 'network' | 'self' | 'clock'>,
   addMark: (mark: JournalEntry) => Promise<void>,
 ): Pick<RouteHandlers, 'listChanges' | 'addMark'> {
-  const currentView = (): FinderView =>
-    finderViewOf({
-      asOf: network.asOf(),
-      nodes: network.statuses(),
-      record: (kind, node) => network.record(kind, node),
-    });
   return {
     listChanges: ({ query: { from = '24h', node } }) => {
-      const view = currentView();
+      const view = currentViewOf(network);
       // Restore the "+" of a time zone offset, which URL decoding turns into a space if the client did not escape it.
       const start = readTime(from.replace(/(?<=T.*\d) (?=\d\d:?\d\d$)/, '+'), clock.now().wallMs);
       if (!start.ok) throw new ProblemError('malformed-request', `from: ${start.reason}.`);
@@ -37,7 +31,7 @@ export function changeHandlers(
       return { ...answerOf(view, changes), withoutJournal: unknown.map(({ id }) => view.nameOf(id)) };
     },
     addMark: async ({ query: { text = '', node } }) => {
-      const view = currentView();
+      const view = currentViewOf(network);
       const machine = node === undefined ? undefined : findNode(view.nodes, node);
       const mark = makeChange('mark', clock.now().wallMs, readMarkText(text), machine?.name);
       await addMark(mark);

@@ -2,10 +2,9 @@
  * Merges the change journals of all nodes. Times are corrected for clock offsets, and each user's note (a mark) is
  * assigned to the machine that the note names.
  */
-import type { NodeStatus } from '@starling/contract';
+import { groupBy, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
-import { groupBy } from '../shared/statistics.js';
 import type { PlacedChange } from './change-types.js';
 import { type ClusterChanges, clusterChanges } from './cluster-changes.js';
 import { type JournalEntry, type JournalRecord, journalKind } from './record.js';

@@ -2,10 +2,9 @@
  * Chooses which recent changes, such as an upgrade, are shown with the cause of an incident. Only changes that can concern
  * the cause are shown (relevance.ts).
  */
-import type { Finding } from '@starling/contract';
+import { type Finding, groupBy } from '@starling/contract';
 import type { Graph } from '../base/graph/graph.js';
 import type { FinderView } from '../finder.js';
-import { groupBy } from '../shared/statistics.js';
 import { type PlacedChange, toListedChange, typeDefinitions } from './change-types.js';
 import { NetworkChanges } from './network-journal.js';
 import { type PolicyChanges, Relevance } from './relevance.js';

@@ -1,8 +1,9 @@
 /**
  * The wire format of the change journal (record kind 65): a machine's latest changes and users' notes (PROTOCOL 4.19).
  */
-import { kinds, Reader, truncateText, Writer } from '@starling/gossip/format';
+import { kinds, truncateText } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
+import { codecOf, field } from '../shared/fields.js';
 
 /** The types of machine changes. A type's index is its number on the wire, so add new types at the end. */
 export const changeTypes = [
@@ -76,39 +77,31 @@ export function makeChange(type: ChangeType, atMs: number, subject = '', detail 
   };
 }
 
-function encodeJournal({ isObserving, kernel, system, changes }: JournalRecord): Uint8Array {
-  const writer = new Writer().u8(Number(isObserving));
-  writer.text(truncateText(kernel, maxDetailBytes)).text(truncateText(system, maxDetailBytes)).u8(changes.length);
-  for (const { type, atMs, subject, detail, others } of changes)
-    writer.u8(changeTypes.indexOf(type)).varint(atMs).text(subject).text(detail).varint(others);
-  return writer.finish();
-}
-
-function decodeJournal(payload: Uint8Array): JournalRecord | null {
-  const reader = new Reader(payload);
-  const isObserving = (reader.u8() & 1) === 1;
-  const kernel = reader.text(maxDetailBytes);
-  const system = reader.text(maxDetailBytes);
-  const count = reader.u8();
-  if (count > maxChanges) return null;
-  const changes: JournalEntry[] = [];
-  for (let i = 0; i < count && !reader.failed; i++) {
-    const type = changeTypes[reader.u8()];
-    const atMs = reader.varintUpTo(maxTimeMs);
-    const subject = reader.text(maxSubjectBytes);
-    const detail = reader.text(maxDetailBytes);
-    const others = reader.varint();
-    // Skip a change of an unknown type, since a later release may add types (PROTOCOL 4.13).
-    if (type !== undefined) changes.push({ type, atMs, subject, detail, others });
-  }
-  return reader.failed ? null : { isObserving, kernel, system, changes };
-}
+const journalField = field.object<JournalRecord>({
+  // The other bits of this byte are left to later releases.
+  isObserving: field.mapped(
+    { ...field.integer(127), read: (reader) => reader.u8() },
+    Number,
+    (bits) => (bits & 1) === 1,
+  ),
+  kernel: field.text(maxDetailBytes),
+  system: field.text(maxDetailBytes),
+  changes: field.list(
+    field.object<JournalEntry>({
+      type: field.oneOf(changeTypes),
+      atMs: field.integer(maxTimeMs),
+      subject: field.text(maxSubjectBytes),
+      detail: field.text(maxDetailBytes),
+      others: field.integer(),
+    }),
+    maxChanges,
+  ),
+});
 
 export const journalKind: RecordKind<JournalRecord> = {
   name: 'journal',
   number: kinds.journal,
   summary: 'The newest changes of the machine, such as upgrades and restarts, and the marks that the node took.',
-  maxBytes: maxJournalBytes,
   examples: [
     { isObserving: false, kernel: '', system: '', changes: [] },
     {
@@ -121,6 +114,6 @@ export const journalKind: RecordKind<JournalRecord> = {
       ],
     },
   ],
-  encode: encodeJournal,
-  decode: decodeJournal,
+  ...codecOf(journalField),
+  maxBytes: maxJournalBytes,
 };

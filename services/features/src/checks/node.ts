@@ -12,12 +12,12 @@
  *
  * Unchanged results are sent along with the node's regular measurements, so passing checks cause no extra messages.
  */
-import { readText, setting, type ValidSettingValues } from '@starling/runtime';
+import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
 import type { ProbeResult } from '../shared/probes/probes.js';
 import { policyStatusKind } from '../base/policy/record.js';
 import { type Feature, type FeatureContext, FeatureStartError } from '../feature.js';
-import { type FinderView, finderViewOf } from '../finder.js';
+import { currentViewOf } from '../finder.js';
 import { checkSettings } from '../base/policy/check-settings.js';
 import { slotMs } from '../shared/probes/strip.js';
 import { readAuthorities } from '../shared/probes/trusted-context.js';
@@ -35,13 +35,13 @@ const settings = {
   checksCaFile: setting(
     'CHECKS_CA_FILE',
     null,
-    readText(/^[^\0]+$/, 'a path'),
+    readPath,
     'File with private certificate authorities (PEM) that checks trust, besides those of the system.',
   ),
   checksSecretsFile: setting(
     'CHECKS_SECRETS_FILE',
     null,
-    readText(/^[^\0]+$/, 'a path'),
+    readPath,
     'File with secret request headers of checks, each with the hosts that may receive it (docs/detect/services.md). A change needs no restart.',
   ),
 } as const;
@@ -59,15 +59,9 @@ export const checksFeature: Feature<typeof settings> = {
       saved: await context.state(votesFile),
       savedAvailability: await context.state(availabilityFile),
     });
-    const currentView = (): FinderView =>
-      finderViewOf({
-        asOf: network.asOf(),
-        nodes: network.statuses(),
-        record: (kind, node) => network.record(kind, node),
-      });
     network.onRecord(policyStatusKind, () => checks.onMembersChanged());
     addCheckMetrics(context.registry, (): OwnVerdict[] =>
-      (checks.names.length === 0 ? [] : checks.verdicts(currentView())).flatMap((verdict) =>
+      (checks.names.length === 0 ? [] : checks.verdicts(currentViewOf(network))).flatMap((verdict) =>
         verdict.places
           .filter(({ node }) => node.id === self.id)
           .map((place) => ({ verdict, place, history: reportHistory(checks.totalsOf(verdict.check.name)) })),
@@ -82,7 +76,7 @@ export const checksFeature: Feature<typeof settings> = {
       onEvent: (event) => (event.type === 'member-changed' ? checks.onMembersChanged() : undefined),
       handlers: {
         listChecks: () => {
-          const view = currentView();
+          const view = currentViewOf(network);
           const reports = checks.verdicts(view).map((verdict) => ({
             ...reportCheck(verdict, view, checks.memory.isStarting(verdict)),
             history: reportHistory(checks.totalsOf(verdict.check.name)),

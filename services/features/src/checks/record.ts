@@ -99,14 +99,8 @@ export const hostedChecksKind: RecordKind<readonly number[]> = {
   name: 'hosted-checks',
   number: 50,
   summary: 'The checks whose URL has an IP address of the machine of the node.',
-  maxBytes: 1 + maxChecks * 5,
   examples: [[], [1, 0xfedcba98]],
-  encode: (checks) => checks.reduce((writer, check) => writer.varint(check), new Writer().u8(checks.length)).finish(),
-  decode: (payload) => {
-    const reader = new Reader(payload);
-    const checks = Array.from({ length: reader.u8() }, () => reader.varintUpTo(maxCheckId));
-    return reader.failed ? null : checks;
-  },
+  ...codecOf(field.list(field.integer(maxCheckId), maxChecks)),
 };
 
 export type ProbeFailure = Pick<ProbeResult, 'outcome' | 'status'>;

@@ -1,10 +1,9 @@
 /** Compares the probes of all machines of a cluster, to say whether a fault is on one machine or everywhere. */
-import type { Finding } from '@starling/contract';
+import { type Finding, groupBy } from '@starling/contract';
 import { subjectId } from '../base/graph/subject.js';
 import { type FinderView, type FindingDraft, withText } from '../finder.js';
 import { type CommonFault, findCommonFault, type MachineFault } from '../shared/common-fault.js';
 import { watcherCount } from '../shared/kubernetes/agreement.js';
-import { groupBy } from '../shared/statistics.js';
 import { decideVerdict, reportDegradation, type Verdict } from '../shared/verdicts/verdict.js';
 import { allParts, leaseParts, type Part } from './details-record.js';
 import { hasFault, type Observation, observationsOf } from './observations.js';

@@ -4,13 +4,13 @@
  */
 import {
   type ExpectationsResponse,
-  findNodes,
   listOf,
   type NodeStatus,
   ProblemError,
   type RouteHandlers,
 } from '@starling/contract';
 import type { FeatureContext } from '../feature.js';
+import { findNode } from '../shared/find-node.js';
 import { notificationsKind } from '../shared/notification-records.js';
 import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.js';
 import { type RetireRequests, retireSubject } from './retire-requests.js';
@@ -100,12 +100,4 @@ function describeNode(
 /** Sorts names alphabetically, except that port numbers are compared as numbers. */
 function compareNames(a: string, b: string): number {
   return Number.parseInt(a, 10) - Number.parseInt(b, 10) || (a < b ? -1 : 1);
-}
-
-/** @throws ProblemError if no node or several nodes match */
-function findNode(nodes: readonly NodeStatus[], wanted: string): NodeStatus {
-  const [node, other] = findNodes(nodes, wanted);
-  if (node === undefined) throw new ProblemError('unknown-node', `No node has the name or id ${wanted}.`);
-  if (other !== undefined) throw new ProblemError('ambiguous-name', `Several nodes fit ${wanted}. Use an id.`);
-  return node;
 }

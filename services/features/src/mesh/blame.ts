@@ -3,9 +3,9 @@
  * Every node computes the same result. A node is blamed only if at least two peers report it, or if its own reports
  * point to it.
  */
+import { groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { type Fault, faults, type LinkFault, linkLimits, type LinkReport } from './record.js';
-import { groupBy } from '../shared/statistics.js';
 
 /** A live node, together with its published measurements of its network links. */
 export interface Reporter {

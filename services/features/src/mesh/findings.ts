@@ -1,10 +1,10 @@
 /** Words the located network faults as findings, and merges the missing nodes of a whole zone into one finding. */
-import { compareNames, type Finding, listOf, type NodeStatus, zoneOf } from '@starling/contract';
+import { compareNames, type Finding, groupBy, listOf, type NodeStatus, zoneOf } from '@starling/contract';
 import { type GraphSource, subjectId } from '../base/graph/subject.js';
 import { completeFinding, type FinderView, type FindingDraft, type Phrases } from '../finder.js';
 import type { Testimony } from './blame.js';
 import { type Fault, shortZoneOf } from './record.js';
-import { groupBy, medianOf } from '../shared/statistics.js';
+import { medianOf } from '../shared/statistics.js';
 import type { SettledVerdict } from './verdicts.js';
 
 type Wording = Pick<FindingDraft, 'text' | 'phrases' | 'evidence'>;

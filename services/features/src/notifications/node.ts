@@ -11,7 +11,7 @@
  * s later. The third node learns of that and sends nothing.
  */
 import { limits } from '@starling/gossip';
-import { readText, setting, type ValidSettingValues } from '@starling/runtime';
+import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { addScrapedMetric } from '@starling/runtime/http';
 import { type Feature, type FeatureContext, type Reading, type RunningFeature } from '../feature.js';
 import { probeSettings } from '../shared/probes/settings.js';
@@ -25,7 +25,7 @@ import { notificationsKind } from '../shared/notification-records.js';
 import { listReceivers } from './routing.js';
 import { emptyState, notificationState } from './stored-state.js';
 
-const path = readText(/^[^\0]+$/, 'a path');
+const path = readPath;
 
 const settings = {
   ...probeSettings,

@@ -9,14 +9,3 @@ export function quantileOf(values: readonly number[], share: number): number | n
 export function medianOf(values: readonly number[]): number | null {
   return quantileOf(values, 0.5);
 }
-
-/** Groups items by their key. The groups are in the order in which their keys first appear. */
-export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return groups;
-}

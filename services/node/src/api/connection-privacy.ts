@@ -34,11 +34,10 @@ export function withoutConnections(view: NetworkReader): NetworkReader {
     events: async (...selection) => (await view.events(...selection)).filter(isPublic),
     subscribe: (listener) =>
       view.subscribe({
-        onNodeChanged: (id, change) => listener.onNodeChanged(id, change),
-        onNodeForgotten: (id) => listener.onNodeForgotten(id),
-        onStatisticsChanged: (change) => listener.onStatisticsChanged(change),
-        onPeersChanged: () => undefined,
-        onTimelineEvent: (event) => (isPublic(event) ? listener.onTimelineEvent(event) : undefined),
+        onNodeChanged: (id, change) => listener.onNodeChanged?.(id, change),
+        onNodeForgotten: (id) => listener.onNodeForgotten?.(id),
+        onStatisticsChanged: (change) => listener.onStatisticsChanged?.(change),
+        onTimelineEvent: (event) => (isPublic(event) ? listener.onTimelineEvent?.(event) : undefined),
       }),
   };
   return new Proxy(view, {

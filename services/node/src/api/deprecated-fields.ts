@@ -60,13 +60,9 @@ export class DeprecatedFields {
 
   constructor(view: View, clock: { now(): Now }) {
     this.#view = view;
-    const ignore = (): void => undefined;
     this.close = view.subscribe({
       onNodeChanged: (id) => this.#keepTotals(id, clock.now().monotonicMs),
       onNodeForgotten: (id) => void this.#counters.delete(id),
-      onPeersChanged: ignore,
-      onTimelineEvent: ignore,
-      onStatisticsChanged: ignore,
     });
   }
 

@@ -2,9 +2,10 @@
 import {
   type CertificateInfo,
   type Finding,
+  groupBy,
   type NodeStatus,
-  ProblemError,
   type NodeSummary,
+  ProblemError,
 } from '@starling/contract';
 import { type ExpositionOptions, machineExposition, type NodesReader } from './network-exposition.js';
 
@@ -31,7 +32,7 @@ interface TargetsReader {
 export function scrapeTargets(view: TargetsReader, address: string, findings: readonly Finding[] = []): ScrapeTarget[] {
   const overdue = new Set(findings.filter(({ cause }) => cause === 'shut-down').map(({ node }) => node));
   const expected = view.statuses().filter(({ id, state }) => state !== 'left' || overdue.has(id));
-  const instances = groupBy(expected, ({ name }) => name).flatMap((namesakes) => {
+  const instances = [...groupBy(expected, ({ name }) => name).values()].flatMap((namesakes) => {
     const nodes = namesakes.length === 1 ? namesakes : withoutReplaced(namesakes, view);
     return nodes.length === 1 ? nodes.map(({ name }) => name) : nodes.map(({ id }) => id);
   });
@@ -50,21 +51,10 @@ function withoutReplaced(namesakes: readonly NodeStatus[], view: TargetsReader):
     const certificate = view.detail(id)?.certificate;
     return certificate?.binding === 'first-come' ? certificate.uri : id;
   });
-  return holders.flatMap((nodes) => {
+  return [...holders.values()].flatMap((nodes) => {
     const alive = nodes.filter(({ state }) => state === 'alive');
     return alive.length > 0 ? alive : nodes.slice(-1);
   });
-}
-
-function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Item[][] {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
 }
 
 type NodeReader = Pick<NodesReader, 'metrics'> & {

@@ -85,7 +85,7 @@ export class NetworkState implements NetworkReader {
     this.#past.ownLongRecap = read;
   }
 
-  subscribe(listener: ChangeListener): () => void {
+  subscribe(listener: Partial<ChangeListener>): () => void {
     return this.#table.subscribe(listener);
   }
 

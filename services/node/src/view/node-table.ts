@@ -21,9 +21,9 @@ export class NodeTable {
   readonly metrics: MetricRegistry;
   readonly timeline = new EventTimeline(
     (id) => this.nameOf(id),
-    (event) => this.notify((listener) => listener.onTimelineEvent(event)),
+    (event) => this.notify((listener) => listener.onTimelineEvent?.(event)),
   );
-  readonly #listeners = new Set<ChangeListener>();
+  readonly #listeners = new Set<Partial<ChangeListener>>();
 
   constructor(options: NetworkStateOptions) {
     this.options = options;
@@ -68,18 +68,18 @@ export class NodeTable {
     return this.nodes.get(id)?.name ?? null;
   }
 
-  subscribe(listener: ChangeListener): () => void {
+  subscribe(listener: Partial<ChangeListener>): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
-  notify(call: (listener: ChangeListener) => void): void {
+  notify(call: (listener: Partial<ChangeListener>) => void): void {
     for (const listener of this.#listeners) call(listener);
   }
 
   notifyChanged(id: NodeId, change: NodeChange = 'state'): void {
     const node = this.nodes.get(id);
     if (node !== undefined) node.cachedStatus = null;
-    this.notify((listener) => listener.onNodeChanged(id, change));
+    this.notify((listener) => listener.onNodeChanged?.(id, change));
   }
 }

@@ -92,10 +92,10 @@ export class ViewUpdater {
         timeline.followClock(now);
         this.anomalies.update(now);
         this.#updateIsolation(now);
-        return this.#table.notify((listener) => listener.onStatisticsChanged({ refused: false }));
+        return this.#table.notify((listener) => listener.onStatisticsChanged?.({ refused: false }));
       case 'catch-up-changed':
         this.catchingUpSince = event.isActive ? now : null;
-        return this.#table.notify((listener) => listener.onStatisticsChanged({ refused: false }));
+        return this.#table.notify((listener) => listener.onStatisticsChanged?.({ refused: false }));
       case 'dial-failed':
       case 'duplicate-received':
       case 'message-counted':
@@ -186,7 +186,7 @@ export class ViewUpdater {
 
   #onRejected({ origin, via, reason }: EventOf<'bundle-rejected'>, now: Now): void {
     this.rejected[reason] = (this.rejected[reason] ?? 0) + 1;
-    this.#table.notify((listener) => listener.onStatisticsChanged({ refused: true }));
+    this.#table.notify((listener) => listener.onStatisticsChanged?.({ refused: true }));
     if (routineRejections.has(reason)) return;
     const of = origin === null ? '' : ` of ${this.#table.timeline.displayName(origin)}`;
     const from = via === null ? '' : ` received from ${this.#table.timeline.displayName(via)}`;
@@ -230,7 +230,7 @@ export class ViewUpdater {
     this.#table.timeline.add('forgotten', id, text, now);
     this.#table.delete(node);
     this.anomalies.forget(id);
-    this.#table.notify((listener) => listener.onNodeForgotten(id));
+    this.#table.notify((listener) => listener.onNodeForgotten?.(id));
   }
 
   #onEquivocation({ origin, first, second }: EventOf<'equivocation-proven'>, now: Now): void {
@@ -243,7 +243,7 @@ export class ViewUpdater {
 
   #onPeer(event: EventOf<'peer-up' | 'peer-down' | 'peer-push-changed'>, now: Now): void {
     if (!this.peers.onEvent(event, now)) return;
-    this.#table.notify((listener) => listener.onPeersChanged());
+    this.#table.notify((listener) => listener.onPeersChanged?.());
     // While two processes use the same node key, they keep disconnecting each other. Leave these connection events out
     // of the timeline.
     if (this.anomalies.isKeyShared(event.peer) || this.anomalies.isKeyShared(this.#table.options.self)) return;

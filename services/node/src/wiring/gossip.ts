@@ -69,6 +69,8 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
     bundlesOf: (id) => engine.bundlesOf(id),
     feed: (input) => driver.feed(input),
     sampleIntervalMs: settings.sampleIntervalMs,
+    scheduler: base.scheduler,
+    onError: (error) => base.onFatalError(error as Error),
     clock,
     random,
     log,

@@ -1,3 +1,5 @@
+import { groupBy } from '@starling/contract';
+
 export interface EvictionCandidate {
   /** The networks that the remote address belongs to, widest first (`ipPrefixesOf`). */
   readonly ipPrefixes: readonly string[];
@@ -20,14 +22,7 @@ export function selectVictim<T extends EvictionCandidate>(candidates: readonly T
 
 /** Returns the largest group. Among groups of equal size, the group with the oldest member wins. */
 function largestGroup<T>(members: readonly T[], keyOf: (member: T) => string): readonly T[] {
-  const groups = new Map<string, T[]>();
-  for (const member of members) {
-    const key = keyOf(member);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [member]);
-    else group.push(member);
-  }
-  return [...groups.values()].reduce<readonly T[]>(
+  return [...groupBy(members, keyOf).values()].reduce<readonly T[]>(
     (largest, group) => (group.length > largest.length ? group : largest),
     [],
   );

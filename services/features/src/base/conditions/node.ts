@@ -9,9 +9,9 @@
  *     db-1: /data is 97 % full
  */
 import { isDeepStrictEqual } from 'node:util';
-import { findNodes, formatTimestamp, type NodeStatus, ProblemError, type RulesResponse } from '@starling/contract';
+import { formatTimestamp, type RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
-import { readText, setting, type ValidSettingValues } from '@starling/runtime';
+import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import {
   type Feature,
   type FeatureContext,
@@ -19,6 +19,7 @@ import {
   type Reading,
   type RunningFeature,
 } from '../../feature.js';
+import { findNode } from '../../shared/find-node.js';
 import type { State } from '../../shared/state.js';
 import { watchFile } from '../../shared/watch-file.js';
 import { type ConditionChanges, ConditionMonitor, type SavedConditions } from './condition-monitor.js';
@@ -35,7 +36,7 @@ const settings = {
   rules: setting(
     'RULES',
     null,
-    readText(/^[^\0]+$/, 'a path'),
+    readPath,
     'JSON file that changes the rules by which this node checks its machine (docs/alert/rules.md). Changes take effect without a restart.',
   ),
 } as const;
@@ -231,17 +232,6 @@ function explainExpiry({ certificate, renewalObstacle }: Context['self']): strin
 
 function keyOf(saved: SavedConditions): string {
   return JSON.stringify(saved, (key, value: unknown) => (key === 'value' || key === 'text' ? undefined : value));
-}
-
-/**
- * Finds a node by name or id prefix. Among nodes with the same name, a running node is preferred.
- * @throws ProblemError
- */
-function findNode(nodes: readonly NodeStatus[], wanted: string): NodeStatus {
-  const [node, other] = findNodes(nodes, wanted);
-  if (node === undefined) throw new ProblemError('unknown-node', `No node has the name or id ${wanted}.`);
-  if (other !== undefined) throw new ProblemError('ambiguous-name', `Several nodes fit ${wanted}. Use an id.`);
-  return node;
 }
 
 /**

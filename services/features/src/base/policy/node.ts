@@ -12,7 +12,7 @@
  */
 import { type PolicyResponse, ProblemError } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
-import { readText, setting, type ValidSettingValues } from '@starling/runtime';
+import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { checkSettings } from './check-settings.js';
 import type { Feature, FeatureContext } from '../../feature.js';
 import type { ReplicatedEntry } from '../../shared/replicated/entries.js';
@@ -31,7 +31,7 @@ const settings = {
   policy: setting(
     'POLICY',
     null,
-    readText(/^[^\0]+$/, 'a path'),
+    readPath,
     'JSON or YAML file with rules and checks (docs/alert/rules.md). Give all nodes the same file. A file with content replaces the policy of `starling apply`. Changes take effect without a restart.',
   ),
 } as const;
