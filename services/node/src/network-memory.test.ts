@@ -11,7 +11,6 @@ import {
 } from '@starling/gossip';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { bundleOf, firstBundleOf, sampleOf, toyKey } from '../../../test/support/core-rig.js';
-import { startSystemTimer } from './clock.js';
 import { dailySaveBudget, NetworkMemory } from './network-memory.js';
 
 const failed = toyKey(21, 1);
@@ -49,7 +48,10 @@ async function start(): Promise<NetworkMemory> {
     feed: (input) => inputs.push(input),
     sampleIntervalMs: 1_000,
     clock,
-    scheduler: new TimerScheduler(clock, startSystemTimer),
+    scheduler: new TimerScheduler(clock, (delayMs, onExpiry) => {
+      const timer = setTimeout(onExpiry, delayMs);
+      return { cancel: () => clearTimeout(timer) };
+    }),
     onError: (error) => expect.unreachable(String(error)),
     random: () => 0.5,
     log: { info: () => undefined },
