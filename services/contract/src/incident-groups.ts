@@ -61,7 +61,8 @@ export function namesOfAffected(affected: readonly Finding[]): string[] {
   });
 }
 
-function labelOf({ about = '', node, name }: Finding): string {
+function labelOf({ about = '', node, name, cause }: Finding): string {
+  if (cause === 'dependency-unreachable') return `clients on ${name}`;
   if (node === '') return name;
   const [type = '', , ...rest] = about.split('/');
   return describeSubject(type, rest.join('/')) || name;
