@@ -39,6 +39,8 @@ export interface MessageItem {
   readonly occurrence?: number | undefined;
   /** True if an earlier message has already announced the problem, as when a warning becomes critical. */
   readonly isUpdate?: boolean | undefined;
+  /** True if the problem ends, and people know it only from the list of victims in a message about another problem. */
+  readonly wasOnlyListed?: boolean | undefined;
   /** How long a resolved problem lasted; absent if this node did not see the problem end. */
   readonly durationSeconds?: number | undefined;
   /** True if a "resolved" message shows the problem's worst value instead of its last value. */

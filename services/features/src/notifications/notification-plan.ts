@@ -213,6 +213,8 @@ export class NotificationPlan {
       news.pending = null;
       return {
         ...itemOf(news, status, note),
+        // After a partition, another sender may have listed the problem under a cause that this node has never seen.
+        ...(status === 'ended' && news.isListed && { wasOnlyListed: true }),
         counts: this.#counts.queue(keys, nowMs),
         occurrence: this.#counts.occurrences(news.keys.begun),
         incident: summaryOf(news),

@@ -428,7 +428,8 @@ function accepts({ name }: Sink, { id }: Finding): boolean {
 function isFor(sink: Sink, announcement: MessageItem): boolean {
   const { getsEveryFinding = false, hasOneProblem = false } = sink.receiver;
   if (!accepts(sink, announcement.finding) || announcement.except?.includes(receiverNameOf(sink.name))) return false;
-  return announcement.note === 'superseded' ? hasOneProblem : getsEveryFinding || !isVictim(announcement);
+  if (announcement.note === 'superseded') return hasOneProblem;
+  return getsEveryFinding || !(isVictim(announcement) || announcement.wasOnlyListed === true);
 }
 
 function testMessage({ id, name }: { readonly id: NodeId; readonly name: string }): Notification {
