@@ -94,3 +94,12 @@ it('a silence for a check mutes its outage, and is itself no news', async () => 
   await fleet.run('1m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: shop: down.*Its silence has ended/)]);
 });
+
+it('after a power cut of all machines, the first sender names only the machine that does not boot', async () => {
+  const fleet = await Fleet.start({ machines: hosts(4), warmUp: '1m' });
+  for (const machine of fleet.machines) machine.cutPower();
+  await fleet.run('1m');
+  for (const [i, machine] of fleet.machines.slice(0, 3).entries()) machine.boot(i === 0 ? 10_000 : 55_000);
+  await fleet.run('3m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: host-4: missing/)]);
+});

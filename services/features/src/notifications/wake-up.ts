@@ -1,4 +1,4 @@
-/** Holds notifications back after a suspend, until this node's outdated picture of the network has been refreshed. */
+/** Holds notifications back after a start or a suspend, until this node's outdated picture of the network has been refreshed. */
 import type { AsOf, NodeStatus } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 
@@ -20,10 +20,12 @@ export class WakeUp {
    * Set while the node waits to hear from the other nodes after a suspend; otherwise null. Holds the time of waking up
    * and the deadline of the wait, both on the monotonic clock.
    */
-  #waiting: { readonly wokeAtMs: number; readonly untilMs: number } | null = null;
+  #waiting: { readonly wokeAtMs: number; readonly untilMs: number } | null;
 
   constructor(now: Now) {
     this.#lastRun = now;
+    // After a power cut of a whole site, the first sender that has booted waits for the machines that are still booting.
+    this.#waiting = { wokeAtMs: Number.NEGATIVE_INFINITY, untilMs: now.monotonicMs + wakeUpLimits.maxWaitMs };
   }
 
   /**
