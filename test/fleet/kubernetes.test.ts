@@ -197,6 +197,13 @@ it('a full etcd is no cause of a lossy DNS, whose pods keep running', async () =
   ]);
 });
 
+it('a cluster of one machine reports its full etcd', async () => {
+  const cluster = await MadeUpCluster.start({ machineCount: 1, warmUp: '90s', settings: { STARLING_SEEDS: '' } });
+  cluster.isEtcdFull = true;
+  await cluster.fleet.run('3m');
+  expect(cluster.fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: the control plane cannot write/)]);
+});
+
 describe('no message is sent', () => {
   it('for rollouts, slow starts, drains, a short outage of the API server and a worker that exits with 0', async () => {
     const cluster = await start({}, (early) => {

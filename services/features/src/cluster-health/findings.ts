@@ -74,13 +74,17 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
     const isNotifying = observations.filter((one) => one.isNotifying).length > observations.length / 2;
     // A lying node could claim to be the only node of another cluster, and speak for a part of every cluster.
     const isTrusted = observations.some(({ node }) => node.id === view.asOf.node || node !== observations[0]?.node);
+    const isOnlyMachine = observations.every(({ node }) => node.id === view.asOf.node);
     const findings = allParts.flatMap((part) => {
       const all = observations.filter((observation) => observation.part === part);
       const verdict = decideVerdict(all, { nowMs, roundMs: (all[0]?.windowMs ?? 0) / 2 });
       // Released nodes already notify about the failures of the first three parts.
       const isReleased = (clusterParts as readonly Part[]).includes(part);
       return [
-        ...failures(part, all, verdict, nowMs).map((finding) => ({ ...finding, isQuiet: !isReleased && !isNotifying })),
+        ...failures(part, all, verdict, nowMs, isOnlyMachine).map((finding) => ({
+          ...finding,
+          isQuiet: !isReleased && !isNotifying,
+        })),
         ...(isTrusted ? degradations(part, all, verdict) : []).map((finding) => ({
           ...finding,
           isQuiet: !isNotifying,
@@ -99,12 +103,14 @@ function failures(
   all: readonly Observation[],
   verdict: Verdict<Observation>,
   nowMs: number,
+  isOnlyMachine: boolean,
 ): FindingDraft[] {
   const { cause, onMachine } = wordings[part];
   const faults = all.flatMap(({ phase, sinceMs }): MachineFault | [] =>
     phase === 'working' ? [] : { phase: phases[phase], sinceMs },
   );
-  const common = findCommonFault(faults, all.length);
+  // A fault of the control plane has no finding about one machine, so the only machine of a cluster counts as most.
+  const common = findCommonFault(faults, all.length, isOnlyMachine && onMachine === undefined ? 1 : undefined);
   const down = all.filter(({ state }) => state === 'down');
   // Kubelets can hang one by one, so the Leases of three of them must stand still, or of all in a smaller cluster.
   const needed = part === 'writes' ? Math.min(watcherCount, all.length) : 0;
