@@ -16,8 +16,16 @@ export interface Mount {
   readonly isReadOnly: boolean | undefined;
 }
 
+/** Several collectors and features read the table, which rarely changes. */
+let lastParsed: { readonly text: string; readonly mounts: readonly Mount[] } = { text: '', mounts: [] };
+
 /** Parses /proc/self/mountinfo, which lists the mounts in the order in which they were mounted. */
 export function parseMounts(text: string): readonly Mount[] {
+  if (text !== lastParsed.text) lastParsed = { text, mounts: parseTable(text) };
+  return lastParsed.mounts;
+}
+
+function parseTable(text: string): readonly Mount[] {
   return text.split('\n').flatMap((line) => {
     const [mount = '', fileSystem] = line.split(' - ');
     const [, , device, root = '', mountpoint] = mount.split(' ');
