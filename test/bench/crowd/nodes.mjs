@@ -9,14 +9,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openAuthority } from '../../../services/cli/dist/authority/authority.js';
 import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
 import { cluster } from '../bench-node.mjs';
-import { issue, prepareNode, RealNode } from '../scale/real-node.mjs';
+import { issue, loadRulesOff, prepareNode, RealNode } from '../scale/real-node.mjs';
 
 const senderCount = 3;
-/** All nodes measure the same machine, so its real conditions would start and end on all of them at once. */
 const rules = {
-  'cpu-busy': false,
-  'io-pressure': false,
-  'memory-pressure': false,
+  ...loadRulesOff,
   queue: { metric: 'queue_length', above: 10, optional: true },
 };
 

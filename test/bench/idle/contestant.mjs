@@ -1,6 +1,6 @@
 /** Runs ten nodes, one node_exporter or a Prometheus stack for `../idle.mjs`, and prints the cost for one machine. */
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,7 +8,7 @@ import { openAuthority } from '../../../services/cli/dist/authority/authority.js
 import { freePorts } from '../../../services/cli/dist/cluster/free-ports.js';
 import { root } from '../../../services/cli/setup.mjs';
 import { apartFromMachine } from '../../support/probes-off.mjs';
-import { prepareNode, RealNode } from '../scale/real-node.mjs';
+import { loadRulesOff, prepareNode, RealNode } from '../scale/real-node.mjs';
 import { cluster } from '../bench-node.mjs';
 import { storeFullPast } from './full-past.mjs';
 import { startNameServer } from './name-server.mjs';
@@ -63,6 +63,7 @@ async function measureNodes() {
   // Inside their own namespaces, the nodes may run all features.
   const hasAllFeatures = isIsolated && past === undefined;
   if (hasAllFeatures) startNameServer(folder);
+  writeFileSync(join(folder, 'rules.json'), JSON.stringify(loadRulesOff));
   try {
     const authority = await openAuthority(folder, cluster);
     const seeds = [];
@@ -71,6 +72,7 @@ async function measureNodes() {
       const options = await prepareNode({ folder, authority, name: `node-${i}`, seeds: ownSeeds });
       // Each connection adds keep-alives, so two networks can be compared only if both have every connection.
       if (past !== undefined) options.settings.STARLING_CONNECTION_RATIO = '1';
+      options.settings.STARLING_RULES = join(folder, 'rules.json');
       seeds.push(options.settings.STARLING_LISTEN);
       options.settings.STARLING_CHANGES = String(past !== 'none');
       if (past === 'full') storeFullPast(options.settings.STARLING_DATA_DIR, Date.now());

@@ -15,6 +15,9 @@ import { cluster } from '../bench-node.mjs';
 /** USER_HZ of proc(5). */
 const tickMs = 10;
 
+/** All nodes measure the same machine, so its real conditions would start and end on all of them at once. */
+export const loadRulesOff = { 'cpu-busy': false, 'io-pressure': false, 'memory-pressure': false };
+
 function imageFlags() {
   const [, command] = /^ENTRYPOINT (.*services\/node\/.*)$/m.exec(readFileSync(join(root, 'Dockerfile'), 'utf8'));
   return JSON.parse(command).filter((word) => word.startsWith('--'));
