@@ -7,18 +7,21 @@ import type { Machine } from './rig/machine.js';
 
 type Files = Readonly<Record<string, string>>;
 
-const recorded = JSON.parse(readFileSync(new URL('rig/debian-12-faults.json', import.meta.url), 'utf8')) as {
-  readonly slaves: readonly string[];
-} & Readonly<Record<string, Files>>;
+type Recording = { readonly slaves: readonly string[] } & Readonly<Record<string, Files>>;
 
-function replay({ files }: Machine, moment: string): void {
-  for (const [path, text] of Object.entries(recorded[moment] ?? {})) files.write(path, text);
+const load = (name: string): Recording =>
+  JSON.parse(readFileSync(new URL(`rig/${name}.json`, import.meta.url), 'utf8')) as Recording;
+const recorded = load('debian-12-faults');
+const lvm = load('debian-12-lvm');
+
+function replay({ files }: Machine, moment: string, recording = recorded): void {
+  for (const [path, text] of Object.entries(recording[moment] ?? {})) files.write(path, text);
 }
 
-function prepare(machine: Machine): void {
-  replay(machine, 'healthy');
-  for (const [path, target] of Object.entries(recorded['links'] ?? {})) machine.files.link(path, target);
-  for (const path of recorded.slaves) machine.files.makeDirectory(path);
+function prepare(machine: Machine, recording = recorded): void {
+  replay(machine, 'healthy', recording);
+  for (const [path, target] of Object.entries(recording['links'] ?? {})) machine.files.link(path, target);
+  for (const path of recording.slaves) machine.files.makeDirectory(path);
 }
 
 /** Replays the errors of /logs, as if they had just happened. */
@@ -65,6 +68,24 @@ it('an ext4 that an error made read-only is one message until it is mounted agai
   expect(fleet.sentences()).toEqual([
     expect.stringMatching(/on dm-2 has recorded errors: 6.*vg-logs on vdb holds \/logs/),
   ]);
+});
+
+it('a degraded array names the mount of its logical volume, and a broken volume mutes no service', async () => {
+  const services = [{ name: 'cache' }];
+  const fleet = await start(2, (number) => (number === 2 ? { prepare: (host) => prepare(host, lvm), services } : {}));
+  const machine = fleet.machine('host-2');
+  expect(fleet.sentences()).toEqual([]);
+  replay(machine, 'degraded', lvm);
+  await fleet.run('1m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/md0 is degraded.*md0 on loop1, loop2 holds \/srv\/db/)]);
+  replay(machine, 'wiped', lvm);
+  machine.files.write('/sys/fs/ext4/dm-1/last_error_time', `${Math.floor(machine.wallMs() / 1_000)}\n`);
+  machine.files.remove('/sys/block/dm-1/slaves/loop0');
+  await fleet.run('1m');
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining('/srv/logs has become read-only; device: main-logs,')]);
+  machine.service('cache').killAtMemoryLimit(32 * 2 ** 20);
+  await fleet.run('1m');
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining('cache.service')]);
 });
 
 it('a stalled disk and a suspended volume are one message each, and a miscounted request is none', async () => {

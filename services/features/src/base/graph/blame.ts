@@ -156,7 +156,7 @@ function spreadFaults(findings: readonly Finding[], graph: Graph): Map<SubjectId
       if (!addFault(faultsAt, subject, fault) || (subject !== cause.about && graph.isWorking(subject))) continue;
       for (const { subject: dependent, need, pool } of dependents.get(subject) ?? []) {
         if (fault.isHearsay === true && need.isTarget === true) continue;
-        const passed = passOver(need, fault);
+        const passed = passOver(need, isAnyDisk(subject) ? { ...fault, doubt: possible } : fault);
         for (const released of pool === undefined ? [passed] : release(pool, subject, passed))
           queue.push([dependent, released]);
       }
@@ -175,6 +175,12 @@ function originsOf(fault: Fault, graph: Graph): [SubjectId, Fault][] {
   for (const need of graph.needsOf(id))
     if (need.isTarget === true) origins.push([need.subject, { ...fault, isHearsay: true }]);
   return origins;
+}
+
+/** Returns true for the subject that stands for all disks of a machine. No fault above that subject is more than possible. */
+function isAnyDisk(subject: SubjectId): boolean {
+  const { type, name } = parseSubject(subject);
+  return type === 'disk' && name === '';
 }
 
 /** Returns false if the subject has no room for the fault, or already has the fault with no more doubt. */
