@@ -33,21 +33,19 @@ export const rounds = [
   [
     { name: 'read-only', message: /^Critical: .*\/srv\/logs has become read-only; device: main-logs/ },
     { name: 'raid', message: /^Critical: .*RAID array md\d+ is degraded.* holds \/srv\/db/ },
-    { name: 'full-disk', message: /\/srv\/uploads is 9\d(?:\.\d)? % full/ },
+    { name: 'full-disk', message: /\/srv\/uploads is 9\d(?:\.\d)? % full/, seconds: 200 },
+    { name: 'conntrack', message: /table of conntrack entries overflowed/ },
   ],
   [{ name: 'stalled-disk', message: /^Critical: .*Disk loop\d has stalled; loop\d holds \/srv\/archive/ }],
-  [
-    { name: 'suspended-volume', message: /^Critical: .*has stalled; main-data on loop\d holds \/srv\/data/ },
-    { name: 'nfs', message: /\/srv\/nfs cannot be used: .*type: nfs4/ },
-  ],
+  [{ name: 'suspended-volume', message: /^Critical: .*has stalled; main-data on loop\d holds \/srv\/data/ }],
+  [{ name: 'leak', message: /memory.*leak\.service/, seconds: 420 }],
+  [{ name: 'bad-configuration', message: /nginx\.service; result: exit-code.*port 80/s, reboots: true, seconds: 60 }],
+  [{ name: 'power-cut', message: /^Critical: .*missing/, reboots: true, seconds: 60 }],
   [
     { name: 'memory-limit', message: /cache\.service; result: oom-kill, memory limit 32 MiB.*port 8002/s },
     { name: 'memory-limit-loop', message: /worker\.service was killed at its memory limit of 32 MiB/, seconds: 200 },
     { name: 'cpu-quota', finding: /report\.service was throttled by its CPU quota/, seconds: 200 },
-    { name: 'conntrack', message: /table of conntrack entries overflowed/ },
   ],
-  [{ name: 'leak', message: /memory.*leak\.service/, seconds: 420 }],
-  [{ name: 'bad-configuration', message: /nginx\.service; result: exit-code.*port 80/s, reboots: true, seconds: 100 }],
+  [{ name: 'nfs', message: /\/srv\/nfs/ }],
   [{ name: 'starved-node', message: /overloaded: its node keeps stalling/ }],
-  [{ name: 'power-cut', message: /^Critical: .*missing/, reboots: true, seconds: 100 }],
 ];

@@ -26,7 +26,10 @@ export function hostOf(machine: Machine, process: VirtualProcess): Host {
     statAsync: async (path) => files.stat(path),
     statfs: async (paths) => {
       machine.account();
-      return paths.map((path) => spaceOf(machine.mounts.get(path)));
+      return paths.map((path) => {
+        const code = files.failures.get(path);
+        return code === undefined ? spaceOf(machine.mounts.get(path)) : systemError(code);
+      });
     },
     watch: (path, onChange) => {
       const watcher = (name: string): unknown => process.after(1, () => onChange(name));

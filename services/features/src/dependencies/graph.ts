@@ -9,6 +9,8 @@ import { failingTargets, nodesByTag } from './targets.js';
 
 /** The unit without a name stands for the programs of a machine whose units the kernel has not named. */
 const unnamedUnit = '';
+/** The ports of NFS and SMB servers. */
+const fileServerPorts: readonly number[] = [2_049, 445];
 
 export const dependencyGraph: GraphSource = (view) => {
   let nodeOf: ReturnType<typeof nodesByTag> | undefined;
@@ -34,6 +36,9 @@ export const dependencyGraph: GraphSource = (view) => {
 
   const usualNeedsOf = ({ type, node, name }: Subject): Need[] => {
     if (type === 'unit') return usesOf(node, name).flatMap((use) => needOf(node, use));
+    // The kernel does not tell which mount uses a connection, so only a mount that hangs is taken for a network mount.
+    if (type === 'disk' && isUnusableMount(view, node, name))
+      return usesOf(node).flatMap((use) => (fileServerPorts.includes(use.port) ? needOf(node, use) : []));
     if (type !== 'port' || name === String(sshPort)) return [];
     // An unnamed program may be the service behind any port of its machine, except a port that such programs use.
     const unnamed = usesOf(node, unnamedUnit);
@@ -51,6 +56,11 @@ export const dependencyGraph: GraphSource = (view) => {
       }),
   };
 };
+
+function isUnusableMount({ nodes }: FinderView, node: NodeId, mountpoint: string): boolean {
+  const { conditions = [] } = nodes.find(({ id }) => id === node) ?? {};
+  return conditions.some(({ id }) => id === `mount-unusable:mount:${mountpoint}`);
+}
 
 function unitsOf({ units }: Use): readonly string[] {
   return units.length === 0 ? [unnamedUnit] : units;

@@ -102,6 +102,7 @@ export const machineRuleCauses: Causes = {
     class: 'machine',
     about: ['disk', 'source'],
     effect: 'stops',
+    isSymptom: true,
     phrases: ['has a mount that does not work', 'have mounts that do not work'],
     meaning: 'A mount hangs or answers with an error, as an NFS mount does whose server is down.',
     advice: '`findmnt <mount point>` names the server or the device. Check that server, and the network path to it.',
