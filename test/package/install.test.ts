@@ -99,7 +99,7 @@ async function expectLiveCluster(starling: string, env = environment): Promise<s
   await expectPage(url);
   expect((await run(folder, starling, ['verify', 'node-2'], env)).stdout).toMatch(/^node-2 .*: verified\n/);
   expect(cluster.output()).toContain('In a second terminal: starling kill');
-  expect(cluster.output()).toContain('To break the checked web service: starling kill shop');
+  expect(cluster.output()).toContain('To break the shop: starling kill database');
   expect(cluster.output()).not.toMatch(/Warning|npx/);
   expect(await cluster.stop()).toBe(0);
   expect(readdirSync(folder)).toEqual(['.starling']);

@@ -42,14 +42,17 @@ export async function startCluster(options: {
   /** Where the nodes notify people. */
   readonly notify?: string;
   readonly sampleInterval?: string;
-  /** Whether the cluster has the checked web service of `npm start`. */
+  /** Whether the cluster has the shop of `npm start`, and the rule for its closed ports. */
   readonly isDemo?: boolean;
 }): Promise<ClusterProcess> {
   const folder = mkdtempSync(join(tmpdir(), 'starling-cluster-'));
   const environment = { ...process.env, STARLING_TEST_FOLDER: folder };
   const [port = 0] = await freePorts(1);
   const rules = join(folder, 'rules.json');
-  writeFileSync(rules, noRules);
+  writeFileSync(
+    rules,
+    options.isDemo === true ? JSON.stringify({ ...JSON.parse(noRules), 'port-closed': undefined }) : noRules,
+  );
   const { nodes, ratio, notify = '', sampleInterval = '1s' } = options;
   const given = { nodes, ratio, port, rules, notify, 'sample-interval': sampleInterval };
   const child = spawn(

@@ -18,10 +18,11 @@ const findingsWith = (answer: RegExp): NonNullable<ReadmeStep['waitsFor']> => ({
 
 export const demoWalkthrough: readonly ReadmeStep[] = [
   { command: 'npm start', output: /Starting 10 nodes, each connected to 30 %[^]*Open http/ },
+  { command: 'npx starling mark "schema 42" --node node-5', output: /^Marked "schema 42" for node-5/ },
+  { command: 'npx starling kill database', output: /^database is killed/ },
   { command: 'npx starling kill node-7', output: /^node-7 is killed/ },
-  { command: 'npx starling kill shop', output: /^shop is killed/ },
-  { command: 'npx starling pause node-4', output: /^node-4 is paused/ },
-  { command: 'npx starling resume node-4', output: /^node-4 is running/ },
+  { command: 'npx starling pause node-6', output: /^node-6 is paused/ },
+  { command: 'npx starling resume node-6', output: /^node-6 is running/ },
   { command: 'npx starling add', output: /^node-11 is starting/ },
   {
     command: 'npx starling checks',
@@ -31,8 +32,9 @@ export const demoWalkthrough: readonly ReadmeStep[] = [
   },
   {
     command: 'npx starling status',
-    waitsFor: findingsWith(/node-7: missing/),
-    output: /node-7: missing/,
+    waitsFor: findingsWith(/^(?=.*node-7: missing)(?=.*has stopped listening)/),
+    output:
+      /^(?=[^]*node-7: missing)[^]*node-5: port \d+ \(database\) has stopped listening.*"schema 42" was marked\s+Affected: .*shop/,
     exitCode: 3,
   },
   { command: 'npx starling history node-7', output: /node-7[^]*CPU busy/ },

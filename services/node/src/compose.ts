@@ -5,6 +5,7 @@ import {
   openMachine,
   openReceiverClient,
   openSystemHost,
+  withOwnAddress,
   openSystemProbes,
 } from '@starling/features/node';
 import { formatHostPort, parseSeeds } from '@starling/runtime';
@@ -47,6 +48,8 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
     const clock = systemClock;
     const kubernetesApi = await openKubernetesApi(settings);
     const scheduler = systemScheduler;
+    const { hostRoot, ownAddress } = settings.telemetry;
+    const host = ownAddress === null ? openSystemHost() : withOwnAddress(openSystemHost(), ownAddress);
     const base: NodeBase = {
       ...context,
       settings,
@@ -54,7 +57,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       identity,
       clock,
       scheduler,
-      machine: openMachine({ host: openSystemHost(), root: settings.telemetry.hostRoot, clock, scheduler }),
+      machine: openMachine({ host, root: hostRoot, clock, scheduler }),
       probes: openSystemProbes(version),
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),

@@ -208,6 +208,12 @@ const ownSettings = {
     readPath,
     'In a container that measures its machine: directory where the root of the machine is mounted, such as /host.',
   ),
+  ownAddress: setting(
+    'OWN_ADDRESS',
+    null,
+    readText(/^127(?:\.(?:25[0-5]|2[0-4]\d|1?\d?\d)){3}$(?<!^127\.0\.0\.1)/, 'an address such as 127.0.0.2'),
+    'For nodes that share one machine, as in the demo: the node watches only the ports and connections at this loopback address.',
+  ),
   mountHelper: setting(
     'MOUNT_HELPER',
     null,
@@ -283,6 +289,7 @@ export interface KubernetesSettings {
 export interface TelemetrySettings {
   /** Prepended to every path of the machine; empty outside of containers. */
   readonly hostRoot: string;
+  readonly ownAddress: string | null;
   readonly collectorsOff: readonly string[];
   readonly remoteMounts: readonly string[];
   /** The path of its socket. */
@@ -380,6 +387,7 @@ export function readSettings(
     machine: valid.machine,
     telemetry: {
       hostRoot: valid.hostRoot ?? '',
+      ownAddress: valid.ownAddress,
       collectorsOff: valid.collectorsOff,
       remoteMounts: valid.remoteMounts,
       mountHelper: valid.mountHelper,

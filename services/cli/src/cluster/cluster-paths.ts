@@ -20,6 +20,7 @@ export function clusterPaths(
     demoPolicy: join(state, 'policy.yaml'),
     nodeProgram: join(packageRoot, 'services', 'node', 'dist', 'bundle.js'),
     gatewayProgram: join(packageRoot, 'services', 'gateway', 'dist', 'bundle.js'),
+    shopProgram: join(packageRoot, 'services', 'cli', 'bin', 'shop-service.mjs'),
     logOf: (name: string) => join(state, 'logs', `${name}.log`),
     dataOf: (name: string) => join(state, 'nodes', name),
     /** Users put text files with their own metrics here. */

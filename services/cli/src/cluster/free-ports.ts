@@ -73,10 +73,10 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /** The error code of the system, such as EADDRINUSE, when this TCP port is not available; otherwise null. */
-export async function portErrorCode(port: number): Promise<string | null> {
+export async function portErrorCode(port: number, address = '127.0.0.1'): Promise<string | null> {
   const server = createServer();
   return new Promise((resolve) => {
     server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code ?? error.message));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(null)));
+    server.listen(port, address, () => server.close(() => resolve(null)));
   });
 }

@@ -5,7 +5,7 @@ import { seededRandom } from '@starling/gossip';
 import { type CertificateAuthority, openAuthority } from '../authority/authority.js';
 import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';
-import { DemoService } from './demo-service.js';
+import { environmentOf, planShop, policyOf, type ShopService, waitUntilListening } from './demo-shop.js';
 import { freePorts, portErrorCode } from './free-ports.js';
 import { ServiceProcess } from './service-process.js';
 import type { ClusterPaths } from './cluster-paths.js';
@@ -22,7 +22,7 @@ export interface ClusterOptions {
   readonly rules: string | null;
   /** Path of the policy of all nodes (STARLING_POLICY). */
   readonly policy?: string | undefined;
-  /** Whether the cluster has a small web service, and a policy that checks the service. */
+  /** Whether the cluster has a small shop, and a policy that checks the shop. */
   readonly isDemo?: boolean;
   /** Where people are notified (STARLING_NOTIFY); may be empty. */
   readonly notify: string;
@@ -42,12 +42,14 @@ const seedsPerNode = 3;
 const stopTimeoutMs = 5_000;
 /** Maximum number of nodes: the gateway has no more targets. */
 export const maxMembers = 128;
+/** A node would otherwise report the nodes and ports of an earlier cluster as missing. */
+const filesOfOneRun = ['nodes.json', 'expectations.json', 'dependencies.json', 'changes.json'];
 export const gatewayName = 'gateway';
 
 export class LocalCluster {
   readonly options: ClusterOptions;
-  /** Null unless the cluster is a demo. */
-  demoService: DemoService | null = null;
+  /** Empty unless the cluster is a demo. */
+  shop: readonly ShopService[] = [];
   readonly #paths: ClusterPaths;
   readonly #authority: CertificateAuthority;
   readonly #members = new Map<string, ServiceProcess>();
@@ -93,7 +95,7 @@ export class LocalCluster {
   /** Starts the nodes and the gateway, whose designated node is the first one. */
   async start(): Promise<void> {
     const { nodes, isDemo } = this.options;
-    if (isDemo === true) this.demoService = await DemoService.open(this.#paths.demoPolicy);
+    if (isDemo === true) await this.#startShop();
     const names = Array.from({ length: nodes }, (_, i) => `node-${i + 1}`);
     const [gatewayMetrics = 0, ...ports] = await freePorts(1 + 3 * nodes);
     for (const name of names) {
@@ -109,9 +111,9 @@ export class LocalCluster {
     return `http://127.0.0.1:${this.options.port}`;
   }
 
-  /** The nodes in the order of their start, without the gateway. */
+  /** The nodes in the order of their start, without the gateway and the shop. */
   nodes(): ServiceProcess[] {
-    return [...this.#members.values()].filter((member) => member.name !== gatewayName);
+    return [...this.#members.values()].filter((member) => this.#ports.has(member.name));
   }
 
   member(name: string): ServiceProcess | undefined {
@@ -131,11 +133,22 @@ export class LocalCluster {
     await stopAll();
     // Repeated for a process that was waiting to start again.
     await stopAll();
-    this.demoService?.stop();
   }
 
   kill(): void {
     for (const member of this.#members.values()) member.kill();
+  }
+
+  async #startShop(): Promise<void> {
+    this.shop = await planShop(this.options.nodes, this.options.port);
+    writeFileSync(this.#paths.demoPolicy, policyOf(this.shop));
+    await Promise.all(
+      this.shop.map(async (service) => {
+        const member = this.#createProcess(service.name, this.#paths.shopProgram, environmentOf(service, this.shop));
+        await member.start();
+        await waitUntilListening(service, member);
+      }),
+    );
   }
 
   async #addOne(): Promise<string> {
@@ -168,14 +181,14 @@ export class LocalCluster {
       days: leafDays,
     });
     mkdirSync(this.#paths.metricsOf(name), { recursive: true });
-    // Otherwise it would report nodes of an earlier cluster as missing.
-    rmSync(join(this.#paths.dataOf(name), 'nodes.json'), { force: true });
-    const policy = this.demoService === null ? this.options.policy : this.#paths.demoPolicy;
+    for (const file of filesOfOneRun) rmSync(join(this.#paths.dataOf(name), file), { force: true });
+    const service = this.#serviceOf(name);
+    const policy = this.shop.length === 0 ? this.options.policy : this.#paths.demoPolicy;
     return this.#createProcess(name, this.#paths.nodeProgram, {
       STARLING_CLUSTER: localClusterName,
       STARLING_NAME: name,
       STARLING_LABELS: `zone=${index % 2 === 0 ? 'zone-a' : 'zone-b'}`,
-      STARLING_LISTEN: `127.0.0.1:${ports.gossip}`,
+      STARLING_LISTEN: this.#gossipAddressOf(name),
       STARLING_API_LISTEN: `127.0.0.1:${ports.api}`,
       STARLING_METRICS_LISTEN: `127.0.0.1:${ports.metrics}`,
       STARLING_DATA_DIR: this.#paths.dataOf(name),
@@ -186,11 +199,10 @@ export class LocalCluster {
       STARLING_CONNECTION_RATIO: String(this.options.ratio),
       STARLING_SAMPLE_INTERVAL: this.options.sampleInterval,
       STARLING_PROBES: 'false',
-      // All nodes would report the same ports of the developer's machine.
-      STARLING_EXPECTATIONS: 'false',
-      STARLING_DEPENDENCIES: 'false',
-      // The nodes share one machine, whose changes have nothing to do with the faults that the demo stages.
-      STARLING_CHANGES: 'false',
+      // Nodes without an address of their own would all report the same ports and changes of the developer's machine.
+      ...(service === undefined
+        ? { STARLING_EXPECTATIONS: 'false', STARLING_DEPENDENCIES: 'false', STARLING_CHANGES: 'false' }
+        : { STARLING_OWN_ADDRESS: service.address, STARLING_DEPENDENCIES: 'true', STARLING_CONSUMERS: 'true' }),
       STARLING_NOTIFY: this.options.notify,
       ...(policy !== undefined && { STARLING_POLICY: policy }),
       ...(this.options.rules !== null && { STARLING_RULES: this.options.rules }),
@@ -204,7 +216,7 @@ export class LocalCluster {
       days: leafDays,
     });
     const kill = `${commandName()} kill`;
-    const serviceHint = this.demoService === null ? '' : `\`${kill} ${this.demoService.name}\` or `;
+    const serviceHint = this.shop.length === 0 ? '' : `\`${kill} database\` or `;
     return this.#createProcess(gatewayName, this.#paths.gatewayProgram, {
       STARLING_CLUSTER: localClusterName,
       STARLING_GATEWAY_LISTEN: `127.0.0.1:${this.options.port}`,
@@ -244,13 +256,22 @@ export class LocalCluster {
     return member;
   }
 
-  /** Random nodes, the same for the same seed. */
+  #serviceOf(name: string): ShopService | undefined {
+    return this.shop.find(({ node }) => node === name);
+  }
+
+  #gossipAddressOf(name: string): string {
+    return `${this.#serviceOf(name)?.address ?? '127.0.0.1'}:${(this.#ports.get(name) as Ports).gossip}`;
+  }
+
+  /** Random nodes, the same for the same seed. A node of the shop begins with its servers, and so learns their addresses. */
   #seedsFor(name: string, index: number): string {
     const random = seededRandom(this.options.seed * 1_000 + index);
-    const others = [...this.#ports].filter(([other]) => other !== name).map(([, ports]) => `127.0.0.1:${ports.gossip}`);
-    const chosen: string[] = [];
+    const needs = this.#serviceOf(name)?.needs ?? [];
+    const chosen = this.shop.flatMap((service) => (needs.includes(service.name) ? (service.node ?? []) : []));
+    const others = [...this.#ports.keys()].filter((other) => other !== name && !chosen.includes(other));
     while (chosen.length < seedsPerNode && others.length > 0)
       chosen.push(...others.splice(Math.floor(random() * others.length), 1));
-    return chosen.join(',');
+    return chosen.map((seed) => this.#gossipAddressOf(seed)).join(',');
   }
 }

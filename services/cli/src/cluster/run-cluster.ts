@@ -97,12 +97,13 @@ async function reportStatus(cluster: LocalCluster, signal: AbortSignal): Promise
     last = line;
     if (haveAllJoined && !isComplete) {
       isComplete = true;
-      const service = cluster.demoService?.name;
-      const serviceHint = `To break the checked web service: ${commandName()} kill ${service} | start ${service} | checks\n`;
+      const services = cluster.shop.map(({ name, node }) => (node === null ? name : `${name} on ${node}`));
+      const shopHint = `The shop runs as ${services.join(', ')}.
+To break the shop: ${commandName()} kill database | start database | checks\n`;
       print(`
 Open ${cluster.url}
 In a second terminal: ${commandName()} kill node-${nodes} | start node-${nodes} | add | status | help
-${service === undefined ? '' : serviceHint}Ctrl+C stops the cluster.
+${services.length === 0 ? '' : shopHint}Ctrl+C stops the cluster.
 `);
     }
     if (!isComplete && !isLate && performance.now() - startedAtMs > slowStartMs) {

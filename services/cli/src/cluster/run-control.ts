@@ -2,7 +2,6 @@
 import { CommandError, commandExitCodes } from '../usage.js';
 import { clusterPaths } from './cluster-paths.js';
 import { sendControlRequest, type ControlResponse, type ControlRequest } from './control.js';
-import type { DemoService } from './demo-service.js';
 import type { LocalCluster } from './local-cluster.js';
 import type { ServiceProcess } from './service-process.js';
 
@@ -11,7 +10,7 @@ interface NodeCommand {
   readonly from: readonly ServiceProcess['state'][];
   /** For the answer; the actual state may already have been changed by the next command. */
   readonly to: ServiceProcess['state'];
-  readonly run: (node: ServiceProcess | DemoService) => Promise<void> | void;
+  readonly run: (node: ServiceProcess) => Promise<void> | void;
 }
 
 const stopTimeoutMs = 5_000;
@@ -27,7 +26,9 @@ const nodeCommands: ReadonlyMap<string, NodeCommand> = new Map(
 );
 
 /** The argument of the commands that act on one node of the local cluster. */
-export const localNodeArgument = { node: { help: 'the name of one node, such as node-3', required: true } } as const;
+export const localNodeArgument = {
+  node: { help: 'a node, such as node-3, or a service of the shop, such as database', required: true },
+} as const;
 
 /** Sends a command to the process of the cluster. */
 export async function runControl(command: string, node: string | null): Promise<number> {
@@ -46,9 +47,12 @@ export async function executeCommand(cluster: LocalCluster, request: ControlRequ
   const command = nodeCommands.get(request.command);
   if (command === undefined) return { ok: false, text: `Unknown command: ${request.command}` };
   const names = cluster.nodes().map(({ name }) => name);
-  const node = [...cluster.nodes(), cluster.demoService].find((member) => member?.name === request.node) ?? undefined;
+  const services = cluster.shop.map(({ name }) => name);
+  const wanted = request.node ?? '';
+  const node = [...names, ...services].includes(wanted) ? cluster.member(wanted) : undefined;
+  const servicesHint = services.length === 0 ? '' : ` The services are ${services.join(', ')}.`;
   if (node === undefined)
-    return { ok: false, text: `There is no node "${request.node ?? ''}". The nodes are ${names.join(', ')}.` };
+    return { ok: false, text: `There is no node "${wanted}". The nodes are ${names.join(', ')}.${servicesHint}` };
   if (!command.from.includes(node.state))
     return {
       ok: false,

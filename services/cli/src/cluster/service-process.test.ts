@@ -47,7 +47,12 @@ const runs = () =>
 
 describe('ServiceProcess', () => {
   it('starts again only after it has stopped', async () => {
-    const cluster = { url: 'http://127.0.0.1:1', nodes: () => [member] } as unknown as LocalCluster;
+    const cluster = {
+      url: 'http://127.0.0.1:1',
+      nodes: () => [member],
+      shop: [],
+      member: () => member,
+    } as unknown as LocalCluster;
     await member.start();
     await eventually('it runs', () => runs() === 1);
     const stopped = executeCommand(cluster, { command: 'stop', node: 'node-3' });

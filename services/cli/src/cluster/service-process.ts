@@ -1,4 +1,4 @@
-/** A process of the local cluster, a node or the gateway. Its output goes to its own log file. */
+/** A process of the local cluster, a node, the gateway or a service of the shop. Its output goes to its own log file. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';

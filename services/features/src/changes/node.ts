@@ -52,7 +52,7 @@ export const changesFeature: Feature<typeof settings> = {
     const readLists = (ports: Lists['ports'] = null): Lists | undefined => {
       if (!isObserving) return undefined;
       const inventory = machine.inventory();
-      const running = inventory.workloads();
+      const running = machine.host.system.ownAddress === undefined ? inventory.workloads() : null;
       const mounts = watched.devices ? inventory.mounts()?.mounts.filter(({ lifetime }) => lifetime !== 'never') : null;
       const interfaces = inventory.addresses();
       return {

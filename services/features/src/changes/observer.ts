@@ -79,11 +79,16 @@ export class MachineObserver {
       const things = lists?.[name] ?? null;
       if (things !== null) changes.push(...tracker.update(things, now.wallMs, uptimeMs < bootDurationMs));
     }
+    // The packages of a machine that several nodes share belong to none of them.
+    if (this.#sources.machine.host.system.ownAddress === undefined) changes.push(...this.#packageChanges(lists));
+    for (const change of changes) this.journal.add(change);
+  }
+
+  #packageChanges(lists: Lists | undefined): JournalEntry[] {
     this.#workloads = lists?.workloads ?? this.#workloads;
     const isRunning = (packageName: string): boolean =>
       this.#workloads.some(({ subject }) => subject.split(/[-.@]/)[0] === packageName.split('-')[0]);
-    changes.push(...(orUnknown(() => this.#packages.read(isRunning)) ?? []));
-    for (const change of changes) this.journal.add(change);
+    return orUnknown(() => this.#packages.read(isRunning)) ?? [];
   }
 
   /**

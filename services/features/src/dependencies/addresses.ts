@@ -35,14 +35,17 @@ export class AddressBook {
   /** The latest node at each address; null while several peers share the address, as behind a NAT gateway. */
   readonly #nodes = new Map<string, NodeId | null>();
   readonly #peerHosts = new Map<NodeId, string>();
+  readonly #isOwnLoopback: (address: string) => boolean;
   ownAddresses: ReadonlySet<string> = new Set();
 
-  constructor(self: NodeId) {
+  /** @param ownAddress the only loopback address of this node, if the other loopback addresses belong to other nodes */
+  constructor(self: NodeId, ownAddress?: string) {
     this.#self = self;
+    this.#isOwnLoopback = ownAddress === undefined ? isLoopback : (address): boolean => address === ownAddress;
   }
 
   readonly nodeAt = (address: string): NodeId | null =>
-    isLoopback(address) || this.ownAddresses.has(address) ? this.#self : (this.#nodes.get(address) ?? null);
+    this.#isOwnLoopback(address) || this.ownAddresses.has(address) ? this.#self : (this.#nodes.get(address) ?? null);
 
   addressOf(node: NodeId): string | undefined {
     return [...this.#nodes].reverse().find(([, known]) => known === node)?.[0];

@@ -44,7 +44,7 @@ export class Learner {
     const { self, machine, network, clock } = context;
     const isSelf = (tag: string | null): boolean => tag === tagOf(self.id);
     this.#context = context;
-    this.#addresses = new AddressBook(self.id);
+    this.#addresses = new AddressBook(self.id, machine.host.system.ownAddress);
     this.edges = new EdgeLedger(saved, clock.now().monotonicMs);
     this.#names = new ClientNames(machine);
     for (const { address, node } of saved) if (node !== null && node !== self.id) this.#addresses.learn(address, node);

@@ -86,6 +86,7 @@ export const expectationsFeature: Feature<typeof settings> = {
 
 function observedKinds({ settings: { expectations, probes }, machine }: Context): ExpectationKind[] {
   const { network, devices } = watchedParts(expectations, machine);
+  if (network && machine.host.system.ownAddress !== undefined) return ['port'];
   return expectationKinds.filter((kind) =>
     kind === 'mount' || kind === 'link' ? devices : network && (kind !== 'dns' || probes),
   );

@@ -53,6 +53,8 @@ export interface SystemInfo {
   readonly architecture: string;
   /** What this process runs in: a Kubernetes pod, another container, or neither. */
   readonly container: 'pod' | 'container' | null;
+  /** Present if this node shares the machine with other nodes, and owns only this loopback address (own-address.ts). */
+  readonly ownAddress?: string;
 }
 
 export interface ReadOptions {

@@ -2,5 +2,6 @@ export * from './errors.js';
 export type * from './host.js';
 export * from './machine.js';
 export { type Mount, parseMounts } from './mount-table.js';
+export { withOwnAddress } from './own-address.js';
 export { parseStat } from './statfs.js';
 export { openSystemHost } from './system-host.js';

@@ -31,12 +31,13 @@ export function publishesNames(consumers: 'auto' | 'true' | 'false', { root, hos
 /**
  * Returns whether the node watches the machine's network (ports, routes and DNS) and its devices (mounts and links). In
  * Kubernetes, ports come and go with pods, and each pod has its own route and DNS. So a pod watches only devices, and only
- * if it can see the host's files.
+ * if it can see the host's files. The devices of a machine that several nodes share belong to none of them.
  */
 export function watchedParts(
   expectations: boolean,
   { root, host: { system } }: Files,
 ): { readonly network: boolean; readonly devices: boolean } {
   const isOn = expectations && system.type === 'Linux';
+  if (system.ownAddress !== undefined) return { network: isOn, devices: false };
   return { network: isOn && system.container !== 'pod', devices: isOn && (system.container !== 'pod' || root !== '') };
 }

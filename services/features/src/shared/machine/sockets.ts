@@ -51,7 +51,7 @@ export function readListeners(machine: Files): Listener[] | null {
     const name = isTcp ? String(port) : `${port}/udp`;
     const listener = listeners.get(name) ?? { name, port, inode, inodes: [], uid, isLoopbackOnly: true, waiting: 0 };
     listener.inodes.push(inode);
-    listener.isLoopbackOnly &&= loopbackAddress.test(address);
+    listener.isLoopbackOnly &&= loopbackAddress.test(address) && machine.host.system.ownAddress === undefined;
     if (isTcp) listener.waiting += Number.parseInt(queue, 16);
     listeners.set(name, listener);
   };
