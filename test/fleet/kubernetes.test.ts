@@ -1,4 +1,5 @@
 /** The faults and the ordinary acts of a Kubernetes cluster of three machines, with all default times. */
+import type { WorkloadsResponse } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { isThorough } from '../support/repetitions.js';
 import { MadeUpCluster, type PodFault } from './rig/cluster.js';
@@ -307,6 +308,29 @@ describe('no message is sent', () => {
     const { nodes, asOf } = await fleet.api('listNodes');
     expect([nodes.map(({ name }) => name), asOf.cutOffSince, fleet.takeTexts()]).toEqual([['node-1'], undefined, []]);
   });
+});
+
+it('every node lists the workloads of the watched namespaces, and reads the cordon of a machine', async () => {
+  const spec = { machineCount: 4, warmUp: '20s', settings: { STARLING_WORKLOAD_NAMESPACES: 'shop' } } as const;
+  const cluster = await MadeUpCluster.start(spec, (fresh) => {
+    fresh.deploy('shop/pay', 2);
+    fresh.deploy('lab/test', 1);
+  });
+  const { fleet, machineNames } = cluster;
+  const listAll = async (): Promise<WorkloadsResponse[]> => {
+    const answers = Promise.all(machineNames.map((from) => fleet.request('listWorkloads', { from })));
+    await fleet.run('1s');
+    return answers;
+  };
+  // One of the four nodes is no elected watcher, and opens its watch for the first request.
+  expect((await listAll()).map(({ state }) => state).sort()).toEqual(['listed', 'listed', 'listed', 'waiting']);
+  const pay = { namespace: 'shop', name: 'pay', kind: 'Deployment', ready: 2, desired: 2, isRollingOut: false };
+  expect(await listAll()).toEqual(machineNames.map(() => ({ state: 'listed', workloads: [pay] })));
+  cluster.cordoned.add('node-2');
+  expect(await fleet.api('getScheduling', { query: { node: 'node-2' } })).toMatchObject({ isCordoned: true });
+  expect(await fleet.api('getScheduling')).toMatchObject({ state: 'read', isCordoned: false });
+  await fleet.run('130s');
+  expect((await listAll()).filter(({ state }) => state === 'waiting')).toHaveLength(1);
 });
 
 it.runIf(isThorough)('the requests of six nodes stay within their limits while 200 workloads are dead', async () => {

@@ -10,3 +10,4 @@ export * from './routes/checks.js';
 export * from './routes/policy.js';
 export * from './routes/graph.js';
 export * from './routes/on-call.js';
+export * from './routes/kubernetes.js';

@@ -133,7 +133,7 @@ function apiOf(cluster: MadeUpCluster, machine: Machine): Cluster {
           stop,
         }),
       })),
-    hasMachine: async (name) => cluster.machineNames.includes(name),
+    readMachine: async (name) => snapshot().machines.find((other) => other.name === name) ?? null,
     leaseRenewal: (name, namespace) =>
       answer('lease', () => {
         if (namespace === undefined) return String(cluster.renewedAtMs(name));

@@ -80,7 +80,8 @@ function addNodes(names: readonly string[], { scope = 'a', isIsolated = false } 
     const cluster = {
       scope,
       open,
-      hasMachine: async (name: string) => machines.has(name),
+      readMachine: async (name: string) =>
+        machines.has(name) ? { name, isBeingRemoved: false, notReady: null } : null,
       leaseRenewal: async (name: string) =>
         String(machines.get(name)?.isDead ? 0 : Math.floor(time.now().wallMs / 10_000)),
       awaitsCertManager: async (pod: string) => machines.get(pod)?.awaitsCertManager === true,

@@ -14,6 +14,7 @@ import { containerSettings, daemonSetSettings } from '../shared/kubernetes/setti
 import { type Feature, FeatureStartError, type Reading, type RunningFeature } from '../feature.js';
 import { kubeletGraph, machineFindings, reviewAbsences } from './findings.js';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
+import { schedulingHandler } from './scheduling.js';
 import { watchMachines } from './watcher.js';
 
 const settings = {
@@ -37,6 +38,7 @@ export const machinesFeature: Feature<typeof settings> = {
     const hasKubelet = context.machine.root !== '' && 'KUBERNETES_SERVICE_HOST' in process.env;
     let kubeletDisks: readonly Reading[] = [];
     return {
+      handlers: { getScheduling: schedulingHandler(context, cluster) },
       findings: machineFindings,
       graph: () => kubeletGraph,
       review: (findings, view) => quietImageCache(reviewAbsences(findings, view, machineGrace)),

@@ -91,8 +91,10 @@ class MachineReporter implements Reporter<MachineState> {
     const unlisted = [...new Set(nodes.map(machineOf))].filter((name) => name !== '' && !existing.has(name));
     const deleted = new Set(unlisted.filter((name) => this.#deleted.has(name)));
     const unconfirmed = unlisted.filter((name) => !deleted.has(name)).slice(0, maxLookups);
-    const answers = await Promise.all(unconfirmed.map((name) => this.#cluster.hasMachine(name).catch(() => true)));
-    for (const name of unconfirmed.filter((_, i) => answers[i] === false)) deleted.add(name);
+    const answers = await Promise.all(
+      unconfirmed.map((name) => this.#cluster.readMachine(name).catch(() => undefined)),
+    );
+    for (const name of unconfirmed.filter((_, i) => answers[i] === null)) deleted.add(name);
     this.#deleted = deleted;
     const gone = nodes.filter((node) => node.state !== 'alive' && deleted.has(machineOf(node)));
     if (gone.length > 0 && !this.#isStopped) this.#context.retire(gone.map(({ id }) => id));

@@ -17,6 +17,7 @@ import { ClusterWatcher } from '../shared/kubernetes/watcher.js';
 import { workloadsKind } from '../shared/kubernetes/workloads-record.js';
 import { roomForYieldingRecords } from '../shared/record-room.js';
 import { dnsCheck, workloadFindings, workloadGraph } from './findings.js';
+import { WorkloadListing } from './listing.js';
 import { WorkloadReporter } from './reporter.js';
 import { namespaceFilter, serviceOfHost } from './selection.js';
 
@@ -54,7 +55,8 @@ export const workloadsFeature: Feature<typeof settings> = {
     const { daemonSet, workloads, workloadNamespaces, workloadGrace } = context.settings;
     const presenting = { findings: workloadFindings, graph: workloadGraph };
     const cluster = daemonSet === null || workloads === 'off' ? null : context.machine.cluster(daemonSet);
-    if (cluster === null) return presenting;
+    if (cluster === null)
+      return { ...presenting, handlers: { listWorkloads: () => ({ state: 'off', workloads: [] }) } };
     const checkedServices = (): ReadonlyMap<string, string> =>
       new Map([
         [dnsCheck, 'kube-system/kube-dns'],
@@ -69,6 +71,7 @@ export const workloadsFeature: Feature<typeof settings> = {
       isSelected: namespaceFilter(workloadNamespaces),
       checkedServices,
     };
+    const listing = new WorkloadListing(cluster, context.scheduler, options.isSelected);
     let roomBytes = maxRecordBytes;
     context.scheduler.every(roomIntervalMs, () => {
       const own = context.network.record(workloadsKind, context.self.id);
@@ -80,7 +83,7 @@ export const workloadsFeature: Feature<typeof settings> = {
       subject: 'workloads',
       kind: workloadsKind,
       idleIntervalMs: 5_000,
-      startReporter: (opened) => new WorkloadReporter(opened.watchWorkloads(), options),
+      startReporter: (opened) => new WorkloadReporter(listing.watchForReporter(opened), options),
       recordOf: (common, reports) => ({
         ...common,
         isNotifying: workloads === 'notify',
@@ -89,10 +92,14 @@ export const workloadsFeature: Feature<typeof settings> = {
     });
     return {
       ...presenting,
+      handlers: { listWorkloads: () => listing.list() },
       onEvent: ({ type }) => {
         if (type === 'member-changed') watcher.hurry();
       },
-      stop: () => watcher.stop(),
+      stop: () => {
+        watcher.stop();
+        listing.endRequests();
+      },
     };
   },
 };

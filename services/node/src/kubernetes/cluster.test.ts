@@ -45,13 +45,17 @@ it('watches the Nodes and the pods of the DaemonSet, and gives no snapshot while
   }
 });
 
-it('takes only the answer 404 for a deleted Node', async () => {
-  api.respond('/api/v1/nodes/node-1', { metadata: { uid: 'n', name: 'node-1' } });
-  expect(await cluster().hasMachine('node-1')).toBe(true);
+it('reads the taints of a Node, and takes only the answer 404 for a deleted Node', async () => {
+  const taints = [
+    { key: 'dedicated', value: 'gpu', effect: 'NoSchedule' },
+    { key: 'spot', effect: 'NoExecute' },
+  ];
+  api.respond('/api/v1/nodes/node-1', { metadata: { uid: 'n', name: 'node-1' }, spec: { taints } });
+  expect((await cluster().readMachine('node-1'))?.taints).toEqual(['dedicated=gpu:NoSchedule', 'spot:NoExecute']);
   api.refusal = { to: 'all', status: 404, message: 'not found' };
-  expect(await cluster().hasMachine('node-2')).toBe(false);
+  expect(await cluster().readMachine('node-2')).toBeNull();
   api.refusal = { to: 'all', status: 403, message: 'forbidden' };
-  await expect(cluster().hasMachine('node-2')).rejects.toThrow('forbidden');
+  await expect(cluster().readMachine('node-2')).rejects.toThrow('forbidden');
 });
 
 it('gives another scope to another DaemonSet, and to the same one in another cluster', () => {

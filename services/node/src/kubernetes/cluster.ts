@@ -1,7 +1,7 @@
 /** The Nodes of the cluster and the pods of one DaemonSet, reduced to what tells whether a machine should run a node. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import type { CoreV1Event, V1DaemonSet, V1Lease, V1Node, V1Pod } from '@kubernetes/client-node';
+import type { CoreV1Event, V1DaemonSet, V1Lease, V1Node, V1Pod, V1Taint } from '@kubernetes/client-node';
 import type { Cluster, ClusterEviction, ClusterMachine, ClusterPod, ClusterWatch } from '@starling/features/node';
 import type { ApiServerError } from '../errors.js';
 import { awaitsCertManager } from './cert-manager-check.js';
@@ -45,13 +45,13 @@ export function openCluster(client: KubernetesClient, options: DaemonSetOptions)
         watchWorkloads: () => watchWorkloads(client, options),
       };
     },
-    hasMachine: (machine) =>
+    readMachine: (machine) =>
       client.objects
-        .read({ apiVersion: 'v1', kind: 'Node', metadata: { name: machine } })
+        .read<V1Node>({ apiVersion: 'v1', kind: 'Node', metadata: { name: machine } })
         .catch(throwApiServerError)
         .then(
-          () => true,
-          (error: ApiServerError) => (error.status === 404 ? false : Promise.reject(error)),
+          (node) => ({ ...machineOf(node), taints: (node.spec?.taints ?? []).map(describeTaint) }),
+          (error: ApiServerError) => (error.status === 404 ? null : Promise.reject(error)),
         ),
     leaseRenewal: async (leaseName, leaseNamespace = 'kube-node-lease') => {
       const metadata = { namespace: leaseNamespace, name: leaseName };
@@ -124,6 +124,10 @@ function watchCluster(
 
 function desiredPodsOf({ status }: V1DaemonSet): number {
   return status?.desiredNumberScheduled ?? 0;
+}
+
+function describeTaint({ key, value, effect }: V1Taint): string {
+  return `${key}${value ? `=${value}` : ''}:${effect}`;
 }
 
 export function machineOf({ metadata, spec, status }: V1Node): ClusterMachine {

@@ -11,6 +11,8 @@ export interface ClusterMachine {
   readonly isCordoned?: boolean;
   /** When the machine was cordoned, as Unix time, if Kubernetes has recorded that. */
   readonly cordonedAtMs?: number;
+  /** The taints as kubectl prints them, such as `dedicated=gpu:NoSchedule`. Only `readMachine` provides them. */
+  readonly taints?: readonly string[];
   /** Null if the machine is Ready; otherwise the message from Kubernetes, which may be empty. */
   readonly notReady: string | null;
   /** The Kubernetes Node's conditions other than `Ready`, leaving out conditions with the status `Unknown`. */
@@ -134,7 +136,8 @@ export interface Cluster {
   readonly scope: string;
   /** Reads Starling's DaemonSet. */
   open(): Promise<OpenCluster>;
-  hasMachine(name: string): Promise<boolean>;
+  /** Resolves to null if the Node object does not exist. */
+  readMachine(name: string): Promise<ClusterMachine | null>;
   /**
    * Returns a string that changes whenever a Lease is renewed. By default, the Lease belongs to the named machine's
    * kubelet, whose renewal shows that the kubelet is alive.
