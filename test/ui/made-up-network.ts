@@ -5,6 +5,7 @@ import type { Certificates } from '@starling/runtime/certificates';
 import { clusterTagOf, makeCredential, verifyCredential } from '../../services/node/src/certificates/credential.js';
 import { MadeUpNode, newVersion, zones } from './made-up-node.js';
 import { MadeUpShop, type ShopFault, shopMachines } from './made-up-shop.js';
+import { plantTiers } from './made-up-tiers.js';
 import { MadeUpView } from './made-up-view.js';
 
 export const situations = {
@@ -16,6 +17,7 @@ export const situations = {
   busy: 'the CPUs of all nodes are busy',
   'died-last-night': 'one node has been missing for ten hours',
   'cut-off': 'the designated node does not reach any other',
+  tiers: 'the pools of the fleet need each other, and one database is dead',
   shop: 'the six machines of a web shop are well, but a disk was full last week',
   'shop-web-server': 'the web server of the shop is dead',
   'shop-leak': 'a service of the shop leaks memory',
@@ -132,6 +134,7 @@ export class MadeUpNetwork {
     const nodes = this.#nodes;
     const share = (perThousand: number) => Math.max(1, Math.round((nodes.length * perThousand) / 1_000));
     const inZone = (zone: string) => nodes.filter(({ labels }) => labels['zone'] === zone);
+    if (situation === 'tiers') plantTiers(nodes, nowMs);
     if (situation === 'one-cause' || situation === 'two-causes')
       for (const node of inZone(zones[2])
         .filter(({ version }) => version === newVersion)

@@ -2,7 +2,7 @@
  * Six made-up machines of a web shop, with ports, checks, a journal of changes and a month of history. The machines publish
  * the same records as real nodes, so the real finders make the findings.
  */
-import { type Finding, incidentIdOf } from '@starling/contract';
+import { type Finding, incidentIdOf, type WorkloadsResponse } from '@starling/contract';
 import { completeFinding, type LoggedIncident, notificationsKind } from '@starling/features';
 import { toListedChange } from '../../services/features/src/changes/change-types.js';
 import { type JournalEntry, journalKind, makeChange } from '../../services/features/src/changes/record.js';
@@ -47,6 +47,16 @@ const shopUses = [
   ['ops-1', 'grafana', 'db-1', 5432],
 ] as const;
 
+/** The namespace, the name, the kind and the number of pods. */
+const shopWorkloads = [
+  ['kube-system', 'coredns', 'Deployment', 2],
+  ['kube-system', 'kube-proxy', 'DaemonSet', 6],
+  ['shop', 'catalog', 'Deployment', 3],
+  ['shop', 'pay', 'Deployment', 2],
+  ['shop', 'queue', 'StatefulSet', 1],
+  ['starling', 'starling', 'DaemonSet', 6],
+] as const;
+
 const checks: readonly ServiceCheck[] = [
   { name: 'shop', url: 'https://shop.example/health', machine: 'web-1' },
   { name: 'database', url: 'tcp://db-1:5432', machine: null },
@@ -74,6 +84,8 @@ export class MadeUpShop {
   readonly assignment: Assignment;
   /** A disk was full six days ago, and a machine was missing three weeks ago. */
   readonly pastIncidents: readonly LoggedIncident[];
+  /** Empty unless the shop runs on Kubernetes. */
+  readonly workloads: WorkloadsResponse['workloads'];
   readonly #nodes: ReadonlyMap<string, MadeUpNode>;
   readonly #journals = new Map<string, JournalEntry[]>();
   readonly #nowMs: number;
@@ -98,6 +110,11 @@ export class MadeUpShop {
     if (faults.includes('workload')) this.#plantDeadWorkload();
     if (faults.includes('leak')) this.#plantLeak();
     if (faults.includes('dns')) this.#plantDeadDns();
+    const isOnKubernetes = faults.includes('workload') || faults.includes('dns');
+    this.workloads = (isOnKubernetes ? shopWorkloads : []).map(([namespace, name, kind, desired]) => {
+      const isDead = name === (faults.includes('dns') ? 'coredns' : 'pay');
+      return { namespace, name, kind, desired, ready: isDead ? 0 : desired, isRollingOut: isDead };
+    });
     this.pastIncidents = [this.#plantFullDisk(), this.#pastOutage()];
     const isClosed = (owner: string): boolean =>
       (owner === 'nginx' && webDownMs !== null) || (owner === 'postgresql' && faults.includes('database'));

@@ -1,4 +1,4 @@
-/** Tests in a real browser what the page shows of four real nodes. `situations.test.ts` has the rest, with made-up ones. */
+/** Tests in a real browser what the page shows of six real nodes. `situations.test.ts` has the rest, with made-up ones. */
 import type { RecordResponse } from '@starling/contract';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -72,7 +72,7 @@ async function command(...args: string[]): Promise<void> {
 describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => {
   beforeAll(async () => {
     receiver = await NotificationServer.open();
-    const options = { nodes: 4, ratio: 0.5, isDemo: true, notify: `http://127.0.0.1:${receiver.port}/` };
+    const options = { nodes: 6, ratio: 0.4, isDemo: true, notify: `http://127.0.0.1:${receiver.port}/` };
     [cluster, browser] = await Promise.all([startCluster(options), launchBrowser()]);
   });
   afterAll(async () => {
@@ -88,7 +88,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
 
   it('says that all nodes report, lists their values and services, and draws their mesh while records arrive', async () => {
     const page = await open('?layer=gossip', { reducedMotion: 'no-preference' });
-    await waitForText(page, 'headline', 'All 4 nodes report.');
+    await waitForText(page, 'headline', 'All 6 nodes report.');
     await waitForText(page, 'graph-legend', /^\s*\d+ connections\s+records reach node-1/);
     const dots = (): Promise<string> =>
       page.locator('canvas.overlay').evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());
@@ -97,7 +97,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.keyboard.press('p');
     await waitForText(page, 'node-row', /node-1\s+up \d.*\s[\d.]+%\s+[\d.]+%\s+[\d.]+%.*B\/s/s);
     expect(await page.getByTestId('zone').allInnerTexts()).toEqual(['zone-a', 'zone-b']);
-    expect(await text(page, 'hint')).toMatch(/starling kill shop.*starling kill node-4/s);
+    expect(await text(page, 'hint')).toMatch(/starling kill database.*starling kill node-6/s);
     await expectReadable(page);
     await page
       .locator('[data-check=shop]', { hasText: /[\d.]+ m?s\s*$/ })
@@ -143,43 +143,47 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     expect(await text(page, 'verified-badge')).toContain('Past records');
   });
 
-  it('leads from a dead web service to its incident, which says what changed before and who was notified', async () => {
-    const page = await open('?view=table');
-    expect((await fetch(`${cluster.url}/v1/changes?text=deploy+42`, { method: 'POST' })).status).toBe(200);
-    await page.locator('[data-check=shop]').waitFor();
-    await command('kill', 'shop');
+  it('leads from a dead database to its incident, which says what changed before and who was notified', async () => {
+    const page = await open();
+    await page.getByText('Services: 4 of 4 up').waitFor();
+    expect((await fetch(`${cluster.url}/v1/changes?text=deploy+42&node=node-5`, { method: 'POST' })).status).toBe(200);
+    await command('kill', 'database');
     await page.locator('[data-check=shop][data-state=down]').waitFor();
-    await waitForText(page, 'headline', / is down \(since /);
-    await page.locator('[data-cause=check-down] .item').press('Enter');
+    const hasText = /^.*node-5: port \d+ \(database\) has stopped listening.*deploy 42.*app-1.*app-2.*database.*shop/s;
+    await page.locator('[data-cause=port-closed]', { hasText }).waitFor();
+    await page.locator('[data-box=node-5][data-mark=cause]').waitFor();
+    await page.locator('[data-arrow="node-2 needs node-3"][data-mark=affected]').waitFor({ state: 'attached' });
+    await page.getByRole('link', { name: 'Open incident' }).press('Enter');
     await waitForText(
       page,
       'incidents',
-      /Change\s+"deploy 42" was marked.*Notified\s+webhook 127\.0\.0\.1\S* \(sent by node-\d\)/s,
+      /Change\s+node-5: "deploy 42" was marked.*Notified\s+webhook 127\.0\.0\.1\S* \(sent by node-\d\)/s,
     );
-    const [{ sender = '' } = {}] = receiver.about('shop', 'check-down');
+    const [{ sender = '' } = {}] = receiver.about('node-5', 'port-closed');
     expect(await text(page, 'incidents')).toContain(`(sent by ${sender})`);
     await page
       .getByRole('img', { name: /^Failures between .* and now$/ })
       .nth(2)
       .waitFor();
+    await command('start', 'database');
+    // The next test needs this node missing, which takes ten seconds.
+    await command('kill', 'node-6');
     await expectReadable(page);
-    await command('start', 'shop');
-    await page.locator('[data-check=shop][data-state=up]').waitFor();
+    await waitForText(page, 'steps', /Ended/);
   });
 
   it('names a killed node until somebody says that it will not return, and keeps its incident in the timeline', async () => {
     const page = await open('?view=table');
-    await command('kill', 'node-4');
-    await waitForText(page, 'headline', /^node-4 is missing \(since \d\d:\d\d\)\.$/);
+    await waitForText(page, 'headline', /^node-6 is missing \(since \d\d:\d\d\)\.$/);
     expect(await page.title()).toMatch(/^1 needs attention – /);
     await page.locator('[data-cause=missing] .item').click();
     await page.getByRole('button', { name: 'Forget this node' }).click();
     await page.getByRole('button', { name: 'Forget', exact: true }).click();
-    await waitForText(page, 'headline', 'All 3 nodes report.');
+    await waitForText(page, 'headline', 'All 5 nodes report.');
     await page.getByRole('button', { name: 'Timeline', exact: true }).click();
     await page
       .getByTestId('event-row')
-      .filter({ hasText: /node-4: missing.* ended after/ })
+      .filter({ hasText: /node-6: missing.* ended after/ })
       .click();
     await waitForText(page, 'incidents', /then the node was removed/);
     // The page of the machine may have asked for the node just after the node was forgotten.
@@ -194,17 +198,17 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
   it('shows a node that joins, and the network as that node sees it', async () => {
     const page = await open('?view=table');
     await command('add');
-    await row(page, 'node-5').waitFor({ timeout: deadlineMs });
+    await row(page, 'node-7').waitFor({ timeout: deadlineMs });
     await page.getByRole('button', { name: 'View from another node' }).click();
-    await page.getByRole('menuitemradio', { name: 'node-5' }).click();
-    await waitForText(page, 'view-from', 'node-5');
-    await waitForText(page, 'headline', 'All 4 nodes report.');
+    await page.getByRole('menuitemradio', { name: 'node-7' }).click();
+    await waitForText(page, 'view-from', 'node-7');
+    await waitForText(page, 'headline', 'All 6 nodes report.');
     await page.goBack();
     await waitForText(page, 'view-from', 'node-1');
-    await command('stop', 'node-5');
-    await waitForText(page, 'headline', /^3 of 4 nodes report; node-5 shut down at/);
+    await command('stop', 'node-7');
+    await waitForText(page, 'headline', /^5 of 6 nodes report; node-7 shut down at/);
     await page.getByRole('button', { name: 'Overview' }).click();
-    await row(page, 'node-5')
+    await row(page, 'node-7')
       .getByText(/^\s*shut down .* ago\s*$/)
       .waitFor({ timeout: deadlineMs });
   });

@@ -133,6 +133,11 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       ]);
       await waitForText(page, '[data-node-name=web-1]', /up \d+ d · ports 80, 443 closed · port 22/);
       await waitForText(page, '[data-node-name=app-2] .of-memory.warning', /Last hour: from (49|50) % to [78]\d %/);
+      await waitForText(
+        page,
+        '[data-testid=workloads]',
+        /5 of 6 ready\s*kube-system.*coredns.*0 of 2 pods.*shop\s*3 of 3 ready\s*starling/s,
+      );
       expect(await bottomOf(page, '[data-testid=graph-legend]')).toBeLessThan(desktop.height);
       const bytes = await Promise.all(files.map(transferredBytes));
       expect(bytes.reduce((sum, size) => sum + size) / 1_000).toBeLessThan(maxFirstLoadKilobytes);
@@ -155,6 +160,11 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       expect(titles).toEqual(expect.arrayContaining(['CPU by mode', 'Memory by state', 'Limits of the kernel']));
       expect(titles).not.toContain('Disk /dev/shm');
       await waitForText(page, '.findings', /cluster DNS fails on all machines/);
+      await waitForText(
+        page,
+        '[data-testid=roles]',
+        /Kubernetes\s*cordoned.*taint node\.kubernetes\.io\/unschedulable/s,
+      );
       await expectReadable(page);
       const description = (): Promise<string | null> => memory.getByRole('img').getAttribute('aria-label');
       const plot = page.locator('[data-title=CPU] .u-over');
@@ -180,6 +190,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
   });
 
   it.each<[Situation, RegExp[], string[]]>([
+    ['tiers', [/^.*postgres-\S+ port 5432 .*api-\S+ and checkout-/s], ['postgres']],
     [
       'shop-path',
       [/app-1 cannot reach port 5432 .*nftables\.service was restarted.*checkout.*on app-1\s+nc -vz db-1 5432/s],
@@ -192,7 +203,8 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     ],
     ['shop-two-faults', [/db-1: port 5432.*database.*checkout.*shop/s, /app-2: memory .*was upgraded/s], ['db-1']],
   ])('has a card for each incident, and marks the cause in the graph: %s', async (situation, cards, causes) => {
-    const standIn = await startStandIn({ nodes: 6, situation, seed: 1 });
+    // A fleet of this size has a box for each pool. A shop always has six machines.
+    const standIn = await startStandIn({ nodes: 40, situation, seed: 1 });
     onTestFinished(() => standIn.close());
     const page = await open(standIn);
     await page.locator('[data-box]').first().waitFor();

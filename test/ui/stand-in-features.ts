@@ -44,16 +44,17 @@ export function featuresOf(
   { self, state }: MadeUpView,
 ): { readonly findings: Findings; readonly handlers: Partial<RouteHandlers> } {
   const { shop } = network;
+  const workloads = shop?.workloads ?? [];
   const findings = findingsOfView(state);
   const verdicts = (view: FinderView): CheckVerdict[] => (shop === null ? [] : verdictsOf(shop.assignment, view));
+  findings.add({ findings: suspicionFindings, graph: portUnitGraph });
+  findings.add({ findings: dependencyFindings, graph: dependencyGraph });
   if (shop !== null) {
     findings.log.restore(shop.pastIncidents);
     findings.add({
       findings: (view) => [...checkFindings(verdicts(view), view, new VerdictMemory()), ...clusterHealthFindings(view)],
       graph: (view) => checkGraph(() => verdicts(view), view),
     });
-    findings.add({ findings: suspicionFindings, graph: portUnitGraph });
-    findings.add({ findings: dependencyFindings, graph: dependencyGraph });
     findings.add({ findings: workloadFindings, graph: workloadGraph });
     findings.add({ review: withPrecedingChanges, reviewStage: 'annotate' });
     const deliveries = new Deliveries(() => shopReceivers);
@@ -81,6 +82,11 @@ export function featuresOf(
       const view = finderViewOf({ asOf: state.asOf(), nodes: state.statuses() });
       return listGraph(findings.graph(), findings.current(), view, query.node);
     },
+    listWorkloads: () => ({ state: workloads.length > 0 ? 'listed' : 'off', workloads }),
+    getScheduling: () =>
+      workloads.length > 0
+        ? { state: 'read', isCordoned: true, taints: ['node.kubernetes.io/unschedulable:NoSchedule'] }
+        : { state: 'elsewhere', isCordoned: false, taints: [] },
     getNetwork: () => ({ asOf: state.asOf(), nodes: [], zones: [], badLinks: network.badLinks(), findings: [] }),
   };
   return { findings, handlers };

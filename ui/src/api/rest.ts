@@ -23,6 +23,8 @@ import {
   type Problem,
   type RecordResponse,
   type RevocationsResponse,
+  type SchedulingResponse,
+  type WorkloadsResponse,
   type Session,
   type SilencesResponse,
   type AcknowledgeResponse,
@@ -99,6 +101,11 @@ export async function request<T>(
   throw error;
 }
 
+/** Resolves to null if the node is too old to have the route. @throws GatewayApiError */
+function requestIfServed<T>(url: string): Promise<T | null> {
+  return request<T>(url).catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error as Error)));
+}
+
 /** Null for text that is not JSON. */
 function parseJson(text: string): unknown {
   try {
@@ -139,14 +146,19 @@ export const fetchNodes = (from: string | null) => request<NodesResponse>(urlOf(
 export const fetchEvents = (from: string | null) => request<EventsResponse>(urlOf(paths.events, from, { from: '24h' }));
 /** Importing the route itself would add the schemas of all routes to the first load. */
 const changesPath: (typeof apiRoutes)['listChanges']['path'] = '/v1/changes';
-export const fetchChanges = (id: string, from: string | null) =>
-  request<ChangesResponse>(urlOf(changesPath, from, { node: id, from: '366d' }));
+export const fetchChanges = (id: string, from: string | null): Promise<ChangesResponse | null> =>
+  requestIfServed(urlOf(changesPath, from, { node: id, from: '366d' }));
 export const fetchDecodedRecord = (id: string, kind: string, from: string | null) =>
   request<DecodedRecordResponse>(urlOf(paths.decodedRecord(id, kind), from));
 export const fetchLinks = (from: string | null) => request<NetworkResponse>(urlOf(paths.network, from));
-export const fetchChecks = (from: string | null) => request<ChecksResponse>(urlOf(paths.checks, from));
-export const fetchGraph = (from: string | null, node?: string): Promise<GraphResponse> =>
-  request(urlOf('/v1/graph', from, node === undefined ? {} : { node }));
+export const fetchChecks = (from: string | null): Promise<ChecksResponse | null> =>
+  requestIfServed(urlOf(paths.checks, from));
+export const fetchGraph = (from: string | null, node?: string): Promise<GraphResponse | null> =>
+  requestIfServed(urlOf('/v1/graph', from, node === undefined ? {} : { node }));
+export const fetchWorkloads = (from: string | null): Promise<WorkloadsResponse | null> =>
+  requestIfServed(urlOf('/v1/workloads', from));
+export const fetchScheduling = (node: string, from: string | null): Promise<SchedulingResponse | null> =>
+  requestIfServed(urlOf('/v1/scheduling', from, { node }));
 export const fetchConnections = () => request<ConnectionsResponse>(urlOf(paths.connections, null));
 export const fetchRevocations = (from: string | null) => request<RevocationsResponse>(urlOf(paths.revocations, from));
 export const fetchRecord = (id: string, from: string | null) => request<RecordResponse>(urlOf(paths.record(id), from));

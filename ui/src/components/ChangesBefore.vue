@@ -4,11 +4,11 @@ import { computed } from 'vue';
 import { describeChangesBefore, type Finding } from '@starling/contract';
 
 const props = defineProps<{ findings: readonly Finding[] }>();
-const text = computed(() => describeChangesBefore(props.findings).join('; '));
+const texts = computed(() => describeChangesBefore(props.findings));
 </script>
 
 <template>
-  <span v-if="text !== ''" class="before secondary" data-testid="changes-before">{{ text }}</span>
+  <span v-for="text in texts" :key="text" class="before secondary" data-testid="changes-before">{{ text }}</span>
 </template>
 
 <style scoped>

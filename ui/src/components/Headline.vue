@@ -3,7 +3,7 @@
 import { groupByIncident, headlineOf, isExpected } from '@starling/contract';
 import { computed } from 'vue';
 import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.js';
-import { summarizeAges } from '../domain/network-view.js';
+import { newestAgeSeconds } from '../domain/network-view.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import Hint from './Hint.vue';
@@ -29,8 +29,8 @@ const presence = computed(() => {
 });
 const age = computed(() => {
   const { value: view } = network.view;
-  const ages = view === null ? null : summarizeAges(view, network.shownMs.value);
-  return ages === null || page.pastMs !== null ? '' : `newest data ${formatSpan(ages.newestSeconds)} old`;
+  const seconds = view === null ? null : newestAgeSeconds(view, network.shownMs.value);
+  return seconds === null || page.pastMs !== null ? '' : `newest data ${formatSpan(seconds)} old`;
 });
 </script>
 

@@ -34,9 +34,13 @@ const cards = computed(() =>
     const isSingle = view !== null && first !== undefined && others.length === 0;
     const hasCommand = isSingle && item.severity !== 'info';
     const affected = item.affected ?? [];
+    const whole = isSingle && item.text !== '' ? `${item.title}: ${item.text}` : item.title;
+    // A sentence gives its evidence after a semicolon.
+    const [title, ...evidence] = whole.split('; ');
     return {
       ...item,
-      isSingle,
+      title,
+      notes: [evidence.join('; '), isSingle ? '' : item.text, item.traits.join(', ')].filter((note) => note !== ''),
       incident: first && incidentIdOfFinding(first, view),
       victims: victimRowsOf(affected),
       isProbable: affected.every(({ certainty = 'certain' }) => certainty !== 'certain'),
@@ -90,10 +94,9 @@ function open(item: AttentionItem): void {
       >
         <strong class="title"
           ><SeverityIcon :severity="card.severity" /><span class="visually-hidden">{{ card.severity }}: </span
-          >{{ card.isSingle && card.text !== '' ? `${card.title}: ${card.text}` : card.title }}</strong
+          >{{ card.title }}</strong
         >
-        <span v-if="!card.isSingle && card.text !== ''" class="secondary">{{ card.text }}</span>
-        <span v-if="card.traits.length > 0" class="secondary">{{ card.traits.join(', ') }}</span>
+        <span v-for="note in card.notes" :key="note" class="secondary">{{ note }}</span>
         <ChangesBefore :findings="card.findings ?? []" />
       </component>
       <ul v-if="opened === card.key" class="nodes">
@@ -181,13 +184,16 @@ button.item:hover .title {
 }
 .victim {
   display: flex;
-  gap: 10px;
-  padding: 2px 0;
+  flex-wrap: wrap;
+  gap: 0 10px;
+  padding: 3px 0;
   border-top: 1px solid var(--border);
 }
 .victim strong {
-  flex: none;
-  max-width: 65%;
+  min-width: 84px;
+}
+.victim span {
+  flex: 1 1 55%;
 }
 code {
   display: block;

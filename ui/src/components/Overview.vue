@@ -12,6 +12,8 @@ import { useChecks } from '../stores/checks.js';
 import { emptyGraph, useGraph } from '../stores/graph.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
+import { steadyComputed } from '../stores/steady.js';
+import { useWorkloads } from '../stores/workloads.js';
 import Headline from './Headline.vue';
 import IncidentCards from './IncidentCards.vue';
 import NodeMap from './NodeMap.vue';
@@ -23,6 +25,7 @@ import ToolBar from './ToolBar.vue';
 /** Only the shown layer is loaded, because vis-network is most of the code of the page. */
 const NetworkGraph = defineAsyncComponent(() => import('./NetworkGraph.vue'));
 const DependencyLayer = defineAsyncComponent(() => import('./graph/DependencyLayer.vue'));
+const WorkloadTable = defineAsyncComponent(() => import('./service/WorkloadTable.vue'));
 
 const maxDrawnNodes = 3_000;
 
@@ -30,6 +33,7 @@ const page = usePage();
 const network = useNetwork();
 const graph = useGraph();
 const { answer: checks, error: checksError } = useChecks();
+const { answer: workloads, error: workloadsError } = useWorkloads();
 const toolBar = useTemplateRef('toolBar');
 const list = useTemplateRef<{ focus: () => void }>('list');
 const gossip = useTemplateRef<{ togglePause: () => void }>('gossip');
@@ -48,16 +52,20 @@ const groupLabel = computed(() => {
   const labels = [page.group ?? '', 'role', 'pool', 'zone'];
   return labels.find((label) => network.labels.value.includes(label)) ?? '';
 });
-const map = computed(() => {
+const machines = steadyComputed(() => {
   const { value: view } = network.view;
-  if (view === null || graph.value === null || graph.value.edges.length === 0) return null;
-  const machines = [...view.nodes.values()].map(({ node }) => ({
+  if (view === null) return [];
+  return [...view.nodes.values()].map(({ node }) => ({
     id: node.id,
     name: nameOf(view, node.id),
     group: isSmall.value ? '' : printable(labelOf(node, groupLabel.value)) || 'other machines',
   }));
-  return dependencyMapOf(graph.value, machines, network.findings.value);
 });
+const findings = steadyComputed(() => network.findings.value);
+/** The graph of 1,000 machines has thousands of edges, which must not be read again for each record. */
+const map = computed(() =>
+  graph.value?.edges.length ? dependencyMapOf(graph.value, machines.value, findings.value) : null,
+);
 /** What the dependency layer shows beyond the machines. */
 const additions = computed(() => [
   ...(map.value?.arrows ?? []),
@@ -73,6 +81,7 @@ const preferred = computed(() => page.view ?? (isSmall.value || hasDependencies.
 const shown = computed(() => (preferred.value === 'graph' && noGraph.value !== null ? 'table' : preferred.value));
 const hasMachineTable = computed(() => shown.value === 'graph' && isSmall.value);
 const hasServices = computed(() => (checks.value?.checks.length ?? 0) > 0);
+const hasWorkloads = computed(() => (workloads.value?.state ?? 'off') !== 'off');
 const hasMatches = computed(() => network.matches.value.size > 0 || page.search === '');
 
 defineExpose({
@@ -114,12 +123,18 @@ defineExpose({
         >
       </Notice>
     </div>
-    <div v-if="hasServices || hasMachineTable" class="tables">
+    <div v-if="hasServices || hasWorkloads || hasMachineTable" class="tables">
       <ServiceTable
         v-if="checks !== null && hasServices"
         class="services panel"
         :answer="checks"
         :error="checksError"
+      />
+      <WorkloadTable
+        v-if="workloads !== null && hasWorkloads"
+        class="workloads panel"
+        :answer="workloads"
+        :error="workloadsError"
       />
       <NodeTable v-if="hasMachineTable" ref="list" class="machines panel" is-brief />
     </div>
@@ -166,6 +181,12 @@ defineExpose({
 .services {
   flex: 3 1 440px;
   min-width: 0;
+}
+.workloads {
+  flex: 2 1 280px;
+  min-width: 0;
+  max-height: 60vh;
+  overflow: auto;
 }
 .tables .machines {
   flex: 4 1 600px;

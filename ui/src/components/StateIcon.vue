@@ -17,7 +17,7 @@ defineProps<{ state: NodeState }>();
     stroke-width="1.5"
     aria-hidden="true"
   >
-    <circle v-if="state === 'alive'" cx="6" cy="6" r="4.5" fill="currentColor" />
+    <circle v-if="state === 'alive'" cx="6" cy="6" r="3.1" fill="currentColor" />
     <template v-else-if="state === 'suspect'">
       <circle cx="6" cy="6" r="4.6" stroke-dasharray="2.6 2.2" />
       <circle cx="6" cy="6" r="1.6" fill="currentColor" stroke="none" />

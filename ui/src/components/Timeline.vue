@@ -5,7 +5,6 @@ import { useClipboard } from '@vueuse/core';
 import { formatCount, formatSince, formatSpan, formatTimeOfDay } from '../domain/format.js';
 import { fittingSpan, type TimeSpan, timeSpanNames, timeSpans } from '../domain/time-axis.js';
 import type { EntryItem, TimelineEntry } from '../domain/timeline-entries.js';
-import { maxOverviewNodes } from '../domain/vitals.js';
 import { useNetwork } from '../stores/network.js';
 import { usePage } from '../stores/page.js';
 import ChoiceMenu from './ChoiceMenu.vue';
@@ -39,14 +38,8 @@ const span = computed<TimeSpan>(() => {
   return fittingSpan(page.pastMs === null ? times : [...times, page.pastMs], network.nowMs.value);
 });
 
-/** Null until the user chooses. In a small network, the first screen states every present problem already. */
-const chosen = ref<boolean | null>(null);
-const isOpen = computed(
-  () =>
-    chosen.value ??
-    ((network.newest.value?.nodes.size ?? 0) > maxOverviewNodes &&
-      network.entries.value.some(({ isProblem }) => isProblem)),
-);
+/** The timeline is folded at first, because the cards already state every present problem. */
+const isOpen = ref(false);
 
 /** The time of day, or the date if that was more than a day ago. */
 function timeText({ isRoutine, fromMs }: TimelineEntry): string {
@@ -75,7 +68,7 @@ function open({ key, items: [first, ...others] }: TimelineEntry) {
 
 const list = useTemplateRef('list');
 async function openFromChart(key: string) {
-  chosen.value = true;
+  isOpen.value = true;
   const index = entries.value.findIndex((entry) => entry.key === key);
   const entry = entries.value[index];
   if (entry !== undefined && opened.value !== key) open(entry);
@@ -88,7 +81,7 @@ async function openFromChart(key: string) {
   <section class="timeline" :class="isOpen ? 'open' : 'folded'" aria-label="Timeline">
     <header class="head">
       <h2>
-        <button type="button" class="fold" :aria-expanded="isOpen" @click="chosen = !isOpen">
+        <button type="button" class="fold" :aria-expanded="isOpen" @click="isOpen = !isOpen">
           <span class="muted" aria-hidden="true">{{ isOpen ? '▾' : '▸' }}</span> Timeline
         </button>
       </h2>

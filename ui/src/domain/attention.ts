@@ -83,7 +83,8 @@ export function victimRowsOf(affected: readonly Finding[]): { key: string; name:
   return [...groups].map(([key, group]) => {
     const names = namesOfAffected(group);
     const name = names.length > 2 ? `${formatCount(names.length)} machines` : names.join(', ');
-    const { text } = group[0];
+    // The number of places matters only if some place disagrees.
+    const text = group[0].text.replace(/\bdown from (\d+) of \1 places/, 'down');
     return { key, name, text: text.startsWith(`${name} `) ? text.slice(name.length + 1) : text };
   });
 }

@@ -9,22 +9,32 @@ export interface Point {
   readonly y: number;
 }
 
+/** The centre and the size of a box. */
+export interface Place extends Point {
+  readonly width: number;
+  readonly height: number;
+}
+
 export interface Structure {
-  readonly boxes: readonly Pick<Box, 'key' | 'isTransient'>[];
+  /** A bare box has nothing to show but its name. */
+  readonly boxes: readonly (Pick<Box, 'key' | 'isTransient'> & { readonly isBare?: boolean })[];
   readonly arrows: readonly Pick<Arrow, 'from' | 'to' | 'isTransient'>[];
 }
 
 export interface DependencyLayout {
-  /** The centre of each box, by its key. */
-  readonly centres: ReadonlyMap<string, Point>;
+  /** The place of each box, by its key. */
+  readonly places: ReadonlyMap<string, Place>;
   /** The corners of each arrow, in the order of the arrows. */
   readonly routes: readonly (readonly Point[])[];
   /** Exceeds the given height if the boxes need more room. */
   readonly height: number;
 }
 
-export const boxSize = { width: 152, height: 62 } as const;
-const cell = { width: 178, height: 96 } as const;
+const boxSize = { width: 152, height: 62 } as const;
+const cell = { width: 178, height: 92 } as const;
+const shelfHeight = 84;
+const bareSize = { width: 128, height: 30 } as const;
+const bareCell = { width: 150, height: 52 } as const;
 /** The distance that an arrow keeps from a box. */
 const clearance = 7;
 
@@ -32,25 +42,39 @@ export function layoutDependencies(structure: Structure, width: number, height: 
   const tiers = tiersOf(structure.arrows.filter(({ isTransient }) => !isTransient));
   const linked = new Set(tiers.flat());
   const loose = structure.boxes.filter(({ key }) => !linked.has(key));
-  const lasting = loose.filter(({ isTransient }) => !isTransient);
   const perRow = Math.max(1, Math.floor(width / cell.width));
+  const barePerRow = Math.max(1, Math.floor(width / bareCell.width));
   const isWide = tiers.length <= perRow && perRow > 2;
   const rows = isWide ? [] : tiers.flatMap((tier) => chunks(tier, perRow));
   const tierRows = isWide ? Math.max(0, ...tiers.map((tier) => tier.length)) : rows.length;
-  // Boxes without arrows stand on a shelf below the others, which has a spare place for the cause of an incident.
-  const rowHeight = Math.max(cell.height, height / (tierRows + Math.ceil((lasting.length + 1) / perRow)));
+  // Boxes without arrows stand below the others: first the bare boxes, then a shelf with a spare place for a cause.
+  const bareRows = chunks(
+    loose.filter(({ isBare, isTransient }) => isBare === true && !isTransient),
+    barePerRow,
+  );
+  const lasting = loose.filter(({ isBare, isTransient }) => isBare !== true && !isTransient);
   const shelf = chunks([...lasting, ...loose.filter(({ isTransient }) => isTransient)], perRow);
-  const centres = new Map<string, Point>();
-  const place = (key: string, across: number, row: number): void =>
-    void centres.set(key, { x: Math.round(across * width), y: Math.round(row * rowHeight) + 6 });
+  const bareHeight = bareRows.length * bareCell.height;
+  const freeHeight = height - bareHeight - Math.ceil((lasting.length + 1) / perRow) * shelfHeight;
+  const rowHeight = Math.max(cell.height, freeHeight / Math.max(1, tierRows));
+  const bareTop = tierRows * rowHeight;
+  const shelfTop = bareTop + bareHeight;
+  const places = new Map<string, Place>();
+  const place = (key: string, across: number, y: number, size: Omit<Place, 'x' | 'y'> = boxSize): void =>
+    void places.set(key, { ...size, x: Math.round(across * width), y: Math.round(y) });
   if (isWide)
     tiers.forEach((tier, i) =>
-      tier.forEach((key, j) => place(key, (i + 0.5) / tiers.length, ((j + 0.5) * tierRows) / tier.length)),
+      tier.forEach((key, j) => place(key, (i + 0.5) / tiers.length, ((j + 0.5) * bareTop) / tier.length)),
     );
-  rows.forEach((row, i) => row.forEach((key, j) => place(key, (j + 0.5) / row.length, i + 0.5)));
-  shelf.forEach((row, i) => row.forEach(({ key }, j) => place(key, (j + 0.5) / perRow, tierRows + i + 0.5)));
-  const routes = structure.arrows.map(({ from, to }) => routeOf(centres.get(from), centres.get(to), centres));
-  return { centres, routes, height: Math.floor(rowHeight * (tierRows + shelf.length)) };
+  rows.forEach((row, i) => row.forEach((key, j) => place(key, (j + 0.5) / row.length, (i + 0.5) * rowHeight)));
+  bareRows.forEach((row, i) =>
+    row.forEach(({ key }, j) => place(key, (j + 0.5) / barePerRow, bareTop + (i + 0.5) * bareCell.height, bareSize)),
+  );
+  shelf.forEach((row, i) =>
+    row.forEach(({ key }, j) => place(key, (j + 0.5) / perRow, shelfTop + (i + 0.5) * shelfHeight)),
+  );
+  const routes = structure.arrows.map(({ from, to }) => routeOf(places.get(from), places.get(to), places));
+  return { places, routes, height: Math.floor(shelfTop + shelf.length * shelfHeight) };
 }
 
 /** Returns the boxes by their distance from the last server, the furthest first. The arrow that closes a cycle is ignored. */
@@ -82,17 +106,16 @@ function chunks<Item>(items: readonly Item[], size: number): Item[][] {
 }
 
 /** Finds the shortest way along the corners of the other boxes with the A* algorithm. */
-function routeOf(start: Point | undefined, end: Point | undefined, centres: ReadonlyMap<string, Point>): Point[] {
+function routeOf(start: Place | undefined, end: Place | undefined, places: ReadonlyMap<string, Place>): Point[] {
   if (start === undefined || end === undefined) return [];
-  const others = [...centres.values()].filter((centre) => centre !== start && centre !== end);
-  const dx = boxSize.width / 2 + clearance + 3;
-  const dy = boxSize.height / 2 + clearance + 3;
-  const corners = others.flatMap(({ x, y }) =>
-    [-dx, dx].flatMap((i) => [-dy, dy].map((j) => ({ x: x + i, y: y + j }))),
+  const others = [...places.values()].filter((other) => other !== start && other !== end);
+  const sidesOf = (length: number): number[] => [-1, 1].map((sign) => sign * (length / 2 + clearance + 3));
+  const corners = others.flatMap(({ x, y, width, height }) =>
+    sidesOf(width).flatMap((i) => sidesOf(height).map((j) => ({ x: x + i, y: y + j }))),
   );
   const distance = (a: Point, b: Point): number => Math.hypot(a.x - b.x, a.y - b.y);
-  const open = new Map([[start, { length: 0, way: [start] }]]);
-  const unvisited = new Set([end, ...corners]);
+  const open = new Map<Point, { length: number; way: Point[] }>([[start, { length: 0, way: [start] }]]);
+  const unvisited = new Set<Point>([end, ...corners]);
   while (open.size > 0) {
     const [point, { length, way }] = [...open].reduce((a, b) =>
       a[1].length + distance(a[0], end) <= b[1].length + distance(b[0], end) ? a : b,
@@ -111,20 +134,20 @@ function routeOf(start: Point | undefined, end: Point | undefined, centres: Read
 }
 
 /** Returns true if the line from `a` to `b` comes too close to the box around `centre`. */
-function crosses(a: Point, b: Point, centre: Point): boolean {
+function crosses(a: Point, b: Point, centre: Place): boolean {
   const spanOf = (axis: 'x' | 'y', half: number): [number, number] => {
     const times = [-half, half].map((side) => (centre[axis] + side - a[axis]) / (b[axis] - a[axis] || 1e-9));
     return [Math.min(...times), Math.max(...times)];
   };
-  const x = spanOf('x', boxSize.width / 2 + clearance);
-  const y = spanOf('y', boxSize.height / 2 + clearance);
+  const x = spanOf('x', centre.width / 2 + clearance);
+  const y = spanOf('y', centre.height / 2 + clearance);
   return Math.max(0, x[0], y[0]) < Math.min(1, x[1], y[1]);
 }
 
 /** Returns the point at which a line from the centre of a box leaves the box. */
-function borderOf(centre: Point, towards: Point, gap: number): Point {
+function borderOf(centre: Place, towards: Point, gap: number): Point {
   const dx = towards.x - centre.x;
   const dy = towards.y - centre.y;
-  const share = Math.min((boxSize.width / 2 + gap) / Math.abs(dx), (boxSize.height / 2 + gap) / Math.abs(dy));
+  const share = Math.min((centre.width / 2 + gap) / Math.abs(dx), (centre.height / 2 + gap) / Math.abs(dy));
   return { x: centre.x + share * dx, y: centre.y + share * dy };
 }

@@ -1,6 +1,6 @@
 import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { boxSize, layoutDependencies } from './dependency-layout.js';
+import { layoutDependencies } from './dependency-layout.js';
 import { dependencyMapOf, type Graph, type MappedMachine } from './dependency-map.js';
 import { firstCommandOf } from './first-command.js';
 
@@ -26,7 +26,9 @@ const tangle = Array.from({ length: 12 }, (_, i) => [use(i, (i + 1) % 4), use(i,
 
 it.each([370, 700, 1_400])('no arrow runs through an unrelated box at a width of %d', (width) => {
   const map = dependencyMapOf(graphOf(tangle), machinesOf(14), []);
-  const { centres, routes } = layoutDependencies(map, width, 400);
+  const boxes = map.boxes.map((box) => ({ ...box, isBare: true }));
+  const { places, routes } = layoutDependencies({ boxes, arrows: map.arrows }, width, 400);
+  expect(places.get('m13')?.height).toBeLessThan(places.get('m0')?.height ?? 0);
   expect(routes.filter((route) => route.length < 2)).toEqual([]);
   expect(routes.some((route) => route.length > 2)).toBe(true);
   const hits = map.arrows.flatMap(({ from, to }, i) => {
@@ -38,11 +40,11 @@ it.each([370, 700, 1_400])('no arrow runs through an unrelated box at a width of
         y: y + ((end.y - y) * k) / 100,
       }));
     });
-    return [...centres].filter(
-      ([key, { x, y }]) =>
+    return [...places].filter(
+      ([key, { x, y, ...size }]) =>
         key !== from &&
         key !== to &&
-        points.some((point) => Math.abs(point.x - x) < boxSize.width / 2 && Math.abs(point.y - y) < boxSize.height / 2),
+        points.some((point) => Math.abs(point.x - x) < size.width / 2 && Math.abs(point.y - y) < size.height / 2),
     );
   });
   expect(hits).toEqual([]);
@@ -57,8 +59,8 @@ it('an incident that adds a box and reorders the edges moves no box', () => {
     'm13: affected',
     'cluster dns: cause',
   ]);
-  expect(Object.fromEntries(layoutDependencies(map, 1_400, 400).centres)).toMatchObject(
-    Object.fromEntries(before.centres),
+  expect(Object.fromEntries(layoutDependencies(map, 1_400, 400).places)).toMatchObject(
+    Object.fromEntries(before.places),
   );
 });
 

@@ -149,6 +149,11 @@ class Drawing {
       if (arrow !== undefined) this.#markArrow(arrow, 'affected');
     }
     for (const box of affected.flatMap((victim) => this.#boxesOf(victim))) mark(box, 'affected');
+    // The victim of a failing path is its client.
+    for (const { from } of affected
+      .flatMap((victim) => this.#dependents.get(victim.about ?? '') ?? [])
+      .filter(isFailingClient))
+      mark(this.#boxOf(this.#subjects.get(from)), 'affected');
     // A blocked path is the arrow whose two ends both need that path.
     const ends = new Set(about.startsWith('path/') ? failing.map(({ from }) => from) : []);
     const blocked = [...ends]
@@ -217,6 +222,10 @@ class Drawing {
 /** A path, and a port on whichever machine has that port, are no places that a box could stand for. */
 function isAbstract({ type, node }: Subject): boolean {
   return type === 'path' || (type === 'port' && node === '');
+}
+
+function isFailingClient({ from, to, state }: Edge): boolean {
+  return state === 'failing' && from.startsWith('unit/') && to.startsWith('path/');
 }
 
 function mark(item: { mark: Mark } | undefined, role: Mark): void {

@@ -4,7 +4,7 @@ import {
   maxNodes,
   maxPeers,
   nameOf,
-  summarizeAges,
+  newestAgeSeconds,
   viewOfSnapshot,
   viewWithChanges,
   routeLabel,
@@ -105,16 +105,15 @@ it('increases ages with the page clock', () => {
 it('summarizes the ages of alive and suspect nodes', () => {
   const view = viewOfSnapshot(
     snapshotOf([
-      nodeOf(0, { ageSeconds: 0 }),
-      nodeOf(1, { ageSeconds: 1 }),
+      nodeOf(0, { ageSeconds: 12 }),
       nodeOf(2, { ageSeconds: 9, state: 'suspect' }),
-      nodeOf(3, { ageSeconds: 900, state: 'failed' }),
-      nodeOf(4, { ageSeconds: 900, state: 'left' }),
+      nodeOf(3, { ageSeconds: 1, state: 'failed' }),
+      nodeOf(4, { ageSeconds: 1, state: 'left' }),
     ]),
     0,
   );
-  expect(summarizeAges(view, 0)).toEqual({ newestSeconds: 0, medianSeconds: 1, oldestSeconds: 9, oldestId: idOf(2) });
-  expect(summarizeAges(viewOfSnapshot(snapshotOf([]), 0), 0)).toBeNull();
+  expect(newestAgeSeconds(view, 0)).toBe(9);
+  expect(newestAgeSeconds(viewOfSnapshot(snapshotOf([]), 0), 0)).toBeNull();
 });
 
 it('names the neighbour that delivered the newest record of a node', () => {

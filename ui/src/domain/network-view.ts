@@ -257,23 +257,10 @@ export function stateSeconds(known: KnownNode, nowMs: number): number {
   return known.node.stateSinceSeconds + Math.max(0, nowMs - known.readAtMs) / 1_000;
 }
 
-export interface AgeSummary {
-  readonly newestSeconds: number;
-  readonly medianSeconds: number;
-  readonly oldestSeconds: number;
-  readonly oldestId: string;
-}
-
-/** Ages of alive and suspect nodes; null when there are none. */
-export function summarizeAges(view: NetworkView, nowMs: number): AgeSummary | null {
-  const ages = [...view.nodes.values()]
-    .filter(({ node }) => node.state === 'alive' || node.state === 'suspect')
-    .map((known) => ({ id: known.node.id, age: ageSeconds(known, nowMs) }))
-    .sort((a, b) => a.age - b.age);
-  const median = ages[Math.floor((ages.length - 1) / 2)];
-  const [newest, oldest] = [ages[0], ages.at(-1)];
-  if (newest === undefined || median === undefined || oldest === undefined) return null;
-  return { newestSeconds: newest.age, medianSeconds: median.age, oldestSeconds: oldest.age, oldestId: oldest.id };
+/** Returns the age of the newest record of any alive or suspect node, or null if there is no such node. */
+export function newestAgeSeconds(view: NetworkView, nowMs: number): number | null {
+  const present = [...view.nodes.values()].filter(({ node }) => node.state === 'alive' || node.state === 'suspect');
+  return present.length === 0 ? null : Math.min(...present.map((known) => ageSeconds(known, nowMs)));
 }
 
 const repeatedNames = new WeakMap<NetworkView['nodes'], ReadonlySet<string>>();

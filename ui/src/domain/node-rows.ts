@@ -121,8 +121,10 @@ function comparison(sort: Sort, nowMs: number, ageStepSeconds: number): Comparis
   return columns[column] ?? byName;
 }
 
-/** Nodes that need attention have the lowest values. */
-function urgencyOf({ known: { node }, findings: [worst] }: NodeRow): number {
+/** Nodes that need attention have the lowest values, and the cause of an outage comes before its victims. */
+function urgencyOf({ known: { node }, findings }: NodeRow): number {
+  const [worst] = findings;
+  if (worst?.severity === 'critical' && findings.some(({ role }) => role === 'cause')) return -1;
   if (worst !== undefined) return worst.severity === 'critical' ? 0 : 1;
   return node.state === 'left' ? 3 : 2;
 }

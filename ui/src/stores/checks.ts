@@ -1,7 +1,7 @@
 /** The checks of the network, including the built-in checks of Kubernetes. */
 import type { ChecksResponse, Finding } from '@starling/contract';
 import { causeOf } from '@starling/features';
-import { fetchChecks, isNotFound } from '../api/rest.js';
+import { fetchChecks } from '../api/rest.js';
 import { useNetwork } from './network.js';
 import { usePage } from './page.js';
 import { type Poll, usePoll } from './poll.js';
@@ -25,7 +25,6 @@ export function useChecks(): Poll<ChecksResponse | null> {
     // A new finding about a service repeats the request at once, so that the list does not contradict the headline.
     wanted: () => (page.pastMs === null ? serviceFindings() : null),
     intervalMs: () => intervalMs,
-    request: () =>
-      fetchChecks(page.from).catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error as Error))),
+    request: () => fetchChecks(page.from),
   });
 }

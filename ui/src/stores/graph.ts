@@ -1,6 +1,6 @@
 /** The graph of what needs what. */
 import { computed, type ComputedRef } from 'vue';
-import { fetchGraph, isNotFound } from '../api/rest.js';
+import { fetchGraph } from '../api/rest.js';
 import type { Graph } from '../domain/dependency-map.js';
 import { maxOverviewNodes } from '../domain/vitals.js';
 import { useNetwork } from './network.js';
@@ -23,10 +23,7 @@ export function useGraph(node?: string): ComputedRef<Graph | null> {
   const { answer, error } = usePoll<Graph>({
     wanted: () => (page.pastMs === null ? faults() : null),
     intervalMs: () => (isSmall() ? 10_000 : 60_000),
-    request: () =>
-      fetchGraph(page.from, node).catch((cause: unknown) =>
-        isNotFound(cause) ? emptyGraph : Promise.reject(cause as Error),
-      ),
+    request: async () => (await fetchGraph(page.from, node)) ?? emptyGraph,
   });
   return computed(() => answer.value ?? (page.pastMs === null && error.value === null ? null : emptyGraph));
 }

@@ -1,6 +1,6 @@
 /** The journal of one machine, with the marks of the whole network. */
 import { printable } from '@starling/contract';
-import { fetchChanges, isNotFound } from '../api/rest.js';
+import { fetchChanges } from '../api/rest.js';
 import type { PlotTick } from '../domain/chart-content.js';
 import { pageTimeOf } from '../domain/timeline.js';
 import { pageTimeMs } from './clock.js';
@@ -13,12 +13,12 @@ export function useMachineChanges(nodeId: string): Poll<readonly PlotTick[]> {
   return usePoll({
     wanted: () => nodeId,
     intervalMs: () => 10_000,
-    request: () =>
-      fetchChanges(nodeId, page.from).then(
-        ({ asOf, changes }) =>
-          changes.map(({ time, text }) => ({ atMs: pageTimeOf(time, asOf, pageTimeMs()) ?? 0, text: printable(text) })),
-        // The answering node is too old to know this route.
-        (error: unknown) => (isNotFound(error) ? [] : Promise.reject(error as Error)),
-      ),
+    request: async () => {
+      const answer = await fetchChanges(nodeId, page.from);
+      return (answer?.changes ?? []).map(({ time, text }) => ({
+        atMs: (answer && pageTimeOf(time, answer.asOf, pageTimeMs())) ?? 0,
+        text: printable(text),
+      }));
+    },
   });
 }

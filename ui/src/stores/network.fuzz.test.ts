@@ -20,7 +20,7 @@ import { formatDateTime, formatMetric, formatTimeOfDay } from '../domain/format.
 import { layoutGraph } from '../domain/graph-layout.js';
 import { meshOf } from '../domain/mesh.js';
 import { shownMetric } from '../domain/metric-choice.js';
-import { maxNodes, maxPeers, summarizeAges, type NetworkView, type ShownNode } from '../domain/network-view.js';
+import { maxNodes, maxPeers, newestAgeSeconds, type NetworkView, type ShownNode } from '../domain/network-view.js';
 import { rowsOf } from '../domain/node-rows.js';
 import { absenceReason, absenceDescriptions } from '../domain/node-state.js';
 import { changesOf, idOf, metricOf, nodeOf, peerOf, snapshotOf } from '../domain/sample-network.fixture.js';
@@ -200,7 +200,7 @@ function anyData(random: Random): unknown {
 /** Calls what the components call to draw a view, and checks the limits of the results. */
 function computeDisplay(view: NetworkView, nowMs: number): void {
   expect(network.attention.value.every(({ title }) => title !== '')).toBe(true);
-  summarizeAges(view, nowMs);
+  newestAgeSeconds(view, nowMs);
   const metric = network.metric.value;
   const facts = { readings: network.readings.value, findings: network.findingsByNode.value };
   for (const column of ['state', 'name', 'problem', 'metric', 'age', 'label:zone'] as const)

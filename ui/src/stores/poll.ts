@@ -5,7 +5,7 @@ export interface PollOptions<Answer> {
   /** Names what is wanted: a change starts a request at once. Null: nothing. */
   readonly wanted: () => string | null;
   /** The pause after a request. `count`: how many were made for what is wanted. */
-  readonly intervalMs: (count: number) => number;
+  readonly intervalMs: (count: number, answer: Answer) => number;
   readonly request: (previous: Answer | null) => Promise<Answer>;
 }
 
@@ -32,7 +32,7 @@ export function usePoll<Answer>({ wanted, intervalMs, request }: PollOptions<Ans
       if (count === 1 || !document.hidden) {
         const received = await request(answer.value);
         if (own !== run) return;
-        [answer.value, error.value, pauseMs] = [received, null, intervalMs(count)];
+        [answer.value, error.value, pauseMs] = [received, null, intervalMs(count, received)];
       }
     } catch (cause) {
       if (own !== run) return;

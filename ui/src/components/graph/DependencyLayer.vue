@@ -2,11 +2,12 @@
 /** What needs what, as boxes and arrows. An incident marks its cause and the paths to its victims. */
 import { computed, useTemplateRef } from 'vue';
 import { useElementSize } from '@vueuse/core';
-import { boxSize, layoutDependencies, type Point, type Structure } from '../../domain/dependency-layout.js';
+import { layoutDependencies, type Point } from '../../domain/dependency-layout.js';
 import type { Box, DependencyMap } from '../../domain/dependency-map.js';
 import { formatCount } from '../../domain/format.js';
 import { useNetwork } from '../../stores/network.js';
 import { usePage } from '../../stores/page.js';
+import { steadyComputed } from '../../stores/steady.js';
 import NodeName from '../NodeName.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 import StateIcon from '../StateIcon.vue';
@@ -14,11 +15,19 @@ import StateIcon from '../StateIcon.vue';
 const props = defineProps<{ map: DependencyMap }>();
 const network = useNetwork();
 const page = usePage();
+/** A longer name needs a box of the full size. */
+const maxBareName = 10;
 const { width, height } = useElementSize(useTemplateRef<HTMLElement>('frame'));
 
-/** The structure is a string, so that the layout is computed only when the structure changes, and not for each record. */
-const structure = computed(() => JSON.stringify(props.map, ['boxes', 'arrows', 'key', 'from', 'to', 'isTransient']));
-const layout = computed(() => layoutDependencies(JSON.parse(structure.value) as Structure, width.value, height.value));
+const structure = steadyComputed(() => ({
+  boxes: props.map.boxes.map(({ key, isTransient, nodes, name, details, checks }) => ({
+    key,
+    isTransient,
+    isBare: nodes.length === 1 && name.length <= maxBareName && details.size + checks.size === 0,
+  })),
+  arrows: props.map.arrows.map(({ from, to, isTransient }) => ({ from, to, isTransient })),
+}));
+const layout = computed(() => layoutDependencies(structure.value, width.value, height.value));
 const styleAt = ({ x, y }: Point): Record<string, string> => ({ left: `${x}px`, top: `${y}px` });
 const nameOfBox = (key: string): string => props.map.boxes.find((box) => box.key === key)?.name ?? '';
 
@@ -40,20 +49,24 @@ const boxes = computed(() =>
     const states = box.nodes.map((id) => network.view.value?.nodes.get(id)?.node.state ?? 'left');
     const needy = box.nodes.filter((id) => network.findingsByNode.value.has(id)).length;
     const count = `${needy > 0 ? `${formatCount(needy)} of ` : ''}${formatCount(states.length)} machines`;
+    const isWellGroup = needy === 0 && states.includes('alive');
+    const place = layout.value.places.get(box.key) ?? { x: 0, y: 0, width: 0, height: 0 };
     return {
       ...box,
-      state: states.length === 1 ? states[0] : undefined,
-      lines: [states.length > 1 ? count : '', [...box.details].sort().join(', '), checksOf(box)]
-        .filter(Boolean)
-        .slice(0, 2),
+      state: states.length === 1 ? states[0] : isWellGroup ? ('alive' as const) : undefined,
+      lines: [states.length > 1 ? count : '', ...servicesOf(box)].filter(Boolean).slice(0, 2),
       isDimmed: page.search !== '' && !box.nodes.some((id) => network.matches.value.has(id)),
-      style: styleAt(layout.value.centres.get(box.key) ?? { x: 0, y: 0 }),
+      style: { ...styleAt(place), width: `${place.width}px`, height: `${place.height}px` },
     };
   }),
 );
 
-function checksOf({ checks }: Box): string {
-  return checks.size === 0 ? '' : `${checks.size === 1 ? 'check' : 'checks'} ${[...checks].sort().join(', ')}`;
+/** Returns the line of the ports and the line of the checks. A lone check names a lone port whose program is unknown. */
+function servicesOf({ details, checks }: Box): string[] {
+  const ports = [...details].sort().join(', ');
+  const names = [...checks].sort().join(', ');
+  if (checks.size === 1 && /^:\d+$/.test(ports)) return [`${names} ${ports}`];
+  return [ports, checks.size === 0 ? '' : `${checks.size === 1 ? 'check' : 'checks'} ${names}`];
 }
 
 function open({ nodes: [first, ...others], name }: Box): void {
@@ -105,7 +118,7 @@ function open({ nodes: [first, ...others], name }: Box): void {
           :key="box.key"
           class="box"
           :class="{ dimmed: box.isDimmed }"
-          :style="{ ...box.style, width: `${boxSize.width}px`, height: `${boxSize.height}px` }"
+          :style="box.style"
           :title="[box.name, ...box.lines].join('\n')"
           :data-box="box.name"
           :data-mark="box.mark"
@@ -123,7 +136,10 @@ function open({ nodes: [first, ...others], name }: Box): void {
       </template>
     </div>
     <p class="legend small secondary">
-      An arrow leads from a client to what it needs. Red arrows lead to the cause of an incident.
+      An arrow leads from a client to what it needs.
+      <template v-if="map.arrows.some(({ mark }) => mark !== null)"
+        >Red arrows lead to the cause of an incident.
+      </template>
       <template v-if="map.omitted > 0">{{ formatCount(map.omitted) }} more arrows are not drawn.</template>
     </p>
   </div>

@@ -1,5 +1,9 @@
 import { expect, it } from 'vitest';
-import { boxAround, isFree } from './node-symbol.js';
+import { type Box, isFree } from './node-symbol.js';
+
+function boxAround(x: number, y: number, halfWidth: number, halfHeight: number): Box {
+  return { left: x - halfWidth, right: x + halfWidth, top: y - halfHeight, bottom: y + halfHeight };
+}
 
 const taken = [boxAround(0, 0, 10, 5), boxAround(100, 0, 10, 5)];
 

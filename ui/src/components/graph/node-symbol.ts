@@ -61,10 +61,6 @@ export interface Box {
   readonly isProblem?: boolean;
 }
 
-export function boxAround(x: number, y: number, halfWidth: number, halfHeight: number): Box {
-  return { left: x - halfWidth, right: x + halfWidth, top: y - halfHeight, bottom: y + halfHeight };
-}
-
 /** Boxes that only touch do not overlap. */
 export function isFree(box: Box, taken: readonly Box[]): boolean {
   return !taken.some(

@@ -1,8 +1,9 @@
 <script setup lang="ts">
-/** What a machine serves, what it needs on other machines, and who needs it. */
+/** What a machine serves, what it needs on other machines, and who needs it. On Kubernetes, its cordon and taints. */
 import { computed } from 'vue';
 import { printable } from '@starling/contract';
 import { fetchExpectations } from '../../api/expectations.js';
+import { fetchScheduling } from '../../api/rest.js';
 import { emptyGraph, useGraph } from '../../stores/graph.js';
 import { usePage } from '../../stores/page.js';
 import { usePoll } from '../../stores/poll.js';
@@ -15,6 +16,20 @@ const { answer } = usePoll({
   wanted: () => (page.pastMs === null ? props.nodeId : null),
   intervalMs: () => 10_000,
   request: () => fetchExpectations(props.nodeId, page.from),
+});
+const scheduling = usePoll({
+  wanted: () => (page.pastMs === null ? props.nodeId : null),
+  intervalMs: () => 30_000,
+  request: () => fetchScheduling(props.nodeId, page.from),
+}).answer;
+
+const schedulingTexts = computed(() => {
+  const { state = 'elsewhere', isCordoned = false, taints = [] } = scheduling.value ?? {};
+  if (state !== 'read') return state === 'unknown' ? ['no answer from the API server'] : [];
+  return [
+    isCordoned ? 'cordoned: takes no new pods' : 'not cordoned',
+    ...taints.map((taint) => `taint ${printable(taint)}`),
+  ];
 });
 
 const rows = computed(() => {
@@ -35,7 +50,12 @@ const rows = computed(() => {
       node: '',
       isFailing: state === 'missing' || state === 'failing',
     }));
-  return Object.entries({ Serves: ports, Needs: neighbours('from', 'to'), 'Needed by': neighbours('to', 'from') })
+  return Object.entries({
+    Serves: ports,
+    Needs: neighbours('from', 'to'),
+    'Needed by': neighbours('to', 'from'),
+    Kubernetes: schedulingTexts.value.map((text) => ({ text, node: '', isFailing: false })),
+  })
     .map(([title, items]) => ({ title, items: [...new Map(items.map((item) => [item.text, item])).values()] }))
     .filter(({ items }) => items.length > 0);
 });

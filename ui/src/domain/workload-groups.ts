@@ -1,0 +1,37 @@
+/** Groups the workloads of a Kubernetes cluster by namespace. Workloads that lack pods come first, and so do their namespaces. */
+import { compareNames, type WorkloadsResponse } from '@starling/contract';
+
+type Workload = WorkloadsResponse['workloads'][number];
+
+export interface WorkloadGroup {
+  /** The namespace. */
+  readonly name: string;
+  readonly workloads: readonly Workload[];
+  readonly readyCount: number;
+  readonly shortage: Shortage;
+}
+
+const shortages = ['all', 'some', 'none'] as const;
+/** How many of the wanted pods are not ready. */
+export type Shortage = (typeof shortages)[number];
+
+export function shortageOf({ ready, desired }: Workload): Shortage {
+  if (ready >= desired) return 'none';
+  return ready === 0 ? 'all' : 'some';
+}
+
+export function workloadGroupsOf(all: readonly Workload[]): WorkloadGroup[] {
+  const rankOf = (workload: Workload): number => shortages.indexOf(shortageOf(workload));
+  const byNamespace = new Map<string, [Workload, ...Workload[]]>();
+  for (const workload of [...all].sort((a, b) => rankOf(a) - rankOf(b) || compareNames(a, b)))
+    if (byNamespace.get(workload.namespace)?.push(workload) === undefined)
+      byNamespace.set(workload.namespace, [workload]);
+  return [...byNamespace]
+    .map(([name, workloads]) => ({
+      name,
+      workloads,
+      readyCount: workloads.filter((workload) => shortageOf(workload) === 'none').length,
+      shortage: shortageOf(workloads[0]),
+    }))
+    .sort((a, b) => shortages.indexOf(a.shortage) - shortages.indexOf(b.shortage) || compareNames(a, b));
+}
