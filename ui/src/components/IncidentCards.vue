@@ -36,7 +36,7 @@ const cards = computed(() =>
     const affected = item.affected ?? [];
     const whole = isSingle && item.text !== '' ? `${item.title}: ${item.text}` : item.title;
     // A sentence gives its evidence after a semicolon.
-    const [title, ...evidence] = whole.split('; ');
+    const [title = '', ...evidence] = whole.split('; ');
     return {
       ...item,
       title,

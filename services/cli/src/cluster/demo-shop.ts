@@ -3,7 +3,6 @@
  * loopback address with one node, which then watches its port and learns its dependencies (STARLING_OWN_ADDRESS). Other
  * systems have only 127.0.0.1, so the shop belongs to no node there, and only its checks find a fault.
  */
-import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CommandError } from '../usage.js';
@@ -71,7 +70,9 @@ export async function waitUntilListening({ address, port }: ShopService, member:
   const endMs = performance.now() + startTimeoutMs;
   while (member.state === 'running' && performance.now() < endMs) {
     const socket = createConnection(port, address);
-    const isConnected = await once(socket, 'connect').then(Boolean, () => false);
+    const isConnected = await new Promise<boolean>((resolve) => {
+      socket.once('connect', () => resolve(true)).once('error', () => resolve(false));
+    });
     socket.destroy();
     if (isConnected) return;
     await sleep(25);
