@@ -1,7 +1,11 @@
 /** Checks with axe-core that everybody can read the page that a browser shows. */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { AxeBuilder } from '@axe-core/playwright';
 import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
+
+const axeScript = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
 
 export const desktop = { width: 1440, height: 900 };
 export const phone = { width: 390, height: 844 };
@@ -11,6 +15,7 @@ const rulesOfAppearance = ['color-contrast', 'link-in-text-block', 'scrollable-r
 
 /** Checks the page on a light desktop and on a dark phone, where it must not be wider than the screen. */
 export async function expectReadable(page: Page): Promise<void> {
+  if (await page.evaluate(() => !('axe' in window))) await page.evaluate(axeScript);
   expect(await violationsOf(axeOf(page)), 'on a light desktop').toEqual([]);
   await page.emulateMedia({ colorScheme: 'dark' });
   await page.setViewportSize(phone);
@@ -23,9 +28,12 @@ export async function expectReadable(page: Page): Promise<void> {
   await page.setViewportSize(desktop);
 }
 
-/** The legacy mode needs no second page, and only lacks support for frames. Describing passed elements is slow. */
+/**
+ * The legacy mode needs no second page, and only lacks support for frames. Describing passed elements is slow. The page already
+ * has axe-core, whose megabyte of source the builder would otherwise send twice for each analysis.
+ */
 function axeOf(page: Page): AxeBuilder {
-  return new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] });
+  return new AxeBuilder({ page, axeSource: 'undefined' }).setLegacyMode().options({ resultTypes: ['violations'] });
 }
 
 async function violationsOf(axe: AxeBuilder): Promise<string[]> {

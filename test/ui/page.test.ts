@@ -153,7 +153,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     await page.locator('[data-cause=port-closed]', { hasText }).waitFor();
     await page.locator('[data-box=node-5][data-mark=cause]').waitFor();
     await page.locator('[data-arrow="node-2 needs node-3"][data-mark=affected]').waitFor({ state: 'attached' });
-    await page.getByRole('link', { name: 'Open incident' }).press('Enter');
+    await page.getByRole('link', { name: 'View incident' }).press('Enter');
     await waitForText(
       page,
       'incidents',

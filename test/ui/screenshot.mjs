@@ -54,7 +54,7 @@ async function showStandIns() {
     await takePictures().finally(() => standIn.close());
   };
   await show('shop-database', async () => {
-    await page.getByRole('link', { name: 'Open incident' }).click();
+    await page.getByRole('link', { name: 'View incident' }).click();
     await save('ui-incident.png', 740);
   });
   await show('shop-leak', async () => {

@@ -238,6 +238,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
       expect(await markedAs(page, 'affected')).toEqual(
         expect.arrayContaining(['web-1 needs app-1', 'app-1 needs db-1']),
       );
+      expect(await page.locator('.exposed .name').allInnerTexts()).toEqual(['app-2', 'ops-1']);
       expect(await page.locator('[data-arrow="app-2 needs mail-1"]').getAttribute('data-mark')).toBeNull();
       await expectReadable(page);
       await page.getByRole('button', { name: 'Gossip' }).press('Enter');
@@ -246,7 +247,7 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
 
     it('leads by keyboard to the timeline of the incident, to a service and to a machine', async () => {
       const page = await open(standIn());
-      await page.getByRole('link', { name: 'Open incident' }).press('Enter');
+      await page.getByRole('link', { name: 'View incident' }).press('Enter');
       await waitForText(page, '[data-testid=steps]', /Change.*upgraded.*Cause.*db-1.*Affected.*shop.*Notified/s);
       await waitForText(page, '[data-testid=chains] ol', /shop.*443 on web-1.*8080 on app-\d.*5432 on db-1/s);
       await page.locator('[data-check=database]').waitFor();

@@ -122,7 +122,7 @@ function open(item: AttentionItem): void {
         <code>{{ card.first.command }}</code>
       </p>
       <p v-if="card.incident !== undefined" class="actions">
-        <IncidentLink :incident="card.incident">Open incident</IncidentLink>
+        <IncidentLink :incident="card.incident">View incident</IncidentLink>
         <AcknowledgeButton v-if="isAcknowledgeable(card)" :causes="card.findings ?? []" />
         <SilenceNote :findings="card.findings ?? []" />
         <span v-if="card.since !== null" class="since secondary"

@@ -78,8 +78,7 @@ const emit = defineEmits<{ select: [] }>();
       <span class="text"
         ><span class="number"
           >{{ gauge.number }}<span class="unit">{{ gauge.unit }}</span></span
-        ><span v-if="gauge.note !== ''" class="note small muted" :title="gauge.note"
-          ><NodeName :name="gauge.note" /></span
+        ><span v-if="gauge.note !== ''" class="note small muted truncate" :title="gauge.note">{{ gauge.note }}</span
         ><svg v-if="gauge.trend !== null" class="trend" role="img" viewBox="0 0 100 100" preserveAspectRatio="none">
           <title>Last hour: {{ gauge.trend.text }}</title>
           <path :d="gauge.trend.path" /></svg
@@ -128,10 +127,6 @@ td:last-child {
   align-items: baseline;
   justify-content: space-between;
   gap: 6px;
-}
-.note {
-  min-width: 0;
-  overflow: hidden;
 }
 .trend {
   flex: 0 1 56px;

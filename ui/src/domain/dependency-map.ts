@@ -144,10 +144,7 @@ class Drawing {
     const edges = [...onPaths].flatMap((id) => this.#needs.get(id) ?? []).filter(({ to }) => leadsToCause.has(to));
     const failing = this.#dependents.get(about) ?? [];
     for (const edge of failing) if (edge.state === 'failing') mark(this.#connect(edge), 'affected');
-    for (const edge of edges) {
-      const arrow = this.#connect(edge);
-      if (arrow !== undefined) this.#markArrow(arrow, 'affected');
-    }
+    for (const edge of edges) mark(this.#connect(edge), 'affected');
     for (const box of affected.flatMap((victim) => this.#boxesOf(victim))) mark(box, 'affected');
     // The victim of a failing path is its client.
     for (const { from } of affected
@@ -159,7 +156,10 @@ class Drawing {
     const blocked = [...ends]
       .flatMap((id) => this.#needs.get(id) ?? [])
       .flatMap((edge) => (ends.has(edge.to) && edge.state === 'failing' ? (this.#connect(edge) ?? []) : []));
-    for (const arrow of blocked) this.#markArrow(arrow, 'cause');
+    for (const arrow of blocked) {
+      mark(arrow, 'cause');
+      mark(this.boxes.get(arrow.from), 'affected');
+    }
     if (blocked.length === 0) for (const box of this.#boxesOf(cause)) mark(box, 'cause');
   }
 
@@ -172,11 +172,6 @@ class Drawing {
     if (subject?.type === 'path' && finding.role === 'affected') return [];
     const box = subject && this.#boxOf(subject);
     return box === undefined ? this.boxesOfNodes(finding) : [box];
-  }
-
-  #markArrow(arrow: Arrow, role: Mark): void {
-    mark(arrow, role);
-    mark(this.boxes.get(arrow.from), 'affected');
   }
 
   #connect(edge: Edge): Arrow | undefined {

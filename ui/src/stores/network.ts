@@ -306,7 +306,11 @@ export function provideNetwork(): Network {
     entries: computed(() => {
       // A node without an incident log knows its past problems only as events.
       const shown = log.isUnsupported.value ? events.value : events.value.filter((event) => !repeatsIncident(event));
-      return timelineEntries(shown, log.incidents.value);
+      // One outage is one bar. The page of its incident has the victims.
+      return timelineEntries(
+        shown,
+        log.incidents.value.filter(({ finding }) => finding.role !== 'affected'),
+      );
     }),
     targets,
     status: computed(() =>

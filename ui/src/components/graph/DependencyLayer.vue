@@ -55,6 +55,10 @@ const boxes = computed(() =>
       ...box,
       state: states.length === 1 ? states[0] : isWellGroup ? ('alive' as const) : undefined,
       lines: [states.length > 1 ? count : '', ...servicesOf(box)].filter(Boolean).slice(0, 2),
+      isExposed:
+        box.mark !== 'affected' &&
+        box.mark !== 'cause' &&
+        props.map.arrows.some(({ from, mark }) => from === box.key && mark !== null),
       isDimmed: page.search !== '' && !box.nodes.some((id) => network.matches.value.has(id)),
       style: { ...styleAt(place), width: `${place.width}px`, height: `${place.height}px` },
     };
@@ -66,8 +70,19 @@ function servicesOf({ details, checks }: Box): string[] {
   const ports = [...details].sort().join(', ');
   const names = [...checks].sort().join(', ');
   if (checks.size === 1 && /^:\d+$/.test(ports)) return [`${names} ${ports}`];
-  return [ports, checks.size === 0 ? '' : `${checks.size === 1 ? 'check' : 'checks'} ${names}`];
+  return [ports, checks.size === 0 ? '' : `checked: ${names}`];
 }
+
+const legend = computed(() =>
+  [
+    'An arrow leads from a client to what it needs.',
+    props.map.arrows.some(({ mark }) => mark === 'affected') ? 'Red arrows lead to the cause.' : '',
+    boxes.value.some(({ isExposed }) => isExposed)
+      ? 'A dashed box needs the cause, but nothing in it is known to fail.'
+      : '',
+    props.map.omitted > 0 ? `${formatCount(props.map.omitted)} more arrows are not drawn.` : '',
+  ].join(' '),
+);
 
 function open({ nodes: [first, ...others], name }: Box): void {
   if (first === undefined) return;
@@ -110,14 +125,14 @@ function open({ nodes: [first, ...others], name }: Box): void {
           />
         </svg>
         <template v-for="{ from, to, mark, middle } in arrows" :key="`${from} ${to}`">
-          <strong v-if="mark === 'cause'" class="blocked small" :style="middle">blocked</strong>
+          <strong v-if="mark === 'cause'" class="blocked small" :style="middle">cause: blocked</strong>
         </template>
         <component
           :is="box.nodes.length > 0 ? 'button' : 'div'"
           v-for="box in boxes"
           :key="box.key"
           class="box"
-          :class="{ dimmed: box.isDimmed }"
+          :class="{ dimmed: box.isDimmed, exposed: box.isExposed }"
           :style="box.style"
           :title="[box.name, ...box.lines].join('\n')"
           :data-box="box.name"
@@ -135,13 +150,7 @@ function open({ nodes: [first, ...others], name }: Box): void {
         </component>
       </template>
     </div>
-    <p class="legend small secondary">
-      An arrow leads from a client to what it needs.
-      <template v-if="map.arrows.some(({ mark }) => mark !== null)"
-        >Red arrows lead to the cause of an incident.
-      </template>
-      <template v-if="map.omitted > 0">{{ formatCount(map.omitted) }} more arrows are not drawn.</template>
-    </p>
+    <p class="legend small secondary">{{ legend }}</p>
   </div>
 </template>
 
@@ -217,6 +226,9 @@ button.box:hover {
 .box[data-mark='warning'] {
   border-color: var(--suspect);
 }
+.box.exposed {
+  border: 1px dashed var(--failed);
+}
 .box[data-mark='cause'],
 .blocked {
   border-color: var(--failed);
@@ -239,7 +251,15 @@ button.box:hover {
   border-radius: var(--radius);
   transform: translate(-50%, -50%);
 }
+/* The height is fixed, so that a longer legend moves no box. */
 .legend {
-  padding: 8px 16px;
+  height: 36px;
+  padding: 4px 16px 0;
+  line-height: 15px;
+}
+@media (max-width: 760px) {
+  .legend {
+    height: 64px;
+  }
 }
 </style>
