@@ -149,8 +149,12 @@ describe.skipIf(browserSkipReason !== '')(`The page${browserSkipReason}`, () => 
     expect((await fetch(`${cluster.url}/v1/changes?text=deploy+42&node=node-5`, { method: 'POST' })).status).toBe(200);
     await command('kill', 'database');
     await page.locator('[data-check=shop][data-state=down]').waitFor();
-    const hasText = /^.*node-5: port \d+ \(database\) has stopped listening.*deploy 42.*app-1.*app-2.*database.*shop/s;
-    await page.locator('[data-cause=port-closed]', { hasText }).waitFor();
+    const card = page.locator('[data-cause=port-closed]');
+    const victims = async (): Promise<string[]> => (await card.locator('.victim strong').allInnerTexts()).sort();
+    await expect.poll(victims, { timeout: deadlineMs }).toEqual(['app-1', 'app-2', 'database', 'shop']);
+    await expect
+      .poll(() => card.innerText(), { timeout: deadlineMs })
+      .toMatch(/node-5: port \d+ \(database\) has stopped listening.*deploy 42/s);
     await page.locator('[data-box=node-5][data-mark=cause]').waitFor();
     await page.locator('[data-arrow="node-2 needs node-3"][data-mark=affected]').waitFor({ state: 'attached' });
     await page.getByRole('link', { name: 'View incident' }).press('Enter');
