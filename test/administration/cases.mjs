@@ -38,9 +38,7 @@ export const rounds = [
   ],
   [{ name: 'stalled-disk', message: /^Critical: .*Disk loop\d has stalled; loop\d holds \/srv\/archive/ }],
   [{ name: 'suspended-volume', message: /^Critical: .*has stalled; main-data on loop\d holds \/srv\/data/ }],
-  [{ name: 'leak', message: /memory.*leak\.service/, seconds: 420 }],
   [{ name: 'bad-configuration', message: /nginx\.service; result: exit-code.*port 80/s, reboots: true, seconds: 60 }],
-  [{ name: 'power-cut', message: /^Critical: .*missing/, reboots: true, seconds: 60 }],
   [
     { name: 'memory-limit', message: /cache\.service; result: oom-kill, memory limit 32 MiB.*port 8002/s },
     { name: 'memory-limit-loop', message: /worker\.service was killed at its memory limit of 32 MiB/, seconds: 200 },
@@ -48,4 +46,7 @@ export const rounds = [
   ],
   [{ name: 'nfs', message: /\/srv\/nfs/ }],
   [{ name: 'starved-node', message: /overloaded: its node keeps stalling/ }],
+  // A leak is forecast only from 15 minutes after a boot.
+  [{ name: 'leak', message: /memory.*leak\.service/, seconds: 450 }],
+  [{ name: 'power-cut', message: /^Critical: .*missing/, reboots: true, seconds: 60 }],
 ];

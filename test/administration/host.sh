@@ -263,16 +263,16 @@ for number in range(2000):
 }
 mend_conntrack() { nft delete table ip flood; }
 
-# The leak takes half of the free memory at once, the other half within five minutes, and then most of the swap space.
+# The leak takes the memory to 55 % at once, and then grows by 8 % a minute. It ends shortly before an OOM kill.
 break_leak() {
   background leak python3 -c '
-import sys, time
-def free(field):
+import time
+def read(field):
     return next(int(line.split()[1]) * 1024 for line in open("/proc/meminfo") if line.startswith(field))
-half = free("MemAvailable") // 2
-leaked = [b"x" * half]
-while free("SwapFree") > 2**25:
-    leaked.append(b"x" * (half // 300))
+total = read("MemTotal")
+leaked = [b"x" * max(0, read("MemAvailable") - total * 45 // 100)]
+while read("MemAvailable") > total * 0.03:
+    leaked.append(b"x" * (total // 750))
     time.sleep(1 - time.time() % 1)
 time.sleep(3600)'
 }
