@@ -299,7 +299,8 @@ function noteFailure(edge: Edge, isRefused: boolean, { nowMs, wallMs, refusedSin
     wasServerDown: false,
   });
   // The kernel counts refusals at once, whereas a scan sees only later that the connections are gone.
-  if (isNew && isRefused) delay.update(true, Math.max(refusedSinceMs ?? nowMs, nowMs - freshMs), { forMs: delayMs });
+  const startMs = Math.max(refusedSinceMs ?? nowMs, edge.lastUsedMs, nowMs - freshMs);
+  if (isNew && isRefused) delay.update(true, startMs, { forMs: delayMs });
   if (server !== failure.server) {
     // The delay starts again when the server has changed, because the client needs time to notice the change.
     if (isDown(failure.server) && server === 'open') failure.delay = delay;
