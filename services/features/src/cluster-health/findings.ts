@@ -7,7 +7,7 @@ import { watcherCount } from '../shared/kubernetes/agreement.js';
 import { decideVerdict, reportDegradation, type Verdict } from '../shared/verdicts/verdict.js';
 import { allParts, leaseParts, type Part } from './details-record.js';
 import { hasFault, type Observation, observationsOf } from './observations.js';
-import { clusterParts } from './record.js';
+import { clusterHealthKind, clusterParts } from './record.js';
 
 interface Wording {
   readonly cause: string;
@@ -74,7 +74,10 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
     const isNotifying = observations.filter((one) => one.isNotifying).length > observations.length / 2;
     // A lying node could claim to be the only node of another cluster, and speak for a part of every cluster.
     const isTrusted = observations.some(({ node }) => node.id === view.asOf.node || node !== observations[0]?.node);
-    const isOnlyMachine = observations.every(({ node }) => node.id === view.asOf.node);
+    const isOnlyMachine = view.nodes.every(
+      ({ id, stopReason }) =>
+        id === view.asOf.node || stopReason === 'retired' || view.record(clusterHealthKind, id) === undefined,
+    );
     const findings = allParts.flatMap((part) => {
       const all = observations.filter((observation) => observation.part === part);
       const verdict = decideVerdict(all, { nowMs, roundMs: (all[0]?.windowMs ?? 0) / 2 });
