@@ -126,8 +126,12 @@ async function startSender(context: Context): Promise<RunningFeature> {
   // The fast ticks run only while a message is expected, because they would wake an idle node every second.
   let fastTicks: Task | undefined;
   const setPace = (): void => {
-    if (notifier.expectsMessage || notifier.isWaiting) fastTicks ??= context.scheduler.every(tickMs, tick);
-    else fastTicks = void fastTicks?.cancel();
+    if (notifier.expectsMessage || notifier.isWaiting) {
+      fastTicks ??= context.scheduler.every(tickMs, tick);
+    } else {
+      fastTicks?.cancel();
+      fastTicks = undefined;
+    }
   };
   context.scheduler.every(limits.tickMs, () => {
     notifier.onTick();

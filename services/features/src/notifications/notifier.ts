@@ -131,7 +131,7 @@ export class Notifier {
     }));
   }
 
-  /** Call this method every second. A longer gap between calls tells the notifier that the machine was suspended. */
+  /** Call this method every few seconds. A long gap between calls tells the notifier that the machine was suspended. */
   onTick(): void {
     this.#wakeUp.onRunning(this.#options.clock.now());
   }

@@ -188,7 +188,7 @@ function addFault(faultsAt: Map<SubjectId, Fault[]>, subject: SubjectId, fault: 
   const faults = faultsAt.get(subject) ?? [];
   faultsAt.set(subject, faults);
   const known = faults.findIndex(({ cause }) => cause === fault.cause);
-  // Hearsay has its own room, or the many failed probes of one port would crowd out the cause of their failure.
+  // Count failed probes separately, or the many checks of one port would displace the cause of their failure.
   const ofSameKind = faults.filter(({ isHearsay }) => isHearsay === fault.isHearsay);
   const isFull = ofSameKind.length >= blameLimits.faultsPerSubject && fault.cause.about !== subject;
   if (known < 0 ? isFull : (faults[known]?.doubt ?? 0) <= fault.doubt) return false;

@@ -23,7 +23,7 @@ export const incidentLimits = {
   /** While an incident's severity stays the same, a changed text is recorded at most this often. */
   stepIntervalMs: 30_000,
   /**
-   * View incidents are saved at least this often. If this node crashes, its open incidents are assumed to have
+   * Open incidents are saved at least this often. If this node crashes, its open incidents are assumed to have
    * continued for up to this long after the last save.
    */
   saveIntervalMs: 10 * 60_000,
