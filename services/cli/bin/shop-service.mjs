@@ -24,6 +24,12 @@ async function placeOrder() {
   return upstreams.length === 0;
 }
 
+// A demo that was killed cannot stop its shop, whose ports the next demo needs.
+const demoPid = process.ppid;
+setInterval(() => {
+  if (process.ppid !== demoPid) process.exit(0);
+}, 2_000).unref();
+
 process.title = NAME;
 createServer({ keepAliveTimeout: 60_000 }, async (_request, response) => {
   if (await placeOrder()) response.end(`ok: order ${orders}\n`);
