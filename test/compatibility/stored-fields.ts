@@ -129,6 +129,7 @@ interface ListedFields {
     | 'queues.announcement.note'
     | 'queues.announcement.occurrence'
     | 'queues.announcement.status'
+    | 'queues.announcement.wasOnlyListed'
     | 'queues.announcement.zone'
     | 'queues.isMissed'
     | 'queues.isUndelivered'

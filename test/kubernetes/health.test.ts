@@ -3,7 +3,7 @@
  * hit every other test, so ci.sh runs this file alone. The file leaves the cluster with node-1 to node-3 in working order.
  */
 import { join } from 'node:path';
-import type { Finding, NodesResponse } from '@starling/contract';
+import type { Finding, NodesResponse, WorkloadsResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Chat, openChat } from './support/chat.js';
 import {
@@ -203,6 +203,20 @@ describe.skipIf(skipReason !== '')(`a cluster whose services fail${skipReason}`,
     expect(
       chat.texts.filter((text) => /DNS|resolve names|API server|Service addr|not monitored|Kubernetes/.test(text)),
     ).toEqual([]);
+  });
+
+  it('the API lists the workloads, and reads the cordon of a machine', async () => {
+    const get = async (path: string): Promise<unknown> => {
+      await network();
+      return (await fetch(`${forward?.origin}${path}`)).json();
+    };
+    await until('shop/pay is listed', async () => {
+      const { state, workloads } = (await get('/v1/workloads')) as WorkloadsResponse;
+      return workloads.some(({ name, desired }) => name === 'pay' && desired === 2) ? null : state;
+    });
+    await kubectl(['cordon', 'node-3']);
+    const scheduling = await get('/v1/scheduling?node=node-3').finally(() => kubectl(['uncordon', 'node-3']));
+    expect(scheduling).toMatchObject({ state: 'read', isCordoned: true });
   });
 
   describe.concurrent('with a different fault on each machine', () => {
