@@ -473,6 +473,7 @@ groups:
         for: 1m
         labels:
           severity: "{{ $labels.severity }}"
+          cause: mount-unusable
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: "`findmnt <mount point>` names the server or the device. Check that server, and the network path to it."

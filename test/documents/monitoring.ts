@@ -12,6 +12,7 @@ const chart = join(import.meta.dirname, '..', '..', 'charts', 'starling');
 const jobs = 'job=~"starling|starling-network"';
 
 interface Alert {
+  readonly labels?: Readonly<Record<string, string>>;
   readonly alert: string;
   readonly expr: string;
   readonly for: string;
@@ -40,6 +41,8 @@ function splitByCause([general, ...others]: readonly Alert[]): Alert[] {
     alert: alertNameOf(name),
     expr: general.expr.replace(selector, `cause="${name}"`),
     description: advice,
+    // Two rules with one alert name need different labels.
+    ...(name === 'mount-unusable' && { labels: { cause: name } }),
   }));
   return [{ ...general, expr: rest }, ...others, ...alerts];
 }
@@ -52,11 +55,11 @@ export function alertRules(names: 'shared' | 'cause'): string {
     .replaceAll(/\(job,\s+(?=(?:node|id|zone|kubernetes_node)\b)/g, '(');
   const { records, alerts } = parse(text) as { readonly records: readonly object[]; readonly alerts: readonly Alert[] };
   const rules = (names === 'cause' ? splitByCause(alerts) : alerts).map(
-    ({ alert, expr, for: duration, severity, summary, description }) => ({
+    ({ alert, expr, for: duration, severity, labels, summary, description }) => ({
       alert,
       expr,
       for: duration,
-      labels: { severity },
+      labels: { severity, ...labels },
       annotations: { summary, description },
     }),
   );

@@ -165,7 +165,7 @@ it('an NFS mount that hangs is one message with the blocked path to its server',
   const server = { services: [{ name: 'nfs-server', ports: [2_049] }] };
   const fleet = await Fleet.start({ machines: hosts(2, (number) => (number === 2 ? client : server)), warmUp: '4m' });
   fleet.network.impair({ from: ['host-2'], to: ['host-1'], port: 2_049 });
-  fleet.machine('host-2').files.failures.set('/srv/nfs', 'ETIMEDOUT');
+  fleet.machine('host-2').files.failures.set('/srv/nfs', 'it does not answer');
   await fleet.run('3m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/host-2 cannot reach port 2049.*\/srv\/nfs on host-2/s)]);
 });

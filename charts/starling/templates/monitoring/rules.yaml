@@ -17,6 +17,8 @@
 {{- range $name, $cause := $causes }}
 {{- if not (has $name (trimAll "\"" (trimPrefix "cause!~" $others) | splitList "|")) }}
 {{- $own := dict "alert" $cause.alert "expr" (replace $others (printf "cause=%q" $name) $general.expr) "description" (default $general.description $cause.advice) }}
+{{- /* Two rules with one alert name need different labels. */}}
+{{- if eq $name "mount-unusable" }}{{ $_ := set $own "labels" (dict "cause" $name) }}{{ end }}
 {{- $byCause = append $byCause (merge $own $general) }}
 {{- end }}
 {{- end }}
@@ -39,7 +41,7 @@ spec:
           expr: {{ .expr | trim | quote }}
           for: {{ .for }}
           labels:
-            {{- mergeOverwrite (dict "severity" .severity) (deepCopy (default dict $rules.alertLabels)) | toYaml | nindent 12 }}
+            {{- mergeOverwrite (dict "severity" .severity) (default dict .labels) (deepCopy (default dict $rules.alertLabels)) | toYaml | nindent 12 }}
           annotations:
             summary: {{ .summary | quote }}
             description: {{ .description | trim | quote }}

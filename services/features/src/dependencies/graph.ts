@@ -37,8 +37,10 @@ export const dependencyGraph: GraphSource = (view) => {
   const usualNeedsOf = ({ type, node, name }: Subject): Need[] => {
     if (type === 'unit') return usesOf(node, name).flatMap((use) => needOf(node, use));
     // The kernel does not tell which mount uses a connection, so only a mount that hangs is taken for a network mount.
-    if (type === 'disk' && isUnusableMount(view, node, name))
-      return usesOf(node).flatMap((use) => (fileServerPorts.includes(use.port) ? needOf(node, use) : []));
+    if (type === 'disk' && isHangingMount(view, node, name)) {
+      const uses = usesOf(node).filter(({ port }) => fileServerPorts.includes(port));
+      return uses.flatMap((use) => needOf(node, use)).map((need) => ({ ...need, isClaimed: uses.length > 1 }));
+    }
     if (type !== 'port' || name === String(sshPort)) return [];
     // An unnamed program may be the service behind any port of its machine, except a port that such programs use.
     const unnamed = usesOf(node, unnamedUnit);
@@ -57,9 +59,11 @@ export const dependencyGraph: GraphSource = (view) => {
   };
 };
 
-function isUnusableMount({ nodes }: FinderView, node: NodeId, mountpoint: string): boolean {
+function isHangingMount({ nodes }: FinderView, node: NodeId, mountpoint: string): boolean {
   const { conditions = [] } = nodes.find(({ id }) => id === node) ?? {};
-  return conditions.some(({ id }) => id === `mount-unusable:mount:${mountpoint}`);
+  return conditions.some(
+    ({ id, text }) => id === `mount-unusable:mount:${mountpoint}` && text.includes('does not answer'),
+  );
 }
 
 function unitsOf({ units }: Use): readonly string[] {

@@ -1,5 +1,6 @@
 /** Makes one failing disk one incident, and gives one filling disk one forecast. */
 import type { Finding } from '@starling/contract';
+import { isAboutInodes } from '../base/graph/blame.js';
 import { type GraphPart, type Need, parseSubject, type SubjectId, subjectId } from '../base/graph/subject.js';
 import { causeOf } from '../causes.js';
 import { completeFinding, type FinderView } from '../finder.js';
@@ -37,7 +38,9 @@ export function withOneForecast(all: readonly Finding[]): readonly Finding[] {
     forecasts.includes(finding.cause) ? { ...finding, about: forecastSubjectOf(finding) } : finding,
   );
   const confirmed = new Set(
-    findings.flatMap(({ cause, about }) => (causeOf(cause).covers?.includes('filesystem-filling') ? about : [])),
+    findings
+      .filter((finding) => !isAboutInodes(finding))
+      .flatMap(({ cause, about }) => (causeOf(cause).covers?.includes('filesystem-filling') ? about : [])),
   );
   const growing = new Set(findings.flatMap(({ cause, about }) => (cause === 'disk-growing' ? about : [])));
   return findings.flatMap((finding) => {

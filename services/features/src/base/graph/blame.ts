@@ -60,13 +60,15 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
   const faultsAt = spreadFaults(placed, graph);
   const order = new Map(placed.map((finding, i) => [finding, i]));
   const leads = leadsBySubject(placed);
+  const alertingCovers = placed.filter(({ cause, isQuiet }) => isQuiet !== true && causeOf(cause).covers !== undefined);
   const candidates = new Map<Finding, Fault[]>();
   for (const finding of placed) {
     const lead = leads.get(finding.about) ?? finding;
     const below = (faultsAt.get(finding.about ?? '') ?? []).filter(
       ({ cause, isHearsay }) => cause.about !== finding.about && isHearsay !== true,
     );
-    const beside = lead === finding ? [] : [{ cause: lead, doubt: 0, isRemote: false }];
+    const covering = alertingCovers.filter((other) => covers(other, finding));
+    const beside = lead === finding ? [] : [lead, ...covering].map((cause) => ({ cause, doubt: 0, isRemote: false }));
     candidates.set(
       finding,
       [...beside, ...below].flatMap((fault) => inTimeFor(finding, fault) ?? []),
@@ -99,7 +101,13 @@ function leadsBySubject(findings: readonly Finding[]): Map<SubjectId | undefined
 }
 
 function covers(finding: Finding, other: Finding): boolean {
-  return finding.about === other.about && causeOf(finding.cause).covers?.includes(other.cause) === true;
+  const isListed = finding.about === other.about && causeOf(finding.cause).covers?.includes(other.cause) === true;
+  return isListed && isAboutInodes(finding) === isAboutInodes(other);
+}
+
+/** The inodes and the space of a file system are one subject, but two resources. */
+export function isAboutInodes({ id }: Finding): boolean {
+  return /^(?:inodes-used:|running-out:inodes on )/.test(id);
 }
 
 /** Returns true if the first finding covers the second, and one of them is a forecast, which may be hours older. */

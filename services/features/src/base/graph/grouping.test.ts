@@ -89,6 +89,8 @@ describe('the cause of an incident', () => {
     const forecast = stage('running-out', -300);
     const full = stage('filesystem-full', 0);
     expect(rolesOf(notice, forecast, full)).toEqual(['affected', 'cause', 'affected']);
+    expect(rolesOf(forecast, stage('inodes-used', 0))).toEqual([undefined, undefined]);
+    expect(rolesOf(forecast, full, stage('mount-unusable', 60))).toEqual(['cause', 'affected', undefined]);
     expect(rolesOf(notice, full)).toEqual(['affected', 'cause']);
     expect(rolesOf(notice, forecast, { ...full, severity: 'critical' })).toEqual(['affected', 'affected', 'cause']);
   });
