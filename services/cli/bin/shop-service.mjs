@@ -31,7 +31,9 @@ setInterval(() => {
 }, 2_000).unref();
 
 process.title = NAME;
-createServer({ keepAliveTimeout: 60_000 }, async (_request, response) => {
-  if (await placeOrder()) response.end(`ok: order ${orders}\n`);
-  else response.writeHead(503).end('no upstream server answers\n');
+createServer({ keepAliveTimeout: 60_000 }, (_request, response) => {
+  void placeOrder().then((isPlaced) => {
+    if (isPlaced) response.end(`ok: order ${orders}\n`);
+    else response.writeHead(503).end('no upstream server answers\n');
+  });
 }).listen(Number(PORT), ADDRESS);
