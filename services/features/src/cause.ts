@@ -34,8 +34,8 @@ export interface Cause {
    */
   readonly effect?: 'stops' | 'impairs' | 'impairs-if-critical';
   /**
-   * The causes that only tell more about this fault if they have the same subject, as a full disk does about its forecast.
-   * Such a finding is a victim of this finding, and so sends no message, until it becomes critical.
+   * A finding with one of these causes and the same subject is a victim of this finding until it becomes critical. So a
+   * disk that crosses its warning threshold sends no second message after its forecast.
    */
   readonly covers?: readonly string[];
   /** True if the fault usually has a deeper cause, as a failed check has. Its first message waits briefly for evidence. */

@@ -53,7 +53,6 @@ export const membershipFeature: Feature<typeof settings> = {
     retireSelf,
   }) => {
     if (isEphemeral) retireSelf();
-    publishStalls({ clock, scheduler, publish });
     /** The records that this node has rejected recently, counted by reason. `lastMs` is on the monotonic clock. */
     const rejections = new Map<RejectionReason, RejectionSeries & { readonly lastMs: number }>();
     const isRecent = ({ lastMs }: { readonly lastMs: number }): boolean =>
@@ -61,6 +60,7 @@ export const membershipFeature: Feature<typeof settings> = {
     const outageCounter = new OutageCounter(
       (ids) => new Map(network.statuses().flatMap(({ id, incarnation }) => (ids.has(id) ? [[id, incarnation]] : []))),
     );
+    publishStalls({ clock, scheduler, publish }, (nowMs) => outageCounter.onStall(nowMs));
     /** Why a peer rejected this node's last attempt to connect. Reset to null when any record arrives from a peer. */
     let refusal: string | null = null;
     return {
@@ -106,7 +106,10 @@ export const membershipFeature: Feature<typeof settings> = {
 };
 
 /** Publishes when a periodic task ran seconds too late. The task shares the wake-ups of the keep-alives. */
-function publishStalls({ clock, scheduler, publish }: Pick<FeatureContext, 'clock' | 'scheduler' | 'publish'>): void {
+function publishStalls(
+  { clock, scheduler, publish }: Pick<FeatureContext, 'clock' | 'scheduler' | 'publish'>,
+  onStall: (nowMs: number) => void,
+): void {
   let stalls: readonly Stall[] = [];
   let previousRunMs: number | undefined;
   scheduler.every(limits.tickMs, () => {
@@ -114,6 +117,7 @@ function publishStalls({ clock, scheduler, publish }: Pick<FeatureContext, 'cloc
     const durationMs = monotonicMs - (previousRunMs ?? monotonicMs) - limits.tickMs;
     previousRunMs = monotonicMs;
     if (durationMs < stallLimits.minMs || durationMs > stallLimits.maxMs) return;
+    onStall(monotonicMs);
     stalls = [...stalls, { atMs: wallMs, durationMs }].slice(-stallLimits.maxPublished);
     publish(stallsKind, stalls, { isUrgent: true });
   });

@@ -28,9 +28,15 @@ export class OutageCounter {
   #outage: Outage | null = null;
   #outages = noOutages;
   #lastEndMs = 0;
+  #stalledAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(incarnationsOf: (nodes: ReadonlySet<NodeId>) => ReadonlyMap<NodeId, number | undefined>) {
     this.#incarnationsOf = incarnationsOf;
+  }
+
+  /** Notes that a stall of this process has just ended. The peers that the stall has lost are no fault of the network. */
+  onStall(nowMs: number): void {
+    this.#stalledAtMs = nowMs;
   }
 
   /** Handles a gossip event. Returns the new outage count to publish, or null if the count is unchanged. */
@@ -68,6 +74,7 @@ export class OutageCounter {
     if (outage.incarnations.get(origin) !== bundle.incarnation || nowMs - ageMs < outage.since.monotonicMs) return null;
     const { count, sinceMs } = this.#outages;
     this.#outage = null;
+    if (Math.abs(outage.since.monotonicMs - this.#stalledAtMs) < lostTogetherMs) return null;
     this.#lastEndMs = nowMs;
     return (this.#outages = { count: count + 1, sinceMs: count > 0 ? sinceMs : Math.round(outage.since.wallMs) });
   }
