@@ -68,7 +68,8 @@ describe.skipIf(helmSkipReason !== '')(`monitoring.enabled${helmSkipReason}`, ()
     expect(names).toEqual(
       expect.arrayContaining(['StarlingRaidDegraded', 'StarlingBackupOld', 'StarlingQueueLong', 'StarlingFinding']),
     );
-    expect(new Set(names).size).toBe(names.length);
+    // A mount that hangs keeps the name under which release 0.2.0 reported it.
+    expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual(['StarlingSourceFailed']);
     expect(alertsWith('--set', 'monitoring.rules.enabled=true').map(({ alert }) => alert)).not.toContain(
       'StarlingRaidDegraded',
     );

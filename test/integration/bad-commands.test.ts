@@ -48,7 +48,7 @@ describe('A command', () => {
     ['with an unknown action', ['notify', 'all'], 2, 'Allowed choices are test'],
     ['that starts a node without settings', ['node'], 78, 'STARLING_TRUST_DIR must be set'],
     ['that starts a gateway with an invalid setting', ['gateway', '--log-level', 'loud'], 78, 'loud'],
-    ['without its argument', ['kill'], 2, 'kill needs the name of one node'],
+    ['without its argument', ['kill'], 2, 'kill needs a node, such as node-3'],
     ['with an invalid number', ['cluster', '--nodes', 'many'], 2, '--nodes takes a whole number'],
     ['with a ratio out of bounds', ['cluster', '--ratio', '2'], 2, '--ratio takes a number above 0'],
     [

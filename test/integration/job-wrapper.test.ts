@@ -26,8 +26,16 @@ async function run(script: string, job: string): Promise<{ output: string; file:
 }
 
 const wrapper = `${starling} job backup --`;
-/** Prints each signal, and ends at SIGALRM. The wrapper passes signals on in order, so a duplicate would come before the end. */
-const listener = `sh -c 'for s in INT QUIT TERM USR1; do trap "echo $s; touch ready" $s; done; trap "exit 3" ALRM; mkfifo pipe; exec 3<>pipe; touch ready; while :; do read x <&3; done'`;
+/**
+ * Prints each signal, and ends at SIGALRM. The wrapper passes signals on in order, so a duplicate would come before the end.
+ * The listener is no shell, because a shell misses a signal that arrives just before it blocks.
+ */
+const listener = `${process.execPath} -e '
+  const ready = () => fs.writeFileSync("ready", "");
+  for (const name of ["INT", "QUIT", "TERM", "USR1"]) process.on("SIG" + name, () => { console.log(name); ready(); });
+  process.on("SIGALRM", () => process.exit(3));
+  setTimeout(() => process.exit(4), 170_000);
+  ready();'`;
 /** Starts the listener in its own process group. The second `started` waits until the wrapper passes signals on. */
 const startListener = `set -m; $JOB ${listener} & set +m; started; kill -USR1 $!; started;`;
 const endListener = 'kill -ALRM $!; wait -f $! 2>/dev/null; echo "exit code $?"';
