@@ -47,9 +47,10 @@ const monitors =
     ? ['podMonitor', 'networkMonitor', 'rules'].map((object) => `monitoring.${object}.enabled=true`)
     : [];
 
-/** A second process under a copy of the node's key, for a while. */
+/** Starts a second process under a copy of the node's key. The process runs until the test ends it, for 150 s at most. */
 const useIdentityTwice = `cp -r /var/lib/starling /tmp/copy && chmod -R go= /tmp/copy && STARLING_DATA_DIR=/tmp/copy STARLING_LISTEN=0.0.0.0:9750 \
-  STARLING_API_LISTEN=127.0.0.1:9751 STARLING_METRICS_LISTEN=127.0.0.1:9752 timeout 20 node services/node/dist/main.js`;
+  STARLING_API_LISTEN=127.0.0.1:9751 STARLING_METRICS_LISTEN=127.0.0.1:9752 \
+  sh -c 'echo $$ >/tmp/thief.pid && exec timeout 150 node services/node/dist/main.js'`;
 
 let notes = '';
 let completeMs = Infinity;
@@ -273,7 +274,9 @@ describe.skipIf(browserSkipReason !== '')(`the page, by port-forward${browserSki
 
 describe.skipIf(monitoringSkipReason !== '')(`an alert of Prometheus${monitoringSkipReason}`, () => {
   it('fires when one identity is used twice', async () => {
-    const thief = kubectl(['--namespace', namespace, 'exec', `${release}-4`, '--', 'sh', '-c', useIdentityTwice]);
+    const inPod = (script: string) =>
+      kubectl(['--namespace', namespace, 'exec', `${release}-4`, '--', 'sh', '-c', script]).catch(() => undefined);
+    const thief = inPod(useIdentityTwice);
     try {
       await waitUntil(
         'the alert fires',
@@ -288,7 +291,8 @@ describe.skipIf(monitoringSkipReason !== '')(`an alert of Prometheus${monitoring
         120_000,
       );
     } finally {
-      await thief.catch(() => undefined);
+      await inPod('kill "$(cat /tmp/thief.pid)"');
+      await thief;
     }
   });
 });
