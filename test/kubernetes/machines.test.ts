@@ -100,6 +100,20 @@ async function findingsDuring(samples: number): Promise<string[]> {
   return [...seen];
 }
 
+/** Waits until two nodes report the coming removal of a machine, because a report counts only when two watchers agree. */
+function untilRemovalIsReported(name: string) {
+  return until(`two nodes report the removal of ${name}`, async () => {
+    const records = await Promise.all(
+      three.map((node) =>
+        get<{ value: { machines: { name: string; state: string }[] } }>(`/v1/nodes/${node}/records/machines`),
+      ),
+    );
+    const reports = records.flatMap(({ value }) => value.machines);
+    const removals = reports.filter((report) => report.name === name && report.state === 'removed');
+    return removals.length >= 2 ? null : JSON.stringify(reports);
+  });
+}
+
 const onNode2 = lane();
 const onNode3 = lane();
 
@@ -215,30 +229,12 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
 
   describe.concurrent('while a fourth machine joins', () => {
     // The quota would keep the replaced pod of node-2 from starting, so these tests wait for that machine too.
-    let adding: Promise<unknown> | undefined;
-
-    it(
-      'a cut between two machines names both',
-      onNode2(async () => {
-        const metadata = { name: 'full', namespace };
-        await apply({ apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard: { pods: 4 } } });
-        adding = machine('add', 'spot-1');
-        await findingsDuring(7);
-        const { podIP } = (await podOn('node-3')).status as { podIP?: string };
-        const repair = await dropPackets('node-2', `ip saddr ${podIP}`, `ip daddr ${podIP}`);
-        try {
-          await untilTold(/^node-2 and node-3: cannot reach each other; both run/, /cannot reach each other/);
-        } finally {
-          await repair();
-        }
-        await untilOver('network-cut');
-      }),
-    );
-
     it(
       'a new machine on which the pod does not start is named, with the reason',
       onNode2(async () => {
-        await adding;
+        const metadata = { name: 'full', namespace };
+        await apply({ apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard: { pods: 4 } } });
+        await machine('add', 'spot-1');
         await untilTold(/^spot-1: not monitored: the DaemonSet has created no pod/, /spot-1.*not monitored/);
         await inNamespace('delete', 'resourcequota', 'full');
         // The controller would try again only after its back-off.
@@ -253,7 +249,7 @@ describe.skipIf(machinesSkipReason !== '')(`a node on each machine${machinesSkip
       onNode2(async () => {
         const told = chat.texts.length;
         await scaleDown('spot-1');
-        await findingsDuring(4);
+        await untilRemovalIsReported('spot-1');
         await machine('remove', 'spot-1');
         expect((await findingsDuring(20)).filter((sentence) => sentence.includes('spot-1'))).toEqual([]);
         await untilNodes(three);

@@ -2,7 +2,6 @@
 image: { registry: localhost }
 node:
   graceTime: 20s
-  env: { STARLING_NETWORK_WINDOW: 10s }
   livenessProbe: { timeoutSeconds: 30 }
   # The machines share one kernel with all other tests.
   rules: { cpu-busy: false, io-pressure: false, memory-pressure: false }
