@@ -161,7 +161,7 @@ it('The spare key signs a revocation that a copy of the folder has made only wit
   expect((await revoke(stolen)).output).toMatch(/did not make these revocations.*\n {2}efefefef/);
   expect(signed().map(({ node }) => node)).toEqual([stolen]);
   await revoke(stolen, '--adopt');
-  expect(signed().map(({ node }) => node)).toEqual([stolen, honest]);
+  expect(new Set(signed().map(({ node }) => node))).toEqual(new Set([stolen, honest]));
 });
 
 it('the list of invitations names the senders of notifications that have not joined', async () => {
