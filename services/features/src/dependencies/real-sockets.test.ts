@@ -37,8 +37,9 @@ describe.runIf(hasSs).each(loopbacks)('a connection to %s', (address) => {
 
     const flows = sortIntoFlows((await readTcpSockets(machine)) ?? [], new Set());
     const flow = { address, port, clientPorts: new Set([client.localPort ?? 0]) };
+    // Other programs may have used the same port on another address.
     for (const side of [flows.incoming, flows.outgoing])
-      expect(side.filter((each) => each.port === port)).toMatchObject([flow]);
+      expect(side.filter((each) => each.address === address && each.port === port)).toMatchObject([flow]);
     expect(attempts).toEqual([[address, port]]);
     expect(await readOwnedSockets(machine, [flow])).toMatchObject([
       { address, port, controlGroup: expect.stringMatching(/^\//) },
