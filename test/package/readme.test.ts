@@ -90,12 +90,25 @@ async function waitForAnswer(path: string, expected: RegExp): Promise<void> {
   await eventually(() => `${path} matches ${expected}, but is ${answer}`, isReached, deadlineMs, 500);
 }
 
+/** Repeats a command that only reads, because a node that joins or dies changes the probers of a check for a moment. */
+function repeatUntilShown({ command, output }: ReadmeStep): Promise<ReturnType<typeof startShell>> {
+  let shown = '';
+  const runOnce = async () => {
+    const shell = startShell(command);
+    await shell.exitCode;
+    shown = shell.output();
+    return output.test(shown) && shell;
+  };
+  return eventually(() => `${command} shows ${output}, but shows ${shown}`, runOnce, deadlineMs, 500);
+}
+
 /** Returns what each command has printed until the end of the last one. */
 async function runSteps(steps: readonly ReadmeStep[]): Promise<string[]> {
   const outputs: (() => string)[] = [];
-  for (const { command, output, exitCode = 0, waitsFor } of steps) {
+  for (const step of steps) {
+    const { command, output, exitCode = 0, waitsFor } = step;
     if (waitsFor !== undefined) await waitForAnswer(waitsFor.path, waitsFor.answer);
-    const shell = startShell(command);
+    const shell = waitsFor === undefined ? startShell(command) : await repeatUntilShown(step);
     if (command.startsWith('npm start')) await eventually(shell.output, () => output.test(shell.output()), deadlineMs);
     else expect(await shell.exitCode, `${command}\n${shell.output()}`).toBe(exitCode);
     expect(shell.output(), command).toMatch(output);

@@ -10,7 +10,7 @@ export interface ReadmeStep {
   readonly output: RegExp;
   /** The expected exit code; by default 0. */
   readonly exitCode?: number;
-  /** The step waits until the API of the cluster answers `path` with a text that matches `answer`. */
+  /** The step only reads. It waits until the API of the cluster answers `path` with a text that matches `answer`. */
   readonly waitsFor?: { readonly path: string; readonly answer: RegExp };
 }
 
