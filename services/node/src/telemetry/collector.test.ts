@@ -18,6 +18,7 @@ const one = (name: string): Collected => [{ metric: gauge(name, '1', 0), value: 
 const collector = (name: string, speed: Collector['speed'], collect: () => unknown = () => one(name)) =>
   ({ name, description: '', speed, open: () => collect }) as Collector;
 const open = (options: TelemetryOptions) => telemetryAt(machine.root, options);
+const openWithTimers = (options: TelemetryOptions) => openTelemetry(readerAt(machine.root), options);
 const failed = (name: string) => `starling.source.failed{kind="collector",source="${name}"}`;
 const readAll = async (telemetry: Telemetry) => [...telemetry.read(), ...(await telemetry.readSlow())];
 
@@ -76,7 +77,7 @@ it('a collector that has never answered is neither well nor failed at first', as
 it('a collector that hangs delays one reading, is not started again, and fails at its deadline', async () => {
   vi.useFakeTimers();
   const hang = vi.fn(() => new Promise(() => undefined));
-  const telemetry = open({ collectors: [collector('a', 'slow', hang), collector('b', 'slow')] });
+  const telemetry = openWithTimers({ collectors: [collector('a', 'slow', hang), collector('b', 'slow')] });
   const first = telemetry.readSlow();
   await vi.advanceTimersByTimeAsync(2_500);
   expect(valuesOf(await first)).toMatchObject({ b: 1 });
@@ -89,7 +90,7 @@ it('a collector that hangs delays one reading, is not started again, and fails a
 it('a collector that answers late has its values in the next reading', async () => {
   vi.useFakeTimers();
   const late = collector('a', 'slow', () => new Promise((resolve) => setTimeout(resolve, 4_000, one('a'))));
-  const telemetry = open({ collectors: [late] });
+  const telemetry = openWithTimers({ collectors: [late] });
   void telemetry.readSlow();
   await vi.advanceTimersByTimeAsync(4_000);
   expect(valuesOf(await telemetry.readSlow())).toMatchObject({ a: 1 });

@@ -28,8 +28,11 @@ export function readerAt(root = '', ownRoot = root): Reader {
   return openMachine({ host, root, clock, scheduler: new TimerScheduler(clock, startSystemTimer) });
 }
 
+/** The monotonic time stands still, so that a reading waits for each source however slow the test's machine is. */
 export function telemetryAt(root = '', options: TelemetryOptions = {}): Telemetry {
-  return openTelemetry(readerAt(root), options);
+  const clock = { now: () => ({ monotonicMs: 0, wallMs: Date.now() }) };
+  const scheduler = new TimerScheduler(clock, () => ({ cancel: () => undefined }));
+  return openTelemetry(openMachine({ host: readerAt(root).host, root, clock, scheduler }), options);
 }
 
 export class Machine {
