@@ -203,12 +203,14 @@ describe('a stream', () => {
     const snapshot = await nextMessage<SnapshotMessage>(socket);
     expect(snapshot).toMatchObject({ type: 'snapshot', cluster: 'starling' });
     expect(contractError(schemas.snapshotMessage, snapshot)).toBeNull();
-    const next = nextMessage<SnapshotMessage>(socket);
+    // A frame with only the statistics of the peers may be on its way already.
+    const messages: SnapshotMessage[] = [];
+    socket.on('message', (raw: Buffer) => messages.push(JSON.parse(raw.toString('utf8')) as SnapshotMessage));
     rig.view.onEvent(
       { type: 'member-changed', origin: other, state: 'suspect', previous: 'alive', incarnation: 1 },
       clock.now(),
     );
-    const changes = await next;
+    const changes = await eventually('a changed node', () => messages.find(({ nodes }) => nodes.length > 0));
     expect(contractError(schemas.changesMessage, changes)).toBeNull();
     expect(changes.nodes).toMatchObject([{ id: other, state: 'suspect' }]);
     const resumed = await nextMessage<SnapshotMessage>(rig.stream(`?resume=${snapshot.session}:${snapshot.sequence}`));
@@ -236,10 +238,12 @@ describe('a stream', () => {
   });
 
   it('is refused while too many are open', async () => {
-    const sockets = Array.from({ length: apiLimits.maxStreams }, () => rig.stream());
-    await Promise.all(sockets.map(nextMessage));
+    // The streams open one by one, because the unfinished handshakes of one address share a budget of CPU time.
+    const first = rig.stream();
+    await nextMessage(first);
+    for (let open = 1; open < apiLimits.maxStreams; open++) await nextMessage(rig.stream());
     expect(await waitForRefusal(rig.stream())).toBe(503);
-    sockets[0]?.close();
+    first.close();
     await eventually('a stream to end', () => rig.api.streams < apiLimits.maxStreams);
     expect((await nextMessage<SnapshotMessage>(rig.stream())).type).toBe('snapshot');
   });
