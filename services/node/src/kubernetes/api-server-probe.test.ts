@@ -1,6 +1,6 @@
 import { type AddressInfo, createServer } from 'node:net';
 import { KubeConfig } from '@kubernetes/client-node';
-import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { FakeKubernetesApi } from '../../../../test/support/kubernetes-api.js';
 import { apiServerProbe } from './api-server-probe.js';
 
@@ -29,7 +29,11 @@ it.each([
 });
 
 it('the probe tells a server that hangs from an address at which nothing listens', async () => {
-  const server = createServer((socket) => socket.on('error', () => undefined).resume());
+  // The first request's time ends when the server has got its first bytes, however long the connection takes.
+  const deadline = new AbortController();
+  const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValueOnce(deadline.signal);
+  onTestFinished(() => timeout.mockRestore());
+  const server = createServer((socket) => socket.on('error', () => undefined).on('data', () => deadline.abort()));
   onTestFinished(() => void server.close());
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const endpoint = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
@@ -38,8 +42,9 @@ it('the probe tells a server that hangs from an address at which nothing listens
     { name: 'cluster', server: `https://127.0.0.1:${endpoint.port}`, skipTLSVerify: false },
     { name: 'pod' },
   );
-  const hanging = apiServerProbe(config, 1_500);
+  const hanging = apiServerProbe(config, 20_000);
   expect(await hanging.request()).toEqual({ ok: false, stage: 'answer', reason: 'no answer' });
+  expect(timeout).toHaveBeenCalledWith(20_000);
   server.close();
   expect(await hanging.request()).toEqual({ ok: false, stage: 'connect', reason: 'connection refused' });
 });

@@ -63,13 +63,13 @@ describe('an upgrade request', () => {
     ['resets the connection', (socket: net.Socket) => socket.resetAndDestroy()],
     ['does not read the response', (socket: net.Socket) => socket.pause()],
   ])('is cleaned up if the client %s', async (_what, misbehave) => {
-    server.setTimeout(50);
-    const ended = new Promise((resolve) =>
-      server.once('connection', (socket: net.Socket) => socket.on('close', resolve)),
-    );
+    const connected = new Promise<net.Socket>((resolve) => server.once('connection', resolve));
     const client = net.connect((server.address() as net.AddressInfo).port, host).on('error', () => undefined);
     client.write(`GET /large HTTP/1.1\r\nHost: ${host}\r\nConnection: Upgrade\r\nUpgrade: h2c\r\n\r\n`);
     await new Promise((resolve) => client.once('readable', resolve));
+    // Only this connection gets a short timeout, and only after its request has been read.
+    const accepted = (await connected).setTimeout(50);
+    const ended = new Promise((resolve) => accepted.on('close', resolve));
     misbehave(client);
     await ended;
     expect(await requestUpgrade('/', 'h2c')).toContain('plain');
