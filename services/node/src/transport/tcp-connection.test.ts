@@ -42,7 +42,8 @@ function openConnection() {
 
 it('pings regularly, whether the peer answers or not', () => {
   const { connection, written } = openConnection();
-  const startMs = performance.now();
+  // Sums of fractions are rounded, so a ping could be due a moment after its interval.
+  const startMs = Math.ceil(performance.now());
   const pingsAfter = (ms: number) => {
     connection.pingIfDue(startMs + ms);
     return written().length;
