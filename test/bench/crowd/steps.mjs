@@ -7,7 +7,8 @@ const mean = (values) => values.reduce((sum, value) => sum + value, 0) / values.
 
 export async function runSteps(crowd, quick) {
   const { nodes } = crowd;
-  const windowMs = quick ? 300 : 60_000;
+  // A node may sleep for up to 500 ms, and no ratio can be computed from a window without CPU time.
+  const windowMs = quick ? 750 : 60_000;
   const last = nodes.length - 1;
   const metricOf = async (node, ...series) => (await node.scrape())(...series);
   const untilIdle = () =>
