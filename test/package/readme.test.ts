@@ -106,9 +106,9 @@ function repeatUntilShown({ command, output }: ReadmeStep): Promise<ReturnType<t
 async function runSteps(steps: readonly ReadmeStep[]): Promise<string[]> {
   const outputs: (() => string)[] = [];
   for (const step of steps) {
-    const { command, output, exitCode = 0, waitsFor } = step;
+    const { command, output, exitCode = 0, waitsFor, isRepeated = false } = step;
     if (waitsFor !== undefined) await waitForAnswer(waitsFor.path, waitsFor.answer);
-    const shell = waitsFor === undefined ? startShell(command) : await repeatUntilShown(step);
+    const shell = isRepeated ? await repeatUntilShown(step) : startShell(command);
     if (command.startsWith('npm start')) await eventually(shell.output, () => output.test(shell.output()), deadlineMs);
     else expect(await shell.exitCode, `${command}\n${shell.output()}`).toBe(exitCode);
     expect(shell.output(), command).toMatch(output);

@@ -10,8 +10,10 @@ export interface ReadmeStep {
   readonly output: RegExp;
   /** The expected exit code; by default 0. */
   readonly exitCode?: number;
-  /** The step only reads. It waits until the API of the cluster answers `path` with a text that matches `answer`. */
+  /** The step waits until the API of the cluster answers `path` with a text that matches `answer`. */
   readonly waitsFor?: { readonly path: string; readonly answer: RegExp };
+  /** Whether the command only reads, and is repeated until it prints `output`. */
+  readonly isRepeated?: boolean;
 }
 
 const findingsWith = (answer: RegExp): NonNullable<ReadmeStep['waitsFor']> => ({ path: '/v1/findings', answer });
@@ -19,20 +21,32 @@ const findingsWith = (answer: RegExp): NonNullable<ReadmeStep['waitsFor']> => ({
 export const demoWalkthrough: readonly ReadmeStep[] = [
   { command: 'npm start', output: /Starting 10 nodes, each connected to 30 %[^]*Open http/ },
   { command: 'npx starling mark "schema 42" --node node-5', output: /^Marked "schema 42" for node-5/ },
-  { command: 'npx starling kill database', output: /^database is killed/ },
-  { command: 'npx starling kill node-7', output: /^node-7 is killed/ },
+  {
+    command: 'npx starling kill database',
+    // A node joins before its first scan has ended, and cannot find the owner of a port that is already closed.
+    waitsFor: { path: '/v1/expectations?node=node-5', answer: /"owner":"database"/ },
+    output: /^database is killed/,
+  },
+  {
+    command: 'npx starling kill node-7',
+    // The step `history` needs a CPU utilization, which the first sample of a node lacks.
+    waitsFor: { path: '/v1/nodes/node-7/history?metric=system.cpu.utilization', answer: /"means":\[[^\]]*\d/ },
+    output: /^node-7 is killed/,
+  },
   { command: 'npx starling pause node-6', output: /^node-6 is paused/ },
   { command: 'npx starling resume node-6', output: /^node-6 is running/ },
   { command: 'npx starling add', output: /^node-11 is starting/ },
   {
     command: 'npx starling checks',
     waitsFor: findingsWith(/shop: down from 3 of 3 places/),
+    isRepeated: true,
     output: /shop: down from 3 of 3 places/,
     exitCode: 3,
   },
   {
     command: 'npx starling status',
     waitsFor: findingsWith(/^(?=.*node-7: missing)(?=.*has stopped listening)/),
+    isRepeated: true,
     output:
       /^(?=[^]*node-7: missing)[^]*node-5: port \d+ \(database\) has stopped listening.*"schema 42" was marked\s+Affected: .*shop/,
     exitCode: 3,
