@@ -91,7 +91,9 @@ async function expectLiveCluster(starling: string, env = environment): Promise<s
   const cluster = start(folder, starling, ['demo', '--nodes', '3', '--port', String(port)], env);
   await eventually(cluster.output, () => cluster.output().includes(`Open ${url}`), startDeadlineMs);
 
-  expect((await getJson<NodesResponse>(`${url}/v1/nodes`))?.counts.alive).toBe(3);
+  // Under load, a node that has joined may be suspect for a moment.
+  const countAlive = async () => (await getJson<NodesResponse>(`${url}/v1/nodes`))?.counts.alive;
+  await expect.poll(countAlive, { timeout: startDeadlineMs, interval: 250 }).toBe(3);
   // Under load, a connection may begin on TCP.
   const usesQuic = async () =>
     (await getJson<PeersResponse>(`${url}/v1/peers`))?.peers.some(({ tcpReason }) => tcpReason === undefined);
