@@ -171,8 +171,8 @@ describe('disks', () => {
 
 describe('disk errors', () => {
   const ofDevice = (name: string, device: string) => `${name}{system.device="${device}"}`;
-  const errorsOf = async () => {
-    const values = valuesOf(publishedOf(await telemetryAt(machine.root).readSlow()));
+  const errorsOf = async (telemetry = telemetryAt(machine.root)) => {
+    const values = valuesOf(publishedOf(await telemetry.readSlow()));
     return Object.fromEntries(Object.entries(values).filter(([id]) => id.includes('system.device')));
   };
 
@@ -203,12 +203,14 @@ describe('disk errors', () => {
     });
   });
 
-  it('include an inactive array, but not a container, which is never active', async () => {
+  it('include an array that stays inactive, but not a container, which is never active', async () => {
     for (const [i, metadata] of ['1.2', 'external:/md2/0', 'external:imsm', 'external:ddf'].entries()) {
       machine.write(`sys/block/md${i}/md/array_state`, 'inactive\n');
       machine.write(`sys/block/md${i}/md/metadata_version`, `${metadata}\n`);
     }
-    expect(await errorsOf()).toEqual({
+    const telemetry = telemetryAt(machine.root);
+    expect(await errorsOf(telemetry)).toEqual({});
+    expect(await errorsOf(telemetry)).toEqual({
       [ofDevice('starling.raid.degraded', 'md0')]: 1,
       [ofDevice('starling.raid.degraded', 'md1')]: 1,
     });

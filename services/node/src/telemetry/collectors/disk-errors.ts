@@ -12,12 +12,15 @@ export const diskErrors: Collector = {
   name: 'disk-errors',
   description: 'Errors that ext4 and btrfs have recorded, and arrays of md, btrfs and ZFS that lack a disk',
   speed: 'slow',
-  open: (files) => async () => [
-    ...readExt4(files),
-    ...(await readBtrfs(files)),
-    ...(await readMd(files)),
-    ...(await readZfs(files)),
-  ],
+  open: (files) => {
+    const inactiveArrays = new Set<string>();
+    return async () => [
+      ...readExt4(files),
+      ...(await readBtrfs(files)),
+      ...(await readMd(files, inactiveArrays)),
+      ...(await readZfs(files)),
+    ];
+  },
 };
 
 /** A machine may have hundreds of file systems, so only rules see the healthy ones. */
@@ -58,8 +61,11 @@ async function readBtrfs({ list, readAsync }: Machine): Promise<Measurement[]> {
   return measurements;
 }
 
-async function readMd({ list, readAsync }: Machine): Promise<Measurement[]> {
+/** `inactiveArrays` has the arrays that were inactive at the previous reading, and is updated. */
+async function readMd({ list, readAsync }: Machine, inactiveArrays: Set<string>): Promise<Measurement[]> {
   const measurements: Measurement[] = [];
+  const inactiveBefore = new Set(inactiveArrays);
+  inactiveArrays.clear();
   for (const device of list('/sys/block').filter((name) => name.startsWith('md'))) {
     const missing = parseNumber(await readAsync(`/sys/block/${device}/md/degraded`)) ?? 0;
     // An array that is inactive or without redundancy has no count of missing disks.
@@ -68,6 +74,9 @@ async function readMd({ list, readAsync }: Machine): Promise<Measurement[]> {
     const isDown =
       state === 'inactive' &&
       !/^external:(?:imsm|ddf)$/.test(await readAsync(`/sys/block/${device}/md/metadata_version`));
+    if (isDown) inactiveArrays.add(device);
+    // A healthy array is inactive too while its disks appear one by one, so only a second reading tells a fault.
+    if (isDown && !inactiveBefore.has(device)) continue;
     measurements.push(...degraded(device, Number(missing > 0 || state === 'broken' || isDown)));
   }
   return measurements;
