@@ -64,6 +64,11 @@ export const notificationTimes = {
   maxSuspectWaitMs: 10_000,
   /** The longest wait for evidence of a deeper cause. One second of the promised limit is left for the timer. */
   maxCauseWaitMs: causeWaitMs - 1_000,
+  /**
+   * The longest wait of a warning whose cause is still a suspicion. A confirmed suspicion is critical, so a warning that
+   * did not wait would be followed by a second message seconds later.
+   */
+  maxConfirmationWaitMs: 60_000,
   /** The end of a victim waits this long for the end of its cause, so that programs get both in one request. */
   victimEndMs: 30_000,
 } as const;
@@ -135,7 +140,8 @@ export class NotificationPlan {
       cause.planAsCause(victims, senders.groupsIncidents, senders.routing, nowMs);
       for (const victim of victims) victim.planAsVictim(cause, nowMs);
       const awaitsCause = senders.groupsIncidents && cause.finding.awaitsCause === true;
-      if (awaitsCause || (hasSuspects && isAbsence(cause.finding))) cause.heldAtMs = nowMs;
+      const awaitsOthers = hasSuspects && isAbsence(cause.finding);
+      if (awaitsCause || awaitsOthers || awaitsConfirmation(cause)) cause.heldAtMs = nowMs;
       const readyMs = readyAt(incident);
       if (Number.isFinite(readyMs)) waiting.push({ incident, readyMs });
     }
@@ -258,9 +264,17 @@ function causeReadyAt({ cause, victims }: Incident): number {
   if (cause.isTold) return sinceMs;
   // The hold counts from the first victim, so that a chain of ever deeper causes cannot prolong it.
   const firstMs = victims.reduce((first, { pending }) => Math.min(first, pending?.sinceMs ?? first), sinceMs);
+  return Math.min(Math.max(sinceMs, cause.heldAtMs), firstMs + maxWaitOf({ cause, victims }));
+}
+
+function maxWaitOf({ cause, victims }: Incident): number {
+  if (awaitsConfirmation(cause)) return notificationTimes.maxConfirmationWaitMs;
   const waitsForSuspects = isAbsence(cause.finding) && victims.length === 0;
-  const maxWaitMs = waitsForSuspects ? notificationTimes.maxSuspectWaitMs : notificationTimes.maxCauseWaitMs;
-  return Math.min(Math.max(sinceMs, cause.heldAtMs), firstMs + maxWaitMs);
+  return waitsForSuspects ? notificationTimes.maxSuspectWaitMs : notificationTimes.maxCauseWaitMs;
+}
+
+function awaitsConfirmation({ finding, severity }: ProblemNews): boolean {
+  return finding.suspicion === 'early' && severity === 'warning';
 }
 
 function itemOf({ problem, zone }: ProblemNews, status: MessageItem['status'], note: MessageItem['note']): MessageItem {
