@@ -37,6 +37,51 @@ it('a shortage of memory is the cause of the overload', async () => {
   });
 });
 
+it('CPUs that stay busy add no message to the overload', async () => {
+  const fleet = await Fleet.start({ machines: hosts(3), warmUp: '1m' });
+  const machine = fleet.machine('host-3');
+  machine.install({ name: 'encoder', cpu: machine.cpus }).start();
+  await fleet.run('7m');
+  await stall(fleet, [7, 7, 7, 7, 7, 7, 7, 7]);
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: host-3: overloaded/)]);
+  expect(fleet.findings().find(({ cause }) => cause === 'cpu-busy')).toMatchObject({ role: 'affected' });
+});
+
+it('a leak that makes its machine thrash is one warning, and one more message when it becomes critical', async () => {
+  const fleet = await Fleet.start({ machines: hosts(3), warmUp: '16m' });
+  const machine = fleet.machine('host-3');
+  const leak = machine.install({ name: 'leak', memoryBytes: 0.5 * machine.memoryBytes });
+  leak.start();
+  leak.leakedBytesPerSecond = machine.memoryBytes / 1_000;
+  await fleet.until(() => machine.usedMemoryBytes > 0.92 * machine.memoryBytes);
+  leak.leakedBytesPerSecond = machine.memoryBytes / 30_000;
+  machine.pressure.memory = 0.4;
+  machine.pressure.io = 0.8;
+  await fleet.run('3m');
+  await stall(fleet, [7, 7, 7, 7]);
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: host-3: memory will run out.*leak\.service/)]);
+  expect(fleet.findings().map(({ cause }) => cause)).toEqual(expect.arrayContaining(['io-pressure', 'overloaded']));
+  machine.pressure.memory = 0.9;
+  await fleet.run('3m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: host-3: memory will run out.*leak\.service/)]);
+  leak.leakedBytesPerSecond = 0;
+  Object.assign(machine.pressure, { memory: 0, io: 0 });
+  await fleet.run('6m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved/)]);
+});
+
+it('an earlier overload is not the cause of a leak', async () => {
+  const fleet = await Fleet.start({ machines: hosts(3), warmUp: '16m' });
+  const machine = fleet.machine('host-3');
+  await stall(fleet, [7, 7, 7]);
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: host-3: overloaded/)]);
+  const leak = machine.install({ name: 'leak', memoryBytes: 0.6 * machine.memoryBytes });
+  leak.start();
+  leak.leakedBytesPerSecond = machine.memoryBytes / 1_000;
+  await fleet.run('4m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: host-3: memory will run out/)]);
+});
+
 it('the policy can delay the message about a missing machine, so that two pauses for a snapshot send none', async () => {
   const fleet = await Fleet.start({ machines: hosts(3), warmUp: '1m', policy: { missing: { notifyAfter: '90s' } } });
   await stall(fleet, [40]);

@@ -110,6 +110,36 @@ it('a stalled disk and a suspended volume are one message each, and a miscounted
   ]);
 });
 
+it('a boot ends the stall of a volume, and an array that is being assembled is not degraded', async () => {
+  const fleet = await start(2);
+  const machine = fleet.machine('host-2');
+  replay(machine, 'suspended');
+  await fleet.run('2m');
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining('Disk dm-0 has stalled')]);
+  machine.reboot();
+  await fleet.run('10s');
+  replay(machine, 'healthy');
+  machine.files.write('/sys/block/md0/md/array_state', 'inactive\n');
+  await fleet.until(() => fleet.isAnswering('host-2'));
+  await fleet.run('8s');
+  expect(fleet.findings('host-2').filter(({ isCondition }) => isCondition)).toEqual([]);
+  await fleet.run('1m');
+  expect(fleet.sentences()).toEqual([expect.stringContaining('RAID array md0 is degraded')]);
+});
+
+it('a level that becomes critical takes the place of its forecast, which is not called a cause that has recovered', async () => {
+  const fleet = await Fleet.start({ machines: hosts(2), warmUp: '16m' });
+  const machine = fleet.machine('host-2');
+  const leak = machine.install({ name: 'leak', memoryBytes: 0.65 * machine.memoryBytes });
+  leak.start();
+  leak.leakedBytesPerSecond = machine.memoryBytes / 1_000;
+  await fleet.run('7m');
+  expect(fleet.takeTexts()).toEqual([
+    expect.stringMatching(/^Warning: host-2: memory will run out/),
+    expect.stringMatching(/^Critical: host-2: [\d.]+ % of the memory is in use(?!.*recovered)/),
+  ]);
+});
+
 it('refusals of the kernel are findings, and permanent neighbours are none', async () => {
   const fleet = await start(3, () => ({ prepare, services: [{ name: 'report' }] }));
   const [healthy, flooded, client] = fleet.machines as [Machine, Machine, Machine];
@@ -157,15 +187,17 @@ it('a machine that returns from a power cut does not show its old memory finding
     expect(fleet.findings(name).map(({ cause }) => cause)).not.toContain('memory-used');
 });
 
-it('an NFS mount that hangs is one message with the blocked path to its server', async () => {
+// The mount's finding can come before or after the confirmation that the path is blocked.
+it.for([0, 30])('an NFS mount that hangs %i s before its path fails is one message', async (seconds) => {
   const client = {
     prepare: (host: Machine) => prepare(host, lvm),
     services: [{ name: 'app', calls: ['host-1:2049'] }],
   };
   const server = { services: [{ name: 'nfs-server', ports: [2_049] }] };
   const fleet = await Fleet.start({ machines: hosts(2, (number) => (number === 2 ? client : server)), warmUp: '4m' });
-  fleet.network.impair({ from: ['host-2'], to: ['host-1'], port: 2_049 });
   fleet.machine('host-2').files.failures.set('/srv/nfs', 'it does not answer');
+  await fleet.run(`${seconds}s`);
+  fleet.network.impair({ from: ['host-2'], to: ['host-1'], port: 2_049 });
   await fleet.run('3m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/host-2 cannot reach port 2049.*\/srv\/nfs on host-2/s)]);
 });

@@ -197,7 +197,10 @@ export class ProblemNews {
     // A victim that people know only from the list of an earlier incident has had no message that this cause explains.
     const isNewCause =
       !isTold && victims.some((victim) => victim.isTold && !victim.isListed && victim.problem.state === 'firing');
-    const note = this.#noteOf(untold, isPromoted) ?? (isNewCause ? 'new-cause' : undefined);
+    // A shortage that becomes critical takes the place of its forecast, which has not recovered either.
+    const hasOutlasted =
+      isPromoted && !victims.some((victim) => victim.isAlerting && victim.isTold && !victim.isListed);
+    const note = this.#noteOf(untold, hasOutlasted) ?? (isNewCause ? 'new-cause' : undefined);
     this.#plan({ status: 'begun', keys: [...audienceKeys, ...changes], note, isUpdate: !isFirst, except }, nowMs);
   }
 
@@ -256,9 +259,9 @@ export class ProblemNews {
     return [keys.begun, ...(this.#hasWorsened ? [keys.critical] : []), ...(this.wasSilenced ? [keys.unsilenced] : [])];
   }
 
-  #noteOf(untold: readonly string[], isPromoted: boolean): MessageItem['note'] {
+  #noteOf(untold: readonly string[], hasOutlasted: boolean): MessageItem['note'] {
     if (untold.includes(this.keys.unsilenced)) return 'silence-ended';
-    if (isPromoted) return 'outlasted';
+    if (hasOutlasted) return 'outlasted';
     if (untold.includes(this.keys.lasting)) return 'lasting';
     return !this.isTold && this.#toldAtMs.length === flappingLimits.count - 1 ? 'flapping' : undefined;
   }

@@ -13,7 +13,9 @@ export const resourceCauses: Causes = {
       'inodes-used',
       'zfs-pool-full',
       'memory-used',
+      'memory-pressure',
       'swap-full',
+      'swap-thrashing',
       'kernel-limit',
     ],
     isFaultMetric: true,
@@ -107,6 +109,7 @@ export const resourceCauses: Causes = {
     class: 'machine',
     about: ['memory'],
     effect: 'impairs',
+    covers: ['io-pressure', 'cpu-busy', 'overloaded'],
     phrases: ['is thrashing', 'are thrashing'],
     meaning:
       'The kernel keeps swapping pages both in and out. Kernels with pressure figures report `memory-pressure` instead.',

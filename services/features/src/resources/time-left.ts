@@ -49,10 +49,14 @@ interface Tracked {
 interface Measured extends Pick<Estimate, 'atMs' | 'share' | 'swapShare'> {
   /** True for a disk on which the kubelet deletes unused images. The rule `kubelet-disk-full` notifies if that fails. */
   readonly isCleaned: boolean;
+  /** True if processes wait for the memory. Its share then stays level, because the kernel keeps evicting pages. */
+  readonly isUnderPressure: boolean;
 }
 
 /** A rise of the swap space's used share by this much shows that a leak continues there. */
 const minSwapGrowth = 0.002;
+/** Memory counts as exhausted while processes wait for it during this share of the time. */
+const minMemoryPressure = 0.1;
 
 export class TimeLeft {
   /** The forecasts by resource name. */
@@ -62,6 +66,8 @@ export class TimeLeft {
    * measured again.
    */
   readonly #restoredPeaks: Map<string, Peak>;
+  /** The kernel's total of the time in which processes waited for memory, at the previous update. */
+  #waited: { readonly seconds: number; readonly atMs: number } | undefined;
 
   constructor(peaks: readonly Peak[] = []) {
     this.#restoredPeaks = new Map(peaks.map((peak) => [peak.resource, peak]));
@@ -89,6 +95,7 @@ export class TimeLeft {
     const uptimeSeconds = named('system.uptime')[0]?.value;
     const cleaned = named('starling.kubernetes.disk.utilization').map(({ metric }) => metric.attributes[mountpoint]);
     const isWarmingUp = uptimeSeconds !== undefined && uptimeSeconds < warmUpSeconds;
+    const memoryPressure = this.#memoryPressure(named('starling.pressure.memory.some')[0]?.value ?? 0, nowMs);
     for (const { metric, value: share } of readings) {
       const kind = shareKinds.get(metric.name);
       if (kind === undefined) continue;
@@ -106,7 +113,9 @@ export class TimeLeft {
       entry.forecast.add(share, nowMs);
       // The forecast for the memory follows a leak into the swap space, which then needs no forecast of its own.
       if (resource === 'swap space' && entry.estimate === null && this.#tracked.get('memory')?.estimate) continue;
-      entry.estimate = nextEstimate(entry, { ...kind, from }, { share, atMs: nowMs, swapShare, isCleaned });
+      const isUnderPressure = resource === 'memory' && memoryPressure >= minMemoryPressure;
+      const measured = { share, atMs: nowMs, swapShare, isCleaned, isUnderPressure };
+      entry.estimate = nextEstimate(entry, { ...kind, from }, measured);
     }
     this.#tracked = tracked;
   }
@@ -121,10 +130,17 @@ export class TimeLeft {
       return [{ metric, value: Math.round(last.leftMs / 1_000), reason }];
     });
   }
+
+  /** Returns the share of the time since the previous update in which processes waited for memory. */
+  #memoryPressure(seconds: number, atMs: number): number {
+    const before = this.#waited;
+    this.#waited = { seconds, atMs };
+    return before === undefined ? 0 : (1_000 * (seconds - before.seconds)) / (atMs - before.atMs);
+  }
 }
 
 function nextEstimate({ forecast, estimate: last }: Tracked, kind: ShareKind, measured: Measured): Estimate | null {
-  const { share, atMs, swapShare, isCleaned } = measured;
+  const { share, atMs, swapShare, isCleaned, isUnderPressure } = measured;
   if (last === null && (share < kind.from || share > kind.until)) return null;
   const prediction = forecast.predict(last !== null);
   if (prediction !== null) {
@@ -133,6 +149,8 @@ function nextEstimate({ forecast, estimate: last }: Tracked, kind: ShareKind, me
   }
   if (last === null) return null;
   const isRelieved = share < last.share - reliefShare;
+  // The pressure comes in bursts, so each burst renews the estimate.
+  if (isUnderPressure && !isRelieved) return { ...last, atMs, swapShare };
   if (!isRelieved && atMs - last.atMs <= Math.max(minHoldMs, last.leftMs / 10)) return last;
   const swapGrowth = (swapShare ?? 0) - (last.swapShare ?? 1);
   if (swapGrowth >= minSwapGrowth && share >= kind.from) {

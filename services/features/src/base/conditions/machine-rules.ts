@@ -146,6 +146,7 @@ export const machineRuleCauses: Causes = {
     class: 'machine',
     about: ['memory'],
     effect: 'impairs',
+    covers: ['io-pressure', 'cpu-busy', 'overloaded'],
     phrases: ['waits for memory', 'wait for memory'],
     meaning: 'Processes stall while the kernel reclaims memory or swaps.',
     advice: 'Stop or limit the largest consumer of memory, or add memory.',

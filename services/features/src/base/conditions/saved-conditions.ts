@@ -38,9 +38,11 @@ export const conditionsFile: StateDeclaration<SavedConditions> = {
   }),
 };
 
+const rulesAboutWaiting: readonly string[] = ['disk-stalled', 'mount-unusable', 'io-pressure'];
+
 /**
- * Drops the alerts about the use of memory and CPUs that fired before the machine booted, because the boot has ended that
- * use. An alert about a past event, such as an OOM kill, stays.
+ * Drops the alerts about the use of memory and CPUs, and about waiting for disks, that fired before the machine booted. The
+ * boot has ended the use and the waiting. An alert about a past event, such as an OOM kill, stays.
  */
 export function withoutEarlierLoad({ rules, current }: SavedConditions, bootedAtMs: () => number): SavedConditions {
   const isOver = (alert: Condition | null): boolean => {
@@ -48,7 +50,8 @@ export function withoutEarlierLoad({ rules, current }: SavedConditions, bootedAt
     const { about: [type] = [], rule } = causeOf(ruleOf(alert));
     const isOfLoad = (type === 'memory' || type === 'cpu') && rule?.measure !== 'increase';
     const isForecast = /^running-out:(?:memory|swap space)$/.test(alert.id);
-    return (isOfLoad || isForecast) && alert.sinceMs < bootedAtMs();
+    const isOfWaiting = rulesAboutWaiting.includes(ruleOf(alert));
+    return (isOfLoad || isForecast || isOfWaiting) && alert.sinceMs < bootedAtMs();
   };
   return {
     rules: rules.map((rule) => ({ ...rule, series: rule.series.filter((saved) => !isOver(saved.condition)) })),

@@ -59,16 +59,18 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
   if (placed.length < 2) return new Map();
   const faultsAt = spreadFaults(placed, graph);
   const order = new Map(placed.map((finding, i) => [finding, i]));
-  const leads = leadsBySubject(placed);
   const alertingCovers = placed.filter(({ cause, isQuiet }) => isQuiet !== true && causeOf(cause).covers !== undefined);
+  const leads = leadsBySubject(placed, alertingCovers);
   const candidates = new Map<Finding, Fault[]>();
   for (const finding of placed) {
     const lead = leads.get(finding.about) ?? finding;
     const below = (faultsAt.get(finding.about ?? '') ?? []).filter(
-      ({ cause, isHearsay }) => cause.about !== finding.about && isHearsay !== true,
+      ({ cause, isHearsay }) => cause.about !== finding.about && isHearsay !== true && !followsFrom(cause, finding),
     );
     const covering = alertingCovers.filter((other) => covers(other, finding));
-    const beside = lead === finding ? [] : [lead, ...covering].map((cause) => ({ cause, doubt: 0, isRemote: false }));
+    const beside = [lead, ...covering]
+      .filter(({ about }) => lead !== finding || about !== finding.about)
+      .map((cause) => ({ cause, doubt: cause.about === finding.about ? 0 : probable, isRemote: false }));
     candidates.set(
       finding,
       [...beside, ...below].flatMap((fault) => inTimeFor(finding, fault) ?? []),
@@ -89,20 +91,36 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
   return rootsOf(placed, parents, order);
 }
 
+/** The memory needs its machine, but an overload of that machine follows from a shortage of memory, and never causes it. */
+function followsFrom({ cause }: Finding, { about = '' }: Finding): boolean {
+  return cause === 'overloaded' && parseSubject(about).type === 'memory';
+}
+
 /** Returns the finding that speaks for each subject. `findings` must be in the order of `compareLeads`. */
-function leadsBySubject(findings: readonly Finding[]): Map<SubjectId | undefined, Finding> {
+function leadsBySubject(
+  findings: readonly Finding[],
+  alertingCovers: readonly Finding[],
+): Map<SubjectId | undefined, Finding> {
   const leads = new Map<SubjectId | undefined, Finding>();
   for (const finding of findings) {
-    const lead = leads.get(finding.about);
-    const takesOver = lead?.severity === 'warning' && finding.isQuiet !== true && covers(finding, lead);
-    if (lead === undefined || takesOver) leads.set(finding.about, finding);
+    // A critical level, such as a full disk, says more than its forecast. A pressure swings between its severities, so it
+    // stays behind the forecast, or each swing would be a message about a new cause.
+    const mayYield = finding.severity === 'warning' || causeOf(finding.cause).effect === 'impairs';
+    const yields = mayYield && alertingCovers.some((other) => other.about === finding.about && covers(other, finding));
+    if (!yields && !leads.has(finding.about)) leads.set(finding.about, finding);
   }
   return leads;
 }
 
 function covers(finding: Finding, other: Finding): boolean {
-  const isListed = finding.about === other.about && causeOf(finding.cause).covers?.includes(other.cause) === true;
-  return isListed && isAboutInodes(finding) === isAboutInodes(other);
+  if (finding.node !== other.node || causeOf(finding.cause).covers?.includes(other.cause) !== true) return false;
+  if (finding.about !== other.about) return isAboutWholeMachine(finding) && isAboutWholeMachine(other);
+  return isAboutInodes(finding) === isAboutInodes(other);
+}
+
+/** Returns true for a finding about a machine, or about its memory, its CPUs or all of its disks. */
+function isAboutWholeMachine({ about = '' }: Finding): boolean {
+  return parseSubject(about).name === '';
 }
 
 /** The inodes and the space of a file system are one subject, but two resources. */
