@@ -4,9 +4,11 @@
  * @typedef {object} Case
  * @property {string} name
  * @property {RegExp} [message] The one message that a fault must cause. An ordinary act must cause no message.
+ * @property {boolean} [worsens] Whether the fault may turn from a warning into a critical incident, which is one update.
  * @property {RegExp} [finding] What `starling status` must show about a fault that is meant to send no message.
  * @property {number} [seconds] How long a fault lasts. A fault must outlast the delays of the rules that it could trigger.
  * @property {boolean} [reboots]
+ * @property {RegExp} [outdated] What `starling status` must not show once the host reports again after its reboot.
  */
 
 /**
@@ -25,10 +27,11 @@ export const rounds = [
     { name: 'raid-check' },
     { name: 'podman' },
     { name: 'docker' },
+    { name: 'rootless-podman' },
   ],
   [{ name: 'pgbench' }, { name: 'page-cache' }, { name: 'swap' }, { name: 'hidepid' }],
   [{ name: 'reinstall-postgresql' }],
-  [{ name: 'reboot', reboots: true }],
+  [{ name: 'slow-reboot', reboots: true }],
   [{ name: 'reinstall-kernel' }, { name: 'pg-dump' }],
   [
     { name: 'read-only', message: /^Critical: .*\/srv\/logs has become read-only; device: main-logs/ },
@@ -47,6 +50,6 @@ export const rounds = [
   [{ name: 'nfs', message: /\/srv\/nfs/ }],
   [{ name: 'starved-node', message: /overloaded: its node keeps stalling/ }],
   // A leak is forecast only from 15 minutes after a boot.
-  [{ name: 'leak', message: /memory.*leak\.service/, seconds: 450 }],
-  [{ name: 'power-cut', message: /^Critical: .*missing/, reboots: true, seconds: 60 }],
+  [{ name: 'leak', message: /memory.*leak\.service/, worsens: true, seconds: 540 }],
+  [{ name: 'power-cut', message: /^Critical: \S+: missing/, reboots: true, outdated: /leak\.service/, seconds: 60 }],
 ];

@@ -10,13 +10,16 @@ cd /
 prepare() {
   [[ ! -f $home/prepared ]] || return 0
   mkdir -p "$home"
+  # An emulated CPU needs more than ten minutes for an initramfs with all modules, so a new kernel gets a small one.
   sed -i 's/^update_initramfs=.*/update_initramfs=no/' /etc/initramfs-tools/update-initramfs.conf
+  echo MODULES=dep >/etc/initramfs-tools/conf.d/small
   apt-get -qq update
   apt-get -qq install --no-install-recommends busybox-static crun curl dbus docker.io lvm2 mdadm memcached nfs-kernel-server \
-    nftables nginx podman postgresql python3 redis-server
+    dbus-user-session nftables nginx podman postgresql python3 redis-server slirp4netns uidmap
   create_disks
   create_services
   create_containers
+  delay_first_start
   touch "$home/prepared"
 }
 
@@ -100,6 +103,16 @@ PYTHON
   systemctl enable --quiet --now disks shop cache worker
 }
 
+# The first start of the node takes longer than the usual wait of `invite --ssh`, as on a slow host.
+delay_first_start() {
+  mkdir -p /etc/systemd/system/starling-node.service.d
+  printf '%s\n' '[Service]' 'ExecStart=' \
+    "ExecStart=/bin/sh -c '[ -e /var/lib/starling/incarnation ] || sleep 40; exec starling node --dir /etc/starling'" \
+    >/etc/systemd/system/starling-node.service.d/slow.conf
+}
+
+rootless() { runuser -u tenant -- env XDG_RUNTIME_DIR="/run/user/$(id -u tenant)" podman "$@"; }
+
 # Docker starts no confined container on a host without the package apparmor.
 container() { "$1" run --security-opt apparmor=unconfined "${@:2}"; }
 
@@ -108,6 +121,10 @@ create_containers() {
   cp /bin/busybox "$home/image/bin"
   tar -C "$home/image" -cf "$home/image.tar" .
   podman import --quiet "$home/image.tar" localhost/busybox
+  useradd --create-home tenant
+  loginctl enable-linger tenant
+  systemctl start "user@$(id -u tenant)"
+  rootless import --quiet "$home/image.tar" localhost/busybox
   docker import "$home/image.tar" localhost/busybox
   container docker --detach --name blog --restart always --publish 8010:80 localhost/busybox busybox httpd -f
 }
@@ -168,6 +185,7 @@ containers() {
   "$1" rm web
 }
 act_podman() { containers podman 8011; }
+act_rootless_podman() { containers rootless 8013; }
 act_docker() { containers docker 8012; docker restart --time 1 blog; }
 
 act_reinstall_kernel() { apt-get -qq install --reinstall "linux-image-$(uname -r)"; }
@@ -203,7 +221,25 @@ act_hidepid() {
   "${mount[@]}" remount,hidepid=off /proc
 }
 
-act_reboot() { background reboot-soon sh -c 'sleep 2; systemctl reboot'; }
+reboot_soon() { background reboot-soon sh -c 'sleep 2; systemctl reboot'; }
+
+# The node gets its signal to stop, and loses its CPU for 8 s as soon as it has begun to stop.
+act_slow_reboot() {
+  mkdir -p /run/systemd/system/starling-node.service.d
+  printf '%s\n' '[Service]' "ExecStop=+/bin/bash $0 stop_slowly" >/run/systemd/system/starling-node.service.d/slow-stop.conf
+  systemctl daemon-reload
+  reboot_soon
+}
+
+stop_slowly() {
+  kill -TERM "$MAINPID"
+  grep --quiet '"Stopping"' < <(journalctl --follow --lines all --output cat "_PID=$MAINPID" --boot)
+  kill -STOP "$MAINPID"
+  sleep 8
+  kill -CONT "$MAINPID"
+  # systemd would send a second signal, which tells the node to exit at once.
+  tail --pid "$MAINPID" --follow /dev/null
+}
 
 # Faults
 
@@ -263,7 +299,7 @@ for number in range(2000):
 }
 mend_conntrack() { nft delete table ip flood; }
 
-# The leak takes the memory to 55 % at once, and then grows by 8 % a minute. It ends shortly before an OOM kill.
+# The leak takes the memory to 55 % at once, and then grows by 8 % a minute. It fills the memory and half of the swap space.
 break_leak() {
   background leak python3 -c '
 import time
@@ -271,12 +307,13 @@ def read(field):
     return next(int(line.split()[1]) * 1024 for line in open("/proc/meminfo") if line.startswith(field))
 total = read("MemTotal")
 leaked = [b"x" * max(0, read("MemAvailable") - total * 45 // 100)]
-while read("MemAvailable") > total * 0.03:
+while read("SwapFree") > read("SwapTotal") / 2 or read("MemAvailable") > total * 0.05:
     leaked.append(b"x" * (total // 750))
     time.sleep(1 - time.time() % 1)
 time.sleep(3600)'
 }
-mend_leak() { systemctl stop leak; }
+# The leak lasts another minute, so that the power cut of the next round hits a machine with a finding about its memory.
+mend_leak() { background leak-end sh -c 'sleep 60; systemctl stop leak'; }
 
 # The node loses its CPU for 8 s, again and again.
 break_starved_node() {
@@ -286,7 +323,7 @@ break_starved_node() {
 }
 mend_starved_node() { systemctl stop starve; }
 
-break_bad_configuration() { echo 'nonsense;' >/etc/nginx/conf.d/bad.conf; act_reboot; }
+break_bad_configuration() { echo 'nonsense;' >/etc/nginx/conf.d/bad.conf; reboot_soon; }
 mend_bad_configuration() { rm /etc/nginx/conf.d/bad.conf; systemctl start nginx; }
 
 break_power_cut() { sync; background reset sh -c 'sleep 2; echo b >/proc/sysrq-trigger'; }

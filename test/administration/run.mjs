@@ -125,6 +125,7 @@ async function play(cases) {
   await Promise.all(cases.map((played) => onHost(`${isFault(played) ? 'break' : 'act'}_${played.name}`)));
   if (cases.some(({ reboots }) => reboots)) {
     await until(async () => (await readBootId()) !== bootId);
+    for (const { name, outdated } of cases) if (outdated !== undefined) await checkReturn(name, outdated);
     await run('ssh', [target, 'systemctl is-system-running --wait || true']);
   }
   await sleep(1_000 * Math.max(0, ...faults.map(({ seconds = defaultFaultSeconds }) => seconds)));
@@ -132,6 +133,16 @@ async function play(cases) {
   log(status);
   judge(cases, status);
   await Promise.all(faults.map(({ name }) => onHost(`mend_${name}`)));
+}
+
+/**
+ * @param {string} name
+ * @param {RegExp} outdated
+ */
+async function checkReturn(name, outdated) {
+  let status = '';
+  await until(async () => new RegExp(`^${hostName} +reporting`, 'm').test((status = await readStatus())));
+  report(!outdated.test(status), `${name}: no finding from before the reboot`);
 }
 
 /**
@@ -144,14 +155,18 @@ function judge(cases, status) {
   const alerts = received.filter((text) => !/^(?:Resolved|No longer)/.test(text));
   const unexpected = alerts.filter((text) => !cases.some(({ message }) => message?.test(text)));
   for (const played of cases) {
-    const { name, message, finding, reboots } = played;
+    const { name, message, finding, reboots, worsens } = played;
     const matching = received.filter((text) => message?.test(text));
     // A fault must not be called resolved while it lasts. Only a reboot ends a fault before the verdict.
     const count = reboots ? matching.filter((text) => alerts.includes(text)).length : matching.length;
-    if (message !== undefined) report(count === 1 && alerts.includes(matching[0]), `${name}: messages: ${count}`);
+    const hasWorsened = worsens && matching.map((text) => text.split(':')[0]).join() === 'Warning,Critical';
+    const isOne = count === 1 && alerts.includes(matching[0]);
+    if (message !== undefined) report(isOne || hasWorsened === true, `${name}: messages: ${count}`);
     else if (finding !== undefined) report(finding.test(status), `${name}: a finding without a message`);
     else report(unexpected.length === 0, `${name}: messages in its round: ${unexpected.length}`);
   }
+  for (const text of received)
+    if (text.includes('starling was installed')) report(false, `blames the installation: ${text.split('\n')[0]}`);
   for (const text of unexpected) report(false, `unexpected: ${text.split('\n')[0]}`);
 }
 
