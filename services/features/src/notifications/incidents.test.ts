@@ -62,6 +62,16 @@ describe('an incident', () => {
     expect(heldFor).toBeLessThanOrEqual(15);
   });
 
+  it('sends no message for a node that is late for seconds while the victims of its machine recover', async () => {
+    const network = await SenderNetwork.start(1, chatAndWebhook);
+    const late = findingOf('a', 'silent', { severity: 'warning', isQuiet: true, role: 'cause', awaitsCause: true });
+    await pass(network, 60, port, victim('shop'));
+    await pass(network, 20, port);
+    await pass(network, 8, late, { ...port, role: 'affected', causeKey: late.key, certainty: 'certain' });
+    await pass(network, 60, port);
+    expect(textsOf(network.receivers.chat)).toEqual([begun]);
+  });
+
   it('gets an update with the same id for a late cause, and another for a higher severity', async () => {
     const network = await SenderNetwork.start(
       3,

@@ -262,8 +262,11 @@ function causeReadyAt({ cause, victims }: Incident): number {
   // Another sender may see a cause that this node does not see yet, so a former victim gets its time to recover.
   if (note === 'outlasted' && !cause.problem.hasOutlastedCause) return sinceMs + problemLimits.recoveryMs;
   if (cause.isTold) return sinceMs;
-  // The hold counts from the first victim, so that a chain of ever deeper causes cannot prolong it.
-  const firstMs = victims.reduce((first, { pending }) => Math.min(first, pending?.sinceMs ?? first), sinceMs);
+  // The hold counts from the first victim that fails, so that a chain of ever deeper causes cannot prolong the hold.
+  const firstMs = victims.reduce(
+    (first, { pending }) => (pending?.status === 'begun' ? Math.min(first, pending.sinceMs) : first),
+    sinceMs,
+  );
   return Math.min(Math.max(sinceMs, cause.heldAtMs), firstMs + maxWaitOf({ cause, victims }));
 }
 
