@@ -11,7 +11,8 @@ it('a mount is asked without a child process only if nothing on its path can han
     ['/covered', 'tmpfs'],
     ['/covered', 'fuse.sshfs'],
     ['/tank', 'zfs'],
-  ].map(([mountpoint, type]) => `1 1 8:1 / ${mountpoint} rw - ${type} source rw`);
+    ['/projects', 'ext4', 'rw,prjquota'],
+  ].map(([mountpoint, type, options = 'rw']) => `1 1 8:1 / ${mountpoint} rw - ${type} source ${options}`);
   expect(Object.fromEntries(typesOfSafeMounts(parseMounts(table.join('\n'))))).toEqual({
     '/': 'ext4',
     '/mnt/shared/': 'xfs',

@@ -44,15 +44,19 @@ export async function askMounts(paths: readonly string[], cancelled: AbortSignal
 
 /**
  * Returns the type of each mount whose path crosses no file system that may hang, such as NFS, FUSE or an automount. The
- * keys are the mount points, with a slash at the end.
+ * keys are the mount points, with a slash at the end. A mount with project quotas is left out, because the kernel may
+ * have to read the quota from the disk.
  */
 export function typesOfSafeMounts(mounts: readonly Mount[]): ReadonlyMap<string, string> {
   const risky = mounts.flatMap(({ type, mountpoint }) =>
     typesAnsweringFromMemory.test(type) ? [] : asDirectory(mountpoint),
   );
   const isSafe = (directory: string): boolean => !risky.some((parent) => directory.startsWith(parent));
+  const withQuotas = mounts.flatMap(({ options, mountpoint }) =>
+    /\b(?:prjquota|pqnoenforce)\b/.test(options) ? asDirectory(mountpoint) : [],
+  );
   const types = mounts.map(({ mountpoint, type }) => [asDirectory(mountpoint), type] as const);
-  return new Map(types.filter(([directory]) => isSafe(directory)));
+  return new Map(types.filter(([directory]) => isSafe(directory) && !withQuotas.includes(directory)));
 }
 
 function readOwnMounts(): readonly Mount[] {
