@@ -137,6 +137,18 @@ it('a forecast does not resolve while its resource stays exhausted', () => {
   expect(messagesOf(memory, 60, (minute) => Math.min(0.96, 0.3 + 0.03 * minute), 15)).toHaveLength(1);
 });
 
+it.for([
+  ['stays under memory pressure', 0.3, []],
+  ['resolves although processes wait for memory in a short burst every minute', 0.02, ['Resolved']],
+] as const)('the forecast of a leak that levels off below the limit %s', ([, pressure, ends]) => {
+  const leak = (minute: number) => Math.min(0.85, 0.3 + 0.03 * minute);
+  const othersAt = (minute: number): Reading[] => [
+    { metric: gauge('starling.pressure.memory.some'), value: 60 * pressure * Math.floor(minute) },
+  ];
+  const messages = messagesOf(memory, 60, leak, 10, 86_400, new TimeLeft(), { othersAt });
+  expect(messages.slice(1).map(({ text }) => text)).toEqual(ends);
+});
+
 it('a disk that the kubelet will clean is shown, and sends no message', () => {
   const images = (minute: number) => 0.4 + minute / 2_000;
   const metric = { ...disk, name: 'starling.kubernetes.disk.utilization' };

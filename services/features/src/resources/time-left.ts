@@ -49,7 +49,7 @@ interface Tracked {
 interface Measured extends Pick<Estimate, 'atMs' | 'share' | 'swapShare'> {
   /** True for a disk on which the kubelet deletes unused images. The rule `kubelet-disk-full` notifies if that fails. */
   readonly isCleaned: boolean;
-  /** True if processes wait for the memory. Its share then stays level, because the kernel keeps evicting pages. */
+  /** True if processes wait for memory. The used share of the memory then stays level, because the kernel evicts pages. */
   readonly isUnderPressure: boolean;
 }
 
@@ -57,6 +57,7 @@ interface Measured extends Pick<Estimate, 'atMs' | 'share' | 'swapShare'> {
 const minSwapGrowth = 0.002;
 /** Memory counts as exhausted while processes wait for it during this share of the time. */
 const minMemoryPressure = 0.1;
+const pressureWindowMs = 60_000;
 
 export class TimeLeft {
   /** The forecasts by resource name. */
@@ -66,8 +67,8 @@ export class TimeLeft {
    * measured again.
    */
   readonly #restoredPeaks: Map<string, Peak>;
-  /** The kernel's total of the time in which processes waited for memory, at the previous update. */
-  #waited: { readonly seconds: number; readonly atMs: number } | undefined;
+  /** The kernel's total of the time in which processes waited for memory, and its moving average, at the last update. */
+  #waited: { readonly seconds: number; readonly average: number; readonly atMs: number } | undefined;
 
   constructor(peaks: readonly Peak[] = []) {
     this.#restoredPeaks = new Map(peaks.map((peak) => [peak.resource, peak]));
@@ -131,11 +132,13 @@ export class TimeLeft {
     });
   }
 
-  /** Returns the share of the time since the previous update in which processes waited for memory. */
+  /** Returns the share of the time in which processes waited for memory, as a moving average, since waits come in bursts. */
   #memoryPressure(seconds: number, atMs: number): number {
-    const before = this.#waited;
-    this.#waited = { seconds, atMs };
-    return before === undefined ? 0 : (1_000 * (seconds - before.seconds)) / (atMs - before.atMs);
+    const before = this.#waited ?? { seconds, average: 0, atMs };
+    const waitedMs = 1_000 * Math.max(0, seconds - before.seconds);
+    const average = (before.average * pressureWindowMs + waitedMs) / (pressureWindowMs + atMs - before.atMs);
+    this.#waited = { seconds, average, atMs };
+    return average;
   }
 }
 
@@ -149,8 +152,6 @@ function nextEstimate({ forecast, estimate: last }: Tracked, kind: ShareKind, me
   }
   if (last === null) return null;
   const isRelieved = share < last.share - reliefShare;
-  // The pressure comes in bursts, so each burst renews the estimate.
-  if (isUnderPressure && !isRelieved) return { ...last, atMs, swapShare };
   if (!isRelieved && atMs - last.atMs <= Math.max(minHoldMs, last.leftMs / 10)) return last;
   const swapGrowth = (swapShare ?? 0) - (last.swapShare ?? 1);
   if (swapGrowth >= minSwapGrowth && share >= kind.from) {
@@ -158,7 +159,8 @@ function nextEstimate({ forecast, estimate: last }: Tracked, kind: ShareKind, me
     return { leftMs, atMs, share, swapShare, mayEnd: false };
   }
   // A resource that has stopped growing because it is full must not be announced as resolved.
-  return share >= exhaustedShare && !last.mayEnd ? { ...last, hasPaused: true } : null;
+  const isExhausted = share >= exhaustedShare || (isUnderPressure && !isRelieved);
+  return isExhausted && !last.mayEnd ? { ...last, hasPaused: true } : null;
 }
 
 function describeTime(leftMs: number): string {
