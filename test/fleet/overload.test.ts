@@ -25,6 +25,19 @@ it('an overloaded node that stays away is missing', async () => {
   expect(fleet.takeTexts().at(-1)).toMatch(/Critical: host-3: missing/);
 });
 
+it('an overload hides a mount that times out, but not a mount that fails', async () => {
+  const fleet = await Fleet.start({ machines: hosts(3), warmUp: '1m' });
+  const { failures } = fleet.machine('host-3').files;
+  const causes = () => fleet.findings().map(({ cause }) => cause);
+  await stall(fleet, [7, 7, 7]);
+  failures.set('/', 'it does not answer');
+  await stall(fleet, [7, 7]);
+  expect(causes()).toEqual(['overloaded']);
+  failures.set('/', 'stale file handle');
+  await stall(fleet, [7, 7]);
+  expect(causes()).toContain('mount-unusable');
+});
+
 it('a shortage of memory is the cause of the overload', async () => {
   const fleet = await Fleet.start({ machines: hosts(3), warmUp: '1m' });
   const machine = fleet.machine('host-3');

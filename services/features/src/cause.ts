@@ -35,8 +35,8 @@ export interface Cause {
   readonly effect?: 'stops' | 'impairs' | 'impairs-if-critical';
   /**
    * A finding with one of these causes and the same subject is a victim of this finding. So a disk that crosses its warning
-   * threshold sends no second message after its forecast. A level that becomes critical takes the lead. A finding about a
-   * whole machine, such as its memory, also covers the listed findings about that machine's other resources.
+   * threshold sends no second message after its forecast. Once that disk is critically full, the forecast is the victim.
+   * A finding about a whole machine, such as its memory, also covers the listed findings about its other resources.
    */
   readonly covers?: readonly string[];
   /** True if the fault usually has a deeper cause, as a failed check has. Its first message waits briefly for evidence. */

@@ -28,6 +28,9 @@ export const stallLimits = {
 /** Two stalls are no overload, because a hypervisor pauses a machine to take a snapshot, and again to delete it. */
 const overload = { count: 3, windowMs: 5 * 60_000, holdMs: 5 * 60_000 } as const;
 
+/** Matches the reasons with which collectors, mounts, exporters and programs time out. */
+const timeoutReasons = /no answer within|does not answer|took more than/;
+
 const stallField = field.object<Stall>({ atMs: field.time, durationMs: field.integer(stallLimits.maxMs) });
 
 export const stallsKind: RecordKind<readonly Stall[]> = {
@@ -69,7 +72,8 @@ export function withOverloadSymptoms(findings: readonly Finding[]): readonly Fin
     if (!finding.subject.nodes.some((node) => overloaded.has(node))) return finding;
     // A flapping connection is a diagnosis itself, which the graph would not inhibit.
     if (finding.cause === 'connection-flapping') return [];
-    const isTimeout = finding.cause === 'source-failed' || finding.cause === 'mount-unusable';
+    const isOfSource = finding.cause === 'source-failed' || finding.cause === 'mount-unusable';
+    const isTimeout = isOfSource && timeoutReasons.test(finding.text);
     return isTimeout ? { ...finding, about: subjectId('machine', finding.node) } : finding;
   });
 }

@@ -65,8 +65,8 @@ export const notificationTimes = {
   /** The longest wait for evidence of a deeper cause. One second of the promised limit is left for the timer. */
   maxCauseWaitMs: causeWaitMs - 1_000,
   /**
-   * The longest wait of a warning whose cause is still a suspicion. A confirmed suspicion is critical, so a warning that
-   * did not wait would be followed by a second message seconds later.
+   * The longest wait of a warning whose cause is still a suspicion. Most suspicions are critical once confirmed, so a
+   * warning that did not wait would be followed by a second message seconds later.
    */
   maxConfirmationWaitMs: 60_000,
   /** The end of a victim waits this long for the end of its cause, so that programs get both in one request. */

@@ -197,7 +197,7 @@ export class ProblemNews {
     // A victim that people know only from the list of an earlier incident has had no message that this cause explains.
     const isNewCause =
       !isTold && victims.some((victim) => victim.isTold && !victim.isListed && victim.problem.state === 'firing');
-    // A shortage that becomes critical takes the place of its forecast, which has not recovered either.
+    // A former victim has not outlasted its cause if that cause still alerts, as the forecast of a full disk does.
     const hasOutlasted =
       isPromoted && !victims.some((victim) => victim.isAlerting && victim.isTold && !victim.isListed);
     const note = this.#noteOf(untold, hasOutlasted) ?? (isNewCause ? 'new-cause' : undefined);

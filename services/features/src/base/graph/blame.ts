@@ -65,7 +65,7 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
   for (const finding of placed) {
     const lead = leads.get(finding.about) ?? finding;
     const below = (faultsAt.get(finding.about ?? '') ?? []).filter(
-      ({ cause, isHearsay }) => cause.about !== finding.about && isHearsay !== true && !followsFrom(cause, finding),
+      ({ cause, isHearsay }) => cause.about !== finding.about && isHearsay !== true && mayExplain(cause, finding),
     );
     const covering = alertingCovers.filter((other) => covers(other, finding));
     const beside = [lead, ...covering]
@@ -91,9 +91,9 @@ export function blame(findings: readonly Finding[], graph: Graph): Map<Finding, 
   return rootsOf(placed, parents, order);
 }
 
-/** The memory needs its machine, but an overload of that machine follows from a shortage of memory, and never causes it. */
-function followsFrom({ cause }: Finding, { about = '' }: Finding): boolean {
-  return cause === 'overloaded' && parseSubject(about).type === 'memory';
+/** Returns false for an overload as the cause of a finding about memory. A shortage of memory causes the overload. */
+function mayExplain({ cause }: Finding, { about = '' }: Finding): boolean {
+  return cause !== 'overloaded' || parseSubject(about).type !== 'memory';
 }
 
 /** Returns the finding that speaks for each subject. `findings` must be in the order of `compareLeads`. */
@@ -103,8 +103,8 @@ function leadsBySubject(
 ): Map<SubjectId | undefined, Finding> {
   const leads = new Map<SubjectId | undefined, Finding>();
   for (const finding of findings) {
-    // A critical level, such as a full disk, says more than its forecast. A pressure swings between its severities, so it
-    // stays behind the forecast, or each swing would be a message about a new cause.
+    // A critical level, such as a full disk, leads instead of its forecast. A finding about pressure never leads instead of
+    // the forecast: its severity swings, and each swing would send a message about a new cause.
     const mayYield = finding.severity === 'warning' || causeOf(finding.cause).effect === 'impairs';
     const yields = mayYield && alertingCovers.some((other) => other.about === finding.about && covers(other, finding));
     if (!yields && !leads.has(finding.about)) leads.set(finding.about, finding);
@@ -128,9 +128,10 @@ export function isAboutInodes({ id }: Finding): boolean {
   return /^(?:inodes-used:|running-out:inodes on )/.test(id);
 }
 
-/** Returns true if the first finding covers the second, and one of them is a forecast, which may be hours older. */
+/** Returns true for a resource's forecast and its level, of which the first covers the second. They may be hours apart. */
 function isForetold(finding: Finding, other: Finding): boolean {
-  return covers(finding, other) && [finding, other].some(({ cause }) => causeOf(cause).effect === undefined);
+  const hasForecast = [finding, other].some(({ cause }) => causeOf(cause).effect === undefined);
+  return hasForecast && finding.about === other.about && covers(finding, other);
 }
 
 /** Returns the doubt with which a finding explains the findings above it, or null if the finding is never a cause. */

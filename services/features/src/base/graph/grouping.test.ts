@@ -58,6 +58,15 @@ describe('the cause of an incident', () => {
     expect(findings).toMatchObject([{ causeKey: 'network/check-down:database' }, { role: 'cause', awaitsCause: true }]);
   });
 
+  it('is not a shortage of memory that began days before the CPUs became busy', () => {
+    const findingsAfter = (minutes: number) => [
+      findingAbout('memory/a/', 'memory-pressure'),
+      findingAbout('cpu/a/', 'cpu-busy', minutes),
+    ];
+    expect(incidentsOf(findingsAfter(2))).toEqual(['memory/a/ cpu/a/']);
+    expect(incidentsOf(findingsAfter(3 * 24 * 60))).toEqual(['cpu/a/', 'memory/a/']);
+  });
+
   it('is never one of two checks of the same port', () => {
     const graph = graphOf({ 'check//a': [target('port/lb/80')], 'check//b': [target('port/lb/80')] });
     expect(incidentsOf([down('check//a'), down('check//b')], graph)).toEqual(['check//a', 'check//b']);
