@@ -70,6 +70,30 @@ it('an ext4 that an error made read-only is one message until it is mounted agai
   ]);
 });
 
+it.for([
+  ['at once is an error', '0s', 1],
+  ['minutes later is a remount', '2m', 0],
+] as const)('an ext4 with errors=continue that is read-only after an error %s', async ([, delay, count]) => {
+  const fleet = await start(2);
+  const machine = fleet.machine('host-2');
+  const { files } = machine;
+  files.write('/proc/fs/ext4/dm-2/options', 'rw\nerrors=continue\n');
+  breakLogs(machine);
+  await fleet.run(delay);
+  files.write('/proc/self/mountinfo', files.read('/proc/self/mountinfo').replace('vg-logs rw', 'vg-logs ro'));
+  await fleet.run('1m');
+  expect(fleet.findings().filter(({ cause }) => cause === 'filesystem-read-only')).toHaveLength(count);
+});
+
+it('a mount that is still missing after a reboot is not called resolved', async () => {
+  const fleet = await start(2, (number) => (number === 2 ? { settings: { STARLING_REMOTE_MOUNTS: '/srv/nfs' } } : {}));
+  await fleet.run('1m');
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining('nothing is mounted there')]);
+  fleet.machine('host-2').reboot();
+  await fleet.run('4m');
+  expect(fleet.takeTexts()).toEqual([]);
+});
+
 it('a degraded array names the mount of its logical volume, and a broken volume mutes no service', async () => {
   const services = [{ name: 'cache' }];
   const fleet = await start(2, (number) => (number === 2 ? { prepare: (host) => prepare(host, lvm), services } : {}));

@@ -14,11 +14,15 @@ interface Ext4Mount {
   readonly inode: number;
   /** A Unix time that is later than all errors of earlier mounts. The superblock keeps errors until the next `fsck`. */
   readonly sinceMs: number;
+  /** The Unix time of the last reading at which the file system took writes. */
+  writableAtMs: number;
   isForced: boolean;
 }
 
 /** The value `EXT4_ERR_EROFS` of `last_error_errcode`, with which an aborted journal rejects a write. */
 const readOnlyErrorCode = '8';
+/** An error after which a file system has taken writes for this long does not explain a later read-only state. */
+const survivedMs = 30_000;
 
 export class ForcedReadOnly {
   readonly #machine: Machine;
@@ -38,7 +42,9 @@ export class ForcedReadOnly {
       const ext4 = mount.type.startsWith('ext') ? this.#identify(mount) : null;
       if (ext4 === null) return mount.isReadOnly === true;
       known.set(mount.device, ext4);
-      return (ext4.isForced ||= this.#hasStoppedWriting(mount, ext4));
+      ext4.isForced ||= this.#hasStoppedWriting(mount, ext4);
+      if (!ext4.isForced && mount.isReadOnly !== true) ext4.writableAtMs = this.#machine.clock.now().wallMs;
+      return ext4.isForced;
     });
     this.#known = known;
     return new Set(forced.map(({ device }) => device));
@@ -52,19 +58,20 @@ export class ForcedReadOnly {
     const inode = stat(`/sys/fs/ext4/${name}`)?.ino;
     if (inode === undefined) return null;
     if (inode === before?.inode) return before;
-    return { name, inode, sinceMs: clock.now().wallMs - (this.#known === null ? uptimeMs() : 0), isForced: false };
+    const sinceMs = clock.now().wallMs - (this.#known === null ? uptimeMs() : 0);
+    return { name, inode, sinceMs, writableAtMs: sinceMs, isForced: false };
   }
 
-  #hasStoppedWriting({ options, isReadOnly }: Mount, { name, sinceMs }: Ext4Mount): boolean {
+  #hasStoppedWriting({ options, isReadOnly }: Mount, { name, sinceMs, writableAtMs }: Ext4Mount): boolean {
     const { read } = this.#machine;
     const lastError = (field: string): string => read(`/sys/fs/ext4/${name}/last_error_${field}`).trim();
     if (/\b(?:emergency_ro|shutdown)\b/.test(options)) return true;
-    if (1_000 * Number(lastError('time')) <= sinceMs) return false;
+    const errorAtMs = 1_000 * Number(lastError('time'));
+    if (errorAtMs <= sinceMs) return false;
+    if (isReadOnly === true && errorAtMs > writableAtMs - survivedMs) return true;
     // An aborted journal stops all writes even with `errors=continue`.
     const isJournalAborted =
       lastError('func') === 'ext4_journal_check_start' || lastError('errcode') === readOnlyErrorCode;
-    return (
-      isReadOnly === true || isJournalAborted || read(`/proc/fs/ext4/${name}/options`).includes('errors=remount-ro')
-    );
+    return isJournalAborted || read(`/proc/fs/ext4/${name}/options`).includes('errors=remount-ro');
   }
 }

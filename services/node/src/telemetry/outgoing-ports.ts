@@ -29,8 +29,13 @@ export class OutgoingPorts {
     const limit = last - first + 1;
     const counts = (read('/proc/net/sockstat') + read('/proc/net/sockstat6')).matchAll(/(?:TCP6?: inuse| tw) (\d+)/g);
     const sockets = sum([...counts].map(([, count]) => Number(count)));
-    if (!(limit > 0) || sockets > maxSockets) return [undefined, limit];
-    if (sockets < notableShare * limit) return [0, limit];
+    if (!(limit > 0)) return [undefined, limit];
+    // The last count stays valid above the limit, so that an alert does not resolve when the load gets worse.
+    if (sockets > maxSockets) return [this.#latest?.used, limit];
+    if (sockets < notableShare * limit) {
+      this.#latest = null;
+      return [0, limit];
+    }
     const atMs = clock.now().monotonicMs;
     if (this.#latest === null || atMs - this.#latest.atMs >= intervalMs) {
       const table = `${await readAsync('/proc/net/tcp')}\n${await readAsync('/proc/net/tcp6')}`;

@@ -216,6 +216,23 @@ describe('disk errors', () => {
     });
   });
 
+  it('do not include a new RAID 5 while it is built, but an array that recovers from a lost disk', async () => {
+    const recover = (array: string) => {
+      machine.write(`sys/block/${array}/md/degraded`, '1\n');
+      machine.write(`sys/block/${array}/md/sync_action`, 'recover\n');
+    };
+    const degradedArrays = async () => Object.keys(await errorsOf(telemetry)).map((id) => /md\d/.exec(id)?.[0]);
+    const telemetry = telemetryAt(machine.root);
+    recover('md0');
+    machine.write('sys/block/md1/md/degraded', '0\n');
+    expect(await degradedArrays()).toEqual(['md0']);
+    recover('md1');
+    recover('md2');
+    expect([await degradedArrays(), await degradedArrays()]).toEqual(Array(2).fill(['md0', 'md1']));
+    machine.write('sys/block/md2/md/sync_action', 'idle\n');
+    expect(await degradedArrays()).toEqual(['md0', 'md1', 'md2']);
+  });
+
   it('include a RAID or ZFS pool that has lost a disk', async () => {
     machine.write('sys/block/md0/md/degraded', '1\n');
     machine.write('sys/block/md1/md/degraded', '0\n');
@@ -223,6 +240,7 @@ describe('disk errors', () => {
     machine.write('proc/spl/kstat/zfs/arcstats', '13 1 0x01\n');
     machine.write('proc/spl/kstat/zfs/tank/state', 'DEGRADED\n');
     machine.write('proc/spl/kstat/zfs/rpool/state', 'ONLINE\n');
+    machine.write('proc/spl/kstat/zfs/imported/state', 'TRANSITIONING\n');
     expect(await errorsOf()).toEqual({
       [ofDevice('starling.raid.degraded', 'md0')]: 1,
       [ofDevice('starling.raid.degraded', 'tank')]: 1,

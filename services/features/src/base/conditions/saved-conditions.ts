@@ -38,11 +38,11 @@ export const conditionsFile: StateDeclaration<SavedConditions> = {
   }),
 };
 
-const rulesAboutWaiting: readonly string[] = ['disk-stalled', 'mount-unusable', 'io-pressure'];
+const rulesAboutWaiting: readonly string[] = ['disk-stalled', 'io-pressure'];
 
 /**
  * Drops the alerts about the use of memory and CPUs, and about waiting for disks, that fired before the machine booted. The
- * boot has ended the use and the waiting. An alert about a past event, such as an OOM kill, stays.
+ * processes that caused these alerts are gone. An alert about a past event, such as an OOM kill, stays.
  */
 export function withoutEarlierLoad({ rules, current }: SavedConditions, bootedAtMs: () => number): SavedConditions {
   const isOver = (alert: Condition | null): boolean => {

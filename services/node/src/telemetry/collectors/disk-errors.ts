@@ -13,11 +13,11 @@ export const diskErrors: Collector = {
   description: 'Errors that ext4 and btrfs have recorded, and arrays of md, btrfs and ZFS that lack a disk',
   speed: 'slow',
   open: (files) => {
-    const inactiveArrays = new Set<string>();
+    const arrays = new MdArrays(files);
     return async () => [
       ...readExt4(files),
       ...(await readBtrfs(files)),
-      ...(await readMd(files, inactiveArrays)),
+      ...(await arrays.read()),
       ...(await readZfs(files)),
     ];
   },
@@ -61,32 +61,51 @@ async function readBtrfs({ list, readAsync }: Machine): Promise<Measurement[]> {
   return measurements;
 }
 
-/** `inactiveArrays` has the arrays that were inactive at the previous reading, and is updated. */
-async function readMd({ list, readAsync }: Machine, inactiveArrays: Set<string>): Promise<Measurement[]> {
-  const measurements: Measurement[] = [];
-  const inactiveBefore = new Set(inactiveArrays);
-  inactiveArrays.clear();
-  for (const device of list('/sys/block').filter((name) => name.startsWith('md'))) {
-    const missing = parseNumber(await readAsync(`/sys/block/${device}/md/degraded`)) ?? 0;
-    // An array that is inactive or without redundancy has no count of missing disks.
-    const state = await readAsync(`/sys/block/${device}/md/array_state`);
-    // A container only holds the metadata of other arrays, and is always inactive.
-    const isDown =
-      state === 'inactive' &&
-      !/^external:(?:imsm|ddf)$/.test(await readAsync(`/sys/block/${device}/md/metadata_version`));
-    if (isDown) inactiveArrays.add(device);
-    // A healthy array is inactive too while its disks appear one by one, so only a second reading tells a fault.
-    if (isDown && !inactiveBefore.has(device)) continue;
-    measurements.push(...degraded(device, Number(missing > 0 || state === 'broken' || isDown)));
+/** `starting`: inactive for one reading. `building`: a new array that has been syncing its last disk since it started. */
+type ArrayState = 'starting' | 'building' | 'whole' | 'degraded';
+
+class MdArrays {
+  readonly #machine: Machine;
+  /** The state of each array at the previous reading. Null before the first reading. */
+  #states: ReadonlyMap<string, ArrayState> | null = null;
+
+  constructor(machine: Machine) {
+    this.#machine = machine;
   }
-  return measurements;
+
+  async read(): Promise<Measurement[]> {
+    const states = new Map<string, ArrayState>();
+    for (const device of this.#machine.list('/sys/block').filter((name) => name.startsWith('md')))
+      states.set(device, await this.#stateOf(device));
+    this.#states = states;
+    return [...states].flatMap(([device, state]) =>
+      state === 'starting' ? [] : degraded(device, Number(state === 'degraded')),
+    );
+  }
+
+  async #stateOf(device: string): Promise<ArrayState> {
+    const read = (file: string): Promise<string> => this.#machine.readAsync(`/sys/block/${device}/md/${file}`);
+    const before = this.#states?.get(device);
+    const state = await read('array_state');
+    // A container only holds the metadata of other arrays, and is always inactive. A healthy array is inactive while its
+    // disks appear one by one, so an inactive array counts as degraded only from its second reading on.
+    if (state === 'inactive' && !/^external:(?:imsm|ddf)$/.test(await read('metadata_version')))
+      return before === 'starting' || before === 'degraded' ? 'degraded' : 'starting';
+    if (state === 'broken') return 'degraded';
+    // An array without redundancy has no count of missing disks.
+    if ((parseNumber(await read('degraded')) ?? 0) === 0) return 'whole';
+    // `mdadm --create` builds a RAID 5 as a degraded array that recovers onto its last disk.
+    const isNew = this.#states !== null && before !== 'whole' && before !== 'degraded';
+    return isNew && (await read('sync_action')) === 'recover' ? 'building' : 'degraded';
+  }
 }
 
 async function readZfs({ list, readAsync }: Machine): Promise<Measurement[]> {
   const measurements: Measurement[] = [];
   for (const pool of list('/proc/spl/kstat/zfs')) {
     const state = await readAsync(`/proc/spl/kstat/zfs/${pool}/state`);
-    if (state !== '') measurements.push(...degraded(pool, Number(state !== 'ONLINE')));
+    // A healthy pool is in transition during its import and export.
+    if (state !== '' && state !== 'TRANSITIONING') measurements.push(...degraded(pool, Number(state !== 'ONLINE')));
   }
   return measurements;
 }

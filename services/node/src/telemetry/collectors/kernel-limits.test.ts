@@ -58,3 +58,18 @@ it.each([
   const machine = { read, readAsync: read, clock: { now: () => ({ monotonicMs: 0 }) } };
   expect(await new OutgoingPorts(machine as never).measure()).toEqual([used, 10]);
 });
+
+it('the last count of ports stays while the machine has too many sockets to count them', async () => {
+  const files: Record<string, string> = {
+    '/proc/sys/net/ipv4/ip_local_port_range': '40000\t40000\n',
+    '/proc/net/tcp': '0: 0100000A:9C40 0200000A:1538 01 0:0\n',
+  };
+  const read = (path: string): string => files[path] ?? '';
+  const ports = new OutgoingPorts({ read, readAsync: read, clock: { now: () => ({ monotonicMs: 0 }) } } as never);
+  const counts = [];
+  for (const sockets of [1, 300_000, 0, 300_000]) {
+    files['/proc/net/sockstat'] = `TCP: inuse ${sockets} orphan 0 tw 0 alloc 0 mem 0\n`;
+    counts.push((await ports.measure())[0]);
+  }
+  expect(counts).toEqual([1, 1, 0, undefined]);
+});
