@@ -30,7 +30,7 @@ export const rounds = [
     { name: 'rootless-podman' },
   ],
   [{ name: 'pgbench' }, { name: 'page-cache' }, { name: 'swap' }, { name: 'hidepid' }],
-  [{ name: 'reinstall-postgresql' }],
+  [{ name: 'reinstall-postgresql' }, { name: 'new-raid' }],
   [{ name: 'slow-reboot', reboots: true }],
   [{ name: 'reinstall-kernel' }, { name: 'pg-dump' }],
   [

@@ -111,7 +111,10 @@ delay_first_start() {
     >/etc/systemd/system/starling-node.service.d/slow.conf
 }
 
-rootless() { runuser -u tenant -- env XDG_RUNTIME_DIR="/run/user/$(id -u tenant)" podman "$@"; }
+# Podman asks the user's own systemd for a cgroup, and must not inherit the address of root's session bus.
+rootless() {
+  runuser -u tenant -- env --unset DBUS_SESSION_BUS_ADDRESS XDG_RUNTIME_DIR="/run/user/$(id -u tenant)" podman "$@"
+}
 
 # Docker starts no confined container on a host without the package apparmor.
 container() { "$1" run --security-opt apparmor=unconfined "${@:2}"; }
@@ -172,7 +175,18 @@ act_snapshot() {
 }
 
 act_raid_check() { echo check >/sys/block/"$(raid)"/md/sync_action; }
-raid() { basename /sys/block/md*; }
+raid() { ls "/sys/block/$(basename "$(disk "$home/left")")/holders"; }
+
+# The speed limit makes the build of the small array last 100 s.
+act_new_raid() {
+  truncate --size 100M "$home"/stripe{1,2,3}
+  echo 1000 >/proc/sys/dev/raid/speed_limit_max
+  mdadm --create /dev/md5 --quiet --run --level 5 --raid-devices 3 \
+    "$(disk "$home/stripe1")" "$(disk "$home/stripe2")" "$(disk "$home/stripe3")"
+  mdadm --wait /dev/md5
+  echo 200000 >/proc/sys/dev/raid/speed_limit_max
+  mdadm --stop --quiet /dev/md5
+}
 
 containers() {
   container "$1" --detach --name web --publish "$2:80" localhost/busybox busybox httpd -f
