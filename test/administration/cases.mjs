@@ -49,7 +49,7 @@ export const rounds = [
   ],
   [{ name: 'nfs', message: /\/srv\/nfs/ }],
   [{ name: 'starved-node', message: /overloaded: its node keeps stalling/ }],
-  // A leak is forecast only from 15 minutes after a boot.
-  [{ name: 'leak', message: /memory.*leak\.service/, worsens: true, seconds: 540 }],
+  // A leak is forecast only from 15 minutes after a boot. It stops growing after 6 minutes, and must not resolve then.
+  [{ name: 'leak', message: /memory.*leak\.service/, worsens: true, seconds: 660 }],
   [{ name: 'power-cut', message: /^Critical: \S+: missing/, reboots: true, outdated: /leak\.service/, seconds: 60 }],
 ];

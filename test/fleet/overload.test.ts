@@ -1,6 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { withValues } from './rig/debian.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts } from './rig/layouts.js';
+import type { Machine } from './rig/machine.js';
 
 async function stall(fleet: Fleet, seconds: readonly number[]) {
   for (const duration of seconds) {
@@ -80,6 +83,34 @@ it('a leak that makes its machine thrash is one warning, and one more message wh
   leak.leakedBytesPerSecond = 0;
   Object.assign(machine.pressure, { memory: 0, io: 0 });
   await fleet.run('6m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved/)]);
+});
+
+it('a recorded leak that ends in the swap space is one message, and resolves only when its memory is freed', async () => {
+  const { MemTotal, SwapTotal, rows } = JSON.parse(
+    readFileSync(new URL('rig/debian-12-leak.json', import.meta.url), 'utf8'),
+  ) as { MemTotal: number; SwapTotal: number; rows: [number, number, number, number][] };
+  let row = rows[0]!;
+  const prepare = ({ files }: Machine): void => {
+    const values = {
+      MemTotal: () => MemTotal,
+      SwapTotal: () => SwapTotal,
+      MemAvailable: () => row[0],
+      SwapFree: () => row[1],
+    };
+    files.write('/proc/meminfo', withValues(files.read('/proc/meminfo'), values));
+    files.write('/proc/pressure/memory', () => `some total=${row[2]}\nfull total=${row[2]}\n`);
+  };
+  const host = { prepare, services: [{ name: 'leak' }] };
+  const fleet = await Fleet.start({ machines: hosts(2, (number) => (number === 2 ? host : {})), warmUp: '12m' });
+  for (row of rows) {
+    fleet.machine('host-2').service('leak').memoryBytes = row[3];
+    await fleet.run('10s');
+  }
+  await fleet.run('5m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: host-2: memory will run out.*leak\.service/)]);
+  row = [rows[0]![0], SwapTotal, row[2], 0];
+  await fleet.run('1m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Resolved/)]);
 });
 

@@ -35,6 +35,8 @@ interface Estimate {
   readonly share: number;
   /** The used share of the swap space at the time of an estimate for the memory. */
   readonly swapShare: number | undefined;
+  /** The used share of the swap space when the forecast began. */
+  readonly firstSwapShare: number | undefined;
   /** True if the growth often ends without harm. The rule `disk-growing` then shows the forecast without a notification. */
   readonly mayEnd: boolean;
   /** True if the growth has ended, but only because the resource is all but exhausted. */
@@ -55,6 +57,11 @@ interface Measured extends Pick<Estimate, 'atMs' | 'share' | 'swapShare'> {
 
 /** A rise of the swap space's used share by this much shows that a leak continues there. */
 const minSwapGrowth = 0.002;
+/**
+ * Swapping keeps the used share of the memory below 95 %. So memory counts as exhausted from `share` on, once a leak has
+ * taken the share `swapGrowth` of the swap space.
+ */
+const swapping = { share: 0.85, swapGrowth: 0.1 } as const;
 /** Memory counts as exhausted while processes wait for it during this share of the time. */
 const minMemoryPressure = 0.1;
 const pressureWindowMs = 60_000;
@@ -145,10 +152,11 @@ export class TimeLeft {
 function nextEstimate({ forecast, estimate: last }: Tracked, kind: ShareKind, measured: Measured): Estimate | null {
   const { share, atMs, swapShare, isCleaned, isUnderPressure } = measured;
   if (last === null && (share < kind.from || share > kind.until)) return null;
+  const firstSwapShare = last?.firstSwapShare ?? swapShare;
   const prediction = forecast.predict(last !== null);
   if (prediction !== null) {
     const mayEnd = isCleaned || (kind.isDisk === true && prediction.isYoung && last?.mayEnd !== false);
-    return { leftMs: prediction.leftMs, atMs, share, swapShare, mayEnd };
+    return { leftMs: prediction.leftMs, atMs, share, swapShare, firstSwapShare, mayEnd };
   }
   if (last === null) return null;
   const isRelieved = share < last.share - reliefShare;
@@ -156,10 +164,11 @@ function nextEstimate({ forecast, estimate: last }: Tracked, kind: ShareKind, me
   const swapGrowth = (swapShare ?? 0) - (last.swapShare ?? 1);
   if (swapGrowth >= minSwapGrowth && share >= kind.from) {
     const leftMs = Math.min(maxHorizonMs, ((1 - (swapShare ?? 0)) * (atMs - last.atMs)) / swapGrowth);
-    return { leftMs, atMs, share, swapShare, mayEnd: false };
+    return { leftMs, atMs, share, swapShare, firstSwapShare, mayEnd: false };
   }
   // A resource that has stopped growing because it is full must not be announced as resolved.
-  const isExhausted = share >= exhaustedShare || (isUnderPressure && !isRelieved);
+  const hasMovedToSwap = share >= swapping.share && (swapShare ?? 0) - (firstSwapShare ?? 1) >= swapping.swapGrowth;
+  const isExhausted = share >= exhaustedShare || ((isUnderPressure || hasMovedToSwap) && !isRelieved);
   return isExhausted && !last.mayEnd ? { ...last, hasPaused: true } : null;
 }
 
