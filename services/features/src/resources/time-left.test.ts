@@ -133,6 +133,18 @@ it('a leak that moves from the memory into the swap space is one message, until 
   ]);
 });
 
+it.for([
+  [0.9, []],
+  [0.8, ['Resolved']],
+] as const)('growth that ends at %d with half of the swap space taken resolves only below 0.85', ([level, ends]) => {
+  const othersAt = (minute: number): Reading[] => [
+    { metric: gauge('system.paging.utilization'), value: minute < 16 ? 0 : 0.5 },
+  ];
+  const growth = (minute: number) => Math.min(level, 0.3 + 0.03 * minute);
+  const messages = messagesOf(memory, 40, growth, 10, 86_400, new TimeLeft(), { othersAt });
+  expect(messages.slice(1).map(({ text }) => text)).toEqual(ends);
+});
+
 it('a forecast does not resolve while its resource stays exhausted', () => {
   expect(messagesOf(memory, 60, (minute) => Math.min(0.96, 0.3 + 0.03 * minute), 15)).toHaveLength(1);
 });
