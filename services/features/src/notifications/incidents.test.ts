@@ -64,7 +64,8 @@ describe('an incident', () => {
 
   it('sends no message for a node that is late for seconds while the victims of its machine recover', async () => {
     const network = await SenderNetwork.start(1, chatAndWebhook);
-    const late = findingOf('a', 'silent', { severity: 'warning', isQuiet: true, role: 'cause', awaitsCause: true });
+    const silent = findingOf('a', 'silent', { severity: 'warning', isQuiet: true });
+    const late: Finding = { ...silent, role: 'cause', awaitsCause: true };
     await pass(network, 60, port, victim('shop'));
     await pass(network, 20, port);
     await pass(network, 8, late, { ...port, role: 'affected', causeKey: late.key, certainty: 'certain' });
