@@ -1,4 +1,4 @@
-# Publishes the version in package.json when its tag, such as v0.3.0, is pushed.
+# Publishes the version in package.json when its tag, such as v0.4.0, is pushed.
 name: Release
 
 on:

@@ -22,12 +22,12 @@ import type { ReceivedNotification } from '../integration/notification-server.js
 import { expectRecordedHour, expectWhole, recordedMetric, recordHour } from './data-directory.js';
 import { deadlineMs, fillQueues, getJson, queueSettings, readStream, run, startGateway, today } from './programs.js';
 import { programsOf } from './released-build.js';
-import { gossipingReleases, lastRelease, skipReason } from './releases.js';
+import { gossipingReleases, skipReason } from './releases.js';
 
 const programs = {
   beta: programsOf('0.1.0-beta'),
   old: programsOf('0.1.0'),
-  last: programsOf(lastRelease),
+  last: programsOf('0.2.0'),
   new: today,
 };
 type Version = keyof typeof programs;
@@ -41,7 +41,7 @@ const directions = [
 ] as const;
 const senders = ['beta-1', 'old-1', 'last-1', 'new-1'];
 const reason = skipReason(...gossipingReleases);
-const title = `0.1.0-beta ("beta"), 0.1.0 ("old") and ${lastRelease} ("last") beside today's ("new")${reason}`;
+const title = `0.1.0-beta ("beta"), 0.1.0 ("old") and 0.2.0 ("last") beside today's ("new")${reason}`;
 const poll = { timeout: deadlineMs, interval: 250 };
 
 let network: ProcessNetwork;

@@ -2,11 +2,12 @@
 import * as today from '@starling/features/policy';
 import { describe, expect, it } from 'vitest';
 import { importReleased } from './released-build.js';
-import { lastRelease, skipReason } from './releases.js';
+import { skipReason } from './releases.js';
 
 type Reader = Pick<typeof today, 'readPolicy' | 'policySchema'>;
 
-const reason = skipReason(lastRelease);
+const release = '0.2.0';
+const reason = skipReason(release);
 
 async function isValidFor({ readPolicy }: Reader, policy: object): Promise<boolean> {
   const read = await readPolicy(JSON.stringify(policy));
@@ -19,14 +20,14 @@ function policiesAboutRules({ policySchema }: Reader): object[] {
   return Object.keys(properties.rules.properties).map((name) => ({ rules: { [name]: false } }));
 }
 
-describe.skipIf(reason !== '')(`the policy reader of ${lastRelease}${reason}`, () => {
+describe.skipIf(reason !== '')(`the policy reader of ${release}${reason}`, () => {
   it('has no default rule that today lacks', async () => {
-    for (const policy of policiesAboutRules(await importReleased<Reader>(lastRelease, 'policy')))
+    for (const policy of policiesAboutRules(await importReleased<Reader>(release, 'policy')))
       expect(await isValidFor(today, policy), JSON.stringify(policy)).toBe(true);
   });
 
   it('rejects exactly the items of which starling apply warns', async () => {
-    const released = await importReleased<Reader>(lastRelease, 'policy');
+    const released = await importReleased<Reader>(release, 'policy');
     const on = { zone: 'a' };
     const check = { url: 'http://a', status: 200, contains: 'a', redirects: true, timeout: '1s', every: '1m', on };
     const rule = { metric: 'a', measure: 'mean', above: 1, critical: 2, over: '1m', keep: '1m', optional: true, on };
