@@ -48,6 +48,7 @@ export class Traffic {
   readonly #fleet: Fleet;
   readonly #counters = new Map<Machine, Record<string, number>>();
   #streams = new Map<string, Stream>();
+  #orphans: { readonly stream: Stream; readonly listener: number | undefined; readonly sockets: TcpSocket[] }[] = [];
   #updatedAtMs = 0;
 
   constructor(fleet: Fleet) {
@@ -71,10 +72,12 @@ export class Traffic {
     }
     machine.connections.push(() => {
       this.#update();
-      return [...this.#streams.values()].flatMap((stream) => [
+      const open = [...this.#streams.values()].flatMap((stream) => [
         ...(stream.client.machine === machine ? this.#clientSockets(stream) : []),
         ...(stream.server === machine ? this.#serverSockets(stream) : []),
       ]);
+      const orphans = this.#orphans.flatMap(({ stream, sockets }) => (stream.server === machine ? sockets : []));
+      return [...open, ...orphans.map((socket) => ({ ...socket, state: states.closeWait }))];
     });
   }
 
@@ -93,6 +96,16 @@ export class Traffic {
     this.#updatedAtMs = nowMs;
     const previous = this.#streams;
     this.#streams = new Map();
+    // A hung server never closes its end, so the unread requests of a client that has ended stay in its sockets.
+    const ended = [...previous.values()].filter((old) => old.outcome === 'hung' && old.client.process !== old.process);
+    const orphans = ended.map((stream) => ({
+      stream,
+      listener: stream.service?.listeners.get(stream.port),
+      sockets: this.#serverSockets(stream),
+    }));
+    this.#orphans = [...this.#orphans, ...orphans].filter(
+      ({ stream: { service, port }, listener }) => service?.isHung === true && service.listeners.get(port) === listener,
+    );
     for (const machine of machines)
       for (const counter of ['ActiveOpens', 'AttemptFails', 'OutRsts'])
         this.count(machine, counter, (machine.backgroundResetsPerSecond * elapsedMs) / 1_000);
