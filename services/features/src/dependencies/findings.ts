@@ -12,7 +12,7 @@ const publicPorts: readonly number[] = [25, 80, 443];
 export const dependencyFindings: Finder = (view) => failingTargets(view).flatMap((target) => findingOf(target, view));
 
 function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
-  const { server, port, served, failing, place, about, servedBy } = target;
+  const { server, port, served, failing, sinceMs, place, about, servedBy } = target;
   const confirmed = failing.filter(({ state }) => state === 'failing');
   const isConfirmed = confirmed.length > 0;
   // One lost packet makes a client suspect its server, which must not turn another client's note into an alert.
@@ -23,7 +23,6 @@ function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
   const name = listOf(clients.map(view.nameOf).sort());
   const owner = served === undefined || served.owner === '' ? '' : ` (${served.owner})`;
   const phrase = `cannot reach port ${port}${owner} ${server === null ? 'outside the network' : `on ${view.nameOf(server)}`}`;
-  const sinceMs = failing.reduce((first, use) => Math.min(first, view.localTime(use.client, use.sinceMs)), Infinity);
   const substitutes = listOf(servedBy.map(view.nameOf).sort());
   const isOneOfMany = deciding.length === 1 || (server === null && publicPorts.includes(port));
   // An unknown client of a closed port may be a script or a health checker, so the port's own finding decides the severity.

@@ -26,7 +26,14 @@ export const dependencyGraph: GraphSource = (view) => {
   const needsOfUse = (client: NodeId, member: Member, traits: Partial<Need>): Need[] => {
     const { server, use } = member;
     const subject = subjectId(server === null ? 'endpoint' : 'port', server ?? client, String(use.port));
-    const need: Need = { subject, origin: 'learned', ...observationOf(view, client, member), ...traits };
+    const need: Need = {
+      subject,
+      origin: 'learned',
+      ...observationOf(view, client, member),
+      // The client of a closed port may have moved to another server, which becomes an edge only minutes later.
+      ...(member.served?.state === 'closed' && { isAssumed: true }),
+      ...traits,
+    };
     if (server === null || !isFailing(use)) return [need];
     const path = failing().find((target) => target.failing.some((one) => one.client === client && isSameUse(one, use)));
     return path === undefined ? [need] : [need, { ...need, subject: path.about }];

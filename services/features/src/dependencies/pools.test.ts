@@ -47,6 +47,24 @@ describe('two servers of one client', () => {
   });
 });
 
+it.each([
+  ['at the same time', 0, 1],
+  ['minutes apart', 2, 2],
+])('two ports of a server that are blocked %s', async (_title, minutes, subjects) => {
+  const uses = (first: object, second: object) => [
+    ...outgoing(1, '192.0.2.2', 5_432, { ...unit('app'), ...first }),
+    ...outgoing(1, '192.0.2.2', 6_379, { ...unit('app'), ...second }, 41_000),
+  ];
+  const { town, client } = await start(uses({}, {}), [service('postgresql', 5_432), service('redis', 6_379)]);
+  client.sockets = uses(retrying, {});
+  await town.run(minutes);
+  client.sockets = uses(retrying, retrying);
+  await town.run(3);
+
+  expect(town.findings()).toHaveLength(2);
+  expect(new Set(town.findings().map(({ about }) => about)).size).toBe(subjects);
+});
+
 it('a lost server of a balancer stays in its pool, and is a note until the last server is lost too', async () => {
   const backend = (address: string, more = {}) => outgoing(1, address, 8_000, { ...unit('haproxy'), ...more });
   const shop = [service('shop', 8_000)];

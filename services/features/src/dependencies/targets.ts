@@ -18,6 +18,8 @@ export interface FailingTarget {
   /** What the server says about its port, if anything. */
   readonly served: ServedPort | undefined;
   readonly failing: readonly ClientUse[];
+  /** The Unix time of the first failed attempt, by this node's clock. */
+  readonly sinceMs: number;
   /** The other machines that use the port without trouble. */
   readonly working: readonly NodeId[];
   /** The servers that work in place of this server. Empty unless each failing client has such a server. */
@@ -33,6 +35,9 @@ export interface FailingTarget {
   /** Faults with the same subject become one incident, as when a firewall closes two ports of one server. */
   readonly about: SubjectId;
 }
+
+/** Failed attempts make a node scan its sockets every 15 s, so the clients of one firewall date its change this close together. */
+const togetherMs = 30_000;
 
 /** Leaves out the ports of absent machines, which have their own finding or have left on purpose. */
 export function failingTargets(view: FinderView): FailingTarget[] {
@@ -66,7 +71,8 @@ export function failingTargets(view: FinderView): FailingTarget[] {
     const needy = failing.filter((use) => !unitsOf(use).every(isWatcher));
     const substitutes = needy.map((use) => pools.substitutesFor(use.client, use));
     const servedBy = substitutes.every((servers) => servers.length > 0) ? [...new Set(substitutes.flat())] : [];
-    return failing.length === 0 ? [] : { server, port: first.port, served, failing, working, servedBy };
+    const sinceMs = failing.reduce((start, use) => Math.min(start, view.localTime(use.client, use.sinceMs)), Infinity);
+    return failing.length === 0 ? [] : { server, port: first.port, served, failing, sinceMs, working, servedBy };
   });
   return placeFaults(targets);
 }
@@ -77,21 +83,31 @@ function isPortFault({ served }: Pick<FailingTarget, 'served'>): boolean {
   return served !== undefined && served.state !== 'open';
 }
 
+/** Returns false for a port that is closed. A node that has just started does not list a closed port, which still refuses. */
+function mayBeBlocked({ served, failing }: Unplaced): boolean {
+  return served === undefined ? !failing.every(({ isRefused }) => isRefused) : served.state === 'open';
+}
+
 function placeFaults(targets: readonly Unplaced[]): FailingTarget[] {
   const loneClientOf = (target: Unplaced): NodeId | undefined =>
     target.failing.length === 1 && !isPortFault(target) ? target.failing[0]?.client : undefined;
   const lostServers = new Map<NodeId | undefined, Set<NodeId | null>>();
   for (const target of targets)
     lostServers.set(loneClientOf(target), (lostServers.get(loneClientOf(target)) ?? new Set()).add(target.server));
+  const firstStartsMs = new Map<NodeId | null, number>();
+  for (const { server, sinceMs } of targets.filter(mayBeBlocked))
+    firstStartsMs.set(server, Math.min(sinceMs, firstStartsMs.get(server) ?? sinceMs));
   return targets.map((target): FailingTarget => {
-    const { server, port, failing, working } = target;
+    const { server, port, failing, working, sinceMs } = target;
     const client = loneClientOf(target);
     if (client !== undefined && (lostServers.get(client)?.size ?? 0) > 1)
       return { ...target, place: 'client', about: subjectId('path', client, 'to its servers') };
     // Machines that use the same outside port may use different servers, so their results cannot be compared.
     if (server === null) return { ...target, place: 'unknown', about: subjectId('endpoint', '', String(port)) };
-    const about = subjectId('path', server, 'from its clients');
-    if (isPortFault(target)) return { ...target, place: 'port', about: subjectId('path', server, `to port ${port}`) };
+    // The ports of a server share a subject only if one change of a firewall can have blocked them all.
+    const isShared = mayBeBlocked(target) && sinceMs - (firstStartsMs.get(server) ?? sinceMs) <= togetherMs;
+    const about = subjectId('path', server, isShared ? 'from its clients' : `to port ${port}`);
+    if (isPortFault(target)) return { ...target, place: 'port', about };
     if (working.length === 0) return { ...target, place: failing.length > 1 ? 'server' : 'unknown', about };
     return { ...target, place: failing.length > 1 ? 'path' : 'client', about };
   });
