@@ -124,10 +124,11 @@ function fitsFullDisk({ isPartial, isRemote }: Fault, victim: Finding, kindOf: K
   return !isHang && isPartial !== true && !isErrorOfClient;
 }
 
-/** Neither a server nor a disk sends SIGKILL. systemd may stop a service together with its server, but only a known server. */
-function isRuledOutByEnding({ cause, isRemote, isGuess }: Fault, { evidence }: Finding, kindOf: KindOf): boolean {
+/** Neither a server nor a disk sends SIGKILL. systemd may stop a service together with a known server on its machine. */
+function isRuledOutByEnding({ cause, isRemote, isGuess }: Fault, { evidence, node }: Finding, kindOf: KindOf): boolean {
   if (evidence['signal'] === 'SIGKILL') return isRemote || isFullDisk(cause, kindOf);
-  return evidence['ended'] === 'on-request' && (isGuess === true || isFullDisk(cause, kindOf));
+  const isOtherServer = isRemote && cause.node !== node;
+  return evidence['ended'] === 'on-request' && (isGuess === true || isOtherServer || isFullDisk(cause, kindOf));
 }
 
 /** Returns true if the victim has worked while the fault lasted. Without an observation, it worked until its finding began. */

@@ -65,10 +65,31 @@ describe('a cause needs evidence', () => {
     expect(causeOfFirst([killed, machine], shopWith({}))).toBe(machine.key);
   });
 
-  it('so a guess does not explain a requested stop', () => {
-    const findings = [closed('port/app/80', 0, { evidence: { ended: 'on-request' } }), closed(database)];
-    expect(causeOfFirst(findings, shopWith(failing(0)))).toBeDefined();
-    expect(causeOfFirst(findings, shopWith({ ...failing(0), isGuess: true }))).toBeUndefined();
+  it('so a killed service gets no cause in the seconds between its return and the end of its finding', () => {
+    const killed = closed('port/app/80', 0, { evidence: { ended: 'by-itself', signal: 'SIGKILL' } });
+    const causeOf = (evidence: Finding['evidence']) =>
+      groupFindings([{ ...killed, evidence }, closed(database)], shopWith({}), {
+        kindOf,
+        previous: (key) => (key === killed.key ? killed : undefined),
+      }).findings[0]?.causeKey;
+    expect(causeOf({})).toBeUndefined();
+    expect(causeOf({ ended: 'by-itself' })).toBe(closed(database).key);
+  });
+
+  it('so only a known server on the same machine explains a requested stop', () => {
+    const stop = closed('port/app/80', 0, { evidence: { ended: 'on-request' } });
+    const causeOf = (server: string, isGuess: boolean) =>
+      causeOfFirst([stop, closed(server)], graphOf({ 'port/app/80': [learned(server, { ...failing(0), isGuess })] }));
+    expect(causeOf('port/app/5432', false)).toBeDefined();
+    expect(causeOf('port/app/5432', true)).toBeUndefined();
+    expect(causeOf(database, false)).toBeUndefined();
+  });
+
+  it('so the later restart of one server does not make the old fault of the other server the cause of an outage', () => {
+    const restart = (minute: number) => closed('port/b/80', minute, { suspicion: 'early' });
+    const fault = closed('port/a/80');
+    expect(causeOfFirst([down(), fault, restart(0.2)], balanced())).toBe(fault.key);
+    expect(causeOfFirst([down(), fault, restart(3)], balanced())).toBeUndefined();
   });
 
   it('so a service that hangs is no victim of a server from which it gets answers', () => {

@@ -11,6 +11,9 @@ import { type Need, parseSubject, type SubjectId, subjectId, type SubjectType } 
 
 const maxFaultsPerSubject = 8;
 const maxOwnNeeds = 32;
+const maxRestartingMembers = 16;
+/** Ports and units are read twice a minute, so stops at the same moment are dated within this time. */
+const togetherMs = 30_000;
 const storageTypes: readonly SubjectType[] = ['disk', 'mount', 'inodes'];
 
 interface Pool {
@@ -20,6 +23,8 @@ interface Pool {
   readonly failingChecks: Set<SubjectId>;
   /** For each fault, the running members that it has reached. */
   readonly reached: Map<Finding, Set<SubjectId>>;
+  /** The Unix time of the stop of each member whose stop is only suspected, and may be a mere restart. */
+  readonly restarting: Map<SubjectId, number>;
 }
 
 interface Dependent {
@@ -149,24 +154,35 @@ function passOver(need: Need, fault: Fault): Fault {
  * its clients waiting or fails its check still runs, and its unknown cause may be enough to break the whole pool. Only the
  * failed checks of the members count together, because these checks claim no cause.
  */
-function passPool({ running, failingChecks, reached }: Pool, member: SubjectId, fault: Fault): Fault {
+function passPool({ running, failingChecks, reached, restarting }: Pool, member: SubjectId, fault: Fault): Fault {
   if (fault.isPartial === true) return fault;
   const isCheck = parseSubject(fault.cause.about ?? '').type === 'check';
   const members = reached.get(fault.cause) ?? new Set(isCheck ? failingChecks : []);
-  reached.set(fault.cause, running.has(member) ? members.add(member) : members);
-  return members.size < running.size ? { ...fault, isPartial: true } : fault;
+  // A later restart of one member must not turn an old fault of another member into the cause of an outage.
+  const later = [...restarting].filter(([, sinceMs]) => sinceMs > Date.parse(fault.cause.since ?? '') + togetherMs);
+  const isNeeded = running.has(member) || later.some(([other]) => other === member);
+  reached.set(fault.cause, isNeeded ? members.add(member) : members);
+  return members.size < running.size + later.length ? { ...fault, isPartial: true } : fault;
 }
 
-/** A member has `stopped` if it, its machine or another of its built-in needs is known to have stopped. */
-type MemberState = 'stopped' | 'fails-check' | 'no-finding';
+/**
+ * A member has `stopped` if it, its machine or another of its built-in needs is known to have stopped. A stop that is
+ * only suspected has its Unix time.
+ */
+type MemberState = 'stopped' | 'fails-check' | 'no-finding' | { readonly suspectedSinceMs: number };
 
 function memberStatesOf(findings: readonly Finding[], graph: Graph, kindOf: KindOf): (id: SubjectId) => MemberState {
   const stopped = stoppedSubjectsOf(findings, kindOf);
   const targets = [...stopped].flatMap((id) => graph.needsOf(id).filter(({ isTarget }) => isTarget === true));
   const probed = new Set(targets.map(({ subject }) => subject));
   const isBuiltIn = ({ origin = 'built-in', isAssumed }: Need): boolean => origin === 'built-in' && isAssumed !== true;
+  const suspicions = findings.filter(({ suspicion, since }) => suspicion === 'early' && since !== null);
+  const suspectedMs = new Map(suspicions.map(({ about, since }) => [about, Date.parse(since ?? '')]));
   return (member) => {
-    if ([...graph.reachableFrom([member], maxOwnNeeds, isBuiltIn)].some((id) => stopped.has(id))) return 'stopped';
+    const stops = [...graph.reachableFrom([member], maxOwnNeeds, isBuiltIn)].filter((id) => stopped.has(id));
+    const startsMs = stops.flatMap((id) => suspectedMs.get(id) ?? []);
+    if (stops.length > 0)
+      return startsMs.length < stops.length ? 'stopped' : { suspectedSinceMs: Math.min(...startsMs) };
     return probed.has(member) ? 'fails-check' : 'no-finding';
   };
 }
@@ -186,10 +202,17 @@ function dependentsOf(
       if (need.state === 'idle' || (need.isGuess === true && !isFailing(need))) continue;
       let pool: Pool | undefined;
       if (need.pool !== undefined) {
-        pool = pools.get(need.pool) ?? { running: new Set(), failingChecks: new Set(), reached: new Map() };
+        pool = pools.get(need.pool) ?? {
+          running: new Set(),
+          failingChecks: new Set(),
+          reached: new Map(),
+          restarting: new Map(),
+        };
         pools.set(need.pool, pool);
         const state = failing.has(need.subject) ? 'stopped' : stateOf(need.subject);
-        if (state !== 'stopped') pool.running.add(need.subject);
+        if (typeof state === 'object' && pool.restarting.size < maxRestartingMembers)
+          pool.restarting.set(need.subject, state.suspectedSinceMs);
+        if (state === 'no-finding' || state === 'fails-check') pool.running.add(need.subject);
         if (state === 'fails-check') pool.failingChecks.add(need.subject);
       }
       const list = dependents.get(need.subject) ?? [];
