@@ -217,6 +217,43 @@ describe('an incident', () => {
     expect(network.receivers.other.told.sort()).toEqual(['begun a port-closed:6379', 'begun down:shop']);
   });
 
+  it('reaches a new receiver although nobody can tell at that moment whether it lasts', async () => {
+    const network = await SenderNetwork.start(1, 'slack:http://chat');
+    await pass(network, 30, port);
+    network.set('a', { state: 'failed' });
+    await pass(network, 1);
+    network.addresses += `,pagerduty:http://other?routing_key=${'k'.repeat(32)}`;
+    network.start('sender-0');
+    await pass(network, 30);
+    expect(network.receivers.other.told).toEqual(['begun a port-closed:6379']);
+    network.set('a', { state: 'alive' });
+    await pass(network, 60, port);
+    expect(network.receivers.other.told).toEqual(['begun a port-closed:6379']);
+  });
+
+  it('gets one update when it turns out to explain a finding that had a message of its own', async () => {
+    const network = await SenderNetwork.start(3, chatAndWebhook);
+    await pass(network, 60, port);
+    await pass(network, 60, port, service('shop', { severity: 'warning' }));
+    await pass(network, 300, port, victim('shop', port, { severity: 'warning' }));
+    expect(textsOf(network.receivers.chat).slice(2)).toEqual([
+      'Warning: a: port 6379 is closed. This is the cause of an earlier message | Affected: shop',
+    ]);
+  });
+
+  it('gets one update when it takes over a failed check, so that the end of the former cause is no all-clear', async () => {
+    const network = await SenderNetwork.start(3, chatAndWebhook);
+    const other = findingOf('b', 'port-closed:80', { text: 'port 80 is closed' });
+    const check = (cause: Finding) => victim('shop', cause, { cause: 'check-down' });
+    await pass(network, 60, other);
+    await pass(network, 60, other, port, check(port));
+    await pass(network, 300, other, check(other));
+    expect(textsOf(network.receivers.chat).slice(2)).toEqual([
+      resolved,
+      'Critical: b: port 80 is closed. This is the cause of an earlier message | Affected: shop',
+    ]);
+  });
+
   it('gets an update for a late victim whose link to the cause is only possible', async () => {
     const network = await SenderNetwork.start(3, chatAndWebhook);
     await pass(network, 60, port, victim('shop'));

@@ -71,7 +71,7 @@ export const notificationTimes = {
    * warning that did not wait would be followed by a second message seconds later.
    */
   maxConfirmationWaitMs: 60_000,
-  /** An update about new harm waits this long, so that checks that fail one after another share the update. */
+  /** An update about new victims waits this long, so that checks that fail one after another share the update. */
   newHarmMs: 10_000,
   /** The end of a victim waits this long for the end of its cause, so that programs get both in one request. */
   victimEndMs: 30_000,
@@ -152,7 +152,7 @@ export class NotificationPlan {
     // A victim that the other destinations know by a message of its own gets no further message if it outlasts its cause.
     return [...this.#incidents(conventions, ({ hasOwnMessage }) => hasOwnMessage)].flatMap((incident) => {
       const { cause, victims } = incident;
-      const told = [cause, ...victims].filter(({ isTold, problem }) => isTold && problem.state === 'firing');
+      const told = [cause, ...victims].filter(({ isTold, problem }) => isTold && problem.state !== 'ended');
       const isSelected = routing
         .select(
           told.map(({ finding }) => finding),
@@ -326,7 +326,7 @@ function causeReadyAt({ cause, victims }: Incident): number {
   if (status === 'ended') return sinceMs + endDelayOf(cause);
   // Another sender may see a cause that this node does not see yet, so a former victim gets its time to recover.
   if (reason === 'outlasted' && !cause.problem.hasOutlastedCause) return sinceMs + problemLimits.recoveryMs;
-  if (reason === 'new-harm') return sinceMs + notificationTimes.newHarmMs;
+  if (reason === 'new-harm' || (reason === 'new-cause' && cause.isTold)) return sinceMs + notificationTimes.newHarmMs;
   if (cause.isTold) return sinceMs;
   // The hold counts from the first victim that fails, so that a chain of ever deeper causes cannot prolong the hold.
   const firstMs = victims.reduce(

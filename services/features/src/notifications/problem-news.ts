@@ -10,7 +10,7 @@ import { Flapping } from './flapping.js';
 import type { Present, Reason, Recipient, Told } from './reason.js';
 import { changesOf, followUps, isEnd, isUpdate, newsOf, reasonToSend } from './reason.js';
 import type { Routing } from './routing.js';
-import { type KeyChange, keyOf, type ToldCounts } from './told-counts.js';
+import { type KeyChange, keyOf, problemIdOf, type ToldCounts } from './told-counts.js';
 
 /** Another node may see a problem, and notify about it, earlier than this node. This is the largest expected lead. */
 const maxLagMs = 300_000;
@@ -63,6 +63,9 @@ export class ProblemNews {
   #isOnlyCause: boolean;
   /** False once the problem was seen to stand alone. Senders that disagree about its role then do not argue for ever. */
   #mayBeFormerVictim = true;
+
+  /** The cause in whose messages people have last seen the problem. */
+  #listedUnder: ProblemNews | null = null;
 
   /** `saved` is given for a problem that was announced before a restart. */
   constructor(
@@ -164,12 +167,12 @@ export class ProblemNews {
       this.#mayBeFormerVictim &&= this.isListed || this.problem.cause !== null;
       if (!this.isTold) this.#namedAtRisk = { names: this.finding.atRisk ?? [], atMs: nowMs };
     }
+    const moved = victims.filter((victim) => victim.#hasMovedTo(this));
     const present: Present = {
       ...this.#presentAs('cause', state),
       isLasting: this.flapping.hasLasted(this.severity),
       hasUntoldVictim: victims.some((victim) => this.#needsUpdateFor(victim, nowMs)),
-      // A victim that people know only from the list of an earlier incident has had no message that this cause explains.
-      explainsEarlierMessage: victims.some((victim) => victim.hasOwnMessage && victim.problem.state === 'firing'),
+      explainsEarlierMessage: moved.length > 0 || victims.some((victim) => victim.hasOwnMessage && victim.#isLinked),
       hasRelapsed: this.#hasEndedUntold,
       isAcknowledged: this.finding.acknowledged !== undefined,
     };
@@ -189,6 +192,7 @@ export class ProblemNews {
       if (isSent || isEnd(reason)) return [[this.#keyOf(`not ${name}`), 'even']];
       return news === null ? [] : [[this.#keyOf(`not ${name}`), 'odd']];
     });
+    if (news !== null) keys.push(...moved.map((victim): KeyChange => [victim.#keyUnder(this), 'odd']));
     this.#plan(reason, present, told, nowMs, { except, keys });
   }
 
@@ -198,12 +202,34 @@ export class ProblemNews {
     const isCauseKnown = cause.isTold || cause.pending?.status === 'begun';
     const isDue = this.isAlerting && isCauseKnown;
     this.#mayBeFormerVictim = true;
+    if (!this.#isListedElsewhere(cause)) this.#listedUnder = cause;
     if (isDue) this.#noteSeverity(finding.severity);
     const isLinked = state !== 'firing' || finding.causeKey !== undefined;
     const isExplained = isCauseKnown && cause.problem.state === 'firing' && isLinked;
     const idleState = state === 'ended' ? state : state === 'inhibited' && isExplained ? 'replaced' : 'held';
     const present = { ...this.#presentAs('victim', isDue ? 'alerting' : idleState), isExplained };
     this.#plan(newsOf(present, this.#told), present, this.#told, nowMs);
+  }
+
+  /** True if the findings name a cause for this problem now, as opposed to a cause that the tracker still remembers. */
+  get #isLinked(): boolean {
+    return this.isAlerting && this.finding.causeKey !== undefined;
+  }
+
+  /** Returns true if people know this harm only from another incident, whose end they would take for the end of the harm. */
+  #hasMovedTo(cause: ProblemNews): boolean {
+    return isHarm(this.finding) && this.#isLinked && this.#isListedElsewhere(cause);
+  }
+
+  /** The first message about a cause lists all its victims, so only a cause that people already know can lack a victim. */
+  #isListedElsewhere(cause: ProblemNews): boolean {
+    const isOtherCause = this.#listedUnder !== null && this.#listedUnder !== cause;
+    return isOtherCause && this.isListed && cause.hasOwnMessage && !this.#counts.isTold(this.#keyUnder(cause));
+  }
+
+  /** Returns the key of the counter that is odd once a message has said that this problem has moved to a cause. */
+  #keyUnder(cause: ProblemNews): string {
+    return keyOf(this.finding, `under ${problemIdOf(cause.finding)} ${this.occurrence}`);
   }
 
   #stateOfIncident(victims: readonly ProblemNews[], isAlerting: boolean): Present['state'] {

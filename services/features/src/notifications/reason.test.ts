@@ -18,7 +18,7 @@ const news: [Partial<Present>, Told, Reason | null][] = [
   [{ state: 'ended' }, nothing, null],
   [{ state: 'harmless' }, announced, 'harmless'],
   [{ explainsEarlierMessage: true }, nothing, 'new-cause'],
-  [{ explainsEarlierMessage: true }, announced, null],
+  [{ explainsEarlierMessage: true }, announced, 'new-cause'],
   [{}, listed, 'outlasted'],
   [{ explainsEarlierMessage: true }, listed, 'first'],
   [{ hasRelapsed: true }, listed, 'first'],
@@ -56,13 +56,15 @@ describe('a receiver that gets every message', () => {
     expect(reasonToSend({ ...cause, ...present }, told, { isSelected: true })).toBe(reason);
   });
 
-  it.each(news.filter(([{ hasUntoldVictim }, , reason]) => reason !== null && !hasUntoldVictim))(
+  // The message also changes the counters of the victims, from which two fields of the cause are derived.
+  const withToldVictims = { hasUntoldVictim: false, explainsEarlierMessage: false };
+  it.each(news.filter(([, , reason]) => reason !== null))(
     'gets nothing more once it has got %o after %o',
     (fields, told, reason) => {
       const present = { ...cause, ...fields };
       const changes = Object.entries(changesOf(reason ?? 'first', present, told));
       const after = Object.fromEntries(changes.map(([counter, change]) => [counter, change === 'odd']));
-      expect(newsOf(present, { ...told, ...after })).toBeNull();
+      expect(newsOf({ ...present, ...withToldVictims }, { ...told, ...after })).toBeNull();
     },
   );
 });

@@ -79,6 +79,7 @@ export function newsOf(present: Present, told: Told): Reason | null {
   if (!told.begun) return present.explainsEarlierMessage ? 'new-cause' : 'first';
   if ((present.hasWorsened && !told.critical) || (present.harm === 'outage' && told.mild)) return 'worse';
   if (present.hasUntoldVictim) return 'new-harm';
+  if (present.explainsEarlierMessage) return 'new-cause';
   return role === 'cause' && told.acknowledged && !isAcknowledged ? 'unacknowledged' : null;
 }
 
