@@ -1,4 +1,4 @@
-import { type AsOf, type Finding, type NodeStatus, wholeIncidentsOf } from '@starling/contract';
+import { type AsOf, type Finding, incidentIdOf, type NodeStatus, wholeIncidentsOf } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { hashOfId } from '../conditions/withdrawals.js';
 import { findingOf } from '../../../../../test/support/findings.js';
@@ -180,6 +180,41 @@ it('a cut between two nodes that a flapping connection explains is replaced, not
   expect(rig.summary[0]).toEqual(['network-cut', 1, 3, 'replaced']);
 });
 
+it.each([
+  [3.1, 'resolved'],
+  [4, 'replaced'],
+])('a problem that is replaced at minute 3 and ends at minute %s is %s', (minute, outcome) => {
+  const rig = new Rig();
+  rig.see(2, cut(1));
+  rig.see(3, findingOf('b', 'connection-flapping'));
+  rig.see(minute);
+  expect(rig.summary[0]?.[3]).toBe(outcome);
+});
+
+it('a node that has just started dates an outage by its votes, and not by the moment at which it lacked them', () => {
+  const rig = new Rig(10);
+  const check = findingOf('', 'check:shop', { cause: 'check-down', since: timeAt(1) });
+  const cutOff = findingOf('', 'cut-off:a', { evidence: { isolatedNode: 'a' } });
+  rig.see(10.1, { ...check, cause: 'check-unknown', severity: 'warning', since: null }, cutOff);
+  expect(rig.see(10.2, check)[0]?.since).toBe(timeAt(1));
+  expect(rig.summary.map(([cause]) => cause)).toEqual(['check-down']);
+});
+
+it('the id that a cut-off node has sent leads to the absence of that node', () => {
+  const rig = new Rig();
+  rig.see(2, missing(1));
+  const found = (key: string) => findIncident(rig.log.incidents, incidentIdOf(key, msAt(1.2)))?.finding.cause;
+  expect(['b/cut-off', 'zone/cut-off:b', 'a/cut-off'].map(found)).toEqual(['missing', 'missing', undefined]);
+});
+
+it('a problem that lasted only a moment before a restart cannot have been announced', () => {
+  const rig = new Rig();
+  rig.see(1, disk(99), cut(1));
+  rig.see(1.01, disk(99));
+  rig.see(2);
+  expect([...rig.restarted(3).log.interrupted.keys()]).toEqual([disk(99).key]);
+});
+
 describe('an incident with a victim', () => {
   const shop = findingOf('a', 'shop', { since: timeAt(1) });
   const victimOf = ({ key }: Finding): Finding => ({ ...shop, role: 'affected', causeKey: key });
@@ -223,6 +258,18 @@ describe('an incident with a victim', () => {
       ['filesystem-full', 'cause', id],
       ['shop', 'affected', id],
     ]);
+  });
+
+  it.each([
+    [0.1, { ...shop, role: 'cause' } as const, undefined],
+    [0.1, shop, 'affected'],
+    [1, { ...shop, role: 'cause' } as const, 'affected'],
+  ])('loses that victim at once only if the link was brief and the victim leads again (%#)', (minutes, later, role) => {
+    const rig = new Rig();
+    rig.see(2, disk(99), victimOf(disk(99)));
+    rig.see(2 + minutes, disk(99), victimOf(disk(99)));
+    rig.see(2.1 + minutes, disk(99), later);
+    expect(rolesOf(rig)[1]?.[1]).toBe(role);
   });
 
   it('keeps its id over a restart at which the machine of its cause looks absent', () => {

@@ -1,7 +1,7 @@
 /** The incident log, which keeps an entry for each problem that the tracker has seen fire. */
 import { type Finding, incidentIdOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { isAbsence, isLateness, isOutage, kindOf } from '../../finding-kinds.js';
+import { isAbsence, isOutage, kindOf } from '../../finding-kinds.js';
 import { ClockSteps } from '../../shared/clock-steps.js';
 import { compareBadness, type IncidentStep, type LoggedIncident, withTextOf } from './incident.js';
 import { type Problem, rootOf } from './problem.js';
@@ -42,12 +42,16 @@ const sameStartMs = 5_000;
  */
 const newOccurrenceMs = 120_000;
 /**
- * For this long after this node starts, it logs no incidents about other nodes being silent. Every node looks silent
- * until this node has connected to the network.
+ * For this long after its start, this node logs no findings that its lack of peers can cause: the other nodes seem
+ * unreachable or silent, and every check lacks its result. Such an entry would fix a wrong start for a check's outage.
  */
 const startupMs = 30_000;
 /** The previous run may not have announced the end of an incident that ended within this time before the start. */
 const unsentEndMs = 300_000;
+/** No sender announces a problem that is shorter than this. */
+const minAnnouncedMs = 3_000;
+/** The senders announce a replaced problem within this time. */
+const replacementMs = 15_000;
 
 /**
  * Returns when an alert of the given node began, or undefined if that is unknown. The time is calculated from the age
@@ -103,8 +107,8 @@ export class IncidentLog {
     for (const incident of [...saved].sort((a, b) => a.startMs - b.startMs)) {
       const { outcome, lastMs, finding } = incident;
       const endMs = Math.max(lastMs, Math.min(this.#runStartMs, lastMs + incidentLimits.saveIntervalMs));
-      if ((outcome === 'open' || lastMs > this.#runStartMs - unsentEndMs) && !isTransient(finding))
-        this.interrupted.set(finding.key, finding);
+      const mayLackEnd = lastMs > this.#runStartMs - unsentEndMs && lastMs - incident.startMs >= minAnnouncedMs;
+      if ((outcome === 'open' || mayLackEnd) && !isTransient(finding)) this.interrupted.set(finding.key, finding);
       this.#put(outcome === 'open' ? { ...incident, outcome: 'unknown', lastMs: endMs } : incident);
     }
     this.#dropOldest();
@@ -147,7 +151,7 @@ export class IncidentLog {
       const newest = this.#newestOf(finding.key);
       if (state !== 'firing') {
         if (newest !== undefined && (wasSeen || newest.outcome === 'open')) this.#onVanished(newest, problem, nowMs);
-      } else if (!isStarting || !isLateness(finding)) {
+      } else if (!isStarting || !(isTransient(finding) || finding.evidence['isolatedNode'] !== undefined)) {
         const known = this.#continued(finding, startMs);
         // If the finding began later than its open entry, the problem has ended and returned unseen.
         if (known === undefined && newest?.outcome === 'open') this.#change({ ...newest, outcome: 'unknown' });
@@ -166,7 +170,11 @@ export class IncidentLog {
     const finding = problem.wasSeen ? withRoleOf(problem, entry.finding) : entry.finding;
     // A problem that is only set aside, such as a closed port without a victim, has no successor and may still be resolved.
     const isReplaced = problem.state === 'inhibited' && problem.cause !== null;
-    if (entry.outcome === 'open' && (problem.state === 'ended' || isReplaced)) {
+    // If a problem ends right after it was replaced, people hear of its end and not of its replacement.
+    const wasJustReplaced =
+      entry.outcome === 'replaced' && nowMs - entry.lastMs < replacementMs && !isTransient(finding);
+    const isOpen = entry.outcome === 'open';
+    if (problem.state === 'ended' ? isOpen || wasJustReplaced : isOpen && isReplaced) {
       const { outcome = 'replaced', atMs = nowMs } = problem.end ?? {};
       this.#change({ ...entry, finding, outcome, lastMs: Math.max(entry.startMs, atMs) });
     } else if (finding.causeKey !== entry.finding.causeKey) this.#put({ ...entry, finding });

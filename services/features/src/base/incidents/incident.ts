@@ -7,8 +7,8 @@
  * the log. Entries from a time when this node was not running are taken from the other nodes' histories
  * (recorded-incidents.ts).
  */
-import { type Finding, type IncidentInfo, parseIncidentId } from '@starling/contract';
-import { kindOf } from '../../finding-kinds.js';
+import { type Finding, incidentIdOf, type IncidentInfo, parseIncidentId } from '@starling/contract';
+import { isAbsence, kindOf } from '../../finding-kinds.js';
 
 /** One entry in an incident's progression: the severity, text and values that its finding had from some moment on. */
 export interface IncidentStep extends Pick<Finding, 'severity' | 'text' | 'evidence'> {
@@ -97,7 +97,15 @@ export function findIncident(incidents: readonly LoggedIncident[], id: string): 
   if (wanted === null) return undefined;
   const distanceOf = (incident: LoggedIncident): number =>
     incident.id === id ? -1 : Math.max(0, incident.startMs - wanted.startMs, wanted.startMs - endOf(incident));
+  const hasHash = ({ id: ownId, finding }: LoggedIncident): boolean =>
+    [ownId, ...cutOffIdsOf(finding)].some((known) => known.startsWith(wanted.hash));
   return incidents
-    .filter((incident) => incident.id.startsWith(wanted.hash) && distanceOf(incident) <= idToleranceMs)
+    .filter((incident) => hasHash(incident) && distanceOf(incident) <= idToleranceMs)
     .sort((a, b) => distanceOf(a) - distanceOf(b))[0];
+}
+
+/** Only a node that is cut off has the finding `cut-off`. The other nodes know that incident as the absence of the node. */
+function cutOffIdsOf(finding: Finding): string[] {
+  const keys = isAbsence(finding) ? [`${finding.node}/cut-off`, `zone/cut-off:${finding.node}`] : [];
+  return keys.map((key) => incidentIdOf(key, 0));
 }

@@ -21,6 +21,8 @@ const startToleranceMs = 30_000;
 export const problemLimits = {
   /** A victim gets this long to recover after its cause, since a check must probe again and a machine must boot. */
   recoveryMs: 120_000,
+  /** A link between a victim and its cause is established once it has lasted this long. */
+  briefLinkMs: 10_000,
   /** People have got the id of an incident that has lasted this long, so that id no longer changes. */
   announcedMs: 30_000,
   /** After a node restarts, its problems are unknown for this time plus the rule's window, since they may fire again. */
@@ -42,6 +44,8 @@ interface Tracked extends Writable<Problem> {
   openedAtMs: number;
   /** When the problem last had a reason to be a victim of `cause`. */
   linkedAtMs: number;
+  /** When the problem became a victim of `cause`. */
+  linkedSinceMs: number;
   /** Since when the finding has had its present text, and for how long it had the text of `worst`. */
   textSinceMs: number;
   worstForMs: number;
@@ -70,6 +74,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
     if (problem.state === 'firing') return problem;
     const root = rootOf((cause ?? problem) as Tracked);
     if (cause !== undefined && root !== problem) this.#link(problem, root);
+    problem.linkedSinceMs = Number.NEGATIVE_INFINITY;
     // A restart does not prolong the time that a victim gets to recover.
     if (root.end !== null) problem.linkedAtMs -= Math.max(0, this.#now.wallMs - root.end.atMs);
     if (end !== null) {
@@ -129,6 +134,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
       addedAtMs: monotonicMs,
       openedAtMs: monotonicMs,
       linkedAtMs: monotonicMs,
+      linkedSinceMs: monotonicMs,
       textSinceMs: monotonicMs,
       worstForMs: 0,
       goodSinceMs: null,
@@ -239,7 +245,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
       const root = rootOf(problem);
       const isLinked = problem.state === 'firing' ? causeOf(problem) !== undefined : root.state !== 'ended';
       if (isLinked) problem.linkedAtMs = nowMs;
-      else if (nowMs - problem.linkedAtMs >= problemLimits.recoveryMs) formerRoots.add(this.#release(problem));
+      else if (nowMs - problem.linkedAtMs >= holdMsOf(problem)) formerRoots.add(this.#release(problem));
     }
     for (const victim of problems) {
       const cause = causeOf(victim);
@@ -275,6 +281,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
 
   #link(victim: Tracked, root: Tracked): void {
     if (victim.cause !== null && victim.incidentId !== root.incidentId) this.#leaveIdBehind(victim);
+    if (victim.cause === null || rootOf(victim) !== root) victim.linkedSinceMs = this.#now.monotonicMs;
     victim.cause = root;
     victim.linkedAtMs = this.#now.monotonicMs;
     victim.hasOutlastedCause = false;
@@ -303,6 +310,17 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
     if (victim.incidentId === rootOf(victim).incidentId)
       victim.incidentId = incidentIdOf(victim.finding.key, this.#now.wallMs);
   }
+}
+
+/**
+ * Returns how long a victim stays in its incident after the findings have stopped linking it. A victim that leads an
+ * incident of its own again, right after it was linked to a cause that still lasts, is not recovering from that cause.
+ */
+function holdMsOf({ state, finding, cause, linkedAtMs, linkedSinceMs }: Tracked): number {
+  const isBrief = linkedAtMs - linkedSinceMs < problemLimits.briefLinkMs;
+  const isLeading = state === 'firing' && finding.role === 'cause' && finding.isQuiet !== true;
+  const isApart = cause?.state === 'firing' && cause.finding.causeKey === undefined;
+  return isBrief && isLeading && isApart ? 0 : problemLimits.recoveryMs;
 }
 
 function isIncident({ hasVictims, finding }: Problem): boolean {
