@@ -180,3 +180,44 @@ it('two checks whose cause is on a silenced machine both get their end', async (
   });
   expect(texts.at(-1)).toMatch(/^Resolved: .*shop/s);
 });
+
+it('a stopped queue is told although its machine has another closed port that its node has forgotten', async () => {
+  const texts = await expectRightAnswers({
+    seed: 11_806,
+    parts: ['cache', 'worker', 'short-connections'],
+    steps: [
+      { at: 30, act: 'crash', on: 'host-1/memcached' },
+      { at: 42, act: 'upgrade-starling', on: 'host-1' },
+      { at: 168, act: 'stop-by-mistake', on: 'host-1/queue' },
+    ],
+    end: 628,
+  });
+  expect(texts.at(-1)).toMatch(/^Critical: .*port 5672/);
+});
+
+it('the loss of the old primary machine after a failover puts nothing at risk', async () => {
+  const texts = await expectRightAnswers({
+    seed: 8_225,
+    parts: ['database-host', 'replica'],
+    steps: [
+      { at: 3, act: 'failover', on: 'host-4/postgresql' },
+      { at: 34, act: 'power-cut', on: 'host-4' },
+    ],
+    end: 60,
+  });
+  expect(texts.at(-1)).toMatch(/^Critical: host-4: missing(?!.*At risk)/s);
+});
+
+it('the only sender tells an outage of its own machine in time, although that sender has just been restarted', async () => {
+  const texts = await expectRightAnswers({
+    seed: 1,
+    parts: [],
+    steps: [
+      { at: 0, act: 'bad-release', on: 'all' },
+      { at: 15, act: 'upgrade-starling', on: 'host-1' },
+    ],
+    end: 80,
+    senders: 1,
+  });
+  expect(texts).toEqual([shopLeads]);
+});

@@ -18,6 +18,8 @@ import { describeFault, describeVote, leadingFailureOf, summarizeVerdict } from 
 
 /** How long a service may need to listen after its node has started, in addition to one check interval. */
 const noticeMs = 90_000;
+/** A node that starts later than this after the boot of its machine has merely been restarted. */
+const maxBootMs = 3 * 60_000;
 /**
  * If a check begins to fail within this time of a node's start, the node's very first probe is assumed to have failed.
  */
@@ -34,12 +36,13 @@ export function checkFindings(
   verdicts: readonly CheckVerdict[],
   view: FinderView,
   memory: VerdictMemory,
+  machineUptimeMs: () => number,
 ): FindingDraft[] {
   return [
     ...verdicts.flatMap((verdict) =>
       verdict.check.isOnEachNode && verdict.places.length > 0
         ? verdict.places.flatMap((place) => localFindings(verdict.check, place, view, memory.isStarting(verdict)))
-        : sharedFindings(verdict, view, memory),
+        : sharedFindings(verdict, view, memory, machineUptimeMs),
     ),
     ...proberFindings(verdicts, view),
   ];
@@ -49,7 +52,12 @@ export function isExpiring(certificate: CertificateDates, nowMs: number): boolea
   return nowMs > expiringFromMs(certificate);
 }
 
-function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: VerdictMemory): FindingDraft[] {
+function sharedFindings(
+  verdict: CheckVerdict,
+  view: FinderView,
+  memory: VerdictMemory,
+  machineUptimeMs: () => number,
+): FindingDraft[] {
   const { check, certificate, isFaultOfProbers } = verdict;
   const undecidedForMs = memory.undecidedForMs(verdict);
   // This node measures the dispute itself, so that the contradicting node cannot postpone it by stating new times.
@@ -90,12 +98,12 @@ function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: Verdict
     return [...findings, { ...draft, id, cause: 'check-partial', severity: 'warning', isQuiet: !isDisputed }];
   }
   if (state !== 'down') return [...findings, { ...draft, cause: `check-${state}`, severity: 'warning' }];
-  const isQuiet = machine !== undefined && mayBeOwnReboot(check, machine, sinceMs, view);
+  const isQuiet = machine !== undefined && mayBeOwnReboot(check, machine, sinceMs, view, machineUptimeMs);
   return [...findings, { ...draft, cause: 'check-down', severity: check.severity, ...(isQuiet && { isQuiet }) }];
 }
 
 /**
- * Returns true if the service is on this node's own machine, and has failed since before this node's recent start. Only the other
+ * Returns true if the service is on this node's own machine, and has failed since before that machine's recent boot. Only the other
  * nodes saw whether the machine was shut down as planned, so this node waits until the service has been probed again.
  */
 function mayBeOwnReboot(
@@ -103,10 +111,12 @@ function mayBeOwnReboot(
   machine: NodeStatus,
   sinceMs: number | null,
   { asOf }: FinderView,
+  machineUptimeMs: () => number,
 ): boolean {
   const uptimeMs = 1_000 * machine.stateSinceSeconds;
   const hasFailedBeforeStart = sinceMs !== null && sinceMs < Date.parse(asOf.time) - uptimeMs;
-  return machine.id === asOf.node && hasFailedBeforeStart && uptimeMs < check.intervalMs + noticeMs;
+  const isNewNode = machine.id === asOf.node && uptimeMs < check.intervalMs + noticeMs;
+  return isNewNode && hasFailedBeforeStart && machineUptimeMs() - uptimeMs < maxBootMs;
 }
 
 /**

@@ -62,6 +62,7 @@ export const checksFeatureWith = (
       ...context,
       probe: proberOf(context, secrets),
       ownAddresses: () => ownAddresses(context),
+      machineUptimeMs: context.machine.uptimeMs,
       saved: await context.state(votesFile),
       savedAvailability: await context.state(availabilityFile),
     });

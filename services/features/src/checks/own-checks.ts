@@ -44,6 +44,7 @@ export interface OwnChecksOptions extends Pick<
   readonly probe: CheckProberOptions['probe'];
   /** Returns the IP addresses of this machine, without the loopback addresses. */
   readonly ownAddresses: () => readonly string[];
+  readonly machineUptimeMs: () => number;
   readonly saved: State<SavedVotes>;
   readonly savedAvailability: State<Histories>;
 }
@@ -125,7 +126,7 @@ export class OwnChecks {
     this.memory.update(verdicts, now.monotonicMs);
     this.#availability.update(verdicts, view, now);
     if (verdicts.length > 0) this.#trackAvailability();
-    return checkFindings(verdicts, view, this.memory);
+    return checkFindings(verdicts, view, this.memory, this.#options.machineUptimeMs);
   }
 
   totalsOf(name: string): Readonly<Record<SpanName, Totals>> {
