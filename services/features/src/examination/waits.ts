@@ -19,7 +19,7 @@ export interface SampleContext {
   /** Returns true if the client is known to use the port regularly. */
   readonly isKnownEdge: (end: EdgeEnd) => boolean;
   /** Returns true if the server is a member, whose own report shows whether it still keeps its clients waiting. */
-  readonly isMember?: (end: EdgeEnd) => boolean;
+  readonly isMember: (end: EdgeEnd) => boolean;
 }
 
 interface Load {
@@ -111,7 +111,7 @@ export class WaitJudge {
     if (isRegular) this.#samples = [...this.#samples, { atMs: nowMs, loads }].slice(-maxSamples);
     for (const [key, episode] of this.#episodes) {
       followAnswers(episode, edges.get(key) ?? [], nowMs);
-      const isHeld = isStuck(episode) && nowMs - episode.seenAtMs < stuck.calmMs && isMember?.(episode.end) !== true;
+      const isHeld = isStuck(episode) && nowMs - episode.seenAtMs < stuck.calmMs && !isMember(episode.end);
       if (episode.misses >= maxMisses && !isHeld) this.#episodes.delete(key);
       // A wait below a symptom must not become usual, however long the incident lasts.
       else if (isExamined(episode.end.unit))
