@@ -8,6 +8,7 @@ import type { RecordKind } from '../record-kind.js';
 import type { ReadOptions } from '../shared/machine/host.js';
 import { MemoryHost } from '../shared/machine/memory-host.fixture.js';
 import type { ProbeRequest } from '../shared/probes/probes.js';
+import { TaskGroup } from '../shared/scheduler.js';
 import { servedPortsKind, tagOf } from '../shared/served-ports.js';
 import { MemoryDirectory, VirtualTime } from '../shared/virtual-time.fixture.js';
 import { dependenciesFeature } from './node.js';
@@ -123,13 +124,21 @@ export class TownMachine {
   }
 }
 
+/** One run of the Starling process on a machine. */
+interface NodeProcess {
+  readonly dependencies: 'auto' | 'false';
+  readonly directory: MemoryDirectory;
+  readonly tasks: TaskGroup;
+  readonly listeners: { readonly kind: number; readonly listener: (node: string, value: never) => void }[];
+}
+
 export class Town {
   readonly time = new VirtualTime();
   readonly machines: TownMachine[] = [];
   /** Every payload that a node has published. */
   readonly payloads: { readonly kind: RecordKind; readonly bytes: Uint8Array }[] = [];
   readonly #records = new Map<string, unknown>();
-  readonly #listeners: { readonly kind: number; readonly listener: (node: string, value: never) => void }[] = [];
+  readonly #processes = new Map<TownMachine, NodeProcess>();
 
   async add(
     name: string,
@@ -141,21 +150,58 @@ export class Town {
     machine.sockets = sockets;
     prepare?.(machine);
     this.machines.push(machine);
+    await this.#start(machine, dependencies, new Map());
+    return machine;
+  }
+
+  /**
+   * Restarts the node of a machine. The node keeps its stored files, loses its own records, and receives the records of
+   * the other nodes again. The node has no peers until the next call of `connect`.
+   */
+  async restart(machine: TownMachine): Promise<void> {
+    const stopped = this.#processes.get(machine);
+    if (stopped === undefined) throw new Error(`The machine ${machine.name} is not in this town. Call add first.`);
+    await stopped.directory.saveAll();
+    stopped.tasks.cancelAll();
+    for (const key of this.#records.keys()) if (key.endsWith(machine.id)) this.#records.delete(key);
+    const { listeners } = await this.#start(machine, stopped.dependencies, new Map(stopped.directory.texts));
+    for (const { kind, listener } of listeners)
+      for (const { id } of this.machines) {
+        const value = this.#records.get(`${kind} ${id}`);
+        if (value !== undefined) listener(id, value as never);
+      }
+  }
+
+  /** Delivers a record of a machine to all nodes. A test calls this method for the records of other features. */
+  publish<Value>({ id }: TownMachine, kind: RecordKind<Value>, value: Value): void {
+    const bytes = kind.encode(value);
+    const decoded = kind.decode(bytes);
+    this.payloads.push({ kind, bytes });
+    this.#records.set(`${kind.number} ${id}`, decoded);
+    for (const { listeners } of this.#processes.values())
+      for (const each of listeners) if (each.kind === kind.number) each.listener(id, decoded as never);
+  }
+
+  async #start(
+    machine: TownMachine,
+    dependencies: NodeProcess['dependencies'],
+    files: Map<string, string>,
+  ): Promise<NodeProcess> {
+    const tasks = new TaskGroup(this.time.scheduler, (error) => {
+      throw error;
+    });
+    const directory = new MemoryDirectory(this.time, files);
+    const started: NodeProcess = { dependencies, directory, tasks, listeners: [] };
+    this.#processes.set(machine, started);
     const network = {
       statuses: () => this.#statuses(),
       record: this.#record,
       recordKinds: [dependenciesKind, servedPortsKind],
-      onRecord: (kind: RecordKind, listener: () => void) => this.#listeners.push({ kind: kind.number, listener }),
-    };
-    const publish = (kind: RecordKind, value: unknown): void => {
-      const bytes = kind.encode(value);
-      const decoded = kind.decode(bytes);
-      this.payloads.push({ kind, bytes });
-      this.#records.set(`${kind.number} ${machine.id}`, decoded);
-      for (const each of this.#listeners) if (each.kind === kind.number) each.listener(machine.id, decoded as never);
+      onRecord: (kind: RecordKind, listener: () => void) => started.listeners.push({ kind: kind.number, listener }),
     };
     const context = {
-      ...new MemoryDirectory(this.time).context,
+      ...directory.context,
+      scheduler: tasks,
       settings: { dependencies, consumers: 'true', workloads: 'off', probes: machine.refusingServers !== null },
       probes: {
         probe: ({ target }: ProbeRequest) => {
@@ -171,10 +217,10 @@ export class Town {
       log: { warn: (fields: unknown) => machine.logged.push(fields) },
       random: () => 0.5,
       network,
-      publish,
+      publish: (kind: RecordKind, value: unknown) => this.publish(machine, kind, value),
     };
     machine.running = await dependenciesFeature.start(context as unknown as FeatureContext<never>);
-    return machine;
+    return started;
   }
 
   /** Makes two nodes peers. Each machine is given with its address. */

@@ -1,0 +1,99 @@
+import type { EngineEvent } from '@starling/gossip';
+import { describe, expect, it } from 'vitest';
+import { type Need, parseSubject, subjectId } from '../base/graph/subject.js';
+import { healthyReport, serviceReportsKind } from '../shared/service-reports.js';
+import { dependencyGraph } from './graph.js';
+import { listen, outgoing, type Socket, Town } from './town.fixture.js';
+
+const dbAddress = '192.0.2.2';
+const cacheAddress = '192.0.2.3';
+const shop = { group: '/system.slice/shop.service' };
+const shortConnections = (address: string, port: number): Socket[] =>
+  outgoing(9, address, port, { state: 'TIME-WAIT' });
+
+/** Starts a client and two servers, and runs until the client has its edges and no longer looks up names. */
+async function start(ofApp: readonly Socket[]) {
+  const town = new Town();
+  const app = await town.add('app', ofApp);
+  const db = await town.add('db', [listen(6_379)]);
+  const cache = await town.add('cache', [listen(6_379), listen(11_211)]);
+  town.connect(app, '192.0.2.1', db, dbAddress);
+  town.connect(app, '192.0.2.1', cache, cacheAddress);
+  await town.run(8);
+  const logErrorAbout = (port: number): void =>
+    town.publish(app, serviceReportsKind, [
+      { ...healthyReport, unit: 'shop.service', hasLog: true, namedPorts: [port] },
+    ]);
+  const needsOf = (unit: string): readonly Need[] =>
+    dependencyGraph(town.view()).needsOf?.(parseSubject(subjectId('unit', app.id, unit))) ?? [];
+  return { town, app, db, logErrorAbout, needsOf };
+}
+
+describe('a unit whose error lines name a port', () => {
+  it('becomes a client of the server with that port, and of no other server', async () => {
+    const { db, logErrorAbout, needsOf } = await start([
+      ...shortConnections(dbAddress, 6_379),
+      ...shortConnections(cacheAddress, 11_211),
+    ]);
+    expect(needsOf('shop.service')).toEqual([]);
+    logErrorAbout(6_379);
+
+    expect(needsOf('shop.service')).toEqual([
+      { subject: subjectId('port', db.id, '6379'), origin: 'learned', state: 'working' },
+    ]);
+    expect(needsOf('blog.service')).toEqual([]);
+  });
+
+  it('becomes no client if its machine uses several servers with that port', async () => {
+    const { town, logErrorAbout, needsOf } = await start([
+      ...shortConnections(dbAddress, 6_379),
+      ...shortConnections(cacheAddress, 6_379),
+    ]);
+    logErrorAbout(6_379);
+
+    expect(town.edges()).toHaveLength(2);
+    expect(needsOf('shop.service')).toEqual([]);
+  });
+
+  it('gets no second edge if the kernel has already named the unit', async () => {
+    const { db, logErrorAbout, needsOf } = await start(outgoing(2, dbAddress, 6_379, shop));
+    logErrorAbout(6_379);
+
+    expect(needsOf('shop.service')).toMatchObject([{ subject: subjectId('port', db.id, '6379') }]);
+  });
+});
+
+describe('a client of short connections', () => {
+  const unansweredAttempt = outgoing(1, dbAddress, 6_379, { ...shop, state: 'SYN-SENT', retransmits: 2 });
+  const failureOf = (origin: string) => ({ type: 'member-changed', origin, state: 'failed' }) as EngineEvent;
+
+  it('is named by its unanswered attempt', async () => {
+    const { town, app } = await start(shortConnections(dbAddress, 6_379));
+    expect(town.edges()).toEqual(['app > db:6379 working']);
+    app.sockets = unansweredAttempt;
+    await town.run(3);
+
+    expect(town.edges()).toEqual(['app (shop.service) > db:6379 failing']);
+  });
+
+  it('stays unnamed while the port of its server is closed', async () => {
+    const { town, app, db } = await start(shortConnections(dbAddress, 6_379));
+    db.sockets = [];
+    app.sockets = unansweredAttempt;
+    await town.run(3);
+
+    expect(town.edges()).toEqual(['app > db:6379 suspect']);
+  });
+
+  it('stays unnamed if its server is declared failed 5 s after the first unanswered attempt was seen', async () => {
+    const { town, app, db } = await start(shortConnections(dbAddress, 6_379));
+    app.sockets = unansweredAttempt;
+    for (let second = 0; second < 60 && town.edges().includes('app > db:6379 working'); second++)
+      await town.time.advance(1_000);
+    await town.time.advance(5_000);
+    app.running.onEvent?.(failureOf(db.id), town.time.now());
+    await town.run(3);
+
+    expect(town.edges()).toEqual(['app > db:6379 suspect']);
+  });
+});
