@@ -19,7 +19,7 @@ import { describeFault, describeVote, leadingFailureOf, summarizeVerdict } from 
 /** How long a service may need to listen after its node has started, in addition to one check interval. */
 const noticeMs = 90_000;
 /** A node that starts later than this after the boot of its machine has merely been restarted. */
-const maxBootMs = 3 * 60_000;
+const maxBootMs = 15 * 60_000;
 /**
  * If a check begins to fail within this time of a node's start, the node's very first probe is assumed to have failed.
  */
@@ -103,8 +103,8 @@ function sharedFindings(
 }
 
 /**
- * Returns true if the service is on this node's own machine, and has failed since before that machine's recent boot. Only the other
- * nodes saw whether the machine was shut down as planned, so this node waits until the service has been probed again.
+ * Returns true if the service is on this node's own machine, and has failed since before that machine's recent boot.
+ * Only the other nodes saw whether the machine was shut down as planned, so this node waits for the next probes.
  */
 function mayBeOwnReboot(
   check: ServiceCheck,

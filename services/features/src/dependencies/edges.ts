@@ -93,8 +93,8 @@ export interface Edge extends Omit<SavedEdge, 'failure'> {
   isAmbiguous: boolean;
   /** True if only a login session or a scheduled job uses the server. Such an edge is not earned. */
   isIncidental: boolean;
-  /** True if the server has accepted a probe since the last use. The server then gets no further probe. */
-  hasAcceptedProbe: boolean;
+  /** When the server accepted its latest probe. Null if that probe was refused, or if the edge was used since. */
+  acceptedProbeAtMs: number | null;
   failure: Failure | null;
 }
 
@@ -182,10 +182,13 @@ export class EdgeLedger {
     const unused = this.earned.filter(
       (edge) => evidence.get(edge) === 'nothing' && !this.#isReplaced(edge, scan.nowMs),
     );
-    const refused = this.#refusedEdges(scan, unused).filter((edge) => !isCleared(edge, scan));
+    const suspected = this.#refusedEdges(scan, unused);
+    const refused = suspected.filter((edge) => !isCleared(edge, scan));
     const doubtful = unused
-      .filter((edge) => !edge.hasAcceptedProbe && !isDown(scan.serverState(edge)))
-      .filter((edge) => refused.includes(edge) || mayServerRefuse(edge, scan));
+      .filter(
+        (edge) => scan.nowMs - (edge.acceptedProbeAtMs ?? -Infinity) >= minuteMs && !isDown(scan.serverState(edge)),
+      )
+      .filter((edge) => suspected.includes(edge) || mayServerRefuse(edge, scan));
     for (const [edge, seen] of evidence) {
       // After a failover, connections to the old server stay stuck for a quarter of an hour, and nobody waits for them.
       const isUnanswered = seen === 'connecting' || (seen === 'stuck' && !this.#isReplaced(edge, scan.nowMs));
@@ -198,8 +201,8 @@ export class EdgeLedger {
 
   /** Starts or ends the failure of an edge that `update` has returned, according to a probe of its server. */
   noteProbe(edge: Edge, isRefused: boolean, scan: EdgeScan): void {
+    edge.acceptedProbeAtMs = isRefused ? null : scan.nowMs;
     if (isRefused) return noteFailure(edge, true, scan);
-    edge.hasAcceptedProbe = true;
     if (edge.failure?.isRefused === true && !edge.failure.delay.isFiring && isCleared(edge, scan)) edge.failure = null;
   }
 
@@ -295,7 +298,7 @@ export class EdgeLedger {
     edge.streak = isInRow ? edge.streak + 1 : 1;
     edge.scansInUse++;
     edge.lastUsedMs = nowMs;
-    edge.hasAcceptedProbe = false;
+    edge.acceptedProbeAtMs = null;
     edge.failure = null;
     if (!wasEarned && isEarned(edge) && this.earned.length > edgeLimits.edges) this.#edges.delete(keyOf(edge));
   }
@@ -359,9 +362,9 @@ function mayServerRefuse(edge: Edge, scan: EdgeScan): boolean {
   return isRecent && scan.refusedSinceMs !== null && haveRefusalsRisen(edge, scan);
 }
 
-/** A firewall can reject a single program, so an accepted probe clears only the server of an unknown client. */
+/** Returns true if a probe has cleared the server of an unknown client. A firewall may reject only a named client. */
 function isCleared(edge: Edge, { serverState }: EdgeScan): boolean {
-  return edge.hasAcceptedProbe && edge.units.length === 0 && !isDown(serverState(edge));
+  return edge.acceptedProbeAtMs !== null && edge.units.length === 0 && !isDown(serverState(edge));
 }
 
 /** Returns true if an edge began when an older edge of the same client ended, at the same port or a similar one. */
@@ -455,7 +458,8 @@ function useOf(edges: readonly Edge[], nowMs: number): Use | [] {
     sinceMs: Math.round(failure?.sinceMs ?? 0),
     isRefused: failure?.isRefused ?? false,
     awaitsServer: failure?.wasServerDown === true && (failure.server !== 'open' || !failure.delay.isFiring),
-    isPartial: failure !== null && (edges.some(hasWorkedSince) || (failure.isRefused && worst.hasAcceptedProbe)),
+    isPartial:
+      failure !== null && (edges.some(hasWorkedSince) || (failure.isRefused && worst.acceptedProbeAtMs !== null)),
   };
 }
 
@@ -475,7 +479,7 @@ function newEdge(place: Place, nowMs: number): Edge {
     failedOpensInUse: [],
     isAmbiguous: false,
     isIncidental: false,
-    hasAcceptedProbe: false,
+    acceptedProbeAtMs: null,
     failure: null,
   };
 }

@@ -30,7 +30,7 @@ export const dependencyGraph: GraphSource = (view) => {
       subject,
       origin: 'learned',
       ...observationOf(view, client, member),
-      // The client of a closed port may have moved to another server, which becomes an edge only minutes later.
+      // Only assume the need for a closed port, since its client may have moved to a server that is no edge yet.
       ...(member.served?.state === 'closed' && { isAssumed: true }),
       ...traits,
     };

@@ -36,7 +36,7 @@ export interface FailingTarget {
   readonly about: SubjectId;
 }
 
-/** Failed attempts make a node scan its sockets every 15 s, so the clients of one firewall date its change this close together. */
+/** Failures that begin within this time began together, since a node with failed attempts scans every 15 s. */
 const togetherMs = 30_000;
 
 /** Leaves out the ports of absent machines, which have their own finding or have left on purpose. */
@@ -83,7 +83,21 @@ function isPortFault({ served }: Pick<FailingTarget, 'served'>): boolean {
   return served !== undefined && served.state !== 'open';
 }
 
-/** Returns false for a port that is closed. A node that has just started does not list a closed port, which still refuses. */
+/** Gives one name to the paths to those ports of a server that one change of a firewall can have blocked. */
+function namesOfBlockedPaths(targets: readonly Unplaced[]): Map<Unplaced, string> {
+  const latestChanges = new Map<NodeId | null, { readonly sinceMs: number; readonly name: string }>();
+  const names = new Map<Unplaced, string>();
+  for (const target of targets.filter(mayBeBlocked).sort((a, b) => a.sinceMs - b.sinceMs || a.port - b.port)) {
+    const { server, port, sinceMs } = target;
+    const latest = latestChanges.get(server) ?? { sinceMs, name: 'from its clients' };
+    const change = sinceMs - latest.sinceMs <= togetherMs ? latest : { sinceMs, name: `to port ${port}` };
+    latestChanges.set(server, change);
+    names.set(target, change.name);
+  }
+  return names;
+}
+
+/** Returns true for an open port. A node that has just started lists no closed port, so refusals mean closed. */
 function mayBeBlocked({ served, failing }: Unplaced): boolean {
   return served === undefined ? !failing.every(({ isRefused }) => isRefused) : served.state === 'open';
 }
@@ -94,19 +108,15 @@ function placeFaults(targets: readonly Unplaced[]): FailingTarget[] {
   const lostServers = new Map<NodeId | undefined, Set<NodeId | null>>();
   for (const target of targets)
     lostServers.set(loneClientOf(target), (lostServers.get(loneClientOf(target)) ?? new Set()).add(target.server));
-  const firstStartsMs = new Map<NodeId | null, number>();
-  for (const { server, sinceMs } of targets.filter(mayBeBlocked))
-    firstStartsMs.set(server, Math.min(sinceMs, firstStartsMs.get(server) ?? sinceMs));
+  const pathNames = namesOfBlockedPaths(targets);
   return targets.map((target): FailingTarget => {
-    const { server, port, failing, working, sinceMs } = target;
+    const { server, port, failing, working } = target;
     const client = loneClientOf(target);
     if (client !== undefined && (lostServers.get(client)?.size ?? 0) > 1)
       return { ...target, place: 'client', about: subjectId('path', client, 'to its servers') };
     // Machines that use the same outside port may use different servers, so their results cannot be compared.
     if (server === null) return { ...target, place: 'unknown', about: subjectId('endpoint', '', String(port)) };
-    // The ports of a server share a subject only if one change of a firewall can have blocked them all.
-    const isShared = mayBeBlocked(target) && sinceMs - (firstStartsMs.get(server) ?? sinceMs) <= togetherMs;
-    const about = subjectId('path', server, isShared ? 'from its clients' : `to port ${port}`);
+    const about = subjectId('path', server, pathNames.get(target) ?? `to port ${port}`);
     if (isPortFault(target)) return { ...target, place: 'port', about };
     if (working.length === 0) return { ...target, place: failing.length > 1 ? 'server' : 'unknown', about };
     return { ...target, place: failing.length > 1 ? 'path' : 'client', about };

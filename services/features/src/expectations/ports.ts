@@ -30,6 +30,8 @@ const unitStartMs = 150_000;
 export class PortObserver implements Observer {
   readonly kind = 'port';
   readonly #options: PortOptions;
+  /** The ports that listened in the previous scan. */
+  #listening: ReadonlySet<string> = new Set();
   readonly #queues: AcceptQueues;
   /**
    * The guessed systemd unit of each closed port. If exactly one service ended when the port closed, that service is
@@ -171,10 +173,16 @@ export class PortObserver implements Observer {
   /** Forgets the ending of a port that listens again, or that is no longer expected although its unit runs again. */
   #forgetEndings(listening: ReadonlySet<string>, known: readonly Readonly<Entry>[]): void {
     const { endings, machine } = this.#options;
+    const listenedBefore = this.#listening;
+    this.#listening = listening;
     if (endings.all.length === 0) return;
     const running = machine.systemd.invocations();
-    endings.forget(
-      ({ name, unit }) => listening.has(name) || (running.has(unit) && !known.some((entry) => entry.name === name)),
+    endings.forget(({ name, unit, wasKilled }) =>
+      // The finding about a port outlasts its return by some seconds. A kill is kept for one more scan, so that the
+      // finding gets no other cause meanwhile.
+      listening.has(name)
+        ? wasKilled !== true || listenedBefore.has(name)
+        : running.has(unit) && !known.some((entry) => entry.name === name),
     );
   }
 

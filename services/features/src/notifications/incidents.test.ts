@@ -241,6 +241,15 @@ describe('an incident', () => {
     ]);
   });
 
+  it('gets no update for a victim that had a message of its own before this sender started', async () => {
+    const network = await SenderNetwork.start(1, chatAndWebhook);
+    await pass(network, 60, port, service('shop', { severity: 'warning' }));
+    const before = [...network.told];
+    network.start('sender-0');
+    await pass(network, 300, port, victim('shop', port, { severity: 'warning' }));
+    expect(network.told).toEqual(before);
+  });
+
   it('gets one update when it takes over a failed check, so that the end of the former cause is no all-clear', async () => {
     const network = await SenderNetwork.start(3, chatAndWebhook);
     const other = findingOf('b', 'port-closed:80', { text: 'port 80 is closed' });

@@ -299,8 +299,8 @@ function summariesIn({ cause, victims }: Incident): (news: ProblemNews) => Incid
   const listed = victims.filter((victim) => (cause.pending?.status === 'ended' ? victim.wasListed : victim.isAlerting));
   const affected = describeAffected(
     listed.map(({ finding }) => finding),
-    // An update about new harm must name that harm, even if it is the check of the failed service.
-    cause.pending?.reason === 'new-harm' ? undefined : cause.finding,
+    // An update about new victims must name them, even the check of the failed service.
+    isAboutNewVictims(cause) ? undefined : cause.finding,
   );
   return (news) => (news === cause && affected !== '' ? { ...summary, affected } : summary);
 }
@@ -326,7 +326,7 @@ function causeReadyAt({ cause, victims }: Incident): number {
   if (status === 'ended') return sinceMs + endDelayOf(cause);
   // Another sender may see a cause that this node does not see yet, so a former victim gets its time to recover.
   if (reason === 'outlasted' && !cause.problem.hasOutlastedCause) return sinceMs + problemLimits.recoveryMs;
-  if (reason === 'new-harm' || (reason === 'new-cause' && cause.isTold)) return sinceMs + notificationTimes.newHarmMs;
+  if (isAboutNewVictims(cause)) return sinceMs + notificationTimes.newHarmMs;
   if (cause.isTold) return sinceMs;
   // The hold counts from the first victim that fails, so that a chain of ever deeper causes cannot prolong the hold.
   const firstMs = victims.reduce(
@@ -334,6 +334,10 @@ function causeReadyAt({ cause, victims }: Incident): number {
     sinceMs,
   );
   return Math.min(Math.max(sinceMs, cause.heldAtMs), firstMs + maxWaitOf({ cause, victims }));
+}
+
+function isAboutNewVictims({ pending }: ProblemNews): boolean {
+  return pending?.isUpdate === true && (pending.reason === 'new-harm' || pending.reason === 'new-cause');
 }
 
 function endDelayOf({ problem, flapping }: ProblemNews): number {

@@ -66,6 +66,11 @@ export class ProblemNews {
 
   /** The cause in whose messages people have last seen the problem. */
   #listedUnder: ProblemNews | null = null;
+  /**
+   * True if this node has seen the problem get a message of its own. Senders of 0.2.0 give every victim such a message,
+   * which must cause no update when they are upgraded.
+   */
+  #wasToldApart = false;
 
   /** `saved` is given for a problem that was announced before a restart. */
   constructor(
@@ -167,12 +172,12 @@ export class ProblemNews {
       this.#mayBeFormerVictim &&= this.isListed || this.problem.cause !== null;
       if (!this.isTold) this.#namedAtRisk = { names: this.finding.atRisk ?? [], atMs: nowMs };
     }
-    const moved = victims.filter((victim) => victim.#hasMovedTo(this));
+    this.#wasToldApart = conventions.staysWithCause(this.problem) && (this.#wasToldApart || !this.hasOwnMessage);
     const present: Present = {
       ...this.#presentAs('cause', state),
       isLasting: this.flapping.hasLasted(this.severity),
       hasUntoldVictim: victims.some((victim) => this.#needsUpdateFor(victim, nowMs)),
-      explainsEarlierMessage: moved.length > 0 || victims.some((victim) => victim.hasOwnMessage && victim.#isLinked),
+      explainsEarlierMessage: victims.some((victim) => this.#explainsMessageAbout(victim)),
       hasRelapsed: this.#hasEndedUntold,
       isAcknowledged: this.finding.acknowledged !== undefined,
     };
@@ -192,7 +197,14 @@ export class ProblemNews {
       if (isSent || isEnd(reason)) return [[this.#keyOf(`not ${name}`), 'even']];
       return news === null ? [] : [[this.#keyOf(`not ${name}`), 'odd']];
     });
-    if (news !== null) keys.push(...moved.map((victim): KeyChange => [victim.#keyUnder(this), 'odd']));
+    const movedHarm = (news === null ? [] : victims).filter(
+      (victim) =>
+        victim.isAlerting &&
+        victim.isListed &&
+        isHarm(victim.finding) &&
+        (!this.hasOwnMessage || victim.#isListedElsewhere(this)),
+    );
+    keys.push(...movedHarm.map((victim): KeyChange => [victim.#keyUnder(this), 'odd']));
     this.#plan(reason, present, told, nowMs, { except, keys });
   }
 
@@ -211,17 +223,17 @@ export class ProblemNews {
     this.#plan(newsOf(present, this.#told), present, this.#told, nowMs);
   }
 
-  /** True if the findings name a cause for this problem now, as opposed to a cause that the tracker still remembers. */
-  get #isLinked(): boolean {
-    return this.isAlerting && this.finding.causeKey !== undefined;
+  /** Returns true if people know a victim from a message that has not named this cause, and should hear of the link. */
+  #explainsMessageAbout(victim: ProblemNews): boolean {
+    if (!this.hasOwnMessage) return victim.hasOwnMessage && victim.problem.state === 'firing';
+    if (!victim.isAlerting || victim.finding.causeKey === undefined) return false;
+    const isToldApart = victim.hasOwnMessage && victim.#wasToldApart;
+    // People would take the end of the former incident for the end of its harm.
+    if (isHarm(victim.finding)) return isToldApart || victim.#isListedElsewhere(this);
+    return isToldApart && this.finding.acknowledged === undefined;
   }
 
-  /** Returns true if people know this harm only from another incident, whose end they would take for the end of the harm. */
-  #hasMovedTo(cause: ProblemNews): boolean {
-    return isHarm(this.finding) && this.#isLinked && this.#isListedElsewhere(cause);
-  }
-
-  /** The first message about a cause lists all its victims, so only a cause that people already know can lack a victim. */
+  /** Returns true if people know the given cause, and know this problem only as the victim of another cause. */
   #isListedElsewhere(cause: ProblemNews): boolean {
     const isOtherCause = this.#listedUnder !== null && this.#listedUnder !== cause;
     return isOtherCause && this.isListed && cause.hasOwnMessage && !this.#counts.isTold(this.#keyUnder(cause));

@@ -23,7 +23,7 @@ export interface Present {
   readonly isLasting?: boolean;
   /** True if harm, or a victim behind a guess, has been in no message. */
   readonly hasUntoldVictim?: boolean;
-  /** True if a finding that is now a victim was announced in a separate message. */
+  /** True if a finding that is now a victim was announced in a separate message, or as harm of another cause. */
   readonly explainsEarlierMessage?: boolean;
   /** True if the problem has ended and begun again since the last message. */
   readonly hasRelapsed?: boolean;

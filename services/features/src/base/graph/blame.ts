@@ -13,6 +13,7 @@ import {
   doubtOf,
   doubts,
   explains,
+  type Fault,
   harmDeadlineOf,
   harmDelays,
   hasOutlived,
@@ -52,7 +53,7 @@ export function blame(
   const reaching = new Map<Finding, readonly Blame[]>();
   for (const finding of placed) {
     const { id, type } = parseSubject(finding.about ?? '');
-    const below = (faultsAt.get(id) ?? []).filter(
+    const below = withoutPartialCopies(faultsAt.get(id) ?? []).filter(
       ({ cause, isFailedProbe }) => cause.about !== id && isFailedProbe !== true && kindOf(cause.cause).spares !== type,
     );
     candidates.set(finding, [...besideOf(finding), ...below.filter((one) => explains(one, finding, graph, kindOf))]);
@@ -95,6 +96,13 @@ export function blame(
     if (best !== undefined) parents.set(finding, best);
   }
   return { causes: rootsOf(placed, parents, order), outlived };
+}
+
+/** A fault counts as partial until it has reached the last member of a pool, so it can arrive in both forms. */
+function withoutPartialCopies(faults: readonly Fault[]): Fault[] {
+  const isTotalCopy = (other: Fault, partial: Fault): boolean =>
+    other.cause === partial.cause && other.isPartial !== true && other.doubt <= partial.doubt;
+  return faults.filter((fault) => fault.isPartial !== true || !faults.some((other) => isTotalCopy(other, fault)));
 }
 
 function has(faults: readonly Blame[] | undefined, finding: Finding): boolean {

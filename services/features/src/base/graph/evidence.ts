@@ -50,7 +50,7 @@ export interface Fault extends Blame {
   readonly isPartial?: boolean;
   /** True if the fault has passed an edge that is a guess. */
   readonly isGuess?: boolean;
-  /** True if the fault has passed an edge that nobody has seen in use, such as the edge to DNS. */
+  /** True if the fault has passed an edge that is not known to be in use, such as the edge to DNS. */
   readonly isAssumed?: boolean;
   /** True if the fault has passed an edge on which the client is seen to get its answers. */
   readonly isBehindWorkingEdge?: boolean;
@@ -124,7 +124,7 @@ function fitsFullDisk({ isPartial, isRemote }: Fault, victim: Finding, kindOf: K
   return !isHang && isPartial !== true && !isErrorOfClient;
 }
 
-/** Neither a server nor a disk sends SIGKILL. systemd may stop a service together with a known server on its machine. */
+/** Neither a server nor a disk sends SIGKILL. systemd stops a service only with a known server on the same machine. */
 function isRuledOutByEnding({ cause, isRemote, isGuess }: Fault, { evidence, node }: Finding, kindOf: KindOf): boolean {
   if (evidence['signal'] === 'SIGKILL') return isRemote || isFullDisk(cause, kindOf);
   const isOtherServer = isRemote && cause.node !== node;
@@ -132,22 +132,29 @@ function isRuledOutByEnding({ cause, isRemote, isGuess }: Fault, { evidence, nod
 }
 
 /** Returns true if the victim has worked while the fault lasted. Without an observation, it worked until its finding began. */
-export function hasOutlived(
-  victim: Finding,
-  { cause, harmDeadlineMs, isGuess }: Fault,
-  graph: Graph,
-  kindOf: KindOf,
-): boolean {
+export function hasOutlived(victim: Finding, fault: Fault, graph: Graph, kindOf: KindOf): boolean {
+  const { cause, harmDeadlineMs } = fault;
   // The victims of a fault that keeps recurring work between its episodes.
   if (victim.since === null || cause.evidence['course'] === 'recurring') return false;
-  // A guess explains a degraded check only if both began together. Which services use a disk is always a guess.
-  const isGuessed = isGuess === true || isFullDisk(cause, kindOf);
-  const lagMs = isGuessed && kindOf(victim.cause).isHarm === true ? datingLags.measuredMs : datingLagOf(victim, kindOf);
+  // A port cannot have worked without its own unit, although a restart of its node can date the port later.
+  if (!fault.isRemote && cause.about?.startsWith('unit/') === true && victim.about?.startsWith('port/') === true)
+    return false;
+  const lagMs = mustBeginTogether(fault, victim, kindOf) ? datingLags.measuredMs : datingLagOf(victim, kindOf);
   const { effect, noticeMs = lagMs } = kindOf(victim.cause);
   const stated = victim.evidence['workedAtMs'];
   if (typeof stated === 'number') return stated > harmDeadlineMs;
   const seenAtMs = effect === 'stops' ? graph.workedAtMs(victim.about ?? '') : undefined;
   return (seenAtMs ?? Date.parse(victim.since) - noticeMs) > harmDeadlineMs;
+}
+
+/**
+ * Returns true if a fault explains the harm only if both began together. That holds for a guess, and which services use
+ * a disk is always a guess. It also holds for a dead server that all requests seem to need, although some still pass.
+ */
+function mustBeginTogether({ cause, isGuess, isPartial }: Fault, victim: Finding, kindOf: KindOf): boolean {
+  const { isHarm, effect } = kindOf(victim.cause);
+  const isContradicted = effect === 'impairs' && isPartial !== true && kindOf(cause.cause).isSeenAtOnce === true;
+  return isHarm === true && (isGuess === true || isFullDisk(cause, kindOf) || isContradicted);
 }
 
 /** Returns true if a finding began before the other finding can have begun. */

@@ -46,9 +46,7 @@ const maxAlsoOpen = 3;
 export function groupFindings(all: readonly Finding[], graph: Graph, options: GroupingOptions): Grouping {
   const { kindOf, nowMs = Number.POSITIVE_INFINITY, nameOf = String, wasExpected = (): boolean => false } = options;
   const { previous = (): undefined => undefined } = options;
-  const confirmed = withoutConfirmedSuspicions(all, graph).map((finding) =>
-    withLastSignal(finding, previous(finding.key)),
-  );
+  const confirmed = withoutConfirmedSuspicions(all, graph);
   const rated = withAnnouncedAbsences(withServedClients(confirmed, graph, { kindOf, nameOf, previous }), graph, kindOf);
   const { kept, inhibited } = inhibit(rated, graph, kindOf);
   const { causes: allCauses, outlived } = blameWithSuspicions(kept, graph, options);
@@ -92,12 +90,6 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
     };
   });
   return { findings, inhibited };
-}
-
-/** A finding about a killed service outlasts the record of that ending by some seconds, and must get no other cause then. */
-function withLastSignal(finding: Finding, previous: Finding | undefined): Finding {
-  const signal = finding.evidence['ended'] === undefined ? previous?.evidence['signal'] : undefined;
-  return signal === undefined ? finding : { ...finding, evidence: { signal, ...finding.evidence } };
 }
 
 function isPlanned(finding: Finding): boolean {

@@ -65,15 +65,21 @@ describe('a cause needs evidence', () => {
     expect(causeOfFirst([killed, machine], shopWith({}))).toBe(machine.key);
   });
 
-  it('so a killed service gets no cause in the seconds between its return and the end of its finding', () => {
-    const killed = closed('port/app/80', 0, { evidence: { ended: 'by-itself', signal: 'SIGKILL' } });
-    const causeOf = (evidence: Finding['evidence']) =>
-      groupFindings([{ ...killed, evidence }, closed(database)], shopWith({}), {
-        kindOf,
-        previous: (key) => (key === killed.key ? killed : undefined),
-      }).findings[0]?.causeKey;
-    expect(causeOf({})).toBeUndefined();
-    expect(causeOf({ ended: 'by-itself' })).toBe(closed(database).key);
+  it('so a dead server behind all members of a pool explains scattered failures only if they began with it', () => {
+    const unreliable = (minute: number) => findingAbout('check//shop', 'check-unreliable', minute);
+    const graph = graphOf({
+      'check//shop': ['a', 'b'].map((node) => learned(`port/${node}/80`, { pool: 'app' })),
+      'port/a/80': [learned(database)],
+      'port/b/80': [learned(database)],
+    });
+    expect(causeOfFirst([unreliable(0.5), closed(database)], graph)).toBeDefined();
+    expect(causeOfFirst([unreliable(2), closed(database)], graph)).toBeUndefined();
+    expect(causeOfFirst([unreliable(2), closed('port/a/80')], graph)).toBeDefined();
+  });
+
+  it('but a failed unit explains its own port, however late that port is dated', () => {
+    const failed = findingAbout('unit/a/app', 'unit-failed');
+    expect(causeOfFirst([closed('port/a/80', 10), failed], balanced())).toBe(failed.key);
   });
 
   it('so only a known server on the same machine explains a requested stop', () => {

@@ -166,8 +166,8 @@ function passPool({ running, failingChecks, reached, restarting }: Pool, member:
 }
 
 /**
- * A member has `stopped` if it, its machine or another of its built-in needs is known to have stopped. A stop that is
- * only suspected has its Unix time.
+ * A member has `stopped` if it, its machine or another of its built-in needs is known to have stopped. If the stop is
+ * only suspected, the state is an object with the Unix time of that stop.
  */
 type MemberState = 'stopped' | 'fails-check' | 'no-finding' | { readonly suspectedSinceMs: number };
 

@@ -8,7 +8,7 @@
  * (recorded-incidents.ts).
  */
 import { type Finding, incidentIdOf, type IncidentInfo, parseIncidentId } from '@starling/contract';
-import { isAbsence, kindOf } from '../../finding-kinds.js';
+import { isAbsence, isLateness, kindOf } from '../../finding-kinds.js';
 
 /** One entry in an incident's progression: the severity, text and values that its finding had from some moment on. */
 export interface IncidentStep extends Pick<Finding, 'severity' | 'text' | 'evidence'> {
@@ -104,8 +104,9 @@ export function findIncident(incidents: readonly LoggedIncident[], id: string): 
     .sort((a, b) => distanceOf(a) - distanceOf(b))[0];
 }
 
-/** Only a node that is cut off has the finding `cut-off`. The other nodes know that incident as the absence of the node. */
+/** Returns the ids that an absent node can have sent for its finding `cut-off`, which no other node has. */
 function cutOffIdsOf(finding: Finding): string[] {
-  const keys = isAbsence(finding) ? [`${finding.node}/cut-off`, `zone/cut-off:${finding.node}`] : [];
+  const keys =
+    isAbsence(finding) && !isLateness(finding) ? [`${finding.node}/cut-off`, `zone/cut-off:${finding.node}`] : [];
   return keys.map((key) => incidentIdOf(key, 0));
 }

@@ -313,8 +313,8 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
 }
 
 /**
- * Returns how long a victim stays in its incident after the findings have stopped linking it. A victim that leads an
- * incident of its own again, right after it was linked to a cause that still lasts, is not recovering from that cause.
+ * Returns how long a victim stays in its incident after the findings have stopped linking it. A victim is released at
+ * once if its link was brief, its former cause still lasts, and the victim is now the cause of other findings.
  */
 function holdMsOf({ state, finding, cause, linkedAtMs, linkedSinceMs }: Tracked): number {
   const isBrief = linkedAtMs - linkedSinceMs < problemLimits.briefLinkMs;
