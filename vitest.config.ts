@@ -56,6 +56,8 @@ function project(name: string, include: string[], options: ProjectOptions) {
 const compatibility: ProjectOptions = { timeoutMs: 240_000, nodes: true, release: true };
 /** These files of test/compatibility run the programs of earlier releases, which takes minutes. */
 const releasedPrograms = 'mixed-network|senders|stored-data';
+/** These files of test/search replay the wrong answers that the search has found, which takes more than a minute. */
+const foundCases = 'cases|mishaps';
 
 export default defineConfig({
   test: {
@@ -71,9 +73,14 @@ export default defineConfig({
         properties: true,
       }),
       project('simulation', ['test/simulation/**/*.test.ts', 'test/scenarios/**/*.test.ts'], { timeoutMs: 240_000 }),
-      project('fleet', ['test/fleet/*.test.ts', 'test/fleet/rig/**/*.test.ts', 'test/search/**/*.test.ts'], {
-        timeoutMs: 600_000,
-      }),
+      project(
+        'fleet',
+        ['test/fleet/*.test.ts', 'test/fleet/rig/**/*.test.ts', `test/search/**/!(${foundCases}).test.ts`],
+        {
+          timeoutMs: 600_000,
+        },
+      ),
+      project('cases', [`test/search/@(${foundCases}).test.ts`], { timeoutMs: 600_000 }),
       project('week', ['test/fleet/week/*.test.ts'], { timeoutMs: 900_000 }),
       project('conformance', ['test/conformance/**/*.test.ts'], { timeoutMs: 60_000, isolated: true }),
       project('integration', ['test/integration/**/*.test.ts'], { timeoutMs: 180_000, nodes: true }),

@@ -1,9 +1,8 @@
 /** Scenarios in which the search has found an alert that stayed open, or surfaces that disagreed. */
 import { describe, it } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
 import { expectRightAnswers } from './expect.js';
 
-describe.runIf(isThorough)('receivers and surfaces agree:', () => {
+describe('receivers and surfaces agree:', () => {
   it('a sender that has restarted lists a stop that another sender has announced', () =>
     expectRightAnswers({
       seed: 1023,
