@@ -1,6 +1,5 @@
 /** Incidents that were staged on real hosts, and that release 0.3.0 got wrong there and in the fleet alike. */
 import { expect, it } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
 import { expectRightAnswers } from './expect.js';
 import { play } from './scenario.js';
 
@@ -42,7 +41,7 @@ it('a server with a check of its own is stopped for two minutes, and nobody gets
   expect(texts).toEqual([]);
 });
 
-it.runIf(isThorough)('a locked table is told although another machine is silenced and has a dead server', async () => {
+it('a locked table is told although another machine is silenced and has a dead server', async () => {
   const texts = await expectRightAnswers({
     seed: 1,
     parts: [],
@@ -220,4 +219,56 @@ it('the only sender tells an outage of its own machine in time, although that se
     senders: 1,
   });
   expect(texts).toEqual([shopLeads]);
+});
+
+it('a hung server is not called resolved when its node restarts', async () => {
+  const texts = await expectRightAnswers({
+    seed: 1,
+    parts: [],
+    steps: [
+      { at: 0, act: 'freeze', on: 'host-3/app' },
+      { at: 150, act: 'upgrade-starling', on: 'host-3' },
+    ],
+    end: 330,
+  });
+  expect(texts).toEqual([expect.stringMatching(/^Warning: app on host-3 does not work/)]);
+});
+
+it('the dead old primary does not explain the hang of the replica that has replaced it', async () => {
+  const texts = await expectRightAnswers({
+    seed: 8_034,
+    parts: ['replica', 'background-resets'],
+    steps: [
+      { at: 18, act: 'failover', on: 'host-3/postgresql' },
+      { at: 50, act: 'freeze', on: 'host-2/replica' },
+    ],
+    end: 180,
+  });
+  expect(texts.at(-1)).toMatch(/^Critical: replica on host-2 does not work/);
+});
+
+it('a stopped queue is told although its refusals only replace those of a balancer that has just crashed', async () => {
+  const texts = await expectRightAnswers({
+    seed: 15_475,
+    parts: ['blue-green', 'standby-balancer', 'worker', 'background-resets'],
+    steps: [
+      { at: 40, act: 'crash', on: 'host-3/standby' },
+      { at: 63, act: 'stop-by-mistake', on: 'host-1/queue' },
+    ],
+    end: 523,
+  });
+  expect(texts.at(-1)).toMatch(/^Critical: queue on host-1 was stopped/);
+});
+
+it('a port that has just returned after a kill does not become the victim of another crash', async () => {
+  const texts = await expectRightAnswers({
+    seed: 11_421,
+    parts: ['database-host'],
+    steps: [
+      { at: 22, act: 'crash', on: 'host-4/postgresql' },
+      { at: 25, act: 'crash', on: 'host-1/haproxy', until: 94 },
+    ],
+    end: 160,
+  });
+  expect(texts.at(-1)).toMatch(/^Critical: postgresql on host-4 is down.*Affected: shop, port 5432 on host-4\n/s);
 });

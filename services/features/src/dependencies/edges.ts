@@ -8,6 +8,7 @@ import { Sustained } from '../shared/sustained.js';
 import type { Flow } from './flows.js';
 import { areNearPorts } from './pools.js';
 import { byUrgency, dependencyLimits, urgency, type Use, type UseState } from './record.js';
+import { haveRefusalsRisen } from './refusals.js';
 import type { PortMove } from './traits.js';
 
 const minuteMs = 60_000;
@@ -48,8 +49,6 @@ const freshMs = 20_000;
 const freshTraceMs = 5_000;
 /** Refusals are blamed on an edge only if they began within this time of its last use. */
 const refusalLeadMs = 2 * minuteMs;
-/** Fewer additional refusals in a minute can be chance. */
-const minRise = 4;
 /** A deployment may keep the old server running for this time after the new server has got its first connection. */
 const overlapMs = 15 * minuteMs;
 
@@ -119,6 +118,8 @@ export interface EdgeScan {
   readonly serverState: (edge: Edge) => ServerState;
   /** Returns false if refusals cannot be why the connections of an edge are gone, as when its client has ended. */
   readonly mayBeRefused: (edge: Edge) => boolean;
+  /** Returns true if a service of this machine has ended for good around a time. */
+  readonly hasLostServiceAt?: (atMs: number) => boolean;
 }
 
 export class EdgeLedger {
@@ -349,11 +350,6 @@ export class EdgeLedger {
 }
 
 type Evidence = 'used' | 'connecting' | 'stuck' | 'nothing';
-
-/** Returns true if an edge was in steady use, and its machine is now refused more often than during that use. */
-function haveRefusalsRisen({ streak, failedOpensInUse }: Edge, { failedOpens = 0 }: EdgeScan): boolean {
-  return streak >= 3 && failedOpens >= minRise + 1.25 * Math.min(...failedOpensInUse);
-}
 
 /** Returns true if the connections of an edge vanished when the refusals of its machine rose. */
 function mayServerRefuse(edge: Edge, scan: EdgeScan): boolean {

@@ -1,8 +1,16 @@
 /** Contributes the learned edges to the graph of what needs what. */
 import type { NodeId } from '@starling/gossip/format';
-import { type GraphSource, type Need, type Subject, type SubjectId, subjectId } from '../base/graph/subject.js';
+import {
+  type GraphSource,
+  type Need,
+  parseSubject,
+  type Subject,
+  type SubjectId,
+  subjectId,
+} from '../base/graph/subject.js';
 import type { FinderView } from '../finder.js';
 import { nodeById } from '../shared/find-node.js';
+import { serviceNameOf } from '../shared/machine/unit-names.js';
 import { servedPortsKind, tagOf } from '../shared/served-ports.js';
 import { serviceReportsKind } from '../shared/service-reports.js';
 import { sshPort } from './flows.js';
@@ -14,6 +22,9 @@ import { clientTraitsKind, namesClients } from './traits.js';
 /** The ports of NFS and SMB servers. */
 const fileServerPorts: readonly number[] = [2_049, 445];
 
+/** After a failover, nearly every client has moved, so a few clients are enough to show the new server. */
+const maxComparedClients = 8;
+
 type Observation = Pick<Need, 'state' | 'failingSinceMs'>;
 
 export const dependencyGraph: GraphSource = (view) => {
@@ -21,6 +32,8 @@ export const dependencyGraph: GraphSource = (view) => {
   let targets: readonly FailingTarget[] | undefined;
   let faultNeeds: ReadonlyMap<SubjectId, readonly Need[]> | undefined;
   const failing = (): readonly FailingTarget[] => (targets ??= failingTargets(view));
+  let clients: ReadonlyMap<SubjectId, readonly SubjectId[]> | undefined;
+  const clientsOf = (id: SubjectId): readonly SubjectId[] => (clients ??= clientsBySubject(view, pools)).get(id) ?? [];
 
   /** While a use fails, its client also needs the path to the server, which has a finding of its own. */
   const needsOfUse = (client: NodeId, member: Member, traits: Partial<Need>): Need[] => {
@@ -49,8 +62,26 @@ export const dependencyGraph: GraphSource = (view) => {
         ...(members.length > 1 && { pool: names[0] ?? '' }),
         ...(unit === unnamedUnit && namesClients(view, node) && !mayBeOfBalancer && { isGuess: true }),
       };
-      return members.flatMap((member) => needsOfUse(node, member, { ...shared, ...waitOf(view, node, unit, member) }));
+      return members.flatMap((member) =>
+        needsOfUse(node, member, {
+          ...shared,
+          ...waitOf(view, node, unit, member),
+          ...(member.isDown && standsIn(node, unit, member) && { state: 'idle' }),
+        }),
+      );
     });
+
+  /** Returns true if a unit is a replica of a server, or serves that server's clients. It then works without the server. */
+  const standsIn = (node: NodeId, unit: string, { use, server }: Member): boolean => {
+    if (unit === unnamedUnit || server === null) return false;
+    if (pools.isReplica(node, unit, use)) return true;
+    const isOfUnit = (other: Member): boolean => other.server === node && other.served?.owner === serviceNameOf(unit);
+    const isServer = (other: Member): boolean => other.server === server && other.use.port === use.port;
+    return clientsOf(subjectId('port', server, String(use.port)))
+      .slice(0, maxComparedClients)
+      .map(parseSubject)
+      .some((client) => pools.of(client.node, client.name).some((pool) => pool.some(isServer) && pool.some(isOfUnit)));
+  };
 
   /** A unit whose error lines name a server is a client of that server, even if the kernel has not named the client. */
   const needsFromLog = (node: NodeId, unit: string): Need[] => {
@@ -98,9 +129,8 @@ export const dependencyGraph: GraphSource = (view) => {
     return type === 'port' ? needsOfPort(node, name) : [];
   };
 
-  let clients: ReadonlyMap<SubjectId, readonly SubjectId[]> | undefined;
   return {
-    clientsOf: ({ id }) => (clients ??= clientsBySubject(view, pools)).get(id) ?? [],
+    clientsOf: ({ id }) => clientsOf(id),
     needsOf: (subject) => {
       faultNeeds ??= needsOfFaults(view, failing());
       return [...usualNeedsOf(subject), ...(faultNeeds.get(subject.id) ?? [])];

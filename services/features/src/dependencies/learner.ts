@@ -144,6 +144,7 @@ export class Learner {
       serverState: (edge) => this.#serverState(edge),
       mayBeRefused: (edge) =>
         !this.#hasLostClient(edge) && (edge.node !== self.id || this.#serverState(edge) !== 'open'),
+      hasLostServiceAt: (atMs) => this.ports.hasClosedForGoodBetween(atMs - 120_000, atMs + 60_000),
     };
     const doubtful = this.edges.update(scan).filter((edge) => edge.node !== self.id && !this.#names.hasEnded(edge));
     const used = this.edges.all.filter(({ lastUsedMs }) => lastUsedMs === nowMs);

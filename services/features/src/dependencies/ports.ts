@@ -149,6 +149,13 @@ export class PortJudge {
     return [...this.#ports.values()].some(({ closedAtMs }) => closedAtMs >= fromMs && closedAtMs <= toMs);
   }
 
+  /** Returns true if a service of this machine stopped listening between two times, and has not returned. */
+  hasClosedForGoodBetween(fromMs: number, toMs: number): boolean {
+    return [...this.#ports.values()].some(
+      (port) => !port.isListening && port.closedAtMs >= fromMs && port.closedAtMs <= toMs,
+    );
+  }
+
   /** True if a service of this machine leaves its requests unread. */
   get hasBacklog(): boolean {
     return [...this.#ports.values()].some(({ backlog, isQueued }) => backlog !== null || isQueued);

@@ -1,12 +1,24 @@
 /**
- * Asks a server itself whether it refuses connections. The kernel counts the refusals of a whole machine, so while
- * several servers are in trouble, the counters cannot show which of them refuse.
+ * Finds out whether a server refuses connections. The kernel counts the refusals of a whole machine, so while several
+ * servers are in trouble, the counters cannot show which of them refuse, and the node asks the servers themselves.
  */
 import type { Probes } from '../shared/probes/probes.js';
-import type { Edge } from './edges.js';
+import type { Edge, EdgeScan } from './edges.js';
 
 const maxProbesPerScan = 16;
 const timeoutMs = 1_000;
+/** Fewer additional refusals in a minute can be chance. */
+const minRise = 4;
+
+/**
+ * Returns true if an edge was in steady use, and its machine is now refused more often than during that use. A service
+ * that has ended meanwhile may have caused the earlier refusals, so any refusals then count for a named client.
+ */
+export function haveRefusalsRisen({ streak, failedOpensInUse, units, lastUsedMs }: Edge, scan: EdgeScan): boolean {
+  const { failedOpens = 0, hasLostServiceAt } = scan;
+  const isOutdated = units.length > 0 && hasLostServiceAt?.(lastUsedMs) === true;
+  return streak >= 3 && failedOpens >= minRise + (isOutdated ? 0 : 1.25 * Math.min(...failedOpensInUse));
+}
 
 /**
  * Opens one connection to the server of each edge, and closes it without sending data. Returns whether the server has

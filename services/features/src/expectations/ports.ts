@@ -6,12 +6,16 @@ import { stateOfGroup } from '../shared/machine/processes.js';
 import { readWaitingPeers } from '../shared/machine/sockets.js';
 import type { UnitProperties } from '../shared/machine/systemd.js';
 import { purposeOf } from '../shared/machine/unit-names.js';
+import { portFaults } from '../shared/served-ports.js';
 import { AcceptQueues } from './accept-queues.js';
 import type { ContainerLoops } from './container-loops.js';
 import type { PortEndings } from './endings.js';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { Observer } from './observer.js';
 import type { UnitWatcher } from './unit-watcher.js';
+
+/** After a start, the node needs this long to see again that a port does not answer the members that use it. */
+const relearnMs = 150_000;
 
 export interface PortOptions {
   readonly machine: Machine;
@@ -30,6 +34,7 @@ const unitStartMs = 150_000;
 export class PortObserver implements Observer {
   readonly kind = 'port';
   readonly #options: PortOptions;
+  #firstScanMs: number | undefined;
   /** The ports that listened in the previous scan. */
   #listening: ReadonlySet<string> = new Set();
   readonly #queues: AcceptQueues;
@@ -64,6 +69,7 @@ export class PortObserver implements Observer {
   async observe(known: readonly Readonly<Entry>[], nowMs: number, inventory: Inventory): Promise<Sighting[] | null> {
     const listeners = await inventory.ports();
     if (listeners === null) return null;
+    const runMs = nowMs - (this.#firstScanMs ??= nowMs);
     await this.#queues.update(
       listeners.filter(({ owner }) => owner?.isHeld !== true),
       nowMs,
@@ -94,6 +100,12 @@ export class PortObserver implements Observer {
       // Regular clients prove that a port is needed, however new the port is.
       if (clientFault !== undefined)
         return { name, earnMs: 0, traits: knownTraits ?? owner.traits, fault: clientFault };
+      if (
+        waiting === null &&
+        runMs < relearnMs &&
+        known.some((entry) => entry.name === name && this.#wasUnanswered(entry))
+      )
+        return { name, earnMs: 0, traits: knownTraits ?? owner.traits, fault: undefined };
       const isManaged = owner.origin === 'system' || engine.runOf(owner.traits.container)?.isOfCompose === true;
       return {
         name,
@@ -102,6 +114,11 @@ export class PortObserver implements Observer {
         fault: typeof waiting === 'number' ? `listens, but does not accept connections (waiting: ${waiting})` : waiting,
       };
     });
+  }
+
+  /** Returns true if the port did not answer its clients when it was last judged, and the machine has not booted since. */
+  #wasUnanswered({ state, fault, bootId }: Readonly<Entry>): boolean {
+    return state === 'failing' && fault === portFaults.unanswered && bootId === this.#options.machine.bootId;
   }
 
   async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, AbsenceVerdict>> {
