@@ -36,7 +36,7 @@ export * from './mesh/other-sides.js';
 export { rejectionAdvice } from './membership/rejections.js';
 export { timeLeftIdOf } from './resources/share-kinds.js';
 export { describeRestart } from './restarts/findings.js';
-export * from './restarts/record.js';
+export * from './shared/restarts-record.js';
 export * from './status-findings.js';
 export * from './revocations/record.js';
 export { type EntrySigner, type ReplicatedEntry, signEntry, signingInputOfEntry } from './shared/replicated/entries.js';

@@ -15,7 +15,7 @@ export { recapKind } from './history/record.js';
 export { machinesKind } from './shared/kubernetes/machines-record.js';
 export { linksKind } from './mesh/record.js';
 export { notificationsKind, receiversKind, senderKind } from './shared/notification-records.js';
-export { restartsKind } from './restarts/record.js';
+export { restartsKind } from './shared/restarts-record.js';
 export { silencesKind } from './silences/record.js';
 export { revocationsAppliedKind, revocationsKind } from './revocations/record.js';
 export { outagesKind } from './membership/flapping.js';

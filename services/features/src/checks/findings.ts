@@ -10,6 +10,7 @@ import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { outcomes } from '../shared/probes/outcomes.js';
 import { expiringFromMs } from '../shared/probes/certificate-dates.js';
 import type { CertificateDates } from '../shared/probes/probes.js';
+import { restartsKind } from '../shared/restarts-record.js';
 import { reportDegradation, type Verdict } from '../shared/verdicts/verdict.js';
 import { hostedChecksKind } from './record.js';
 import type { VerdictMemory } from './verdict-memory.js';
@@ -18,8 +19,6 @@ import { describeFault, describeVote, leadingFailureOf, summarizeVerdict } from 
 
 /** How long a service may need to listen after its node has started, in addition to one check interval. */
 const noticeMs = 90_000;
-/** A node that starts later than this after the boot of its machine has merely been restarted. */
-const maxBootMs = 15 * 60_000;
 /**
  * If a check begins to fail within this time of a node's start, the node's very first probe is assumed to have failed.
  */
@@ -36,13 +35,12 @@ export function checkFindings(
   verdicts: readonly CheckVerdict[],
   view: FinderView,
   memory: VerdictMemory,
-  machineUptimeMs: () => number,
 ): FindingDraft[] {
   return [
     ...verdicts.flatMap((verdict) =>
       verdict.check.isOnEachNode && verdict.places.length > 0
         ? verdict.places.flatMap((place) => localFindings(verdict.check, place, view, memory.isStarting(verdict)))
-        : sharedFindings(verdict, view, memory, machineUptimeMs),
+        : sharedFindings(verdict, view, memory),
     ),
     ...proberFindings(verdicts, view),
   ];
@@ -52,12 +50,7 @@ export function isExpiring(certificate: CertificateDates, nowMs: number): boolea
   return nowMs > expiringFromMs(certificate);
 }
 
-function sharedFindings(
-  verdict: CheckVerdict,
-  view: FinderView,
-  memory: VerdictMemory,
-  machineUptimeMs: () => number,
-): FindingDraft[] {
+function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: VerdictMemory): FindingDraft[] {
   const { check, certificate, isFaultOfProbers } = verdict;
   const undecidedForMs = memory.undecidedForMs(verdict);
   // This node measures the dispute itself, so that the contradicting node cannot postpone it by stating new times.
@@ -98,7 +91,7 @@ function sharedFindings(
     return [...findings, { ...draft, id, cause: 'check-partial', severity: 'warning', isQuiet: !isDisputed }];
   }
   if (state !== 'down') return [...findings, { ...draft, cause: `check-${state}`, severity: 'warning' }];
-  const isQuiet = machine !== undefined && mayBeOwnReboot(check, machine, sinceMs, view, machineUptimeMs);
+  const isQuiet = machine !== undefined && mayBeOwnReboot(check, machine, sinceMs, view);
   return [...findings, { ...draft, cause: 'check-down', severity: check.severity, ...(isQuiet && { isQuiet }) }];
 }
 
@@ -110,13 +103,12 @@ function mayBeOwnReboot(
   check: ServiceCheck,
   machine: NodeStatus,
   sinceMs: number | null,
-  { asOf }: FinderView,
-  machineUptimeMs: () => number,
+  { asOf, record }: FinderView,
 ): boolean {
+  if (record(restartsKind, machine.id)?.at(-1)?.isAfterBoot === false) return false;
   const uptimeMs = 1_000 * machine.stateSinceSeconds;
   const hasFailedBeforeStart = sinceMs !== null && sinceMs < Date.parse(asOf.time) - uptimeMs;
-  const isNewNode = machine.id === asOf.node && uptimeMs < check.intervalMs + noticeMs;
-  return isNewNode && hasFailedBeforeStart && machineUptimeMs() - uptimeMs < maxBootMs;
+  return machine.id === asOf.node && hasFailedBeforeStart && uptimeMs < check.intervalMs + noticeMs;
 }
 
 /**

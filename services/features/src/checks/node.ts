@@ -62,7 +62,6 @@ export const checksFeatureWith = (
       ...context,
       probe: proberOf(context, secrets),
       ownAddresses: () => ownAddresses(context),
-      machineUptimeMs: context.machine.uptimeMs,
       saved: await context.state(votesFile),
       savedAvailability: await context.state(availabilityFile),
     });

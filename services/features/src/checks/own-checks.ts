@@ -44,7 +44,6 @@ export interface OwnChecksOptions extends Pick<
   readonly probe: CheckProberOptions['probe'];
   /** Returns the IP addresses of this machine, without the loopback addresses. */
   readonly ownAddresses: () => readonly string[];
-  readonly machineUptimeMs: () => number;
   readonly saved: State<SavedVotes>;
   readonly savedAvailability: State<Histories>;
 }
@@ -126,7 +125,7 @@ export class OwnChecks {
     this.memory.update(verdicts, now.monotonicMs);
     this.#availability.update(verdicts, view, now);
     if (verdicts.length > 0) this.#trackAvailability();
-    return checkFindings(verdicts, view, this.memory, this.#options.machineUptimeMs);
+    return checkFindings(verdicts, view, this.memory);
   }
 
   totalsOf(name: string): Readonly<Record<SpanName, Totals>> {

@@ -3,7 +3,7 @@ import { type Finding, formatSpan, type NodeStatus } from '@starling/contract';
 import { isAbsence } from '../finding-kinds.js';
 import { type FinderView, type FindingDraft, withText } from '../finder.js';
 import { findRestartLoop } from '../shared/restart-loop.js';
-import { type Restart, restartsKind } from './record.js';
+import { type Restart, restartsKind } from '../shared/restarts-record.js';
 
 const minuteMs = 60_000;
 /** Three crashes of a node within this time count as a crash loop. */

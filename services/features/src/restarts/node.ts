@@ -11,7 +11,7 @@
 import { isAbsence } from '../finding-kinds.js';
 import type { Feature } from '../feature.js';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';
-import { restartsKind } from './record.js';
+import { restartsKind } from '../shared/restarts-record.js';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';
 
 export const restartsFeature: Feature = {

@@ -6,7 +6,7 @@ import { finderViewOf, runFinders } from '../finder.js';
 import { membershipFindings } from '../membership/findings.js';
 import { parseState } from '../shared/state.js';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';
-import { maxRestarts, type Restart } from './record.js';
+import { maxRestarts, type Restart } from '../shared/restarts-record.js';
 import { beginRun, runLogFile } from './run-log.js';
 
 const startMs = Date.UTC(2026, 0, 1, 12);

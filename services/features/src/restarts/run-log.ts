@@ -1,6 +1,6 @@
 /** What a node keeps on disk to tell at its next start how this run ended. */
 import { type StateDeclaration, stored } from '../shared/state.js';
-import { maxRestarts, type Restart } from './record.js';
+import { maxRestarts, type Restart } from '../shared/restarts-record.js';
 
 export interface Boot {
   /** The kernel's boot id; empty if the system has none. */
