@@ -272,3 +272,22 @@ it('a port that has just returned after a kill does not become the victim of ano
   });
   expect(texts.at(-1)).toMatch(/^Critical: postgresql on host-4 is down.*Affected: shop, port 5432 on host-4\n/s);
 });
+
+it('a machine with a check of its own reboots twice in a row, and nobody gets a message', async () => {
+  const steps = [8, 130].map((at) => ({ at, act: 'reboot', on: 'host-2', until: at + 90 }) as const);
+  const parts = ['database-host', 'server-checks'] as const;
+  expect(await expectRightAnswers({ seed: 15_693, parts, steps, end: 300 })).toEqual([]);
+});
+
+it('the refusals of restarted applications are not blamed on a cache that hangs', async () => {
+  const texts = await expectRightAnswers({
+    seed: 17_026,
+    parts: ['cache', 'script', 'short-connections', 'background-resets'],
+    steps: [
+      { at: 21, act: 'freeze', on: 'host-1/memcached' },
+      { at: 46, act: 'bad-release', on: 'all' },
+    ],
+    end: 160,
+  });
+  expect(texts).toHaveLength(2);
+});

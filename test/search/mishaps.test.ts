@@ -104,3 +104,17 @@ describe('receivers and surfaces agree:', () => {
       end: 433,
     }));
 });
+
+it('a node that has rebooted during the outage of a check groups that check as the other nodes do', () =>
+  expectRightAnswers({
+    seed: 16_344,
+    parts: ['database-host', 'exporter', 'server-checks'],
+    steps: [
+      { at: 121, act: 'reboot', on: 'host-2', until: 211 },
+      { at: 184, act: 'restart-sender', on: 'host-1' },
+      { at: 190, act: 'add-pager', on: 'all' },
+      { at: 191, act: 'lock-table', on: 'host-4/postgresql' },
+    ],
+    end: 300,
+    senders: 1,
+  }));

@@ -6,6 +6,7 @@ import { orUnknown } from '../shared/machine/errors.js';
 import type { Probes } from '../shared/probes/probes.js';
 import {
   type Match,
+  type PortState,
   type ServedPorts,
   servedLimits,
   servedPortsKind,
@@ -142,8 +143,7 @@ export class Learner {
       failedOpens: counters.failedOpens.recentCount,
       hasTimeouts: counters.timeouts.sinceMs !== null,
       serverState: (edge) => this.#serverState(edge),
-      mayBeRefused: (edge) =>
-        !this.#hasLostClient(edge) && (edge.node !== self.id || this.#serverState(edge) !== 'open'),
+      mayBeRefused: (edge) => this.#mayBeRefused(edge),
       hasLostServiceAt: (atMs) => this.ports.hasClosedForGoodBetween(atMs - 120_000, atMs + 60_000),
     };
     const doubtful = this.edges.update(scan).filter((edge) => edge.node !== self.id && !this.#names.hasEnded(edge));
@@ -195,6 +195,12 @@ export class Learner {
   served(): ServedPorts {
     const ports = this.ports.list(this.#context.clock.now().monotonicMs);
     return { ports, shortClients: this.#shortClients, matches: this.#matches, stalls: this.ports.stalls() };
+  }
+
+  /** Returns false for a port that hangs and for an open port of this machine, since a listening port refuses nobody. */
+  #mayBeRefused(edge: Edge): boolean {
+    const isOwnOpenPort = edge.node === this.#context.self.id && this.#serverState(edge) === 'open';
+    return !isOwnOpenPort && this.#portStateOf(edge) !== 'unanswered' && !this.#hasLostClient(edge);
   }
 
   /**
@@ -297,8 +303,13 @@ export class Learner {
   #serverState({ node, address, port }: Pick<Edge, 'node' | 'address' | 'port'>): ServerState {
     if (node === null) return 'open';
     if (this.#absent.has(node)) return 'absent';
-    const state = this.#context.network.record(servedPortsKind, node)?.ports.find((each) => each.port === port)?.state;
+    const state = this.#portStateOf({ node, port });
     if (state === undefined) return 'unknown';
     return state === 'open' || (state === 'loopback' && isLoopback(address)) ? 'open' : 'closed';
+  }
+
+  #portStateOf({ node, port }: Pick<Edge, 'node' | 'port'>): PortState | undefined {
+    const served = node === null ? undefined : this.#context.network.record(servedPortsKind, node);
+    return served?.ports.find((each) => each.port === port)?.state;
   }
 }

@@ -13,10 +13,10 @@ import {
   doubtOf,
   doubts,
   explains,
-  type Fault,
   harmDeadlineOf,
   harmDelays,
   hasOutlived,
+  isOlder,
 } from './evidence.js';
 import type { Graph } from './graph.js';
 import { anyDiskOf, spreadFaults } from './spread.js';
@@ -32,12 +32,18 @@ export interface Blames {
   readonly outlived: ReadonlyMap<Finding, readonly Finding[]>;
 }
 
+export interface BlameOptions {
+  readonly isSilenced?: (finding: Finding) => boolean;
+  /** Returns true if a planned stop has muted the finding so far. */
+  readonly wasExpected?: (finding: Finding) => boolean;
+}
+
 /** The result does not depend on the order of `findings`. */
 export function blame(
   findings: readonly Finding[],
   graph: Graph,
   kindOf: KindOf,
-  isSilenced: (finding: Finding) => boolean = () => false,
+  { isSilenced = () => false, wasExpected = () => false }: BlameOptions = {},
 ): Blames {
   const placed = findings.filter(({ about }) => about !== undefined).sort((a, b) => compareLeads(a, b, kindOf));
   const outlived = new Map<Finding, Finding[]>();
@@ -53,10 +59,14 @@ export function blame(
   const reaching = new Map<Finding, readonly Blame[]>();
   for (const finding of placed) {
     const { id, type } = parseSubject(finding.about ?? '');
-    const below = withoutPartialCopies(faultsAt.get(id) ?? []).filter(
+    const below = (faultsAt.get(id) ?? []).filter(
       ({ cause, isFailedProbe }) => cause.about !== id && isFailedProbe !== true && kindOf(cause.cause).spares !== type,
     );
-    candidates.set(finding, [...besideOf(finding), ...below.filter((one) => explains(one, finding, graph, kindOf))]);
+    // A victim that is still recovering from one planned stop can become the victim of the next, as in a second reboot.
+    const isInTime = ({ cause }: Blame): boolean =>
+      (cause.suspicion === 'planned' && wasExpected(finding)) || !isOlder(finding, cause, graph, kindOf);
+    const explaining = below.filter((fault) => explains(fault, finding, graph, kindOf) && isInTime(fault));
+    candidates.set(finding, [...besideOf(finding), ...explaining]);
     reaching.set(finding, below);
     // An old failure of an edge can refute a guess, which does not show that the subject has worked since the fault began.
     const harmless = below.filter(
@@ -96,13 +106,6 @@ export function blame(
     if (best !== undefined) parents.set(finding, best);
   }
   return { causes: rootsOf(placed, parents, order), outlived };
-}
-
-/** A fault counts as partial until it has reached the last member of a pool, so it can arrive in both forms. */
-function withoutPartialCopies(faults: readonly Fault[]): Fault[] {
-  const isTotalCopy = (other: Fault, partial: Fault): boolean =>
-    other.cause === partial.cause && other.isPartial !== true && other.doubt <= partial.doubt;
-  return faults.filter((fault) => fault.isPartial !== true || !faults.some((other) => isTotalCopy(other, fault)));
 }
 
 function has(faults: readonly Blame[] | undefined, finding: Finding): boolean {

@@ -26,6 +26,8 @@ export const harmDelays = {
 const datingLags = {
   /** An absence is dated at the node's last record. Disks, ports and units are read twice a minute. */
   measuredMs: 30_000,
+  /** After one failed probe, all probers of a check raise their rate and find its scattered failures. */
+  probedMs: 45_000,
   /** Sockets are scanned and checks are probed at least once a minute. */
   outageMs: 90_000,
   /** Other rules average over minutes. */
@@ -90,7 +92,7 @@ function startOf({ since, cause, about = '' }: Finding, graph: Graph, kindOf: Ki
   return Math.max(Date.parse(since), Number.isFinite(workedAtMs) ? workedAtMs : 0);
 }
 
-/** Returns true if a fault that has reached the subject of a finding explains that finding. */
+/** Returns true if a fault that has reached the subject of a finding can explain that finding. */
 export function explains(fault: Fault, victim: Finding, graph: Graph, kindOf: KindOf): boolean {
   if (fault.isPartial === true && kindOf(victim.cause).effect === 'stops') return false;
   if (isRuledOutByEnding(fault, victim, kindOf) || !fitsHang(fault, victim, kindOf)) return false;
@@ -100,7 +102,7 @@ export function explains(fault: Fault, victim: Finding, graph: Graph, kindOf: Ki
   if (kindOf(fault.cause.cause).class === 'network' && place === 'machine' && !isSymptom) return false;
   // A guess must not bring a fault forward that is still within its delay.
   if (fault.isGuess === true && fault.cause.suspicion !== undefined) return false;
-  return !hasOutlived(victim, fault, graph, kindOf) && !isOlder(victim, fault.cause, graph, kindOf);
+  return !hasOutlived(victim, fault, graph, kindOf);
 }
 
 /** A service's sockets show whom it waits for, so neither a guess nor an edge that works explains its hang. */
@@ -139,7 +141,7 @@ export function hasOutlived(victim: Finding, fault: Fault, graph: Graph, kindOf:
   // A port cannot have worked without its own unit, although a restart of its node can date the port later.
   if (!fault.isRemote && cause.about?.startsWith('unit/') === true && victim.about?.startsWith('port/') === true)
     return false;
-  const lagMs = mustBeginTogether(fault, victim, kindOf) ? datingLags.measuredMs : datingLagOf(victim, kindOf);
+  const lagMs = toleratedLagOf(fault, victim, kindOf);
   const { effect, noticeMs = lagMs } = kindOf(victim.cause);
   const stated = victim.evidence['workedAtMs'];
   if (typeof stated === 'number') return stated > harmDeadlineMs;
@@ -147,18 +149,18 @@ export function hasOutlived(victim: Finding, fault: Fault, graph: Graph, kindOf:
   return (seenAtMs ?? Date.parse(victim.since) - noticeMs) > harmDeadlineMs;
 }
 
-/**
- * Returns true if a fault explains the harm only if both began together. That holds for a guess, and which services use
- * a disk is always a guess. It also holds for a dead server that all requests seem to need, although some still pass.
- */
-function mustBeginTogether({ cause, isGuess, isPartial }: Fault, victim: Finding, kindOf: KindOf): boolean {
+/** Returns how long after its true start a victim may be dated, if the given fault is to explain that victim. */
+function toleratedLagOf({ cause, isGuess }: Fault, victim: Finding, kindOf: KindOf): number {
   const { isHarm, effect } = kindOf(victim.cause);
-  const isContradicted = effect === 'impairs' && isPartial !== true && kindOf(cause.cause).isSeenAtOnce === true;
-  return isHarm === true && (isGuess === true || isFullDisk(cause, kindOf) || isContradicted);
+  // A guess explains harm only if both began together. Which services use a disk is always a guess.
+  if (isHarm === true && (isGuess === true || isFullDisk(cause, kindOf))) return datingLags.measuredMs;
+  // The checks above a dead server are probed at once, so scattered failures that begin later have another cause.
+  const isProbed = isHarm === true && effect === 'impairs' && kindOf(cause.cause).isSeenAtOnce === true;
+  return isProbed ? datingLags.probedMs : datingLagOf(victim, kindOf);
 }
 
 /** Returns true if a finding began before the other finding can have begun. */
-function isOlder(finding: Finding, other: Finding, graph: Graph, kindOf: KindOf): boolean {
+export function isOlder(finding: Finding, other: Finding, graph: Graph, kindOf: KindOf): boolean {
   const startMs = startOf(finding, graph, kindOf);
   if (startMs === null || other.since === null) return false;
   // Packets without an answer make a node scan its sockets at once, so a path that causes a hang is dated in time.

@@ -8,7 +8,7 @@
 import type { Finding } from '@starling/contract';
 import type { KindOf } from '../../finding-kind.js';
 import { checksAtRisk } from './at-risk.js';
-import { blame, type Blames } from './blame.js';
+import { blame, type BlameOptions, type Blames } from './blame.js';
 import { type Blame, certainties, doubts } from './evidence.js';
 import type { Graph } from './graph.js';
 import {
@@ -30,15 +30,12 @@ export interface Grouping {
   readonly inhibited: readonly Finding[];
 }
 
-export interface GroupingOptions extends Partial<HarmOptions> {
+export interface GroupingOptions extends Partial<HarmOptions>, BlameOptions {
   readonly kindOf: KindOf;
   /** The present Unix time. Without it, no fault counts as new. */
   readonly nowMs?: number;
-  /** Returns true if a planned stop has muted the finding so far. */
-  readonly wasExpected?: (finding: Finding) => boolean;
   /** Returns true if any node has notified people of the finding, and not yet of its end. */
   readonly isAnnounced?: (finding: Finding) => boolean;
-  readonly isSilenced?: (finding: Finding) => boolean;
 }
 
 const maxAlsoOpen = 3;
@@ -144,15 +141,15 @@ function withoutConfirmedSuspicions(all: readonly Finding[], graph: Graph): read
 
 /** Blames again without the suspicions that explain no alerting finding, so that such a suspicion joins nothing. */
 function blameWithSuspicions(findings: readonly Finding[], graph: Graph, options: GroupingOptions): Blames {
-  const { kindOf, isSilenced } = options;
+  const { kindOf } = options;
   if (findings.every(({ suspicion }) => suspicion !== undefined)) return blame([], graph, kindOf);
-  const blames = blame(findings, graph, kindOf, isSilenced);
+  const blames = blame(findings, graph, kindOf, options);
   const needed = new Set<Finding>();
   for (const [victim, { cause }] of blames.causes) if (!victim.suspicion && victim.isQuiet !== true) needed.add(cause);
   const isUsed = (finding: Finding): boolean =>
     finding.suspicion === undefined || needed.has(blames.causes.get(finding)?.cause ?? finding);
   const areAllUsed = [...blames.causes.values()].every(({ cause }) => isUsed(cause));
-  return areAllUsed ? blames : blame(findings.filter(isUsed), graph, kindOf, isSilenced);
+  return areAllUsed ? blames : blame(findings.filter(isUsed), graph, kindOf, options);
 }
 
 /**

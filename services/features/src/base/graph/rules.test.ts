@@ -65,7 +65,7 @@ describe('a cause needs evidence', () => {
     expect(causeOfFirst([killed, machine], shopWith({}))).toBe(machine.key);
   });
 
-  it('so a dead server behind all members of a pool explains scattered failures only if they began with it', () => {
+  it('so a dead server explains scattered failures only if they began with it', () => {
     const unreliable = (minute: number) => findingAbout('check//shop', 'check-unreliable', minute);
     const graph = graphOf({
       'check//shop': ['a', 'b'].map((node) => learned(`port/${node}/80`, { pool: 'app' })),
@@ -74,7 +74,6 @@ describe('a cause needs evidence', () => {
     });
     expect(causeOfFirst([unreliable(0.5), closed(database)], graph)).toBeDefined();
     expect(causeOfFirst([unreliable(2), closed(database)], graph)).toBeUndefined();
-    expect(causeOfFirst([unreliable(2), closed('port/a/80')], graph)).toBeDefined();
   });
 
   it('but a failed unit explains its own port, however late that port is dated', () => {

@@ -1,7 +1,7 @@
 /** The incident log, which keeps an entry for each problem that the tracker has seen fire. */
 import { type Finding, incidentIdOf } from '@starling/contract';
 import type { Now } from '@starling/gossip';
-import { isAbsence, isOutage, kindOf } from '../../finding-kinds.js';
+import { isAbsence, isHarm, isOutage, kindOf } from '../../finding-kinds.js';
 import { ClockSteps } from '../../shared/clock-steps.js';
 import { compareBadness, type IncidentStep, type LoggedIncident, withTextOf } from './incident.js';
 import { type Problem, rootOf } from './problem.js';
@@ -126,9 +126,10 @@ export class IncidentLog {
       const known = this.#continued(finding, startMs);
       // An outage that follows a milder symptom, such as an unreliable check, has begun anew and may have another cause.
       const isNewOutage = known !== undefined && isOutage(finding) && known.steps[0]?.severity !== finding.severity;
-      const since = new Date(
-        isNewOutage ? Math.max(known.startMs, startMs) : (known?.startMs ?? startMs),
-      ).toISOString();
+      // A node that has just started may have dated harm by only some of the votes, and later learns the earlier start.
+      const isBackdated = known !== undefined && isHarm(finding) && startMs < known.startMs - sameStartMs;
+      const fixedMs = isBackdated ? startMs : (known?.startMs ?? startMs);
+      const since = new Date(isNewOutage ? Math.max(fixedMs, startMs) : fixedMs).toISOString();
       const wasCause = known?.finding.role === 'cause' && !this.#datedHere.has(known.id);
       const incident = wasCause && known.finding.incident;
       return since === finding.since && !incident ? finding : { ...finding, since, ...(incident && { incident }) };
