@@ -19,6 +19,8 @@ import { describeFault, describeVote, leadingFailureOf, summarizeVerdict } from 
 
 /** How long a service may need to listen after its node has started, in addition to one check interval. */
 const noticeMs = 90_000;
+/** A node may be restarted soon after a boot, so all its starts of this time are searched for that boot. */
+const recentStartMs = 5 * 60_000;
 /**
  * If a check begins to fail within this time of a node's start, the node's very first probe is assumed to have failed.
  */
@@ -103,9 +105,10 @@ function mayBeOwnReboot(
   check: ServiceCheck,
   machine: NodeStatus,
   sinceMs: number | null,
-  { asOf, record }: FinderView,
+  { asOf, record, ageMs }: FinderView,
 ): boolean {
-  if (record(restartsKind, machine.id)?.at(-1)?.isAfterBoot === false) return false;
+  const starts = record(restartsKind, machine.id)?.filter(({ atMs }) => ageMs(machine.id, atMs) < recentStartMs) ?? [];
+  if (starts.length > 0 && !starts.some(({ isAfterBoot }) => isAfterBoot)) return false;
   const uptimeMs = 1_000 * machine.stateSinceSeconds;
   const hasFailedBeforeStart = sinceMs !== null && sinceMs < Date.parse(asOf.time) - uptimeMs;
   return machine.id === asOf.node && hasFailedBeforeStart && uptimeMs < check.intervalMs + noticeMs;

@@ -8,7 +8,7 @@ import { Sustained } from '../shared/sustained.js';
 import type { Flow } from './flows.js';
 import { areNearPorts } from './pools.js';
 import { byUrgency, dependencyLimits, urgency, type Use, type UseState } from './record.js';
-import { haveRefusalsRisen } from './refusals.js';
+import { haveRefusalsRisen, isProbeDue } from './refusals.js';
 import type { PortMove } from './traits.js';
 
 const minuteMs = 60_000;
@@ -92,8 +92,8 @@ export interface Edge extends Omit<SavedEdge, 'failure'> {
   isAmbiguous: boolean;
   /** True if only a login session or a scheduled job uses the server. Such an edge is not earned. */
   isIncidental: boolean;
-  /** When the server accepted its latest probe. Null if that probe was refused, or if the edge was used since. */
-  acceptedProbeAtMs: number | null;
+  /** When the server has accepted a probe, since the last use of the edge and the last refused probe. */
+  acceptedProbesMs: readonly number[];
   failure: Failure | null;
 }
 
@@ -118,7 +118,7 @@ export interface EdgeScan {
   readonly serverState: (edge: Edge) => ServerState;
   /** Returns false if refusals cannot be why the connections of an edge are gone, as when its client has ended. */
   readonly mayBeRefused: (edge: Edge) => boolean;
-  /** Returns true if a service of this machine has ended for good around a time. */
+  /** Returns true if a service of this machine has ended around a time, and has not returned. */
   readonly hasLostServiceAt?: (atMs: number) => boolean;
 }
 
@@ -186,9 +186,7 @@ export class EdgeLedger {
     const suspected = this.#refusedEdges(scan, unused);
     const refused = suspected.filter((edge) => !isCleared(edge, scan));
     const doubtful = unused
-      .filter(
-        (edge) => scan.nowMs - (edge.acceptedProbeAtMs ?? -Infinity) >= minuteMs && !isDown(scan.serverState(edge)),
-      )
+      .filter((edge) => isProbeDue(edge, scan.nowMs) && !isDown(scan.serverState(edge)))
       .filter((edge) => suspected.includes(edge) || mayServerRefuse(edge, scan));
     for (const [edge, seen] of evidence) {
       // After a failover, connections to the old server stay stuck for a quarter of an hour, and nobody waits for them.
@@ -202,7 +200,7 @@ export class EdgeLedger {
 
   /** Starts or ends the failure of an edge that `update` has returned, according to a probe of its server. */
   noteProbe(edge: Edge, isRefused: boolean, scan: EdgeScan): void {
-    edge.acceptedProbeAtMs = isRefused ? null : scan.nowMs;
+    edge.acceptedProbesMs = isRefused ? [] : [...edge.acceptedProbesMs, scan.nowMs];
     if (isRefused) return noteFailure(edge, true, scan);
     if (edge.failure?.isRefused === true && !edge.failure.delay.isFiring && isCleared(edge, scan)) edge.failure = null;
   }
@@ -299,7 +297,7 @@ export class EdgeLedger {
     edge.streak = isInRow ? edge.streak + 1 : 1;
     edge.scansInUse++;
     edge.lastUsedMs = nowMs;
-    edge.acceptedProbeAtMs = null;
+    edge.acceptedProbesMs = [];
     edge.failure = null;
     if (!wasEarned && isEarned(edge) && this.earned.length > edgeLimits.edges) this.#edges.delete(keyOf(edge));
   }
@@ -360,7 +358,7 @@ function mayServerRefuse(edge: Edge, scan: EdgeScan): boolean {
 
 /** Returns true if a probe has cleared the server of an unknown client. A firewall may reject only a named client. */
 function isCleared(edge: Edge, { serverState }: EdgeScan): boolean {
-  return edge.acceptedProbeAtMs !== null && edge.units.length === 0 && !isDown(serverState(edge));
+  return edge.acceptedProbesMs.length > 0 && edge.units.length === 0 && !isDown(serverState(edge));
 }
 
 /** Returns true if an edge began when an older edge of the same client ended, at the same port or a similar one. */
@@ -455,7 +453,7 @@ function useOf(edges: readonly Edge[], nowMs: number): Use | [] {
     isRefused: failure?.isRefused ?? false,
     awaitsServer: failure?.wasServerDown === true && (failure.server !== 'open' || !failure.delay.isFiring),
     isPartial:
-      failure !== null && (edges.some(hasWorkedSince) || (failure.isRefused && worst.acceptedProbeAtMs !== null)),
+      failure !== null && (edges.some(hasWorkedSince) || (failure.isRefused && worst.acceptedProbesMs.length > 0)),
   };
 }
 
@@ -475,7 +473,7 @@ function newEdge(place: Place, nowMs: number): Edge {
     failedOpensInUse: [],
     isAmbiguous: false,
     isIncidental: false,
-    acceptedProbeAtMs: null,
+    acceptedProbesMs: [],
     failure: null,
   };
 }

@@ -1,4 +1,5 @@
 /** Contributes the learned edges to the graph of what needs what. */
+import { groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import {
   type GraphSource,
@@ -32,6 +33,7 @@ export const dependencyGraph: GraphSource = (view) => {
   let targets: readonly FailingTarget[] | undefined;
   let faultNeeds: ReadonlyMap<SubjectId, readonly Need[]> | undefined;
   const failing = (): readonly FailingTarget[] => (targets ??= failingTargets(view));
+  let usesByClient: ReadonlyMap<NodeId, readonly (Use & Pick<FailingTarget, 'about'>)[]> | undefined;
   let clients: ReadonlyMap<SubjectId, readonly SubjectId[]> | undefined;
   const clientsOf = (id: SubjectId): readonly SubjectId[] => (clients ??= clientsBySubject(view, pools)).get(id) ?? [];
 
@@ -48,7 +50,11 @@ export const dependencyGraph: GraphSource = (view) => {
       ...traits,
     };
     if (server === null || !isFailing(use)) return [need];
-    const path = failing().find((target) => target.failing.some((one) => one.client === client && isSameUse(one, use)));
+    usesByClient ??= groupBy(
+      failing().flatMap(({ failing: uses, about }) => uses.map((failed) => ({ ...failed, about }))),
+      (failed) => failed.client,
+    );
+    const path = usesByClient.get(client)?.find((failed) => isSameUse(failed, use));
     return path === undefined ? [need] : [need, { ...need, subject: path.about }];
   };
 
@@ -71,9 +77,12 @@ export const dependencyGraph: GraphSource = (view) => {
       );
     });
 
-  /** Returns true if a unit is a replica of a server, or serves that server's clients. It then works without the server. */
+  /**
+   * Returns true if a unit is a replica of a data store on another machine, or serves that store's clients. Such a unit
+   * works without the store, unlike a proxy.
+   */
   const standsIn = (node: NodeId, unit: string, { use, server }: Member): boolean => {
-    if (unit === unnamedUnit || server === null) return false;
+    if (unit === unnamedUnit || server === null || server === node || !isDataStorePort(use.port)) return false;
     if (pools.isReplica(node, unit, use)) return true;
     const isOfUnit = (other: Member): boolean => other.server === node && other.served?.owner === serviceNameOf(unit);
     const isServer = (other: Member): boolean => other.server === server && other.use.port === use.port;

@@ -144,7 +144,7 @@ export class Learner {
       hasTimeouts: counters.timeouts.sinceMs !== null,
       serverState: (edge) => this.#serverState(edge),
       mayBeRefused: (edge) => this.#mayBeRefused(edge),
-      hasLostServiceAt: (atMs) => this.ports.hasClosedForGoodBetween(atMs - 120_000, atMs + 60_000),
+      hasLostServiceAt: (atMs) => this.ports.isStillClosedFrom(atMs - 120_000, atMs + 60_000),
     };
     const doubtful = this.edges.update(scan).filter((edge) => edge.node !== self.id && !this.#names.hasEnded(edge));
     const used = this.edges.all.filter(({ lastUsedMs }) => lastUsedMs === nowMs);
@@ -197,7 +197,7 @@ export class Learner {
     return { ports, shortClients: this.#shortClients, matches: this.#matches, stalls: this.ports.stalls() };
   }
 
-  /** Returns false for a port that hangs and for an open port of this machine, since a listening port refuses nobody. */
+  /** Returns false if the client has ended, or if the port is known to listen: it hangs, or it is open and local. */
   #mayBeRefused(edge: Edge): boolean {
     const isOwnOpenPort = edge.node === this.#context.self.id && this.#serverState(edge) === 'open';
     return !isOwnOpenPort && this.#portStateOf(edge) !== 'unanswered' && !this.#hasLostClient(edge);

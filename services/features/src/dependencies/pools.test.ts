@@ -65,6 +65,17 @@ it.each([
   expect(new Set(town.findings().map(({ about }) => about)).size).toBe(subjects);
 });
 
+it.each([
+  ['postgresql', 5_432, 'idle'],
+  ['nginx', 80, undefined],
+])('%s in front of a dead server of the same program at port %i has an edge that is %s', async (name, port, state) => {
+  const sockets = [service(name, port), ...outgoing(1, '192.0.2.2', port, unit(name))];
+  const { town, first, needsOf } = await start(sockets, [service(name, port)]);
+  first.sockets = [];
+  await town.run(1);
+  expect(needsOf('unit', `${name}.service`).map((need) => need.state)).toEqual([state]);
+});
+
 it('a lost server of a balancer stays in its pool, and is a note until the last server is lost too', async () => {
   const backend = (address: string, more = {}) => outgoing(1, address, 8_000, { ...unit('haproxy'), ...more });
   const shop = [service('shop', 8_000)];

@@ -150,7 +150,7 @@ export class PortJudge {
   }
 
   /** Returns true if a service of this machine stopped listening between two times, and has not returned. */
-  hasClosedForGoodBetween(fromMs: number, toMs: number): boolean {
+  isStillClosedFrom(fromMs: number, toMs: number): boolean {
     return [...this.#ports.values()].some(
       (port) => !port.isListening && port.closedAtMs >= fromMs && port.closedAtMs <= toMs,
     );

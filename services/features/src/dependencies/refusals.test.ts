@@ -69,3 +69,13 @@ it('a server that has accepted one probe and then dies is still found', async ()
   await town.run(3);
   expect(town.texts()).toEqual(['app cannot reach port 8443 outside the network']);
 });
+
+it('a server that keeps accepting gets five probes', async () => {
+  const town = new Town();
+  const app = await town.add('app', outgoing(2, payments, 8_443, shop), (machine) => (machine.refusingServers = []));
+  await town.run(5);
+  app.sockets = [];
+  app.rates = { ActiveOpens: 5, AttemptFails: 5 };
+  await town.run(15);
+  expect(app.probed).toHaveLength(5);
+});

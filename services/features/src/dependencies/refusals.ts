@@ -7,6 +7,8 @@ import type { Edge, EdgeScan } from './edges.js';
 
 const maxProbesPerScan = 16;
 const timeoutMs = 1_000;
+/** Limits the probes that a server accepts, because a database may block a host after many empty connections. */
+const acceptedProbes = { count: 5, pauseMs: 60_000 } as const;
 /** Fewer additional refusals in a minute can be chance. */
 const minRise = 4;
 
@@ -18,6 +20,12 @@ export function haveRefusalsRisen({ streak, failedOpensInUse, units, lastUsedMs 
   const { failedOpens = 0, hasLostServiceAt } = scan;
   const isOutdated = units.length > 0 && hasLostServiceAt?.(lastUsedMs) === true;
   return streak >= 3 && failedOpens >= minRise + (isOutdated ? 0 : 1.25 * Math.min(...failedOpensInUse));
+}
+
+/** Returns true if a server may get a probe. A server can die after an accepted probe, so it gets a few more. */
+export function isProbeDue({ acceptedProbesMs }: Edge, nowMs: number): boolean {
+  const lastMs = acceptedProbesMs.at(-1) ?? Number.NEGATIVE_INFINITY;
+  return acceptedProbesMs.length < acceptedProbes.count && nowMs - lastMs >= acceptedProbes.pauseMs;
 }
 
 /**

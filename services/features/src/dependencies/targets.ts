@@ -83,7 +83,7 @@ function isPortFault({ served }: Pick<FailingTarget, 'served'>): boolean {
   return served !== undefined && served.state !== 'open';
 }
 
-/** Gives one name to the paths to those ports of a server that one change of a firewall can have blocked. */
+/** Gives one name to the paths to all ports of a server that one change of a firewall can have blocked. */
 function namesOfBlockedPaths(targets: readonly Unplaced[]): Map<Unplaced, string> {
   const latestChanges = new Map<NodeId | null, { readonly sinceMs: number; readonly name: string }>();
   const names = new Map<Unplaced, string>();
@@ -97,7 +97,10 @@ function namesOfBlockedPaths(targets: readonly Unplaced[]): Map<Unplaced, string
   return names;
 }
 
-/** Returns true for an open port. A node that has just started lists no closed port, so refusals mean closed. */
+/**
+ * Returns true unless the port is closed or faulty. A node that has just started lists no closed port, so an unlisted
+ * port that refuses its clients counts as closed.
+ */
 function mayBeBlocked({ served, failing }: Unplaced): boolean {
   return served === undefined ? !failing.every(({ isRefused }) => isRefused) : served.state === 'open';
 }

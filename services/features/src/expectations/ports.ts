@@ -116,7 +116,7 @@ export class PortObserver implements Observer {
     });
   }
 
-  /** Returns true if the port did not answer its clients when it was last judged, and the machine has not booted since. */
+  /** Returns true if the port was last seen not to answer its clients, and the machine has not booted since. */
   #wasUnanswered({ state, fault, bootId }: Readonly<Entry>): boolean {
     return state === 'failing' && fault === portFaults.unanswered && bootId === this.#options.machine.bootId;
   }

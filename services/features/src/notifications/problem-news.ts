@@ -67,8 +67,8 @@ export class ProblemNews {
   /** The cause in whose messages people have last seen the problem. */
   #listedUnder: ProblemNews | null = null;
   /**
-   * True if this node has seen the problem get a message of its own. Senders of 0.2.0 give every victim such a message,
-   * which must cause no update when they are upgraded.
+   * True if this node has seen the problem stand alone before it had a message of its own. Only such a problem causes
+   * an update when it becomes a victim, since senders of 0.2.0 give every victim a message of its own.
    */
   #wasToldApart = false;
 
@@ -228,7 +228,7 @@ export class ProblemNews {
     if (!this.hasOwnMessage) return victim.hasOwnMessage && victim.problem.state === 'firing';
     if (!victim.isAlerting || victim.finding.causeKey === undefined) return false;
     const isToldApart = victim.hasOwnMessage && victim.#wasToldApart;
-    // People would take the end of the former incident for the end of its harm.
+    // Always tell of harm that has moved, or people would take the end of the former incident for the end of that harm.
     if (isHarm(victim.finding)) return isToldApart || victim.#isListedElsewhere(this);
     return isToldApart && this.finding.acknowledged === undefined;
   }

@@ -44,7 +44,7 @@ export function checksAtRisk(
 }
 
 function predictsOutage({ cause, doubt, isPartial, isFailedProbe, isAssumed }: Fault, kindOf: KindOf): boolean {
-  // A lost machine may have had only one of several name servers, or a closed port that its clients have given up.
+  // Predict nothing from an assumed need for a lost machine, such as one of several name servers or a closed port.
   if (isAssumed === true && kindOf(cause.cause).class === 'absence') return false;
   return doubt < doubts.possible && isPartial !== true && isFailedProbe !== true;
 }

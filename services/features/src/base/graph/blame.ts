@@ -25,6 +25,9 @@ import { parseSubject, type SubjectId } from './subject.js';
 /** Two findings about one resource are one fault if the leading finding began within these times around the other. */
 const sameFault = { beforeMs: 15 * 60_000, afterMs: 3 * 60_000 } as const;
 
+/** A series of planned stops takes over one victim for at most this long, so that the series cannot hide an outage. */
+const maxPlannedStopsMs = 5 * 60_000;
+
 export interface Blames {
   /** The deepest cause of each finding that has a cause. */
   readonly causes: ReadonlyMap<Finding, Blame>;
@@ -62,9 +65,8 @@ export function blame(
     const below = (faultsAt.get(id) ?? []).filter(
       ({ cause, isFailedProbe }) => cause.about !== id && isFailedProbe !== true && kindOf(cause.cause).spares !== type,
     );
-    // A victim that is still recovering from one planned stop can become the victim of the next, as in a second reboot.
     const isInTime = ({ cause }: Blame): boolean =>
-      (cause.suspicion === 'planned' && wasExpected(finding)) || !isOlder(finding, cause, graph, kindOf);
+      (isNextPlannedStop(cause, finding) && wasExpected(finding)) || !isOlder(finding, cause, graph, kindOf);
     const explaining = below.filter((fault) => explains(fault, finding, graph, kindOf) && isInTime(fault));
     candidates.set(finding, [...besideOf(finding), ...explaining]);
     reaching.set(finding, below);
@@ -106,6 +108,11 @@ export function blame(
     if (best !== undefined) parents.set(finding, best);
   }
   return { causes: rootsOf(placed, parents, order), outlived };
+}
+
+/** Returns true for a planned stop that can take over a victim which is still recovering, as a second reboot does. */
+function isNextPlannedStop({ suspicion, since }: Finding, victim: Finding): boolean {
+  return suspicion === 'planned' && Date.parse(since ?? '') - Date.parse(victim.since ?? '') < maxPlannedStopsMs;
 }
 
 function has(faults: readonly Blame[] | undefined, finding: Finding): boolean {

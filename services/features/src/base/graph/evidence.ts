@@ -138,9 +138,10 @@ export function hasOutlived(victim: Finding, fault: Fault, graph: Graph, kindOf:
   const { cause, harmDeadlineMs } = fault;
   // The victims of a fault that keeps recurring work between its episodes.
   if (victim.since === null || cause.evidence['course'] === 'recurring') return false;
-  // A port cannot have worked without its own unit, although a restart of its node can date the port later.
-  if (!fault.isRemote && cause.about?.startsWith('unit/') === true && victim.about?.startsWith('port/') === true)
-    return false;
+  // Ignore the dates of a port whose own unit has stopped, because a restart of the node can date that port later.
+  const isOwnUnit =
+    !fault.isRemote && cause.about?.startsWith('unit/') === true && victim.about?.startsWith('port/') === true;
+  if (isOwnUnit && kindOf(cause.cause).effect === 'stops') return false;
   const lagMs = toleratedLagOf(fault, victim, kindOf);
   const { effect, noticeMs = lagMs } = kindOf(victim.cause);
   const stated = victim.evidence['workedAtMs'];

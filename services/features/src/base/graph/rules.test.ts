@@ -76,6 +76,15 @@ describe('a cause needs evidence', () => {
     expect(causeOfFirst([unreliable(2), closed(database)], graph)).toBeUndefined();
   });
 
+  it('but a further planned stop takes over a muted victim, for five minutes', () => {
+    const causeAt = (minute: number) =>
+      groupFindings([down(), closed(database, minute, { suspicion: 'planned' })], shopWith({}), {
+        kindOf,
+        wasExpected: () => true,
+      }).findings[0]?.causeKey;
+    expect([causeAt(4), causeAt(6)]).toEqual([closed(database).key, undefined]);
+  });
+
   it('but a failed unit explains its own port, however late that port is dated', () => {
     const failed = findingAbout('unit/a/app', 'unit-failed');
     expect(causeOfFirst([closed('port/a/80', 10), failed], balanced())).toBe(failed.key);

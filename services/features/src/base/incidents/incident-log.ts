@@ -123,13 +123,12 @@ export class IncidentLog {
     return findings.map((finding) => {
       if (finding.since === null) return finding;
       const startMs = this.#startOf(finding, now.wallMs);
-      const known = this.#continued(finding, startMs);
+      const known = this.#backdated(this.#continued(finding, startMs), startMs, now.wallMs);
       // An outage that follows a milder symptom, such as an unreliable check, has begun anew and may have another cause.
       const isNewOutage = known !== undefined && isOutage(finding) && known.steps[0]?.severity !== finding.severity;
-      // A node that has just started may have dated harm by only some of the votes, and later learns the earlier start.
-      const isBackdated = known !== undefined && isHarm(finding) && startMs < known.startMs - sameStartMs;
-      const fixedMs = isBackdated ? startMs : (known?.startMs ?? startMs);
-      const since = new Date(isNewOutage ? Math.max(fixedMs, startMs) : fixedMs).toISOString();
+      const since = new Date(
+        isNewOutage ? Math.max(known.startMs, startMs) : (known?.startMs ?? startMs),
+      ).toISOString();
       const wasCause = known?.finding.role === 'cause' && !this.#datedHere.has(known.id);
       const incident = wasCause && known.finding.incident;
       return since === finding.since && !incident ? finding : { ...finding, since, ...(incident && { incident }) };
@@ -161,6 +160,15 @@ export class IncidentLog {
       }
     }
     this.#dropOldest();
+  }
+
+  /** Moves the start of harm back while this node is starting, since the node may have known only some of the votes. */
+  #backdated(entry: LoggedIncident | undefined, startMs: number, nowMs: number): LoggedIncident | undefined {
+    if (entry?.outcome !== 'open' || !isHarm(entry.finding) || this.#datedHere.get(entry.id) !== 'both') return entry;
+    if (startMs >= entry.startMs - sameStartMs || nowMs - this.#runStartMs > 2 * startupMs) return entry;
+    const backdated = { ...entry, startMs };
+    this.#byId.set(entry.id, backdated);
+    return backdated;
   }
 
   #newestOf(key: string): LoggedIncident | undefined {
