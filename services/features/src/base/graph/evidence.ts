@@ -95,6 +95,9 @@ function startOf({ since, cause, about = '' }: Finding, graph: Graph, kindOf: Ki
 /** Returns true if a fault that has reached the subject of a finding can explain that finding. */
 export function explains(fault: Fault, victim: Finding, graph: Graph, kindOf: KindOf): boolean {
   if (fault.isPartial === true && kindOf(victim.cause).effect === 'stops') return false;
+  // Take a server that was stopped on request for drained, unless its client is seen to go on trying that server.
+  const isDrained = fault.isPartial === true && fault.isBehindSilentEdge === true;
+  if (isDrained && fault.cause.evidence['ended'] === 'on-request') return false;
   if (isRuledOutByEnding(fault, victim, kindOf) || !fitsHang(fault, victim, kindOf)) return false;
   if (isFullDisk(fault.cause, kindOf) && !fitsFullDisk(fault, victim, kindOf)) return false;
   const { class: place, isSymptom = false } = kindOf(victim.cause);

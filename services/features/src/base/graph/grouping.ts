@@ -47,10 +47,11 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
   const rated = withAnnouncedAbsences(withServedClients(confirmed, graph, { kindOf, nameOf, previous }), graph, kindOf);
   const { kept, inhibited } = inhibit(rated, graph, kindOf);
   const { causes: allCauses, outlived } = blameWithSuspicions(kept, graph, options);
-  // A service needs a moment to recover from a planned stop, and a guess must not end its mute meanwhile.
-  const causes = new Map(
-    [...allCauses].filter(([victim, { doubt }]) => doubt < doubts.possible || !wasExpected(victim)),
-  );
+  // A service needs a moment to recover from a planned stop. Meanwhile, neither a guess nor the fault of a server that
+  // the service used before the stop may end its mute.
+  const mayTakeOver = ({ cause, doubt, isRemote }: Blame): boolean =>
+    doubt < doubts.possible && (!isRemote || cause.suspicion === 'planned');
+  const causes = new Map([...allCauses].filter(([victim, blamed]) => mayTakeOver(blamed) || !wasExpected(victim)));
   const risks = checksAtRisk(kept, causes, graph, { kindOf, nowMs });
   const isHarmlessAttempt = harmlessAttemptsIn(kept, graph, kindOf);
   const victims = new Map<Finding, Finding>();

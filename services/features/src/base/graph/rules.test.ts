@@ -85,6 +85,22 @@ describe('a cause needs evidence', () => {
     expect([causeAt(4), causeAt(6)]).toEqual([closed(database).key, undefined]);
   });
 
+  it('so a stopped server of a pool explains scattered failures only if its client still tries it', () => {
+    const stop = closed('port/a/80', 0, { evidence: { ended: 'on-request' } });
+    const findings = [findingAbout('check//shop', 'check-unreliable'), stop];
+    const poolWith = (need: Partial<Need>) =>
+      graphOf({
+        'check//shop': [learned('port/a/80', { pool: 'app', ...need }), learned('port/b/80', { pool: 'app' })],
+      });
+    expect(causeOfFirst(findings, poolWith(failing(0)))).toBe(stop.key);
+    expect(causeOfFirst(findings, poolWith({}))).toBeUndefined();
+  });
+
+  it('so a dead server does not take over a victim that is recovering from a planned stop', () => {
+    const { findings } = groupFindings([down(), closed(database)], shopWith({}), { kindOf, wasExpected: () => true });
+    expect(findings[0]?.causeKey).toBeUndefined();
+  });
+
   it('but a failed unit explains its own port, however late that port is dated', () => {
     const failed = findingAbout('unit/a/app', 'unit-failed');
     expect(causeOfFirst([closed('port/a/80', 10), failed], balanced())).toBe(failed.key);
