@@ -156,8 +156,8 @@ export class Traffic {
     const isCut = outcome === 'dropped' ? nowMs - stream.sinceMs >= poolTimeoutMs : outcome === 'rejected';
     if (isCut || (outcome !== 'dropped' && service?.listeners.get(port) !== stream.listener)) stream.pool = [];
     if (outcome === 'served') stream.servedAtMs = nowMs;
-    stream.waitsSinceMs = outcome === 'served' && keepsWaiting(service) ? (stream.waitsSinceMs ?? nowMs - 1_000) : null;
     const isAccepted = outcome === 'served' || outcome === 'hung';
+    stream.waitsSinceMs = isAccepted && keepsWaiting(service) ? (stream.waitsSinceMs ?? nowMs - 1_000) : null;
     const opened = style === 'pooled' && isAccepted ? 3 - stream.pool.length : requests;
     if (style === 'pooled' && isAccepted && opened > 0) {
       stream.listener = service?.listeners.get(port);
@@ -244,7 +244,7 @@ export class Traffic {
       inode: serverInode,
       ...(service !== undefined && { group: service.group }),
     });
-    const waits = this.#waits(stream);
+    const waits = outcome === 'hung' ? [] : this.#waits(stream);
     if (waits.length > 0) return waits.map((wait) => ({ ...socket(wait, states.established), info: wait.serverInfo }));
     const hungMs = outcome === 'hung' ? this.#fleet.nowMs - sinceMs : 0;
     const waiting = outcome === 'hung' ? { receiveQueue: 40 } : {};
