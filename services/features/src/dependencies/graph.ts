@@ -32,7 +32,10 @@ export const dependencyGraph: GraphSource = (view) => {
   const pools = new Pools(view);
   let targets: readonly FailingTarget[] | undefined;
   let faultNeeds: ReadonlyMap<SubjectId, readonly Need[]> | undefined;
-  const failing = (): readonly FailingTarget[] => (targets ??= failingTargets(view));
+  const failing = (): readonly FailingTarget[] =>
+    (targets ??= failingTargets(view).filter(
+      ({ failing: uses, served }) => !uses.every((use) => isDisproved(use, served)),
+    ));
   let usesByClient: ReadonlyMap<NodeId, readonly (Use & Pick<FailingTarget, 'about'>)[]> | undefined;
   let clients: ReadonlyMap<SubjectId, readonly SubjectId[]> | undefined;
   const clientsOf = (id: SubjectId): readonly SubjectId[] => (clients ??= clientsBySubject(view, pools)).get(id) ?? [];
@@ -185,9 +188,15 @@ function isUnusableNetworkMount({ nodes, record }: FinderView, node: NodeId, mou
   return conditions.some(({ id }) => id === `mount-unusable:mount:${mountpoint}`);
 }
 
+/** Returns true if a client seems to be refused by an open port that has accepted the probe of the client's node. */
+function isDisproved({ isRefused, isPartial }: Use, served: Member['served']): boolean {
+  return isRefused && isPartial && served?.state === 'open';
+}
+
 /** Refused attempts can be invisible, so the edge to a server that is down has no state until attempts are seen to fail. */
 function observationOf(view: FinderView, client: NodeId, member: Member): Observation {
   const { use, isDown } = member;
+  if (isDisproved(use, member.served)) return {};
   if (isFailing(use)) return failureOf(view, [{ ...use, client }]);
   if (isWorking(member)) return { state: 'working' };
   return use.state === 'idle' && !isDown ? { state: 'idle' } : {};

@@ -9,9 +9,14 @@ const unit = (name: string) => ({ group: `/system.slice/${name}.service` });
 const service = (name: string, port: number) => listen(port, port, name);
 
 /** The servers have the addresses 192.0.2.2, 192.0.2.3 and so on. */
-async function start(ofClient: Socket[], ...ofServers: Socket[][]) {
+function start(ofClient: Socket[], ...ofServers: Socket[][]) {
+  return startWithProbes(null, ofClient, ...ofServers);
+}
+
+/** @param refusingServers the servers that refuse the client's probes, or null if the client sends no probes */
+async function startWithProbes(refusingServers: string[] | null, ofClient: Socket[], ...ofServers: Socket[][]) {
   const town = new Town();
-  const client = await town.add('client', ofClient);
+  const client = await town.add('client', ofClient, (machine) => (machine.refusingServers = refusingServers));
   const servers: TownMachine[] = [];
   for (const [i, sockets] of ofServers.entries()) {
     servers.push(await town.add(`server-${i + 1}`, sockets));
@@ -74,6 +79,16 @@ it.each([
   first.sockets = [];
   await town.run(1);
   expect(needsOf('unit', `${name}.service`).map((need) => need.state)).toEqual([state]);
+});
+
+it('an edge does not fail in the graph while its server accepts the probe', async () => {
+  const { town, client, needsOf } = await startWithProbes([], outgoing(1, '192.0.2.2', 5_432, unit('app')), [
+    service('db', 5_432),
+  ]);
+  Object.assign(client, { sockets: [], rates: refused });
+  await town.run(3);
+  expect(town.findings()).toMatchObject([{ isQuiet: true }]);
+  expect(needsOf('unit', 'app.service').map(({ state }) => state)).toEqual([undefined]);
 });
 
 it('a lost server of a balancer stays in its pool, and is a note until the last server is lost too', async () => {

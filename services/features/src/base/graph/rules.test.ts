@@ -101,6 +101,12 @@ describe('a cause needs evidence', () => {
     expect(findings[0]?.causeKey).toBeUndefined();
   });
 
+  it('so the later of two guesses is the cause', () => {
+    const guess = { ...failing(0.3), isGuess: true };
+    const graph = graphOf({ 'check//shop': [learned('port/a/11211', guess), learned(database, guess)] });
+    expect(causeOfFirst([down(0.4), closed('port/a/11211'), closed(database, 0.3)], graph)).toBe(closed(database).key);
+  });
+
   it('but a failed unit explains its own port, however late that port is dated', () => {
     const failed = findingAbout('unit/a/app', 'unit-failed');
     expect(causeOfFirst([closed('port/a/80', 10), failed], balanced())).toBe(failed.key);

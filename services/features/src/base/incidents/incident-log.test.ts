@@ -261,14 +261,13 @@ describe('an incident with a victim', () => {
   });
 
   it.each([
-    [0.1, { ...shop, role: 'cause' } as const, undefined],
-    [0.1, shop, 'affected'],
-    [1, { ...shop, role: 'cause' } as const, 'affected'],
-  ])('loses that victim at once only if the link was brief and the victim leads again (%#)', (minutes, later, role) => {
+    [1, shop, undefined],
+    [1, { ...shop, isQuiet: true }, 'affected'],
+    [10, shop, 'affected'],
+  ])('loses that victim at once only if the link was brief and the victim alerts (%#)', (seconds, later, role) => {
     const rig = new Rig();
     rig.see(2, disk(99), victimOf(disk(99)));
-    rig.see(2 + minutes, disk(99), victimOf(disk(99)));
-    rig.see(2.1 + minutes, disk(99), later);
+    rig.see(2 + seconds / 60, disk(99), later);
     expect(rolesOf(rig)[1]?.[1]).toBe(role);
   });
 

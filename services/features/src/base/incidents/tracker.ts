@@ -8,7 +8,7 @@
  * cause, and takes over the id of the shop's incident. When the port is open again, the shop stays its victim for two
  * more minutes. If the shop is still down then, it becomes an incident of its own.
  */
-import { type Finding, incidentIdOf, type NodeStatus } from '@starling/contract';
+import { type Finding, incidentIdOf, type NodeStatus, raisesAlert } from '@starling/contract';
 import type { Now } from '@starling/gossip';
 import { isAbsence, isLateness } from '../../finding-kinds.js';
 import { compareBadness } from './incident.js';
@@ -22,7 +22,7 @@ export const problemLimits = {
   /** A victim gets this long to recover after its cause, since a check must probe again and a machine must boot. */
   recoveryMs: 120_000,
   /** A link between a victim and its cause is established once it has lasted this long. */
-  briefLinkMs: 10_000,
+  briefLinkMs: 3_000,
   /** People have got the id of an incident that has lasted this long, so that id no longer changes. */
   announcedMs: 30_000,
   /** After a node restarts, its problems are unknown for this time plus the rule's window, since they may fire again. */
@@ -245,7 +245,8 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
       const root = rootOf(problem);
       const isLinked = problem.state === 'firing' ? causeOf(problem) !== undefined : root.state !== 'ended';
       if (isLinked) problem.linkedAtMs = nowMs;
-      else if (nowMs - problem.linkedAtMs >= holdMsOf(problem)) formerRoots.add(this.#release(problem));
+      else if (nowMs - problem.linkedAtMs >= problemLimits.recoveryMs || isLinkRefuted(problem, nowMs))
+        formerRoots.add(this.#release(problem));
     }
     for (const victim of problems) {
       const cause = causeOf(victim);
@@ -313,14 +314,13 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
 }
 
 /**
- * Returns how long a victim stays in its incident after the findings have stopped linking it. A victim is released at
- * once if its link was brief, its former cause still lasts, and the victim is now the cause of other findings.
+ * Returns true if an alerting victim has lost its link moments after it was made, although the cause lasts. Such a link
+ * came from records that arrived one after the other, and the victim is not recovering from that cause.
  */
-function holdMsOf({ state, finding, cause, linkedAtMs, linkedSinceMs }: Tracked): number {
-  const isBrief = linkedAtMs - linkedSinceMs < problemLimits.briefLinkMs;
-  const isLeading = state === 'firing' && finding.role === 'cause' && finding.isQuiet !== true;
-  const isApart = cause?.state === 'firing' && cause.finding.causeKey === undefined;
-  return isBrief && isLeading && isApart ? 0 : problemLimits.recoveryMs;
+function isLinkRefuted({ state, finding, cause, linkedSinceMs }: Tracked, nowMs: number): boolean {
+  const isCauseUnchanged = cause?.state === 'firing' && cause.finding.causeKey === undefined;
+  const isAlerting = state === 'firing' && raisesAlert(finding);
+  return isAlerting && isCauseUnchanged && nowMs - linkedSinceMs < problemLimits.briefLinkMs;
 }
 
 function isIncident({ hasVictims, finding }: Problem): boolean {
