@@ -118,3 +118,18 @@ it('a node that has rebooted during the outage of a check groups that check as t
     end: 300,
     senders: 1,
   }));
+
+it('a new pager hears of an incident that is acknowledged while its sender starts', () =>
+  expectRightAnswers({
+    seed: 25_190,
+    parts: ['database-host', 'cache', 'fallback-list', 'background-resets'],
+    steps: [
+      { at: 4, act: 'silence', on: 'host-1' },
+      { at: 9, act: 'crash', on: 'host-1/memcached' },
+      { at: 19, act: 'fill-disk', on: 'host-2:/srv' },
+      { at: 78, act: 'add-pager', on: 'all' },
+      { at: 97, act: 'acknowledge', on: 'latest' },
+    ],
+    end: 290,
+    senders: 1,
+  }));

@@ -276,11 +276,10 @@ export class Notifier {
   #tellNewOutlets(routing: Routing): void {
     for (const { sink, queue } of this.#newOutlets)
       for (const announcement of this.#plan.catchUp(sink.name, routing, this.#conventions, this.#nowMs)) {
-        if (
-          !isFor(sink, announcement) ||
-          queue.items.some((item) => item.announcement.finding.key === announcement.finding.key)
-        )
-          continue;
+        // An acknowledgement opens no alert, so it does not make up for the first message.
+        const isSameAlert = ({ announcement: { finding, note } }: QueuedItem): boolean =>
+          finding.key === announcement.finding.key && note !== 'acknowledged';
+        if (!isFor(sink, announcement) || queue.items.some(isSameAlert)) continue;
         queue.add(announcement, this.#options.clock.now().wallMs);
         this.#queuedAtMs.set(announcement, this.#nowMs);
       }
