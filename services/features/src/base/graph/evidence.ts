@@ -100,6 +100,9 @@ export function explains(fault: Fault, victim: Finding, graph: Graph, kindOf: Ki
   if (isDrained && fault.cause.evidence['ended'] === 'on-request') return false;
   if (isRuledOutByEnding(fault, victim, kindOf) || !fitsHang(fault, victim, kindOf)) return false;
   if (isFullDisk(fault.cause, kindOf) && !fitsFullDisk(fault, victim, kindOf)) return false;
+  // Prefer the error lines of a service to a guess about a server from which that service gets its answers.
+  if (fault.isGuess === true && fault.isBehindWorkingEdge === true && victim.evidence['line'] !== undefined)
+    return false;
   const { class: place, isSymptom = false } = kindOf(victim.cause);
   // A machine that is cut off does not fill its disk for that reason.
   if (kindOf(fault.cause.cause).class === 'network' && place === 'machine' && !isSymptom) return false;

@@ -107,6 +107,17 @@ describe('a cause needs evidence', () => {
     expect(causeOfFirst([down(0.4), closed('port/a/11211'), closed(database, 0.3)], graph)).toBe(closed(database).key);
   });
 
+  it('so a guess behind a server that answers does not explain the new errors of its client', () => {
+    const errors = findingAbout('port/app/80', 'service-errors', 0, { evidence: { line: 'ERROR' } });
+    const graphWith = (need: Partial<Need>) =>
+      graphOf({
+        'port/app/80': [learned('port/db/9000', need)],
+        'port/db/9000': [learned(database, { ...failing(0), isGuess: true })],
+      });
+    expect(causeOfFirst([errors, closed(database)], graphWith({ state: 'waiting' }))).toBeDefined();
+    expect(causeOfFirst([errors, closed(database)], graphWith({ state: 'working' }))).toBeUndefined();
+  });
+
   it('but a failed unit explains its own port, however late that port is dated', () => {
     const failed = findingAbout('unit/a/app', 'unit-failed');
     expect(causeOfFirst([closed('port/a/80', 10), failed], balanced())).toBe(failed.key);
