@@ -250,6 +250,17 @@ describe('an incident', () => {
     expect(network.told).toEqual(before);
   });
 
+  it('gets no update for the check of a finding that was its victim only for some seconds', async () => {
+    const network = await SenderNetwork.start(1, chatAndWebhook);
+    const app = findingOf('b', 'port-closed:80', { text: 'port 80 is closed', severity: 'warning' });
+    const check = (cause: Finding) => victim('shop', cause, { cause: 'check-down', severity: 'warning' });
+    await pass(network, 60, port, app, check(app));
+    const before = textsOf(network.receivers.chat);
+    await pass(network, 5, port, { ...app, role: 'affected', causeKey: port.key }, check(port));
+    await pass(network, 60, port, app, check(app));
+    expect(textsOf(network.receivers.chat)).toEqual(before);
+  });
+
   it('gets one update when it takes over a failed check, so that the end of the former cause is no all-clear', async () => {
     const network = await SenderNetwork.start(3, chatAndWebhook);
     const other = findingOf('b', 'port-closed:80', { text: 'port 80 is closed' });

@@ -226,7 +226,8 @@ export class ProblemNews {
   /** Returns true if people know a victim from a message that has not named this cause, and should hear of the link. */
   #explainsMessageAbout(victim: ProblemNews): boolean {
     if (!this.hasOwnMessage) return victim.hasOwnMessage && victim.problem.state === 'firing';
-    if (!victim.isAlerting || victim.finding.causeKey === undefined) return false;
+    // The tracker keeps a victim for a while after its link has ended, which is no reason for an update.
+    if (!victim.isAlerting || victim.finding.causeKey !== this.finding.key) return false;
     const isToldApart = victim.hasOwnMessage && victim.#wasToldApart;
     // Always tell of harm that has moved, or people would take the end of the former incident for the end of that harm.
     if (isHarm(victim.finding)) return isToldApart || victim.#isListedElsewhere(this);
