@@ -103,7 +103,7 @@ export function blame(
           Number(isSilenced(a.cause)) - Number(isSilenced(b.cause)) ||
           // A fault that the victim survived at first is the weaker explanation.
           wasSurvived(a) - wasSurvived(b) ||
-          // Of two guesses, prefer the later fault, since the victim may have survived the earlier fault.
+          // Prefer the later fault among guesses, since the victim may have survived the earlier fault.
           (a.doubt === doubts.possible ? compareTexts(b.cause.since ?? '', a.cause.since ?? '') : 0) ||
           (order.get(a.cause) ?? 0) - (order.get(b.cause) ?? 0),
       );
