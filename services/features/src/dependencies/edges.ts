@@ -8,7 +8,7 @@ import { Sustained } from '../shared/sustained.js';
 import type { Flow } from './flows.js';
 import { areNearPorts } from './pools.js';
 import { byUrgency, dependencyLimits, urgency, type Use, type UseState } from './record.js';
-import { haveRefusalsRisen, isProbeDue } from './refusals.js';
+import { haveRefusalsRisen, isProbeDue, type RefusalCounts } from './refusals.js';
 import type { PortMove } from './traits.js';
 
 const minuteMs = 60_000;
@@ -105,21 +105,17 @@ export interface Sighting {
   readonly isSeenByServer: boolean;
 }
 
-export interface EdgeScan {
+export interface EdgeScan extends RefusalCounts {
   readonly sightings: readonly Sighting[];
   readonly nowMs: number;
   readonly wallMs: number;
   /** When other machines began to refuse unusually many connections of this machine, or null. */
   readonly refusedSinceMs: number | null;
-  /** The number of this machine's connections that were refused in the last minute, also by this machine itself. */
-  readonly failedOpens?: number;
   /** True while unusually many packets of this machine get no answer. */
   readonly hasTimeouts: boolean;
   readonly serverState: (edge: Edge) => ServerState;
   /** Returns false if refusals cannot be why the connections of an edge are gone, as when its client has ended. */
   readonly mayBeRefused: (edge: Edge) => boolean;
-  /** Returns true if a service of this machine has ended around a time, and has not returned. */
-  readonly hasLostServiceAt?: (atMs: number) => boolean;
 }
 
 export class EdgeLedger {
