@@ -144,7 +144,8 @@ export class Learner {
       hasTimeouts: counters.timeouts.sinceMs !== null,
       serverState: (edge) => this.#serverState(edge),
       mayBeRefused: (edge) => this.#mayBeRefused(edge),
-      hasLostServiceAt: (atMs) => this.ports.isStillClosedFrom(atMs - 120_000, atMs + 60_000),
+      hasLostServiceAt: (atMs) =>
+        this.ports.closedBetween(atMs - 120_000, atMs + 60_000).some(({ isListening }) => !isListening),
     };
     const doubtful = this.edges.update(scan).filter((edge) => edge.node !== self.id && !this.#names.hasEnded(edge));
     const used = this.edges.all.filter(({ lastUsedMs }) => lastUsedMs === nowMs);
@@ -211,7 +212,7 @@ export class Learner {
     // A service that hangs opens no connections either, and a refusal would not make it hang.
     if (this.ports.hasBacklog && this.#serverState(edge) === 'open') return true;
     const mayBeOfClosedPort = edge.units.length === 0 && this.#serverState(edge) !== 'closed';
-    if (mayBeOfClosedPort && this.ports.hasClosedBetween(edge.lastUsedMs - 180_000, edge.lastUsedMs + 60_000))
+    if (mayBeOfClosedPort && this.ports.closedBetween(edge.lastUsedMs - 180_000, edge.lastUsedMs + 60_000).length > 0)
       return true;
     const vanishedWith = (other: Edge): boolean => Math.abs(other.lastUsedMs - edge.lastUsedMs) <= 60_000;
     const candidates = edge.units.length > 0 ? [edge] : this.edges.earned.filter(vanishedWith);

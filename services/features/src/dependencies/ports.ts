@@ -144,16 +144,9 @@ export class PortJudge {
     }
   }
 
-  /** Returns true if a service of this machine stopped listening between two times. */
-  hasClosedBetween(fromMs: number, toMs: number): boolean {
-    return [...this.#ports.values()].some(({ closedAtMs }) => closedAtMs >= fromMs && closedAtMs <= toMs);
-  }
-
-  /** Returns true if a service of this machine stopped listening between two times, and has not returned. */
-  isStillClosedFrom(fromMs: number, toMs: number): boolean {
-    return [...this.#ports.values()].some(
-      (port) => !port.isListening && port.closedAtMs >= fromMs && port.closedAtMs <= toMs,
-    );
+  /** Returns the ports of this machine that stopped listening between two times. Such a port may listen again by now. */
+  closedBetween(fromMs: number, toMs: number): { readonly isListening: boolean }[] {
+    return [...this.#ports.values()].filter(({ closedAtMs }) => closedAtMs >= fromMs && closedAtMs <= toMs);
   }
 
   /** True if a service of this machine leaves its requests unread. */
