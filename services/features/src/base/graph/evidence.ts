@@ -23,7 +23,7 @@ export const harmDelays = {
 } as const;
 
 /** How long after its true start a finding can be dated. */
-const datingLags = {
+export const datingLags = {
   /** An absence is dated at the node's last record. Disks, ports and units are read twice a minute. */
   measuredMs: 30_000,
   /** After one failed probe, all probers of a check raise their rate and find its scattered failures. */

@@ -5,15 +5,22 @@
  */
 import type { Finding } from '@starling/contract';
 import type { KindOf } from '../../finding-kind.js';
-import { doubtOf, doubts, type Fault, harmDeadlineOf, harmDelays, isFailing, stoppedSubjectsOf } from './evidence.js';
+import {
+  datingLags,
+  doubtOf,
+  doubts,
+  type Fault,
+  harmDeadlineOf,
+  harmDelays,
+  isFailing,
+  stoppedSubjectsOf,
+} from './evidence.js';
 import { type Graph, linkQualityOf } from './graph.js';
 import { type Need, parseSubject, type SubjectId, subjectId, type SubjectType } from './subject.js';
 
 const maxFaultsPerSubject = 8;
 const maxOwnNeeds = 32;
 const maxRestartingMembers = 16;
-/** Ports and units are read twice a minute, so stops at the same moment are dated within this time. */
-const togetherMs = 30_000;
 const storageTypes: readonly SubjectType[] = ['disk', 'mount', 'inodes'];
 
 interface Pool {
@@ -159,7 +166,8 @@ function passPool({ running, failingChecks, reached, restarting }: Pool, member:
   const isCheck = parseSubject(fault.cause.about ?? '').type === 'check';
   const members = reached.get(fault.cause) ?? new Set(isCheck ? failingChecks : []);
   // A later restart of one member must not turn an old fault of another member into the cause of an outage.
-  const later = [...restarting].filter(([, sinceMs]) => sinceMs > Date.parse(fault.cause.since ?? '') + togetherMs);
+  const togetherUntilMs = Date.parse(fault.cause.since ?? '') + datingLags.measuredMs;
+  const later = [...restarting].filter(([, sinceMs]) => sinceMs > togetherUntilMs);
   const isNeeded = running.has(member) || later.some(([other]) => other === member);
   reached.set(fault.cause, isNeeded ? members.add(member) : members);
   return members.size < running.size + later.length ? { ...fault, isPartial: true } : fault;
