@@ -2,9 +2,10 @@ import { mkdirSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Machine, publishedOf, readerAt, telemetryAt, valuesOf } from './machine.fixture.js';
 import { userMetricCollector, type UserMetricSources } from './user-metrics.js';
+import { readExporter } from './user-sources.js';
 
 let machine: Machine;
 let lines: string[];
@@ -291,6 +292,25 @@ describe('exporters', () => {
     const exporters = open({ exporters: [url], selected: ['a'] }, 50);
     expect(await exporters.values()).toEqual({});
     expect(lines).toEqual([`Cannot read exporter ${new URL(url).host}/metrics: no answer within 0.05 s`]);
+  });
+
+  it('a request ends at whatever moment after its headers it is cancelled', async () => {
+    const url = await startExporter((_, response) => response.end('a 1\n'.repeat(5_000)));
+    const realFetch = fetch;
+    const spy = vi.spyOn(globalThis, 'fetch');
+    onTestFinished(() => spy.mockRestore());
+    const statuses = new Set<string>();
+    for (let turns = 0; turns < 40; turns++) {
+      const attempt = new AbortController();
+      const abortLater = async () => {
+        for (let turn = 0; turn < turns; turn++) await Promise.resolve();
+        attempt.abort();
+      };
+      spy.mockImplementation((...request) => realFetch(...request).finally(() => void abortLater()));
+      const [{ status }] = await Promise.allSettled([readExporter(url, () => true, attempt.signal)]);
+      statuses.add(status);
+    }
+    expect(statuses).toContain('rejected');
   });
 
   it('with the same series are told apart, and one without a selected series is listed', async () => {
