@@ -173,9 +173,10 @@ export async function fetchFrom<T>(
 /**
  * The built-in `fetch` of Node.js 20 hangs if a server closes its first connection at once, as a tunnel without a
  * gateway does. The command would then exit without a message. Undici 7 reports the error, unless the built-in `fetch`
- * was loaded earlier and has set the global dispatcher.
+ * was loaded earlier and has set the global dispatcher. The built-in `fetch` also hangs if its timeout expires while
+ * the body is being read.
  */
-async function requestGateway(url: string, options: RequestInit): Promise<HttpAnswer> {
+export async function requestGateway(url: string, options: RequestInit): Promise<HttpAnswer> {
   const { fetch } = await import('undici');
   return fetch(url, options);
 }

@@ -1,6 +1,7 @@
 /** `starling cluster`: runs a local cluster until Ctrl+C. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { headlineOf, type NodesResponse, printable } from '@starling/contract';
+import { requestGateway } from '../gateway-client.js';
 import { commandName } from '../installation.js';
 import { timeOf } from '../terminal.js';
 import { commandExitCodes } from '../usage.js';
@@ -130,8 +131,8 @@ function lineOf(status: NodesResponse, expected: number | null): string {
 /** Null while the gateway or its node does not answer. */
 async function fetchNodes(url: string): Promise<NodesResponse | null> {
   try {
-    const response = await fetch(`${url}/v1/nodes`, { signal: AbortSignal.timeout(2_000) });
-    return response.ok ? ((await response.json()) as NodesResponse) : null;
+    const response = await requestGateway(`${url}/v1/nodes`, { signal: AbortSignal.timeout(2_000) });
+    return response.ok ? (JSON.parse(await response.text()) as NodesResponse) : null;
   } catch {
     return null;
   }
