@@ -20,7 +20,11 @@ import { openRawClient, type RawClient, waitForHandshake } from './raw-client.js
 requireQuic();
 
 const attackMs = 6_000;
-/** The library keeps some 30 MB while it holds the half-open connections; without the limits it was 230 MB after this time. */
+/**
+ * The library keeps 25 to 50 MB while it holds the half-open connections, depending on when the garbage is collected.
+ * Without the limit on handshake data, or without the requested collections, the node grows by more than 80 MB.
+ */
+const maxHalfOpenGrowthBytes = 64e6;
 const maxGrowthBytes = 48e6;
 const payloadBytes = 1_100;
 
@@ -89,7 +93,7 @@ it('strangers who answer the Retry and then send gapped handshake data do not fi
   };
   await Promise.all([1, 2, 3, 4, 5].map((i) => attack(`127.0.1.${i}`)));
   await expectHonestPeerAdmitted(victim);
-  expect(victim.residentBytes() - before).toBeLessThan(maxGrowthBytes);
+  expect(victim.residentBytes() - before).toBeLessThan(maxHalfOpenGrowthBytes);
 });
 
 /** Connects an admitted peer. Returns a function that sends one packet of gapped handshake data, and the connection. */
