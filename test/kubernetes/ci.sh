@@ -42,7 +42,7 @@ add_results() { # name of a report; adds its results to the sums
     const broken = report.testResults.filter((file) => file.status === "failed" && file.assertionResults.every((test) => test.status !== "failed"));
     // The gate repeats these lines at its end, since CI may keep only the end of the output.
     for (const { title, failureMessages } of report.testResults.flatMap((file) => file.assertionResults))
-      if (failureMessages?.length > 0) console.error(`failed: ${title}: ${failureMessages[0].replace(/\s+/g, " ").slice(0, 600)}`);
+      if (failureMessages?.length > 0) console.error(`failed: ${title}: ${failureMessages[0].replace(/\s+/g, " ").slice(0, 3000)}`);
     console.log(report.numPassedTests, report.numFailedTests + broken.length, report.numPendingTests + report.numTodoTests);
   ' "$results/$1.json" || echo 0 1 0)"
   passed=$((passed + counts[0])) failed=$((failed + counts[1])) skipped=$((skipped + counts[2]))

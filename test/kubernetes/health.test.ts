@@ -110,9 +110,10 @@ const ofCause = (wanted: string) => (finding: Finding) => finding.cause === want
 const ofProbes = (name: string) => (finding: Finding) =>
   finding.name === name && /^cluster-|^machine-not-ready/.test(finding.cause);
 
+/** A failure lists the newest message first, because the gate's summary shows only the beginning of an error. */
 function untilMessage(message: RegExp): Promise<number> {
   return until(`the message ${message}`, async () =>
-    chat.texts.some((text) => message.test(text)) ? null : chat.texts.join(' | '),
+    chat.texts.some((text) => message.test(text)) ? null : [...chat.texts].reverse().join(' | '),
   );
 }
 
