@@ -39,6 +39,11 @@ export interface FindingKind {
    * A finding about a whole machine, such as its memory, or about a disk also covers the listed findings about the whole machine.
    */
   readonly covers?: readonly string[];
+  /**
+   * True if the fault lets most requests through, as slow or lossy DNS does. Such a fault explains an outage only over
+   * edges that are known to be in use.
+   */
+  readonly isPartial?: true;
   /** The type of subject whose findings this fault never explains, because the fault is their consequence. */
   readonly spares?: SubjectType;
   /** How long after its cause the finding can begin, if that is longer than a few minutes. */

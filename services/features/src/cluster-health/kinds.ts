@@ -32,6 +32,7 @@ export const clusterHealthKinds: FindingKinds = {
   'cluster-slow': {
     class: 'service',
     effect: 'stops',
+    isPartial: true,
     phrases: ['is slow', 'are slow'],
     meaning: 'Cluster DNS or the API server has taken many times as long as usual for a minute, for most machines.',
     advice:
@@ -40,6 +41,7 @@ export const clusterHealthKinds: FindingKinds = {
   'cluster-unreliable': {
     class: 'service',
     effect: 'stops',
+    isPartial: true,
     phrases: ['is unreliable', 'are unreliable'],
     meaning:
       'A tenth or more of the requests to cluster DNS or to the API server have failed or needed a second try for 90 s.',

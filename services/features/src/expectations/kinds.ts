@@ -129,6 +129,7 @@ export const expectationKinds: FindingKinds = {
     about: ['resolver'],
     everywhere: { name: 'DNS', verb: 'is unreliable on' },
     effect: 'stops',
+    isPartial: true,
     phrases: ['has unreliable DNS', 'have unreliable DNS'],
     meaning:
       'At least a tenth of the queries to the name servers in /etc/resolv.conf have failed or needed a repetition, scattered over two minutes or more.',
@@ -139,6 +140,7 @@ export const expectationKinds: FindingKinds = {
     about: ['resolver'],
     everywhere: { name: 'DNS', verb: 'is slow on' },
     effect: 'stops',
+    isPartial: true,
     phrases: ['has slow DNS', 'have slow DNS'],
     meaning: 'For three minutes, queries have taken five times as long as usual plus 250 ms.',
     advice: 'Check whether the first name server in /etc/resolv.conf is dead or overloaded.',

@@ -94,7 +94,8 @@ function startOf({ since, cause, about = '' }: Finding, graph: Graph, kindOf: Ki
 
 /** Returns true if a fault that has reached the subject of a finding can explain that finding. */
 export function explains(fault: Fault, victim: Finding, graph: Graph, kindOf: KindOf): boolean {
-  if (fault.isPartial === true && kindOf(victim.cause).effect === 'stops') return false;
+  const isPartial = fault.isPartial ?? (fault.isAssumed === true && kindOf(fault.cause.cause).isPartial === true);
+  if (isPartial && kindOf(victim.cause).effect === 'stops') return false;
   // Take a server that was stopped on request for drained, unless its client is seen to go on trying that server.
   const isDrained = fault.isPartial === true && fault.isBehindSilentEdge === true;
   if (isDrained && fault.cause.evidence['ended'] === 'on-request') return false;

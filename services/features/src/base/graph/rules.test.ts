@@ -40,6 +40,20 @@ describe('a cause needs evidence', () => {
     expect(symptom?.alsoOpen).toEqual([fault.sentence]);
   });
 
+  it.each([
+    ['cluster//dns', 'cluster-slow'],
+    ['cluster//dns', 'cluster-unreliable'],
+    ['resolver/app', 'dns-slow'],
+    ['resolver/app', 'dns-unreliable'],
+  ])('so %s with the fault %s explains an outage only if the check itself fails at DNS', (dns, cause) => {
+    const fault = findingAbout(dns, cause);
+    const causeOf = (victim: Finding, need: Partial<Need>) =>
+      causeOfFirst([victim, fault], graphOf({ 'check//shop': [{ subject: dns, ...need }] }));
+    expect(causeOf(down(), { isAssumed: true })).toBeUndefined();
+    expect(causeOf(down(), failing(0))).toBe(fault.key);
+    expect(causeOf(findingAbout('check//shop', 'check-slow'), { isAssumed: true })).toBe(fault.key);
+  });
+
   it('so a port that closed a minute after the victim failed is not its cause', () => {
     expect(causeOfFirst([down(), closed(database, 1)], shopWith({}))).toBeUndefined();
   });
