@@ -54,10 +54,15 @@ function project(name: string, include: string[], options: ProjectOptions) {
 }
 
 const compatibility: ProjectOptions = { timeoutMs: 240_000, nodes: true, release: true };
+/** In the gate, these tests get only the CPU time that other tests leave, so they can take many times as long as usual. */
+const idleTime: ProjectOptions = { timeoutMs: 1_800_000 };
 /** These files of test/compatibility run the programs of earlier releases, which takes minutes. */
 const releasedPrograms = 'mixed-network|senders|stored-data';
 /** These files of test/search replay the wrong answers that the search has found, which takes more than a minute. */
 const foundCases = 'cases|mishaps';
+/** These files of test/fleet and test/simulation together need four minutes of CPU time, which `npm test` cannot spare. */
+const longStories = 'absence|degraded|healthy-week|kubernetes|network|outages|overload|reworded-rules|storage';
+const longSimulations = 'constant-cost|plans';
 
 export default defineConfig({
   test: {
@@ -72,16 +77,27 @@ export default defineConfig({
         timeoutMs: 240_000,
         properties: true,
       }),
-      project('simulation', ['test/simulation/**/*.test.ts', 'test/scenarios/**/*.test.ts'], { timeoutMs: 240_000 }),
+      project('simulation', [`test/simulation/**/!(${longSimulations}).test.ts`, 'test/scenarios/**/*.test.ts'], {
+        timeoutMs: 240_000,
+      }),
       project(
         'fleet',
-        ['test/fleet/*.test.ts', 'test/fleet/rig/**/*.test.ts', `test/search/**/!(${foundCases}).test.ts`],
+        [
+          `test/fleet/!(${longStories}).test.ts`,
+          'test/fleet/rig/**/*.test.ts',
+          `test/search/**/!(${foundCases}).test.ts`,
+        ],
         {
           timeoutMs: 600_000,
         },
       ),
-      project('cases', [`test/search/@(${foundCases}).test.ts`], { timeoutMs: 600_000 }),
-      project('week', ['test/fleet/week/*.test.ts'], { timeoutMs: 900_000 }),
+      project(
+        'long',
+        [`test/fleet/@(${longStories}).test.ts`, `test/simulation/@(${longSimulations}).test.ts`],
+        idleTime,
+      ),
+      project('cases', [`test/search/@(${foundCases}).test.ts`], idleTime),
+      project('week', ['test/fleet/week/*.test.ts'], idleTime),
       project('conformance', ['test/conformance/**/*.test.ts'], { timeoutMs: 60_000, isolated: true }),
       project('integration', ['test/integration/**/*.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('ui', ['test/ui/**/*.test.ts'], { timeoutMs: 180_000, isolated: true, nodes: true }),

@@ -44,7 +44,7 @@ const stages = [
     package: { projects: ['package'], workers: 2, onRequest: true },
     bench: { projects: ['bench'], workers: 1, onRequest: true },
   },
-  { week: { projects: ['week', 'cases'], workers: 1, priority: computingPriority, onRequest: true } },
+  { week: { projects: ['week', 'long', 'cases'], workers: 2, priority: computingPriority, onRequest: true } },
   // These tests mostly wait, but they measure times, so only five files run at once.
   { incidents: { projects: ['incidents'], workers: 5, onRequest: true } },
 ];

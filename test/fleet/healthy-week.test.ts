@@ -1,5 +1,5 @@
 /**
- * A healthy fleet with all defaults sends no message. `npm test` runs the busiest day, in which every act of a week happens once
+ * A healthy fleet with all defaults sends no message. This file runs the busiest day, in which every act of a week happens once
  * within half an hour. week/whole-week.test.ts has the week. STARLING_TEST_FLEET_SEED chooses other acts, times and faults.
  */
 import { expect, it } from 'vitest';

@@ -19,15 +19,9 @@ broken() { echo "$1"; failed=$((failed + 1)); exit 1; }
 
 step() { echo "cluster stage, after $SECONDS s: $1"; }
 
-version=$(sed -n 's/^appVersion: "\(.*\)"/\1/p' charts/starling/Chart.yaml)
-build() { "$cluster" build -t "localhost/starling-$1:$version" --target "$1" . >"$results/build.log" 2>&1; }
-# The cluster mostly waits while it starts. An image that is finished before the cluster is up must be loaded again.
-{ build node && [ -e "$results/up" ]; } &
-first_build=$!
-"$cluster" up --machines 3 --with-monitoring || { wait; broken "no cluster"; }
-touch "$results/up"
+"$cluster" up --machines 3 --with-monitoring || broken "no cluster"
 step "the cluster is up"
-{ wait "$first_build" || build node; } && build ui || { tail -n 40 "$results/build.log"; broken "the images cannot be built"; }
+test/kubernetes/build-images.sh >"$results/build.log" 2>&1 || { tail -n 40 "$results/build.log"; broken "the images cannot be built"; }
 step "the images are loaded"
 export STARLING_TEST_VALUES=$PWD/test/kubernetes/first-machine.yaml
 run_tests() { # name, then arguments of vitest; writes the report NAME.json

@@ -30,7 +30,7 @@ const longFiles = [
   'test/incidents/network-loss.test.ts',
   'test/incidents/network-mtu.test.ts',
   'test/incidents/partition-sides.test.ts',
-  'test/fleet/healthy-week.test.ts',
+  'test/fleet/week/whole-week.test.ts',
   'test/kubernetes/machines.test.ts',
   'test/kubernetes/certificates.test.ts',
 ];
