@@ -5,7 +5,7 @@
 import type { Finding } from '@starling/contract';
 import type { KindOf } from '../../finding-kind.js';
 import type { Blames } from './blame.js';
-import { doubts, type Fault } from './evidence.js';
+import { doubts, type Fault, letsRequestsThrough } from './evidence.js';
 import type { Graph } from './graph.js';
 import { spreadFaults } from './spread.js';
 import { parseSubject } from './subject.js';
@@ -43,8 +43,9 @@ export function checksAtRisk(
   return names;
 }
 
-function predictsOutage({ cause, doubt, isPartial, isFailedProbe, isAssumed }: Fault, kindOf: KindOf): boolean {
+function predictsOutage(fault: Fault, kindOf: KindOf): boolean {
+  const { cause, doubt, isFailedProbe, isAssumed } = fault;
   // Predict nothing from an assumed need for a lost machine, such as one of several name servers or a closed port.
   if (isAssumed === true && kindOf(cause.cause).class === 'absence') return false;
-  return doubt < doubts.possible && isPartial !== true && isFailedProbe !== true;
+  return doubt < doubts.possible && !letsRequestsThrough(fault, kindOf) && isFailedProbe !== true;
 }

@@ -10,6 +10,7 @@ import type { KindOf } from '../../finding-kind.js';
 import {
   type Blame,
   certainties,
+  datingLags,
   doubtOf,
   doubts,
   explains,
@@ -92,6 +93,11 @@ export function blame(
     const workedAtMs = graph.workedAtMs(finding.about ?? '') ?? Number.NEGATIVE_INFINITY;
     const wasSurvived = ({ cause }: Blame): number =>
       Number(workedAtMs > Date.parse(cause.since ?? '') + harmDelays.usualMs);
+    // A fault that began well after the victim may be a consequence of the outage, so it counts as the oldest guess.
+    const recencyOf = ({ cause }: Blame): number => {
+      const startMs = Date.parse(cause.since ?? '') || 0;
+      return startMs > Date.parse(finding.since ?? '') + datingLags.measuredMs ? 0 : startMs;
+    };
     const [best] = faults
       .filter((fault) => !showsClearedCause(fault))
       .sort(
@@ -104,7 +110,7 @@ export function blame(
           // A fault that the victim survived at first is the weaker explanation.
           wasSurvived(a) - wasSurvived(b) ||
           // Prefer the later fault among guesses, since the victim may have survived the earlier fault.
-          (a.doubt === doubts.possible ? compareTexts(b.cause.since ?? '', a.cause.since ?? '') : 0) ||
+          (a.doubt === doubts.possible ? recencyOf(b) - recencyOf(a) : 0) ||
           (order.get(a.cause) ?? 0) - (order.get(b.cause) ?? 0),
       );
     if (best !== undefined) parents.set(finding, best);

@@ -94,8 +94,7 @@ function startOf({ since, cause, about = '' }: Finding, graph: Graph, kindOf: Ki
 
 /** Returns true if a fault that has reached the subject of a finding can explain that finding. */
 export function explains(fault: Fault, victim: Finding, graph: Graph, kindOf: KindOf): boolean {
-  const isPartial = fault.isPartial ?? (fault.isAssumed === true && kindOf(fault.cause.cause).isPartial === true);
-  if (isPartial && kindOf(victim.cause).effect === 'stops') return false;
+  if (letsRequestsThrough(fault, kindOf) && kindOf(victim.cause).effect === 'stops') return false;
   // Take a server that was stopped on request for drained, unless its client is seen to go on trying that server.
   const isDrained = fault.isPartial === true && fault.isBehindSilentEdge === true;
   if (isDrained && fault.cause.evidence['ended'] === 'on-request') return false;
@@ -105,11 +104,18 @@ export function explains(fault: Fault, victim: Finding, graph: Graph, kindOf: Ki
   if (fault.isGuess === true && fault.isBehindWorkingEdge === true && victim.evidence['line'] !== undefined)
     return false;
   const { class: place, isSymptom = false } = kindOf(victim.cause);
-  // A machine that is cut off does not fill its disk for that reason.
-  if (kindOf(fault.cause.cause).class === 'network' && place === 'machine' && !isSymptom) return false;
+  const { class: placeOfCause, effect } = kindOf(fault.cause.cause);
+  // A machine that is cut off or overloaded does not fill its disk for that reason.
+  if (placeOfCause === 'network' && place === 'machine' && !isSymptom) return false;
+  if (effect === 'impairs' && isFullDisk(victim, kindOf)) return false;
   // A guess must not bring a fault forward that is still within its delay.
   if (fault.isGuess === true && fault.cause.suspicion !== undefined) return false;
   return !hasOutlived(victim, fault, graph, kindOf);
+}
+
+/** Returns true if a fault can fail only a share of the requests of the subject that the fault has reached. */
+export function letsRequestsThrough({ cause, isPartial, isAssumed }: Fault, kindOf: KindOf): boolean {
+  return isPartial === true || (isAssumed === true && kindOf(cause.cause).isPartial === true);
 }
 
 /** A service's sockets show whom it waits for, so neither a guess nor an edge that works explains its hang. */

@@ -115,6 +115,13 @@ describe('a cause needs evidence', () => {
     expect(findings[0]?.causeKey).toBeUndefined();
   });
 
+  it('so an overload that began two minutes after the outage explains neither a full disk nor its victim', () => {
+    const disk = findingAbout('disk/app/data', 'filesystem-full');
+    const overload = findingAbout('machine/app/', 'overloaded', 2);
+    expect(causeOfFirst([down(0.1), overload], shopWith({}))).toBe(overload.key);
+    expect(causeOfFirst([down(0.1), disk, overload], shopWith({}))).toBe(disk.key);
+  });
+
   it('so the later of two guesses is the cause', () => {
     const guess = { ...failing(0.3), isGuess: true };
     const graph = graphOf({ 'check//shop': [learned('port/a/11211', guess), learned(database, guess)] });
@@ -399,6 +406,12 @@ it('a new fault names the checks that have no other way, until these checks have
   expect(riskOf('db', shopWith({}), 1)).toBeUndefined();
   expect(riskOf('a', balanced(), 0.2)).toBeUndefined();
   expect(riskOf('db', shopWith({ isAssumed: true }), 0.2)).toBeUndefined();
+});
+
+it('dead DNS puts the checks that are assumed to use it at risk, and unreliable DNS does not', () => {
+  const graph = graphOf({ 'check//shop': [{ subject: 'cluster//dns', isAssumed: true }] });
+  const riskOf = (cause: string) => group([findingAbout('cluster//dns', cause)], graph, 0.2)[0]?.atRisk;
+  expect([riskOf('cluster-dns'), riskOf('cluster-unreliable')]).toEqual([['shop'], undefined]);
 });
 
 describe('the same fault on most machines', () => {
