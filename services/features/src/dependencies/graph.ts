@@ -32,9 +32,10 @@ export const dependencyGraph: GraphSource = (view) => {
   const pools = new Pools(view);
   let targets: readonly FailingTarget[] | undefined;
   let faultNeeds: ReadonlyMap<SubjectId, readonly Need[]> | undefined;
+  // Drop the disproved refusals of a single client, which are only a note. The refusals of several clients alert.
   const failing = (): readonly FailingTarget[] =>
     (targets ??= failingTargets(view).filter(
-      ({ failing: uses, served }) => !uses.every((use) => isDisproved(use, served)),
+      ({ failing: uses, served }) => uses.length > 1 || !uses.every((use) => isDisproved(use, served)),
     ));
   let usesByClient: ReadonlyMap<NodeId, readonly (Use & Pick<FailingTarget, 'about'>)[]> | undefined;
   let clients: ReadonlyMap<SubjectId, readonly SubjectId[]> | undefined;

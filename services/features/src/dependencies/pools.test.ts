@@ -91,6 +91,19 @@ it('an edge does not fail in the graph while its server accepts the probe', asyn
   expect(needsOf('unit', 'app.service').map(({ state }) => state)).toEqual([undefined]);
 });
 
+it('the alert about two refused clients stays in the graph although the server accepts their probes', async () => {
+  const sockets = outgoing(1, '192.0.2.2', 5_432, unit('app'));
+  const { town, client, first, needsOf } = await startWithProbes([], sockets, [service('db', 5_432)]);
+  const other = await town.add('other', sockets, (machine) => (machine.refusingServers = []));
+  town.connect(other, '192.0.2.9', first, '192.0.2.2');
+  await town.run(5);
+  for (const machine of [client, other]) Object.assign(machine, { sockets: [], rates: refused });
+  await town.run(3);
+  const [finding] = town.findings();
+  expect(finding).toMatchObject({ isQuiet: false, evidence: { failingClients: 2 } });
+  expect(needsOf('unit', 'app.service').map(({ subject }) => subject)).toContain(finding?.about);
+});
+
 it('a lost server of a balancer stays in its pool, and is a note until the last server is lost too', async () => {
   const backend = (address: string, more = {}) => outgoing(1, address, 8_000, { ...unit('haproxy'), ...more });
   const shop = [service('shop', 8_000)];
