@@ -186,7 +186,8 @@ async function measureReads(node, machines, paths) {
 /** Waits until the node blames one closed port for the failed units of all victims. Resolves with that cause. */
 function waitForIncident(node, victims) {
   return waitFor(node, `it blamed one cause for ${victims} victims`, async () => {
-    const { findings } = JSON.parse(await node.get('/v1/findings'));
+    // A busy node may not answer in time, and is then asked again.
+    const findings = JSON.parse(await node.get('/v1/findings'))?.findings ?? [];
     const affected = findings.filter(({ cause, role }) => cause === 'unit-failed' && role === 'affected');
     return affected.length >= victims ? findings.find(({ cause }) => cause === 'port-closed') : null;
   });
