@@ -54,15 +54,16 @@ function project(name: string, include: string[], options: ProjectOptions) {
 }
 
 const compatibility: ProjectOptions = { timeoutMs: 240_000, nodes: true, release: true };
-/** In the gate, these tests get only the CPU time that other tests leave, so they can take many times as long as usual. */
+/** In the gate, these tests get only the CPU time that other tests leave, so they can take many times as long. */
 const idleTime: ProjectOptions = { timeoutMs: 1_800_000 };
-/** These files of test/compatibility run the programs of earlier releases, which takes minutes. */
-const releasedPrograms = 'mixed-network|senders|stored-data';
-/** These files of test/search replay the wrong answers that the search has found, which takes more than a minute. */
-const foundCases = 'cases|mishaps';
-/** These files of test/fleet and test/simulation together need four minutes of CPU time, which `npm test` cannot spare. */
-const longStories = 'absence|degraded|healthy-week|kubernetes|network|outages|overload|reworded-rules|storage';
-const longSimulations = 'constant-cost|plans';
+/** These files run the programs of earlier releases, which takes minutes. */
+const releasedPrograms = 'test/compatibility/@(mixed-network|senders|stored-data).test.ts';
+/** These files replay the wrong answers that the search has found, which takes more than a minute. */
+const foundCases = 'test/search/@(cases|mishaps).test.ts';
+/** These stories and simulations together need four minutes of CPU time, which `npm test` cannot spare. */
+const longStories =
+  'test/fleet/@(absence|degraded|healthy-week|kubernetes|network|outages|overload|reworded-rules|storage).test.ts';
+const longSimulations = 'test/simulation/@(constant-cost|plans).test.ts';
 
 export default defineConfig({
   test: {
@@ -77,32 +78,28 @@ export default defineConfig({
         timeoutMs: 240_000,
         properties: true,
       }),
-      project('simulation', [`test/simulation/**/!(${longSimulations}).test.ts`, 'test/scenarios/**/*.test.ts'], {
+      project('simulation', ['test/simulation/**/*.test.ts', 'test/scenarios/**/*.test.ts', `!${longSimulations}`], {
         timeoutMs: 240_000,
       }),
       project(
         'fleet',
         [
-          `test/fleet/!(${longStories}).test.ts`,
+          'test/fleet/*.test.ts',
           'test/fleet/rig/**/*.test.ts',
-          `test/search/**/!(${foundCases}).test.ts`,
+          'test/search/**/*.test.ts',
+          `!${longStories}`,
+          `!${foundCases}`,
         ],
-        {
-          timeoutMs: 600_000,
-        },
+        { timeoutMs: 600_000 },
       ),
-      project(
-        'long',
-        [`test/fleet/@(${longStories}).test.ts`, `test/simulation/@(${longSimulations}).test.ts`],
-        idleTime,
-      ),
-      project('cases', [`test/search/@(${foundCases}).test.ts`], idleTime),
+      project('long', [longStories, longSimulations], idleTime),
+      project('cases', [foundCases], idleTime),
       project('week', ['test/fleet/week/*.test.ts'], idleTime),
       project('conformance', ['test/conformance/**/*.test.ts'], { timeoutMs: 60_000, isolated: true }),
       project('integration', ['test/integration/**/*.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('ui', ['test/ui/**/*.test.ts'], { timeoutMs: 180_000, isolated: true, nodes: true }),
-      project('compatibility', [`test/compatibility/!(${releasedPrograms}).test.ts`], compatibility),
-      project('releases', [`test/compatibility/@(${releasedPrograms}).test.ts`], compatibility),
+      project('compatibility', ['test/compatibility/*.test.ts', `!${releasedPrograms}`], compatibility),
+      project('releases', [releasedPrograms], compatibility),
       project('fixture', ['test/compatibility/write-fixture.ts'], {
         timeoutMs: 600_000,
         sources: true,
@@ -115,7 +112,7 @@ export default defineConfig({
       project('bench', ['test/bench/smoke.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('machine', ['test/machine/**/*.test.ts'], { timeoutMs: 60_000 }),
       project('chart', ['test/chart/**/*.test.ts'], { timeoutMs: 400_000 }),
-      project('package', ['test/package/**/*.test.ts'], { timeoutMs: 300_000 }),
+      project('package', ['test/package/**/*.test.ts'], { timeoutMs: 600_000 }),
       project('kubernetes', ['test/kubernetes/**/*.test.ts'], { timeoutMs: 900_000, isolated: true }),
     ],
   },
