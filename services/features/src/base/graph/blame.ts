@@ -20,8 +20,8 @@ import {
   isOlder,
 } from './evidence.js';
 import type { Graph } from './graph.js';
-import { anyDiskOf, spreadFaults } from './spread.js';
-import { parseSubject, type SubjectId } from './subject.js';
+import { spreadFaults } from './spread.js';
+import { anyDiskOf, parseSubject, type SubjectId } from './subject.js';
 
 /** Two findings about one resource are one fault if the leading finding began within these times around the other. */
 const sameFault = { beforeMs: 15 * 60_000, afterMs: 3 * 60_000 } as const;

@@ -6,7 +6,7 @@
 import type { Finding } from '@starling/contract';
 import type { KindOf } from '../../finding-kind.js';
 import type { Graph } from './graph.js';
-import type { Need, SubjectId } from './subject.js';
+import { anyDiskOf, type Need, type SubjectId } from './subject.js';
 
 /** How sure a link between a victim and its cause is, from most to least. */
 export const certainties = ['certain', 'probable', 'possible'] as const;
@@ -107,7 +107,7 @@ export function explains(fault: Fault, victim: Finding, graph: Graph, kindOf: Ki
   const { class: placeOfCause, effect } = kindOf(fault.cause.cause);
   // A machine that is cut off or overloaded does not fill its disk for that reason.
   if (placeOfCause === 'network' && place === 'machine' && !isSymptom) return false;
-  if (effect === 'impairs' && isFullDisk(victim, kindOf)) return false;
+  if (effect === 'impairs' && isFullDisk(victim, kindOf) && anyDiskOf(victim.about ?? '') !== undefined) return false;
   // A guess must not bring a fault forward that is still within its delay.
   if (fault.isGuess === true && fault.cause.suspicion !== undefined) return false;
   return !hasOutlived(victim, fault, graph, kindOf);

@@ -6,8 +6,7 @@ import type { Finding } from '@starling/contract';
 import type { KindOf } from '../../finding-kind.js';
 import { doubtOf, harmDeadlineOf } from './evidence.js';
 import type { Graph } from './graph.js';
-import { anyDiskOf } from './spread.js';
-import type { SubjectId } from './subject.js';
+import { anyDiskOf, type SubjectId } from './subject.js';
 
 /** Returns the Unix time after which a passing test clears the new faults below a subject, or null if there are none. */
 export type TestTimeOf = (subject: SubjectId) => number | null;

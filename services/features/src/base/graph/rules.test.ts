@@ -122,6 +122,11 @@ describe('a cause needs evidence', () => {
     expect(causeOfFirst([down(0.1), disk, overload], shopWith({}))).toBe(disk.key);
   });
 
+  it('so an overload still explains pressure on all disks, which is no full disk', () => {
+    const overload = findingAbout('machine/app/', 'overloaded');
+    expect(causeOfFirst([findingAbout('disk/app/', 'io-pressure'), overload], graphOf({}))).toBe(overload.key);
+  });
+
   it('so the later of two guesses is the cause', () => {
     const guess = { ...failing(0.3), isGuess: true };
     const graph = graphOf({ 'check//shop': [learned('port/a/11211', guess), learned(database, guess)] });

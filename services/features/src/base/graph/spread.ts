@@ -16,12 +16,11 @@ import {
   stoppedSubjectsOf,
 } from './evidence.js';
 import { type Graph, linkQualityOf } from './graph.js';
-import { type Need, parseSubject, type SubjectId, subjectId, type SubjectType } from './subject.js';
+import { anyDiskOf, type Need, parseSubject, type SubjectId, subjectId } from './subject.js';
 
 const maxFaultsPerSubject = 8;
 const maxOwnNeeds = 32;
 const maxRestartingMembers = 16;
-const storageTypes: readonly SubjectType[] = ['disk', 'mount', 'inodes'];
 
 interface Pool {
   /** The members that are not known to have stopped, and that accept connections. */
@@ -94,15 +93,6 @@ function originsOf(fault: Fault, graph: Graph): [SubjectId, Fault][] {
   for (const need of graph.needsOf(id))
     if (need.isTarget === true) origins.push([need.subject, { ...fault, isFailedProbe: true }]);
   return origins;
-}
-
-/**
- * Returns the subject that stands for all disks of a machine, if the given subject is one of these disks. Nobody knows which
- * disks a service uses, so a fault of any disk is a possible cause for all services of its machine.
- */
-export function anyDiskOf(subject: SubjectId): SubjectId | undefined {
-  const { type, node, name } = parseSubject(subject);
-  return storageTypes.includes(type) && name !== '' ? subjectId('disk', node) : undefined;
 }
 
 function isAnyDisk(subject: SubjectId): boolean {

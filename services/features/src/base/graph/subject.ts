@@ -111,3 +111,14 @@ export interface GraphPart {
 
 /** A pure function of published data, so that every node gets the same graph. It must build its indexes lazily. */
 export type GraphSource = (view: FinderView) => GraphPart;
+
+const storageTypes: readonly SubjectType[] = ['disk', 'mount', 'inodes'];
+
+/**
+ * Returns the subject that stands for all disks of a machine, if the given subject is one of these disks. Nobody knows which
+ * disks a service uses, so a fault of any disk is a possible cause for all services of its machine.
+ */
+export function anyDiskOf(subject: SubjectId): SubjectId | undefined {
+  const { type, node, name } = parseSubject(subject);
+  return storageTypes.includes(type) && name !== '' ? subjectId('disk', node) : undefined;
+}
