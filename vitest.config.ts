@@ -112,7 +112,7 @@ export default defineConfig({
       project('bench', ['test/bench/smoke.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('machine', ['test/machine/**/*.test.ts'], { timeoutMs: 60_000 }),
       project('chart', ['test/chart/**/*.test.ts'], { timeoutMs: 400_000 }),
-      project('package', ['test/package/**/*.test.ts'], { timeoutMs: 600_000 }),
+      project('package', ['test/package/**/*.test.ts'], { timeoutMs: 300_000 }),
       project('kubernetes', ['test/kubernetes/**/*.test.ts'], { timeoutMs: 900_000, isolated: true }),
     ],
   },
