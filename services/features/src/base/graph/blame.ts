@@ -10,7 +10,7 @@ import type { KindOf } from '../../finding-kind.js';
 import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../../shared/exceptions.js';
 import { compareLeads, explanationsFromBeside } from './beside.js';
 import type { Blame } from './evidence.js';
-import { type Fault, faultsOf, type GroupingContext, isSuspicion, noHistory } from './fault.js';
+import { type Fault, faultsOf, type GroupingContext, isPlanned, isSuspicion, noHistory } from './fault.js';
 import type { Graph } from './graph.js';
 import { type Candidate, type Objection, objectionTo } from './objections.js';
 import { spreadFaults } from './spread.js';
@@ -73,14 +73,14 @@ export function findCauses(faults: readonly Fault[], context: GroupingContext): 
     dismissed.set(victim, ruledOut);
   }
   const order = new Map(placed.map((fault, i) => [fault, i]));
-  const isExplained = (fault: Fault): boolean => explanations.get(fault)?.length !== 0;
   const isPreferred = (a: Blame, b: Blame): boolean =>
     holds(preferUnsilenced, { preferred: a.cause, other: b.cause, context }, exceptions);
   const parents = new Map<Fault, Blame>();
   for (const [victim, explaining] of explanations) {
     const isCleared = ({ cause }: Blame): boolean => has(dismissed.get(victim), cause) && !has(explaining, cause);
     const showsClearedCause = ({ cause }: Blame): boolean => {
-      const areItsCausesCleared = isExplained(cause) && explanations.get(cause)?.every(isCleared) === true;
+      const ownCauses = leastDoubtful(explanations.get(cause) ?? []);
+      const areItsCausesCleared = ownCauses.length > 0 && ownCauses.every(isCleared);
       return holds(clearedCauseStaysCleared, { cause, areItsCausesCleared }, exceptions);
     };
     const [best] = explaining
@@ -89,6 +89,7 @@ export function findCauses(faults: readonly Fault[], context: GroupingContext): 
         (a, b) =>
           a.doubt - b.doubt ||
           Number(isPreferred(b, a)) - Number(isPreferred(a, b)) ||
+          Number(isPlannedElsewhere(a)) - Number(isPlannedElsewhere(b)) ||
           (order.get(a.cause) ?? 0) - (order.get(b.cause) ?? 0),
       );
     if (best !== undefined) parents.set(victim, best);
@@ -109,6 +110,16 @@ export function blame(
   for (const [victim, blamed] of findCauses(faultsOf(findings, kindOf), context).causes)
     causes.set(victim.finding, { ...blamed, cause: blamed.cause.finding });
   return { causes };
+}
+
+function leastDoubtful(blames: readonly Blame[]): Blame[] {
+  const leastDoubt = Math.min(...blames.map(({ doubt }) => doubt));
+  return blames.filter(({ doubt }) => doubt === leastDoubt);
+}
+
+/** People stop a server when its clients can spare it, so any other fault with the same evidence is the likelier cause. */
+function isPlannedElsewhere({ cause, isRemote }: Blame): boolean {
+  return isRemote && isPlanned(cause);
 }
 
 function has(blames: readonly Blame[] | undefined, fault: Fault): boolean {

@@ -62,6 +62,10 @@ export function isStoppedOnRequest({ facts }: Fault): boolean {
   return facts.ended === 'on-request';
 }
 
+export function isPlanned(fault: Fault): boolean {
+  return fault.finding.suspicion === 'planned' || isStoppedOnRequest(fault);
+}
+
 /** Returns true if the examination has seen that all processes of a service are stopped. Such a service answers nobody. */
 export function isFrozen({ finding }: Fault): boolean {
   return finding.cause === 'service-frozen';

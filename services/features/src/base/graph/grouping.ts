@@ -16,6 +16,7 @@ import {
   type Fault,
   faultsOf,
   type GroupingContext,
+  isPlanned,
   isStoppedOnRequest,
   isSuspicion,
   type NodeHistory,
@@ -132,10 +133,6 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
     };
   });
   return { findings, inhibited };
-}
-
-function isPlanned(fault: Fault): boolean {
-  return fault.finding.suspicion === 'planned' || isStoppedOnRequest(fault);
 }
 
 function asVictim(

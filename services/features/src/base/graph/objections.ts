@@ -3,9 +3,9 @@
  * principles always apply. Each exception can be switched off, so that the search can measure its value.
  */
 import { type Exception, findException, holds } from '../../shared/exceptions.js';
-import { canDoHarm, isBroad, isWitnessed } from './broad-faults.js';
+import { canDoHarm, isBroad, isOverload, isWitnessed } from './broad-faults.js';
 import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isDated, isStoppedOnRequest } from './fault.js';
+import { type Fault, type GroupingContext, isDated, isFullDisk, isStoppedOnRequest } from './fault.js';
 
 /** A fault that has reached the subject of a victim. */
 export interface Candidate extends Link {
@@ -114,6 +114,14 @@ const principles: readonly Objection[] = [
     verdict: 'This fault does another kind of harm.',
     applies: ({ cause, victim }) => !canDoHarm(cause, victim),
   },
+  {
+    name: 'overload-without-wait',
+    reason: 'The shop is down while the machine of its database is overloaded, but no request is seen to wait there.',
+    verdict: 'No request of the harmed service is seen to wait for this machine.',
+    leavesDoubt: true,
+    applies: ({ cause, victim, isBehindSilentEdge }) =>
+      isOverload(cause) && isBehindSilentEdge === true && victim.kind.effect === 'stops',
+  },
 ];
 
 const objections: readonly Objection[] = [
@@ -185,8 +193,14 @@ function hasWorkedSince(candidate: Candidate): boolean {
     : victim.kind.effect === 'stops'
       ? context.graph.workedAtMs(victim.subject.id)
       : undefined;
-  const workedAtMs = seenAtMs ?? victim.startMs - (victim.kind.noticeMs ?? datingLagOf(victim));
+  const workedAtMs = seenAtMs ?? victim.startMs - noticeTimeOf(candidate);
   return workedAtMs > harmDeadlineMs && findException(harmDespiteWork, candidate, context.exceptions) === undefined;
+}
+
+/** Returns how long a victim may have failed unnoticed. A full disk fails writes at once, so its harm is seen as soon as an outage. */
+function noticeTimeOf({ victim, cause }: Candidate): number {
+  const noticeMs = victim.kind.noticeMs ?? datingLagOf(victim);
+  return isFullDisk(cause) && victim.kind.isHarm === true ? Math.min(noticeMs, datingLags.outageMs) : noticeMs;
 }
 
 /** Returns true if the fault began after the victim, even if the fault was dated late. */

@@ -214,6 +214,13 @@ describe('a cause needs evidence', () => {
     expect(causeOfFirst(findings, graph)).toBe(closed(database).key);
   });
 
+  it('so a disk does not explain scattered failures that began minutes after the disk was full', () => {
+    const disk = findingAbout('disk/app//srv', 'filesystem-full');
+    const unreliable = (minute: number) => findingAbout('check//shop', 'check-unreliable', minute);
+    expect(causeOfFirst([unreliable(1), disk], shopWith({}))).toBe(disk.key);
+    expect(causeOfFirst([unreliable(2), disk], shopWith({}))).toBeUndefined();
+  });
+
   it('so a disk explains nothing that worked after it was found full, or that failed before', () => {
     const disk = (minute: number) => findingAbout('disk/app//srv', 'filesystem-full', minute);
     expect(causeOfFirst([down(0.2), disk(0)], shopWith({}, -0.1))).toBeDefined();
