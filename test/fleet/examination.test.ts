@@ -62,6 +62,27 @@ it('a locked database is the cause of the shop, with its evidence, for as long a
   expect(journalReads).toEqual([]);
 });
 
+it('a pool that holds its clients while its server rejects each login is not called the cause', async () => {
+  const { fleet } = await startShop();
+  fleet.machine('db-1').service('postgresql').rejectsLogins = true;
+  fleet.machine('app-1').service('shop').isBlocked = true;
+  await fleet.run('12m');
+
+  const texts = fleet.takeTexts();
+  expect(texts, fleet.describe()).toEqual([expect.stringMatching(/^Critical: shop is down/)]);
+  expect(texts[0]).toContain('shop (waits: it keeps reconnecting to port 5432, and no connection lasts)');
+});
+
+it('a pool that has closed its connections and holds its clients is the cause', async () => {
+  const { fleet } = await startShop();
+  Object.assign(fleet.machine('app-1').service('shop'), { calls: [], isBlocked: true });
+  await fleet.run('2m');
+
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([
+    expect.stringMatching(/^Critical: shop on app-1 keeps its clients/),
+  ]);
+});
+
 it('a service whose connections cannot be read is neither cleared nor blamed, and the message says why', async () => {
   const { fleet } = await startShop();
   fleet.machine('app-1').programs.set('ss', () => {

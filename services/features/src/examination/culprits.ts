@@ -137,6 +137,12 @@ export class CulpritSearch {
     const called = (report.calledPorts ?? []).flatMap((port) => calledServers(id, port, this.#graph));
     const isHolding = (server: SubjectId): boolean =>
       server !== id && holdAt(server, this.#reportOf(server)) !== undefined;
+    // A server can hold a request after a part of its answer, which the client's connection does not show as a wait.
+    const mayHoldUnseen = ({ subject, origin, ports }: Need): boolean => {
+      const server = origin === 'learned' && ports === undefined ? this.#reportOf(subject) : undefined;
+      return server?.state === 'running' && server.unit !== report.unit && hasUnknownWaits(server);
+    };
+    if (edgesOf(id, this.#graph).some(mayHoldUnseen)) return false;
     const hasQueue = ({ holds, waits }: ServiceReport): boolean =>
       waits.length === 0 && holds.some(({ port }) => port === unixPort);
     // Two services with queues may wait for each other, and are named together.

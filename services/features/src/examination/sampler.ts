@@ -11,13 +11,14 @@ import { groupBy } from '@starling/contract';
 import type { FeatureContext } from '../feature.js';
 import { noteBlindSpot } from '../shared/blind-spots.js';
 import { podEdgesKind } from '../shared/kubernetes/pod-edges.js';
-import { readOwnInodes, type TcpSocket } from '../shared/machine/connections.js';
+import { readOwnInodes, readTcpSockets, type TcpSocket } from '../shared/machine/connections.js';
 import { type Result, unknown } from '../shared/machine/files.js';
 import { scanIntervalMs } from '../shared/machine/index.js';
 import { hasSeparateNetwork } from '../shared/machine/network-namespaces.js';
 import { usersOf } from '../shared/machine/processes.js';
 import { isContainerUnit, workloadUnitOf } from '../shared/machine/unit-names.js';
 import { reportLimits, type UnixClients } from '../shared/service-reports.js';
+import { hasRepeatedAttempts, LostConnections } from './reconnects.js';
 import { type Call, leavesNamespace, ServerEnds, type ServerEndSample, type Tables } from './server-ends.js';
 import { type Connection, countSockets, type Listeners, readConnections } from './sockets.js';
 import { UnixWaits } from './unix-waits.js';
@@ -73,6 +74,7 @@ export class Sampler {
   readonly #host: Place;
   readonly #unix: UnixWaits;
   readonly #sharedUnix: UnixWaits;
+  readonly #lostConnections = new LostConnections();
   readonly #places = new Map<string, Place>();
   /** The latest regular sample of a host with many sockets, and the Unix time until which that sample is reused. */
   #calmSample: { readonly untilMs: number; readonly connections: readonly Connection[] } | null = null;
@@ -176,7 +178,7 @@ export class Sampler {
         ...host.waits.flatMap(({ port }) => (this.#unopenedPorts.has(port) ? port : [])),
       ]);
       host.calls = [];
-      host.doubts = new Map();
+      host.doubts = await this.#doubtsAboutReconnects(connections, context);
       host.gap = null;
     } else if (listed.isAbsent === true && machine.host.system.ownAddress === undefined) {
       const ownInodes = readOwnInodes(machine);
@@ -245,6 +247,19 @@ export class Sampler {
     });
     const hasContainers = present.some(({ unit }) => isContainerUnit(unit));
     await Promise.all([...samples, hasContainers ? this.#sharedUnix.sample(context) : undefined]);
+  }
+
+  /** Returns why the waits of the units that keep reconnecting to a server are unknown. */
+  async #doubtsAboutReconnects(
+    connections: readonly Connection[],
+    context: SampleContext,
+  ): Promise<Map<string, string>> {
+    const lost = this.#lostConnections.update(connections, context);
+    const sockets = lost.length === 0 ? [] : ((await readTcpSockets(this.#context.machine)) ?? []);
+    const retried = lost.filter(({ port }) => hasRepeatedAttempts(port, sockets));
+    return new Map(
+      retried.map(({ unit, port }) => [unit, `it keeps reconnecting to port ${port}, and no connection lasts`]),
+    );
   }
 
   /** Only the pods that listen at a port can keep clients waiting. */
