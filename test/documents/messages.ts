@@ -104,6 +104,7 @@ function remarks(): string[] {
     'reminder',
     'outlasted',
     'cause-unseen',
+    'cause-ruled-out',
   ] as const;
   const atEnd = [
     'missed',

@@ -32,5 +32,6 @@ it('does not list the machine of the cause as its victim', () => {
 it('a workload that is listed as affected is not also at risk', () => {
   const cause = { ...causeIn('queue'), atRisk: ['shop/web', 'shop/worker'] };
   expect(describeSurroundings(cause, 'Affected: shop/web-2, shop/worker and 2 more')).toEqual(['At risk: shop/web']);
+  expect(describeSurroundings(cause, 'Affected: shop/worker and shop/web')).toEqual([]);
   expect(describeSurroundings(cause, 'Affected: shop/web. Affected for a short time: shop/worker')).toEqual([]);
 });

@@ -83,7 +83,7 @@ export function describeAffected(victims: readonly Finding[], cause?: Finding): 
  */
 export function describeSurroundings(finding: Finding, affected = ''): string[] {
   const { name, text, title, evidence, alsoOpen, examined = [] } = finding;
-  const listed = affected.split(/[:,.] | and \S+ more/);
+  const listed = affected.split(/[:,.] | and (?:\S+ more)?/);
   const atRisk = finding.atRisk?.filter((other) => !listed.includes(other)) ?? [];
   const line = examined.find(({ role }) => role === 'cause')?.lines[0];
   return [

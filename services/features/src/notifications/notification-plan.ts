@@ -305,8 +305,9 @@ export class NotificationPlan {
 }
 
 /** Returns the remark that tells people why they get the message. */
-function noteOf(reason: Reason, { flapping, isFormerCauseUnknown }: ProblemNews): MessageItem['note'] {
-  if (reason === 'outlasted' && isFormerCauseUnknown) return 'cause-unseen';
+function noteOf(reason: Reason, { flapping, formerCauseState }: ProblemNews): MessageItem['note'] {
+  if (reason === 'outlasted' && formerCauseState === 'unknown') return 'cause-unseen';
+  if (reason === 'outlasted' && formerCauseState === 'firing') return 'cause-ruled-out';
   if (flapping.beginsWithNextMessage && (reason === 'first' || reason === 'new-cause')) return 'flapping';
   return reason === 'first' || reason === 'worse' || reason === 'selected' || reason === 'ended' ? undefined : reason;
 }

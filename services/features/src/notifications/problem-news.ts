@@ -128,9 +128,9 @@ export class ProblemNews {
     return this.isTold && !this.isListed;
   }
 
-  /** True if nobody can tell whether the cause lasts in whose messages people have last seen the problem. */
-  get isFormerCauseUnknown(): boolean {
-    return this.#listedUnder?.problem.state === 'unknown';
+  /** The state of the cause in whose messages people have last seen the problem. */
+  get formerCauseState(): Problem['state'] | undefined {
+    return this.#listedUnder?.problem.state;
   }
 
   /** A mute of the policy does not count: its finding is a note, which the message about its victims must name. */
