@@ -11,6 +11,9 @@ type Faults = Readonly<Record<string, Fault>>;
 
 /** A shop's number has two digits, so that the name of one shop never begins the name of another shop. */
 const shopNumberOf = (site: number): number => 10 + site;
+const sharedHosts = 5;
+/** A host has only one port 80, so a shop without a typed check gets a host of its own for its balancer. */
+const webHostOf = (site: number): number => sharedHosts + site;
 const allFaults: Faults = Object.fromEntries(Object.values(faultGroups).flatMap((faults) => Object.entries(faults)));
 /** Two cores carry only a few busy shops. These faults stand for a wait, an error and a broken release. */
 const busyFaults = ['table-lock', 'cache-full', 'bad-release'];
@@ -29,16 +32,20 @@ class ShopRig implements Rig {
   }
 
   async up(): Promise<Address[]> {
-    const { mode, product } = this.#settings;
+    const { mode, product, hasChecks } = this.#settings;
     const isBusy = mode === 'busy';
     const onEnd = (end: () => Promise<void>): void => void this.#endings.unshift(end);
-    this.#site = await Site.open(5, { product, onEnd, hasLogs: mode !== 'default' });
+    const hosts = hasChecks ? sharedHosts : webHostOf(this.#cases.length);
+    this.#site = await Site.open(hosts, { product, onEnd, hasLogs: mode !== 'default' });
     this.#nameServer = await startSharedParts(this.#site);
     for (const [index, { name }] of this.#cases.entries()) {
       const fault = allFaults[name];
       const usualReuse = isBusy ? 0.98 : 0.7;
       // Only a shop that keeps no connection to its login service needs the name server for each visit.
-      const shop = new Shop(this.#site, shopNumberOf(index + 1), fault?.cause === 'dnsmasq' ? 0 : usualReuse);
+      const shop = new Shop(this.#site, shopNumberOf(index + 1), {
+        reuse: fault?.cause === 'dnsmasq' ? 0 : usualReuse,
+        webHost: hasChecks ? undefined : webHostOf(index + 1),
+      });
       await shop.start(name === control || fault?.needsReplica === true);
       await fault?.prepare?.(shop);
       this.#shops.push(shop);
@@ -90,9 +97,10 @@ function caseOf(name: string): Case {
     isLate: fault?.isShared === true,
     expectationAt: (site) => {
       const shop = shopNumberOf(site);
-      const frontPage = new RegExp(`\\bshop-${shop}\\b`);
+      const frontPage = new RegExp(`\\b(?:shop-${shop}|host-${webHostOf(site)}:80)\\b`);
       // Some faults begin with the harmless failure of another part, so only the control answers for all its parts.
-      if (fault === undefined) return { site: new RegExp(`\\b(?:shop-|[a-z]+|port \\d\\d)${shop}\\b`), frontPage };
+      const anyPart = new RegExp(`${frontPage.source}|\\b(?:[a-z]+|port \\d\\d)${shop}\\b`);
+      if (fault === undefined) return { site: anyPart, frontPage };
       return { site: frontPage, frontPage, cause: namesOf(fault.cause, shop) };
     },
   };

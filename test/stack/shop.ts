@@ -51,6 +51,13 @@ export async function startSharedParts(site: Site): Promise<Unit> {
   return site.unit(5, 'dnsmasq', ['dnsmasq', ...options, `--host-record=login.shop.test,${hostAddress(5)}`]).start();
 }
 
+export interface ShopOptions {
+  /** The share of connections to the login service that the application keeps. */
+  readonly reuse?: number;
+  /** A host on which the shop's HAProxy runs alone, at port 80. Starling then finds the shop as an entrance. */
+  readonly webHost?: number | undefined;
+}
+
 export class Shop {
   readonly site: Site;
   readonly number: number;
@@ -60,14 +67,14 @@ export class Shop {
   readonly units: Record<keyof typeof basePorts | 'secondApp' | 'worker' | 'replica', Unit>;
   readonly #settings: object;
 
-  /** @param reuse the share of connections to the login service that the application keeps */
-  constructor(site: Site, number: number, reuse = 0.7) {
+  constructor(site: Site, number: number, { reuse = 0.7, webHost }: ShopOptions = {}) {
     this.site = site;
     this.number = number;
     this.name = `shop-${number}`;
     const numbered = Object.entries(basePorts).map(([name, port]) => [name, port + number]);
     const ports = (this.ports = Object.fromEntries(numbered) as typeof basePorts);
-    this.url = `http://${hostAddress(1)}:${ports.haproxy}`;
+    if (webHost !== undefined) ports.haproxy = 80;
+    this.url = `http://${hostAddress(webHost ?? 1)}:${ports.haproxy}`;
     this.#settings = {
       reuse,
       authority: `${site.folder}/authority.crt`,
@@ -101,7 +108,7 @@ export class Shop {
     const unit = (host: number, name: string, command: readonly string[]): Unit =>
       site.unit(host, name + number, command);
     this.units = {
-      haproxy: unit(1, 'haproxy', ['haproxy', '-db', '-f', balancer]),
+      haproxy: unit(webHost ?? 1, 'haproxy', ['haproxy', '-db', '-f', balancer]),
       worker: unit(1, 'worker', this.python('worker', 0)),
       app: unit(2, 'app', this.python('app', ports.app)),
       secondApp: unit(3, 'app', this.python('app', ports.app)),
