@@ -62,25 +62,25 @@ it('a locked database is the cause of the shop, with its evidence, for as long a
   expect(journalReads).toEqual([]);
 });
 
-it('a pool that holds its clients while its server rejects each login is not called the cause', async () => {
+it('a pool that holds its clients, and has lost the connections to its server, is named together with that server', async () => {
   const { fleet } = await startShop();
-  fleet.machine('db-1').service('postgresql').rejectsLogins = true;
-  fleet.machine('app-1').service('shop').isBlocked = true;
-  await fleet.run('12m');
-
-  const texts = fleet.takeTexts();
-  expect(texts, fleet.describe()).toEqual([expect.stringMatching(/^Critical: shop is down/)]);
-  expect(texts[0]).toContain('shop (waits: it keeps reconnecting to port 5432, and no connection lasts)');
-});
-
-it('a pool that has closed its connections and holds its clients is the cause', async () => {
-  const { fleet } = await startShop();
-  Object.assign(fleet.machine('app-1').service('shop'), { calls: [], isBlocked: true });
-  await fleet.run('2m');
+  Object.assign(fleet.machine('app-1').service('shop'), { calls: ['db-1:6379'], isBlocked: true });
+  await fleet.run('8m');
 
   expect(fleet.takeTexts(), fleet.describe()).toEqual([
-    expect.stringMatching(/^Critical: shop on app-1 keeps its clients/),
+    expect.stringMatching(
+      /^Critical: shop on app-1 keeps its clients waiting .* and has lost its connections to postgresql,/,
+    ),
   ]);
+});
+
+it('a service that holds its clients is not blamed while its pool has lost the connections to its server', async () => {
+  const { fleet } = await startShop();
+  fleet.machine('app-1').service('shop').calls = ['db-1:6379'];
+  fleet.machine('lb-1').service('nginx').isBlocked = true;
+  await fleet.run('2m');
+
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Critical: shop is down/)]);
 });
 
 it('a service whose connections cannot be read is neither cleared nor blamed, and the message says why', async () => {

@@ -75,8 +75,6 @@ export class Service {
   isHung = false;
   /** If true, the process reads each request but never answers, as a database does while a table is locked. */
   isBlocked = false;
-  /** If true, the process closes each connection after the login, so the pools of its clients keep reconnecting. */
-  rejectsLogins = false;
   isLoopbackOnly = false;
   /** The number of connections that wait to be accepted. */
   acceptQueue = 0;

@@ -162,10 +162,8 @@ export class Traffic {
     if (outcome === 'served') stream.servedAtMs = nowMs;
     const isAccepted = outcome === 'served' || outcome === 'hung';
     stream.waitsSinceMs = isAccepted && keepsWaiting(service) ? (stream.waitsSinceMs ?? nowMs - 1_000) : null;
-    if (service?.rejectsLogins === true) stream.pool = [];
-    const keepsPool = style === 'pooled' && isAccepted && service?.rejectsLogins !== true;
-    const opened = keepsPool ? 3 - stream.pool.length : requests;
-    if (keepsPool && opened > 0) {
+    const opened = style === 'pooled' && isAccepted ? 3 - stream.pool.length : requests;
+    if (style === 'pooled' && isAccepted && opened > 0) {
       stream.listener = service?.listeners.get(port);
       stream.pool = [1, 2, 3].map(() => this.#connectionOf(stream, client.machine.nextNumber()));
     }
@@ -235,8 +233,7 @@ export class Traffic {
       const details = style === 'reset' && { info: 'unacked:1 retrans:1/1 lost:1' };
       sockets.push({ ...socket(attempt, states.synSent), ...retrying, retransmits: 1, ...details });
     }
-    const closesFirst = style === 'closed-by-client' || stream.service?.rejectsLogins === true;
-    const traces = closesFirst ? this.#traces(stream) : [];
+    const traces = style === 'closed-by-client' ? this.#traces(stream) : [];
     return [...sockets, ...traces.map((trace) => asTrace(socket(trace, states.timeWait), trace.timerMs))];
   }
 

@@ -12,7 +12,17 @@ import {
   unixPort,
   type Wait,
 } from '../shared/service-reports.js';
-import { calledServers, edgesOf, holdAt, portOf, portsOf, reportOf, serversAt, unseenPortOf } from './services.js';
+import {
+  calledServers,
+  edgesOf,
+  holdAt,
+  lostServersOf,
+  portOf,
+  portsOf,
+  reportOf,
+  serversAt,
+  unseenPortOf,
+} from './services.js';
 
 /** The signs of a fault, from the strongest to the weakest. */
 const signs = ['frozen', 'waiting', 'errors', 'crowded'] as const;
@@ -108,9 +118,9 @@ export class CulpritSearch {
     const culprits = edgesOf(id, this.#graph).flatMap((edge) => {
       const report = this.#reportOf(edge.subject);
       const wait = holdAt(edge.subject, report);
-      const isFollowed = portsOf(edge).some((port) =>
-        port === unixPort ? wait?.port === port : calledPorts.includes(port),
-      );
+      const isFollowed =
+        portsOf(edge).some((port) => (port === unixPort ? wait?.port === port : calledPorts.includes(port))) ||
+        (isHolding && this.#isCutOffPool(edge));
       if (report === undefined) return [];
       // Without a queue, the requests may still wait at a shared socket, so the search continues below its container.
       const maySitAtSocket = isHolding && usesSharedSocket(edge) && areUnusual(report.unixClients);
@@ -134,20 +144,23 @@ export class CulpritSearch {
     const hasEnded = ({ subject }: Need): boolean =>
       isContainerUnit(parseSubject(subject).name) && this.#reportOf(subject)?.state === 'ended';
     if (edgesOf(id, this.#graph).some(hasEnded)) return false;
+    if (edgesOf(id, this.#graph).some((edge) => this.#isCutOffPool(edge))) return false;
     const called = (report.calledPorts ?? []).flatMap((port) => calledServers(id, port, this.#graph));
     const isHolding = (server: SubjectId): boolean =>
       server !== id && holdAt(server, this.#reportOf(server)) !== undefined;
-    // A server can hold a request after a part of its answer, which the client's connection does not show as a wait.
-    const mayHoldUnseen = ({ subject, origin, ports }: Need): boolean => {
-      const server = origin === 'learned' && ports === undefined ? this.#reportOf(subject) : undefined;
-      return server?.state === 'running' && server.unit !== report.unit && hasUnknownWaits(server);
-    };
-    if (edgesOf(id, this.#graph).some(mayHoldUnseen)) return false;
     const hasQueue = ({ holds, waits }: ServiceReport): boolean =>
       waits.length === 0 && holds.some(({ port }) => port === unixPort);
     // Two services with queues may wait for each other, and are named together.
     const isBehindQueue = holdAt(id, report)?.port !== unixPort && this.#neighboursOf(id).some(hasQueue);
     return !called.some(isHolding) && !isBehindQueue && !this.#mayWaitBehindSocket(id);
+  }
+
+  /**
+   * Returns true if an edge leads to a server that has lost the connections to its own server. Such a server may hold a login
+   * after a part of its answer, which the client's connection does not show as a wait.
+   */
+  #isCutOffPool({ subject, origin, ports }: Need): boolean {
+    return origin === 'learned' && ports === undefined && lostServersOf(subject, this.#graph, this.#view).length > 0;
   }
 
   /**

@@ -203,7 +203,7 @@ export class Examiner {
           }));
       // A node that has started just before the symptom cannot tell that a service waits for nobody.
       const baselineAtMs = (this.#examined.get(unit)?.symptomAtMs ?? Number.POSITIVE_INFINITY) - firstLookMs;
-      const { gap, calledPorts, unixClients } = sampler.sightOf(unit, baselineAtMs, group);
+      const { gap, calledPorts, lostPorts, unixClients } = sampler.sightOf(unit, baselineAtMs, group);
       const gaps: Gap[] = [...(log.gaps ?? [])];
       // A broker waits for its workers, which are its clients, so neither the broker nor its callers can be blamed for a wait.
       const mayBeBroker = sampler.hasStandingWait(unit, nowMs) && countClients(self.id, unit, graph) > 1;
@@ -225,6 +225,7 @@ export class Examiner {
         ...log,
         ...(gaps.length > 0 && { gaps }),
         ...(calledPorts.length > 0 && { calledPorts }),
+        ...(lostPorts.length > 0 && state === 'running' && { lostPorts }),
         ...(unixClients !== undefined && { unixClients }),
       };
       if (

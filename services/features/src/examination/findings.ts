@@ -14,6 +14,7 @@ import { type Culprit, CulpritSearch } from './culprits.js';
 import { describeErrors } from './log-report.js';
 import {
   describeLongest,
+  describeLostServers,
   edgesOf,
   isSymptom,
   nameOfService,
@@ -159,7 +160,8 @@ function describeCulprit(culprit: Culprit, graph: Graph, view: FinderView): stri
         ' or ',
       );
       const waiting = `${names} keeps ${type === 'endpoint' ? clientName : 'its clients'} waiting${longest}`;
-      return error === undefined ? waiting : `${waiting} and ${logsErrors(subject)}, ${quotation}`;
+      const others = [describeLostServers(subject, graph, view), error && `${logsErrors(subject)}, ${quotation}`];
+      return [waiting, ...others].filter((sign) => sign !== undefined && sign !== '').join(' and ');
     }
     case 'crowded':
       return `${service} has far more connections than usual, and may have reached its limit`;

@@ -11,14 +11,14 @@ import { groupBy } from '@starling/contract';
 import type { FeatureContext } from '../feature.js';
 import { noteBlindSpot } from '../shared/blind-spots.js';
 import { podEdgesKind } from '../shared/kubernetes/pod-edges.js';
-import { readOwnInodes, readTcpSockets, type TcpSocket } from '../shared/machine/connections.js';
+import { readOwnInodes, type TcpSocket } from '../shared/machine/connections.js';
 import { type Result, unknown } from '../shared/machine/files.js';
 import { scanIntervalMs } from '../shared/machine/index.js';
 import { hasSeparateNetwork } from '../shared/machine/network-namespaces.js';
 import { usersOf } from '../shared/machine/processes.js';
 import { isContainerUnit, workloadUnitOf } from '../shared/machine/unit-names.js';
 import { reportLimits, type UnixClients } from '../shared/service-reports.js';
-import { hasRepeatedAttempts, LostConnections } from './reconnects.js';
+import { LostConnections } from './lost-connections.js';
 import { type Call, leavesNamespace, ServerEnds, type ServerEndSample, type Tables } from './server-ends.js';
 import { type Connection, countSockets, type Listeners, readConnections } from './sockets.js';
 import { UnixWaits } from './unix-waits.js';
@@ -29,6 +29,7 @@ type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'publish'>;
 /** What the latest sample says about one service, besides its waits. */
 export interface Sight {
   readonly calledPorts: readonly number[];
+  readonly lostPorts: readonly number[];
   readonly unixClients: UnixClients | undefined;
   /** Why the waits of the service are unknown; null if they are known. */
   readonly gap: string | null;
@@ -125,6 +126,7 @@ export class Sampler {
     ];
     return {
       calledPorts: overflow ? [] : calledPorts,
+      lostPorts: this.#lostConnections.portsOf(unit).slice(0, reportLimits.ports),
       unixClients: this.#unix.clientsOf(unit) ?? this.#sharedUnix.clientsOf(unit),
       gap: reasons.find((reason) => reason !== null) ?? null,
     };
@@ -177,8 +179,9 @@ export class Sampler {
         ...connections.flatMap(({ isOpening, port }) => (isOpening === true ? port : [])),
         ...host.waits.flatMap(({ port }) => (this.#unopenedPorts.has(port) ? port : [])),
       ]);
+      this.#lostConnections.update(connections, context);
       host.calls = [];
-      host.doubts = await this.#doubtsAboutReconnects(connections, context);
+      host.doubts = new Map();
       host.gap = null;
     } else if (listed.isAbsent === true && machine.host.system.ownAddress === undefined) {
       const ownInodes = readOwnInodes(machine);
@@ -247,19 +250,6 @@ export class Sampler {
     });
     const hasContainers = present.some(({ unit }) => isContainerUnit(unit));
     await Promise.all([...samples, hasContainers ? this.#sharedUnix.sample(context) : undefined]);
-  }
-
-  /** Returns why the waits of the units that keep reconnecting to a server are unknown. */
-  async #doubtsAboutReconnects(
-    connections: readonly Connection[],
-    context: SampleContext,
-  ): Promise<Map<string, string>> {
-    const lost = this.#lostConnections.update(connections, context);
-    const sockets = lost.length === 0 ? [] : ((await readTcpSockets(this.#context.machine)) ?? []);
-    const retried = lost.filter(({ port }) => hasRepeatedAttempts(port, sockets));
-    return new Map(
-      retried.map(({ unit, port }) => [unit, `it keeps reconnecting to port ${port}, and no connection lasts`]),
-    );
   }
 
   /** Only the pods that listen at a port can keep clients waiting. */

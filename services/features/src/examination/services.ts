@@ -1,5 +1,5 @@
 /** Looks up the unit behind a subject of the graph, the servers that the unit uses, and the report about the unit. */
-import { type Finding, formatSpan } from '@starling/contract';
+import { type Finding, formatSpan, listOf } from '@starling/contract';
 import type { Graph } from '../base/graph/graph.js';
 import { type Need, parseSubject, type Subject, type SubjectId, subjectId } from '../base/graph/subject.js';
 import type { FinderView } from '../finder.js';
@@ -141,6 +141,20 @@ export function calledServers(id: SubjectId, port: number, graph: Graph): Subjec
   return servers.length > 0 || unit === undefined || isContainerUnit(unit)
     ? servers
     : serversAt(parseSubject(id).node, unit, port, graph);
+}
+
+/** Returns the members' servers to which a service has lost all its lasting connections. */
+export function lostServersOf(id: SubjectId, graph: Graph, view: FinderView): SubjectId[] {
+  const { unit = '', lostPorts = [] } = reportOf(id, graph, view) ?? {};
+  return lostPorts
+    .flatMap((port) => serversAt(parseSubject(id).node, unit, port, graph))
+    .filter((server) => parseSubject(server).type === 'port');
+}
+
+/** Returns a phrase such as `has lost its connections to postgresql`, or '' if the service has lost none. */
+export function describeLostServers(id: SubjectId, graph: Graph, view: FinderView): string {
+  const names = new Set(lostServersOf(id, graph, view).map((server) => nameOfService(server, graph, view)));
+  return names.size === 0 ? '' : `has lost its connections to ${listOf([...names])}`;
 }
 
 /** Returns a port that a service calls, and whose server cannot say whether it keeps that service waiting. */

@@ -19,6 +19,7 @@ import { describeErrors } from './log-report.js';
 import {
   calledServers,
   describeLongest,
+  describeLostServers,
   edgesOf,
   holdAt,
   isSymptom,
@@ -177,11 +178,13 @@ function describeSigns(id: SubjectId, report: ServiceReport, graph: Graph, view:
   const served = view.record(servedPortsKind, parseSubject(id).node)?.ports.find(({ port }) => port === portOf(id));
   const hold = holdAt(id, report);
   const isSuspect = areUnusual(report.unixClients) && hold === undefined;
+  const lostServers = describeLostServers(id, graph, view);
   const isSilent = holds.length === 0 && (served?.state === 'unanswered' || served?.state === 'queued');
   return [
     ...(isSilent ? ['does not take up its requests'] : []),
     ...waits.map(({ port, longestMs }) => `waits for ${serverAt(port)}${describeLongest(longestMs)}`),
     ...(hold === undefined ? [] : [`keeps clients waiting${describeLongest(hold.longestMs)}`]),
+    ...(lostServers === '' ? [] : [lostServers]),
     ...(isSuspect ? ['has unusually many clients at its Unix socket'] : []),
     ...errors.slice(0, 1).map(({ perMinute }) => `${describeErrors(report)} (${formatCount(perMinute)} a minute)`),
   ];

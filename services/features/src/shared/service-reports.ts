@@ -76,6 +76,8 @@ export interface ServiceReport {
    * reports of these servers can show whether the service waits.
    */
   readonly calledPorts?: readonly number[];
+  /** The ports of the servers to which the service used to keep connections open, and now has none. */
+  readonly lostPorts?: readonly number[];
   /** Present if a Unix socket of the service has lasting connections, at which any service of the machine may be waiting. */
   readonly unixClients?: UnixClients;
 }
@@ -146,7 +148,7 @@ const gapsField = field.list(
  * waits are not all visible travel among the additions, which such a release ignores.
  */
 type WireReport = ServiceReport & { readonly guardedHolds?: readonly Wait[] };
-type AddedField = 'gaps' | 'calledPorts' | 'unixClients' | 'logSource' | 'guardedHolds';
+type AddedField = 'gaps' | 'calledPorts' | 'unixClients' | 'logSource' | 'guardedHolds' | 'lostPorts';
 
 function toWire(report: ServiceReport): WireReport {
   const isGuarded = report.calledPorts !== undefined || hasUnknownWaits(report);
@@ -201,6 +203,7 @@ export const serviceReportsKind: RecordKind<readonly ServiceReport[]> = {
         unixClients: 'usual',
       },
     ],
+    [{ ...healthyReport, unit: 'pgbouncer.service', holds: [{ ...exampleWait, port: 6_432 }], lostPorts: [5_432] }],
   ],
   ...codecOf(
     field.mapped<readonly ServiceReport[], readonly WireReport[]>(
@@ -210,6 +213,7 @@ export const serviceReportsKind: RecordKind<readonly ServiceReport[]> = {
         unixClients: [field.oneOf<UnixClients | ''>(['', 'usual', 'unusual', 'crowded'], ''), ''],
         logSource: [sourceField, ''],
         guardedHolds: [waitsField, []],
+        lostPorts: [field.list(portField, reportLimits.ports), []],
       }),
       (reports) => reports.map(toWire),
       (reports) => reports.map(fromWire),
