@@ -11,18 +11,24 @@ import { parseSubject, type Subject } from './subject.js';
 export class CauseSearch {
   readonly #kindOf: KindOf;
   readonly #lookForCause: (subjects: readonly Subject[]) => void;
-  #searchedKeys: ReadonlySet<string> = new Set();
+  /** The kind that each symptom had at its last search, by the key of the symptom. */
+  #searchedKinds: ReadonlyMap<string, string> = new Map();
 
   constructor(kindOf: KindOf, lookForCause: (subjects: readonly Subject[]) => void) {
     this.#kindOf = kindOf;
     this.#lookForCause = lookForCause;
   }
 
-  /** Call this method with each new list of grouped findings. Each symptom starts one search, even if it has a cause. */
+  /**
+   * Call this method with each new list of grouped findings. Each symptom starts one search, even if it has a cause. A
+   * symptom that changes its kind, as an unreliable check that goes down, may have a new cause and starts another search.
+   */
   update(findings: readonly Finding[], graph: Graph, self: NodeId): void {
     const awaiting = findings.filter(({ awaitsCause, cause }) => awaitsCause === true || this.#kindOf(cause).isSymptom);
-    const starts = awaiting.flatMap(({ key, about }) => (this.#searchedKeys.has(key) ? [] : (about ?? [])));
-    this.#searchedKeys = new Set(awaiting.map(({ key }) => key));
+    const starts = awaiting.flatMap(({ key, cause, about }) =>
+      this.#searchedKinds.get(key) === cause ? [] : (about ?? []),
+    );
+    this.#searchedKinds = new Map(awaiting.map(({ key, cause }) => [key, cause]));
     const subjects = [...graph.reachableFrom(starts)]
       .map(parseSubject)
       .filter(({ node }) => node === self || node === '');

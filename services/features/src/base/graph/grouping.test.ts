@@ -249,6 +249,15 @@ it('a finding that awaits its cause makes the machines below it look once', () =
   ]);
 });
 
+it('an unreliable check that goes down makes the machines below it look again', () => {
+  const lookForCause = vi.fn();
+  const search = new CauseSearch(kindOf, lookForCause);
+  const outage = down('check//database');
+  for (const finding of [{ ...outage, cause: 'check-unreliable' }, outage])
+    search.update([finding], graphOf(shop), 'db');
+  expect(lookForCause).toHaveBeenCalledTimes(2);
+});
+
 it('the API lists what needs a machine, with the state and origin of each edge', () => {
   const view = { asOf: { node: 'a', name: 'a', time: '' }, nameOf: (id: string): string => id };
   const graph = graphOf({ ...shop, 'check//blog': ['port/other/80'] });
