@@ -40,16 +40,15 @@ it('the check of a dead server does not pass on the blame that the shop has outl
   expect(causeOf(findingAbout('check//shop', 'check-down', 0.75), others, graph)).toBe(disk);
 });
 
-it.each([
-  ['waiting', true],
-  ['working', false],
-] as const)(
-  'the overload of another machine explains an outage only over an edge that waits (%s)',
-  (state, isBlamed) => {
-    const outage = findingAbout('check//shop', 'check-down', 0.5, { evidence: { attempts: 'unanswered' } });
-    const overload = findingAbout('machine/db/', 'overloaded');
-    const graph = graphOf({ 'check//shop': [learned('port/db/5432', { state })] }, { 'check//shop': 0 });
+it('the stalls of a node explain a slow check, but no outage, and they make the time of a full disk doubtful', () => {
+  const graph = graphOf({ 'check//shop': ['port/web/80'] }, { 'check//shop': -0.1 });
+  const stalls = findingAbout('machine/web/', 'overloaded');
+  const disk = findingAbout('disk/web//srv', 'filesystem-full');
+  const timeouts = findingAbout('check//shop', 'check-down', 0.5, { evidence: { attempts: 'unanswered' } });
+  const errors = findingAbout('check//shop', 'check-down', 0.5);
 
-    expect(causeOf(outage, [overload], graph)).toBe(isBlamed ? overload : undefined);
-  },
-);
+  expect(causeOf(findingAbout('check//shop', 'check-slow'), [stalls], graph)).toBe(stalls);
+  expect(causeOf(timeouts, [stalls], graph)).toBeUndefined();
+  expect(causeOf(errors, [disk], graph)).toBe(disk);
+  expect(causeOf(errors, [disk, stalls], graph)).toBeUndefined();
+});

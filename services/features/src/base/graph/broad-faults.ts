@@ -35,7 +35,7 @@ export function canDoHarm(cause: Fault, victim: Fault): boolean {
 }
 
 /** Returns true for a shortage of CPU time, memory or disk time on a whole machine. */
-export function isOverload({ kind, subject, finding }: Fault): boolean {
+function isOverload({ kind, subject, finding }: Fault): boolean {
   const isOfMachine = ['machine', 'cpu', 'memory', 'disk'].includes(subject.type) && subject.name === '';
   // A kill for lack of memory is an event that names its victim, and no shortage.
   const isShortage = kind.class === 'machine' && kind.effect !== 'stops' && finding.cause !== 'out-of-memory';

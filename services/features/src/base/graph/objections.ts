@@ -3,14 +3,16 @@
  * principles always apply. Each exception can be switched off, so that the search can measure its value.
  */
 import { type Exception, findException, holds } from '../../shared/exceptions.js';
-import { canDoHarm, isBroad, isOverload, isWitnessed } from './broad-faults.js';
+import { canDoHarm, isBroad, isWitnessed } from './broad-faults.js';
 import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isDated, isFullDisk, isStoppedOnRequest } from './fault.js';
+import { type Fault, type GroupingContext, isDated, isFullDisk, isStall, isStoppedOnRequest } from './fault.js';
 
 /** A fault that has reached the subject of a victim. */
 export interface Candidate extends Link {
   readonly victim: Fault;
   readonly context: GroupingContext;
+  /** True if the node that has reported the fault keeps stalling. */
+  readonly isOnStalledMachine?: boolean;
 }
 
 export interface Objection extends Exception<Candidate> {
@@ -115,12 +117,16 @@ const principles: readonly Objection[] = [
     applies: ({ cause, victim }) => !canDoHarm(cause, victim),
   },
   {
-    name: 'overload-without-wait',
-    reason: 'The shop is down while the machine of its database is overloaded, but no request is seen to wait there.',
-    verdict: 'No request of the harmed service is seen to wait for this machine.',
+    name: 'late-evidence',
+    reason:
+      'The shop is down while the node of its machine keeps stalling. A stall does not show that a service stalls too, and it blurs when a disk became full.',
+    verdict: 'The node of this machine keeps stalling, so its evidence is late.',
     leavesDoubt: true,
-    applies: ({ cause, victim, isBehindSilentEdge }) =>
-      isOverload(cause) && isBehindSilentEdge === true && victim.kind.effect === 'stops',
+    applies: ({ cause, victim, isOnStalledMachine }) =>
+      isOnStalledMachine === true &&
+      (isStall(cause) || isFullDisk(cause)) &&
+      victim.kind.effect === 'stops' &&
+      victim.kind.isHarm === true,
   },
 ];
 

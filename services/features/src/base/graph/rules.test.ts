@@ -260,7 +260,9 @@ describe('a broad fault', () => {
   it('explains only harm of its own kind: an overload timeouts, and a full disk errors', () => {
     const causesOf = (victim: Finding) =>
       [overload, fullDisk].map((fault) => causeOfFirst([victim, fault], shopWith({})));
-    expect(causesOf(timedOut)).toEqual([overload.key, undefined]);
+    const busyCpus = findingAbout('cpu/app/', 'cpu-busy');
+    expect(causeOfFirst([timedOut, busyCpus], shopWith({}))).toBe(busyCpus.key);
+    expect(causesOf(timedOut)[1]).toBeUndefined();
     expect(causesOf(findingAbout('check//shop', 'check-slow'))[0]).toBe(overload.key);
     expect(causesOf(down())).toEqual([undefined, fullDisk.key]);
     expect(causesOf(findingAbout('port/app/80', 'port-stalled', 0, { evidence: { failure: 'timeout' } }))).toEqual([
