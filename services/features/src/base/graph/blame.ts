@@ -9,8 +9,9 @@ import type { Finding } from '@starling/contract';
 import type { KindOf } from '../../finding-kind.js';
 import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../../shared/exceptions.js';
 import { compareLeads, explanationsFromBeside } from './beside.js';
+import { faultsWithLateEvidence } from './broad-faults.js';
 import type { Blame } from './evidence.js';
-import { type Fault, faultsOf, type GroupingContext, isPlanned, isStall, isSuspicion, noHistory } from './fault.js';
+import { type Fault, faultsOf, type GroupingContext, isPlanned, isSuspicion, noHistory } from './fault.js';
 import type { Graph } from './graph.js';
 import { type Candidate, type Objection, objectionTo } from './objections.js';
 import { spreadFaults } from './spread.js';
@@ -58,14 +59,14 @@ export function findCauses(faults: readonly Fault[], context: GroupingContext): 
   const tops = placed.map(({ subject }) => subject.id);
   const linksAt = spreadFaults(placed, tops, context);
   const besideOf = explanationsFromBeside(placed);
-  const stalled = new Set(placed.filter(isStall).map(({ subject }) => subject.node));
+  const late = faultsWithLateEvidence(placed);
   const explanations = new Map<Fault, Blame[]>();
   for (const victim of placed) {
     const explaining = besideOf(victim);
     const ruledOut: Dismissal[] = [];
     for (const link of linksAt.get(victim.subject.id) ?? []) {
       if (link.cause.subject.id === victim.subject.id || link.isFailedProbe === true) continue;
-      const candidate = { ...link, victim, context, isOnStalledMachine: stalled.has(link.cause.subject.node) };
+      const candidate = { ...link, victim, context, hasLateEvidence: late.has(link.cause) };
       const objection = objectionTo(candidate);
       if (objection === undefined) explaining.push(link);
       else ruledOut.push({ ...candidate, objection });

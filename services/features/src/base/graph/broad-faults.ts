@@ -34,6 +34,20 @@ export function canDoHarm(cause: Fault, victim: Fault): boolean {
   return !(isFullDisk(cause) && isOfOneDisk(cause)) || (!isTimeout && victim.kind.hang === undefined);
 }
 
+/**
+ * Returns the faults whose only evidence comes from a node that keeps stalling. A stall does not show that a service stalls
+ * too, unless the CPUs are measured to be busy. A full disk is linked to harm only by its time, which the stalls blur.
+ */
+export function faultsWithLateEvidence(faults: readonly Fault[]): Set<Fault> {
+  const stalls = faults.filter(({ finding }) => finding.cause === 'overloaded');
+  const stalled = new Set(stalls.map(({ subject }) => subject.node));
+  const busy = new Set(faults.flatMap(({ subject }) => (subject.type === 'cpu' ? subject.node : [])));
+  return new Set([
+    ...stalls.filter(({ subject }) => !busy.has(subject.node)),
+    ...faults.filter((fault) => isFullDisk(fault) && isOfOneDisk(fault) && stalled.has(fault.subject.node)),
+  ]);
+}
+
 /** Returns true for a shortage of CPU time, memory or disk time on a whole machine. */
 function isOverload({ kind, subject, finding }: Fault): boolean {
   const isOfMachine = ['machine', 'cpu', 'memory', 'disk'].includes(subject.type) && subject.name === '';

@@ -71,11 +71,6 @@ export function isFrozen({ finding }: Fault): boolean {
   return finding.cause === 'service-frozen';
 }
 
-/** Returns true if the Starling process of a machine keeps stalling. The services of that machine may still work. */
-export function isStall({ finding }: Fault): boolean {
-  return finding.cause === 'overloaded';
-}
-
 export function isFullDisk({ kind }: Fault): boolean {
   return kind.effect === 'impairs-if-critical';
 }

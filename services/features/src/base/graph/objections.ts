@@ -5,14 +5,14 @@
 import { type Exception, findException, holds } from '../../shared/exceptions.js';
 import { canDoHarm, isBroad, isWitnessed } from './broad-faults.js';
 import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isDated, isFullDisk, isStall, isStoppedOnRequest } from './fault.js';
+import { type Fault, type GroupingContext, isDated, isFullDisk, isStoppedOnRequest } from './fault.js';
 
 /** A fault that has reached the subject of a victim. */
 export interface Candidate extends Link {
   readonly victim: Fault;
   readonly context: GroupingContext;
-  /** True if the node that has reported the fault keeps stalling. */
-  readonly isOnStalledMachine?: boolean;
+  /** True if the only evidence for the fault comes from a node that keeps stalling. */
+  readonly hasLateEvidence?: boolean;
 }
 
 export interface Objection extends Exception<Candidate> {
@@ -118,15 +118,11 @@ const principles: readonly Objection[] = [
   },
   {
     name: 'late-evidence',
-    reason:
-      'The shop is down while the node of its machine keeps stalling. A stall does not show that a service stalls too, and it blurs when a disk became full.',
+    reason: 'The shop is down while the node of its machine keeps stalling, although the CPUs are not busy.',
     verdict: 'The node of this machine keeps stalling, so its evidence is late.',
     leavesDoubt: true,
-    applies: ({ cause, victim, isOnStalledMachine }) =>
-      isOnStalledMachine === true &&
-      (isStall(cause) || isFullDisk(cause)) &&
-      victim.kind.effect === 'stops' &&
-      victim.kind.isHarm === true,
+    applies: ({ victim, hasLateEvidence }) =>
+      hasLateEvidence === true && victim.kind.effect === 'stops' && victim.kind.isHarm === true,
   },
 ];
 

@@ -261,7 +261,7 @@ describe('a broad fault', () => {
     const causesOf = (victim: Finding) =>
       [overload, fullDisk].map((fault) => causeOfFirst([victim, fault], shopWith({})));
     const busyCpus = findingAbout('cpu/app/', 'cpu-busy');
-    expect(causeOfFirst([timedOut, busyCpus], shopWith({}))).toBe(busyCpus.key);
+    expect(causeOfFirst([timedOut, overload, busyCpus], shopWith({}))).toBe(overload.key);
     expect(causesOf(timedOut)[1]).toBeUndefined();
     expect(causesOf(findingAbout('check//shop', 'check-slow'))[0]).toBe(overload.key);
     expect(causesOf(down())).toEqual([undefined, fullDisk.key]);
