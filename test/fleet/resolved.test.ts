@@ -33,6 +33,32 @@ it('a closed port that returns on the loopback address stays one incident', asyn
   expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
 });
 
+it.each([
+  ['hangs again is not resolved', true, 0],
+  ['answers again is resolved', false, 1],
+])('after a reboot, a service that %s', async (_, isHung, count) => {
+  const fleet = await Fleet.start({
+    warmUp: '4m',
+    machines: [
+      { name: 'app-1', isSender: true, services: [{ ...application, polls: ['db-1:5432'] }] },
+      { name: 'db-1', services: [{ ...postgresql, name: 'postgresql' }] },
+    ],
+  });
+  const database = fleet.machine('db-1').service('postgresql');
+  database.isHung = true;
+  await fleet.run('3m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringContaining('does not answer its clients')]);
+
+  fleet.machine('db-1').reboot();
+  await fleet.run('15s');
+  database.isHung = isHung;
+  await fleet.run('5m');
+  expect(
+    fleet.takeTexts().filter((text) => text.includes('works again')),
+    fleet.describe(),
+  ).toHaveLength(count);
+});
+
 it('a locked database is not resolved by a restart of the nodes, but by the recovery of the shop', async () => {
   const fleet = await startShop();
   const database = fleet.machine('db-1').service('postgresql');

@@ -119,9 +119,9 @@ export class PortObserver implements Observer {
     });
   }
 
-  /** Returns true if the port was last seen not to answer its clients, and the machine has not booted since. */
-  #wasUnanswered({ state, fault, bootId }: Readonly<Entry>): boolean {
-    return state === 'failing' && fault === portFaults.unanswered && bootId === this.#options.machine.bootId;
+  /** Returns true if the port was last seen not to answer its clients. A service may hang again after a boot. */
+  #wasUnanswered({ state, fault }: Readonly<Entry>): boolean {
+    return state === 'failing' && fault === portFaults.unanswered;
   }
 
   async explain(absent: readonly Readonly<Entry>[]): Promise<Map<string, AbsenceVerdict>> {
