@@ -83,6 +83,7 @@ export function describeAffected(victims: readonly Finding[], cause?: Finding): 
  */
 export function describeSurroundings(finding: Finding, affected = ''): string[] {
   const { name, text, title, evidence, alsoOpen, examined = [] } = finding;
+  const { check } = factsOf(finding);
   const listed = affected.split(/[:,.] | and (?:\S+ more)?/);
   const atRisk = finding.atRisk?.filter((other) => !listed.includes(other)) ?? [];
   const line = examined.find(({ role }) => role === 'cause')?.lines[0];
@@ -93,7 +94,7 @@ export function describeSurroundings(finding: Finding, affected = ''): string[] 
     ...(evidence['services'] === undefined ? [] : [`Lost with it: ${evidence['services']}`]),
     ...(atRisk.length === 0 ? [] : [`At risk: ${atRisk.join(', ')}`]),
     ...(finding.possiblyRelated === undefined ? [] : [`Possibly related: ${finding.possiblyRelated.join('; ')}`]),
-    ...(alsoOpen === undefined ? [] : [`Also open, but ${name} has worked since: ${alsoOpen.join('; ')}`]),
+    ...(alsoOpen === undefined ? [] : [`Also open, but ${check ?? name} has worked since: ${alsoOpen.join('; ')}`]),
   ];
 }
 
