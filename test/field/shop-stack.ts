@@ -111,7 +111,7 @@ function groupOf(names: readonly string[]): Group {
 }
 
 export const shop: Stack = {
-  observedMs: 150_000,
+  observedMs: 210_000,
   packages: {
     iproute2: '/bin/ip',
     nftables: '/usr/sbin/nft',
