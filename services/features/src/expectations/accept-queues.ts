@@ -35,6 +35,8 @@ interface FirstLook {
 interface Suspicion {
   readonly sinceMs: number;
   waiting: number;
+  /** The number of successive scans in which the queue has not shrunk. */
+  sightings: number;
   firstLook?: FirstLook;
   /** Since when all processes of the service have been seen stopped. */
   frozenSinceMs?: number | undefined;
@@ -65,8 +67,12 @@ export class AcceptQueues {
     return suspicion.isConfirmed ? suspicion.waiting : undefined;
   }
 
+  /** A scan can catch a healthy service just before it accepts a connection, so one sight of a short queue is no evidence. */
   waitingSinceMs(name: string): number | undefined {
-    return this.#suspicions.get(name)?.sinceMs;
+    const suspicion = this.#suspicions.get(name);
+    if (suspicion === undefined) return undefined;
+    const { sightings, waiting, frozenSinceMs, sinceMs } = suspicion;
+    return sightings > 1 || waiting >= longQueue || frozenSinceMs !== undefined ? sinceMs : undefined;
   }
 
   async update<Port extends Listener>(
@@ -79,7 +85,7 @@ export class AcceptQueues {
     this.#suspicions = new Map();
     for (const listener of listeners) {
       const { name, port, waiting } = listener;
-      const suspicion: Suspicion = previous.get(name) ?? { sinceMs: nowMs, waiting, isConfirmed: false };
+      const suspicion: Suspicion = previous.get(name) ?? { sinceMs: nowMs, waiting, sightings: 0, isConfirmed: false };
       if (suspicion.isConfirmed && suspicion.frozenSinceMs === undefined && !isFrozen(listener)) {
         suspicion.shortSinceMs = 2 * waiting < suspicion.waiting ? (suspicion.shortSinceMs ?? nowMs) : undefined;
         suspicion.waiting = Math.max(waiting, suspicion.waiting);
@@ -88,6 +94,7 @@ export class AcceptQueues {
       }
       if (waiting === 0 || waiting < suspicion.waiting) continue;
       suspicion.waiting = waiting;
+      suspicion.sightings++;
       suspicion.frozenSinceMs = isFrozen(listener) ? (suspicion.frozenSinceMs ?? nowMs) : undefined;
       suspicion.isConfirmed ||= nowMs - (suspicion.frozenSinceMs ?? nowMs) >= firstLookMs;
       const { sinceMs, firstLook, isConfirmed } = suspicion;
