@@ -9,6 +9,11 @@ it.each([3, 11])('the chat gets the truth about seed %i', async (seed) => {
   expect(await expectRightAnswers(scenarioOf(seed))).not.toEqual([]);
 });
 
+it('no machine is called missing while all nodes begin to starve', async () => {
+  const texts = await expectRightAnswers(scenarioOf(120_062));
+  expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
+});
+
 it.runIf(isThorough)('a caller that logs errors is not blamed for the bad release of its server', async () => {
   const steps = [{ at: 5, act: 'roll-out-errors', on: 'shop/pay' }] as const;
   const texts = await expectRightAnswers({ seed: 3, parts: ['kubernetes', 'check', 'logs'], steps, end: 160 });

@@ -30,6 +30,8 @@ const patience = {
   windowMs: 5 * 60_000,
   /** Two nodes must run at the same moment to connect, so an absence lasts several times as long as the stalls. */
   factor: 3,
+  /** The first stalls of a starvation are the shortest, and the absent node cannot publish its later stalls. */
+  minMs: 60_000,
   /** A machine that is absent for this long is missing, whatever preceded its absence. */
   maxMs: 120_000,
 } as const;
@@ -49,12 +51,12 @@ export function withPatience(view: FinderView): NetworkSnapshot {
   const { cutOffSince, ...connected } = view.asOf;
   if (cutOffSince === undefined && !view.nodes.some(isSilent)) return view;
   const nodes = view.nodes.map((node) =>
-    isSilent(node) && 1_000 * node.ageSeconds < patienceMsWith(node.id, view) ? asAlive(node) : node,
+    isSilent(node) && 1_000 * node.ageSeconds < allowedAbsenceMs(node.id, view) ? asAlive(node) : node,
   );
   const cutOffMs = Date.parse(connected.time) - Date.parse(cutOffSince ?? '');
   const expectsPeer =
     cutOffSince !== undefined &&
-    nodes.some(({ id, state }) => id !== connected.node && state === 'alive' && cutOffMs < patienceMsWith(id, view));
+    nodes.some(({ id, state }) => id !== connected.node && state === 'alive' && cutOffMs < allowedAbsenceMs(id, view));
   return { asOf: expectsPeer ? connected : view.asOf, nodes, record: view.record };
 }
 
@@ -66,6 +68,12 @@ export function patienceMsWith(node: NodeId, view: FinderView): number {
 /** Returns the published stalls of a node that count at a Unix time. */
 export function recentStalls(published: readonly Stall[] | undefined, wallMs: number): Stall[] {
   return (published ?? []).filter(({ atMs }) => Math.abs(wallMs - atMs) < patience.windowMs);
+}
+
+/** Returns for how long a node may be absent before it counts as missing; 0 if neither node has stalled lately. */
+function allowedAbsenceMs(node: NodeId, view: FinderView): number {
+  const patienceMs = patienceMsWith(node, view);
+  return patienceMs === 0 ? 0 : Math.max(patience.minMs, patienceMs);
 }
 
 function isSilent({ state, stopReason }: NodeStatus): boolean {
