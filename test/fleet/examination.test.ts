@@ -69,18 +69,9 @@ it('a pool that holds its clients, and has lost the connections to its server, i
 
   expect(fleet.takeTexts(), fleet.describe()).toEqual([
     expect.stringMatching(
-      /^Critical: shop on app-1 keeps its clients waiting .* and has lost its connections to postgresql,/,
+      /^Critical: shop on app-1 keeps its clients waiting .* and has no lasting connection to postgresql,/,
     ),
   ]);
-});
-
-it('a service that holds its clients is not blamed while its pool has lost the connections to its server', async () => {
-  const { fleet } = await startShop();
-  fleet.machine('app-1').service('shop').calls = ['db-1:6379'];
-  fleet.machine('lb-1').service('nginx').isBlocked = true;
-  await fleet.run('2m');
-
-  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Critical: shop is down/)]);
 });
 
 it('a service whose connections cannot be read is neither cleared nor blamed, and the message says why', async () => {

@@ -120,7 +120,7 @@ export class CulpritSearch {
       const wait = holdAt(edge.subject, report);
       const isFollowed =
         portsOf(edge).some((port) => (port === unixPort ? wait?.port === port : calledPorts.includes(port))) ||
-        (isHolding && this.#isCutOffPool(edge));
+        (isHolding && this.#leadsToCutOffServer(edge));
       if (report === undefined) return [];
       // Without a queue, the requests may still wait at a shared socket, so the search continues below its container.
       const maySitAtSocket = isHolding && usesSharedSocket(edge) && areUnusual(report.unixClients);
@@ -144,7 +144,7 @@ export class CulpritSearch {
     const hasEnded = ({ subject }: Need): boolean =>
       isContainerUnit(parseSubject(subject).name) && this.#reportOf(subject)?.state === 'ended';
     if (edgesOf(id, this.#graph).some(hasEnded)) return false;
-    if (edgesOf(id, this.#graph).some((edge) => this.#isCutOffPool(edge))) return false;
+    if (edgesOf(id, this.#graph).some((edge) => this.#leadsToCutOffServer(edge))) return false;
     const called = (report.calledPorts ?? []).flatMap((port) => calledServers(id, port, this.#graph));
     const isHolding = (server: SubjectId): boolean =>
       server !== id && holdAt(server, this.#reportOf(server)) !== undefined;
@@ -156,11 +156,13 @@ export class CulpritSearch {
   }
 
   /**
-   * Returns true if an edge leads to a server that has lost the connections to its own server. Such a server may hold a login
-   * after a part of its answer, which the client's connection does not show as a wait.
+   * Returns true if an edge leads to a server that holds clients, and has lost the connections to its own server. Such a
+   * server may hold a login after a part of its answer, which the client's connection does not show as a wait.
    */
-  #isCutOffPool({ subject, origin, ports }: Need): boolean {
-    return origin === 'learned' && ports === undefined && lostServersOf(subject, this.#graph, this.#view).length > 0;
+  #leadsToCutOffServer({ subject, origin, ports }: Need): boolean {
+    const isHolding =
+      origin === 'learned' && ports === undefined && holdAt(subject, this.#reportOf(subject)) !== undefined;
+    return isHolding && lostServersOf(subject, this.#graph, this.#view).length > 0;
   }
 
   /**

@@ -17,9 +17,11 @@ interface Edge extends Pick<Connection, 'unit' | 'port'> {
 }
 
 const maxEdges = 256;
-/** A connection is lasting if two regular samples show it. */
+/** A connection is lasting from this age on, which two successive regular samples can show. */
 const lastingMs = 50_000;
-/** A client that is not examined is forgotten after this time without a connection, since it may have left its server. */
+/**
+ * A client that is not examined is forgotten after this time without a connection, since it may have left its server.
+ */
 const memoryMs = 3 * 60_000;
 
 export class LostConnections {
@@ -28,6 +30,10 @@ export class LostConnections {
   /** Returns the ports of the servers to which a unit has lost all its lasting connections. */
   portsOf(unit: string): number[] {
     return [...this.#edges.values()].flatMap((edge) => (edge.unit === unit && edge.lostAtMs !== null ? edge.port : []));
+  }
+
+  clear(): void {
+    this.#edges.clear();
   }
 
   update(connections: readonly Connection[], { nowMs, isExamined }: SampleContext): void {

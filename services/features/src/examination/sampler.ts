@@ -20,7 +20,7 @@ import { isContainerUnit, workloadUnitOf } from '../shared/machine/unit-names.js
 import { reportLimits, type UnixClients } from '../shared/service-reports.js';
 import { LostConnections } from './lost-connections.js';
 import { type Call, leavesNamespace, ServerEnds, type ServerEndSample, type Tables } from './server-ends.js';
-import { type Connection, countSockets, type Listeners, readConnections } from './sockets.js';
+import { type Connection, countSockets, type Listeners, maxConnections, readConnections } from './sockets.js';
 import { UnixWaits } from './unix-waits.js';
 import { minSamples, type SampleContext, type UnusualWait, WaitJudge } from './waits.js';
 
@@ -173,13 +173,15 @@ export class Sampler {
     const connections = (this.#showsNames ? found : found.map((connection) => ({ ...connection, unit: '' }))).filter(
       (connection) => connection.isOpening !== true || !isReportedElsewhere(connection),
     );
+    // A list that has failed, or that has only a part of the connections, cannot show that a connection is gone.
+    if (listed.ok && countSockets(machine) <= maxConnections) this.#lostConnections.update(connections, context);
+    else this.#lostConnections.clear();
     if (listed.ok) {
       host.waits = host.judge.update(connections, context);
       this.#unopenedPorts = new Set([
         ...connections.flatMap(({ isOpening, port }) => (isOpening === true ? port : [])),
         ...host.waits.flatMap(({ port }) => (this.#unopenedPorts.has(port) ? port : [])),
       ]);
-      this.#lostConnections.update(connections, context);
       host.calls = [];
       host.doubts = new Map();
       host.gap = null;

@@ -151,10 +151,10 @@ export function lostServersOf(id: SubjectId, graph: Graph, view: FinderView): Su
     .filter((server) => parseSubject(server).type === 'port');
 }
 
-/** Returns a phrase such as `has lost its connections to postgresql`, or '' if the service has lost none. */
+/** Returns a phrase such as `has no lasting connection to postgresql`, or '' if the service has lost none. */
 export function describeLostServers(id: SubjectId, graph: Graph, view: FinderView): string {
   const names = new Set(lostServersOf(id, graph, view).map((server) => nameOfService(server, graph, view)));
-  return names.size === 0 ? '' : `has lost its connections to ${listOf([...names])}`;
+  return names.size === 0 ? '' : `has no lasting connection to ${listOf([...names])}`;
 }
 
 /** Returns a port that a service calls, and whose server cannot say whether it keeps that service waiting. */

@@ -30,7 +30,7 @@ export type Listeners = ReadonlyMap<number, string>;
 type Containers = ReadonlyMap<string, string>;
 
 /** A machine with more connections than this is sampled. */
-const maxConnections = 1_000;
+export const maxConnections = 1_000;
 /** The connections of a port are sampled if the port has about this many. */
 const crowdedConnections = 100;
 const maxCrowdedPorts = 64;

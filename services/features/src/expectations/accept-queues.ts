@@ -67,7 +67,10 @@ export class AcceptQueues {
     return suspicion.isConfirmed ? suspicion.waiting : undefined;
   }
 
-  /** A scan can catch a healthy service just before it accepts a connection, so one sight of a short queue is no evidence. */
+  /**
+   * Returns since when connections wait at a port. One sight of a short queue does not count, because a scan can catch a
+   * healthy service just before it accepts a connection.
+   */
   waitingSinceMs(name: string): number | undefined {
     const suspicion = this.#suspicions.get(name);
     if (suspicion === undefined) return undefined;

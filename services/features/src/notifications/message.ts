@@ -107,7 +107,7 @@ const endings = {
   reminder: 'This is a reminder: nobody has acknowledged it',
   outlasted: 'It has not recovered with its cause',
   'cause-unseen': 'It still fails, and its cause can no longer be observed',
-  'cause-ruled-out': 'The cause that was named before no longer explains it',
+  'cause-ruled-out': 'The cause that was named before no longer explains this problem',
 } as const;
 const beginnings = {
   ...withdrawalTexts,

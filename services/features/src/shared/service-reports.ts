@@ -76,7 +76,7 @@ export interface ServiceReport {
    * reports of these servers can show whether the service waits.
    */
   readonly calledPorts?: readonly number[];
-  /** The ports of the servers to which the service used to keep connections open, and now has none. */
+  /** The ports to which the service used to keep connections open, and now has none. */
   readonly lostPorts?: readonly number[];
   /** Present if a Unix socket of the service has lasting connections, at which any service of the machine may be waiting. */
   readonly unixClients?: UnixClients;

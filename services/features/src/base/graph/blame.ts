@@ -119,7 +119,7 @@ function leastDoubtful(blames: readonly Blame[]): Blame[] {
   return blames.filter(({ doubt }) => doubt === leastDoubt);
 }
 
-/** People stop a server when its clients can spare it, so any other fault with the same evidence is the likelier cause. */
+/** Returns true for a planned stop of another service. Its clients can usually spare that service, so it ranks last. */
 function isPlannedElsewhere({ cause, isRemote }: Blame): boolean {
   return isRemote && isPlanned(cause);
 }

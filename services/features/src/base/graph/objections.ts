@@ -119,7 +119,7 @@ const principles: readonly Objection[] = [
   {
     name: 'late-evidence',
     reason: 'The shop is down while the node of its machine keeps stalling, although the CPUs are not busy.',
-    verdict: 'The node of this machine keeps stalling, so its evidence is late.',
+    verdict: 'The node of this machine has stalled, so it cannot show that this fault did the harm.',
     leavesDoubt: true,
     applies: ({ victim, hasLateEvidence }) =>
       hasLateEvidence === true && victim.kind.effect === 'stops' && victim.kind.isHarm === true,
@@ -199,7 +199,7 @@ function hasWorkedSince(candidate: Candidate): boolean {
   return workedAtMs > harmDeadlineMs && findException(harmDespiteWork, candidate, context.exceptions) === undefined;
 }
 
-/** Returns how long a victim may have failed unnoticed. A full disk fails writes at once, so its harm is seen as soon as an outage. */
+/** Returns how long a victim may have failed unnoticed. That time is short for a full disk, which harms at once. */
 function noticeTimeOf({ victim, cause }: Candidate): number {
   const noticeMs = victim.kind.noticeMs ?? datingLagOf(victim);
   return isFullDisk(cause) && victim.kind.isHarm === true ? Math.min(noticeMs, datingLags.outageMs) : noticeMs;
