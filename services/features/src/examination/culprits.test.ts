@@ -14,9 +14,10 @@ const graph = graphOf({
 });
 
 it.each([
-  ['holds clients and has lost its server', { holds: holdAt(6_432), lostPorts: [5_432] }, 'port/pool/6432'],
-  ['is idle and has closed its connections', { lostPorts: [5_432] }, 'port/web/80'],
-])('an application holds its clients above a pool that %s', (_, pool, culprit) => {
+  ['holds clients and has lost its server', { holds: holdAt(6_432), lostPorts: [5_432] }, ['port/pool/6432']],
+  ['has lost its server, and may hold logins unseen', { lostPorts: [5_432] }, []],
+  ['shows no sign', {}, ['port/web/80']],
+])('an application holds its clients above a pool that %s', (_, pool, culprits) => {
   const reports: Record<string, ServiceReport[]> = {
     web: [{ ...healthyReport, unit: 'app', holds: holdAt(80) }],
     pool: [{ ...healthyReport, unit: 'pgbouncer', ...pool }],
@@ -26,5 +27,5 @@ it.each([
     localTime: (_node: string, timeMs: number) => timeMs,
   } as unknown as FinderView;
 
-  expect(new CulpritSearch(graph, view).ofSymptom('check//shop').map(({ subject }) => subject)).toEqual([culprit]);
+  expect(new CulpritSearch(graph, view).ofSymptom('check//shop').map(({ subject }) => subject)).toEqual(culprits);
 });

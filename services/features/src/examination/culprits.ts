@@ -156,13 +156,11 @@ export class CulpritSearch {
   }
 
   /**
-   * Returns true if an edge leads to a server that holds clients, and has lost the connections to its own server. Such a
-   * server may hold a login after a part of its answer, which the client's connection does not show as a wait.
+   * Returns true if an edge leads to a server that has lost the connections to its own server. Such a server may hold a
+   * login after a part of its answer, which neither end of the connection shows as a wait.
    */
   #leadsToCutOffServer({ subject, origin, ports }: Need): boolean {
-    const isHolding =
-      origin === 'learned' && ports === undefined && holdAt(subject, this.#reportOf(subject)) !== undefined;
-    return isHolding && lostServersOf(subject, this.#graph, this.#view).length > 0;
+    return origin === 'learned' && ports === undefined && lostServersOf(subject, this.#graph, this.#view).length > 0;
   }
 
   /**

@@ -178,8 +178,7 @@ function describeSigns(id: SubjectId, report: ServiceReport, graph: Graph, view:
   const served = view.record(servedPortsKind, parseSubject(id).node)?.ports.find(({ port }) => port === portOf(id));
   const hold = holdAt(id, report);
   const isSuspect = areUnusual(report.unixClients) && hold === undefined;
-  // An idle pool closes its connections too, so their loss is a sign only while the service holds its clients.
-  const lostServers = hold === undefined ? '' : describeLostServers(id, graph, view);
+  const lostServers = describeLostServers(id, graph, view);
   const isSilent = holds.length === 0 && (served?.state === 'unanswered' || served?.state === 'queued');
   return [
     ...(isSilent ? ['does not take up its requests'] : []),
