@@ -99,5 +99,5 @@ it('harm that outlasts its cause does not keep the long pause of that cause', as
   }
   network.findings = network.findings.map((finding) => (finding.name === 'shop' ? check('shop') : finding));
   await network.run(220);
-  expect(network.told).toContain('begun check-down:shop (outlasted)');
+  expect(network.told).toContain('begun check-down:shop (cause-ruled-out)');
 });

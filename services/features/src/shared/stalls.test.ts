@@ -26,7 +26,9 @@ it.each([
   [20, {}, 'failed'],
   [20, { peer: 10 }, 'alive'],
   [20, { self: 10 }, 'alive'],
-  [40, { peer: 10 }, 'failed'],
+  [50, { peer: 4 }, 'alive'],
+  [70, { peer: 10 }, 'failed'],
+  [70, { peer: 30 }, 'alive'],
   [125, { self: 60, peer: 60 }, 'failed'],
 ])('a peer that has been away for %i s after the stalls %j counts as %s', (ageSeconds, stalls, state) => {
   expect(viewOf({ state: 'failed', ageSeconds }, stalls).nodes[1]?.state).toBe(state);
@@ -39,5 +41,5 @@ it('a peer that has said farewell is gone, whatever its stalls', () => {
 it('a starved node is cut off only after more time than its stalls explain', () => {
   const isCutOff = (seconds: number) =>
     viewOf({ state: 'suspect', ageSeconds: seconds }, { self: 10 }, seconds).asOf.cutOffSince !== undefined;
-  expect([isCutOff(20), isCutOff(40)]).toEqual([false, true]);
+  expect([isCutOff(50), isCutOff(70)]).toEqual([false, true]);
 });
