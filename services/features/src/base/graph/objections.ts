@@ -2,6 +2,7 @@
  * The reasons for which a fault does not explain a victim, although the graph leads from the victim to the fault. The
  * principles always apply. Each exception can be switched off, so that the search can measure its value.
  */
+import { isOutage } from '../../finding-kinds.js';
 import { type Exception, findException, holds } from '../../shared/exceptions.js';
 import { canDoHarm, isBroad, isWitnessed } from './broad-faults.js';
 import { datingLagOf, datingLags, latestStartOf, letsRequestsThrough, type Link } from './evidence.js';
@@ -121,8 +122,7 @@ const principles: readonly Objection[] = [
     reason: 'The shop is down while the node of its machine keeps stalling, although the CPUs are not busy.',
     verdict: 'The node of this machine has stalled, so it cannot show that this fault did the harm.',
     leavesDoubt: true,
-    applies: ({ victim, hasLateEvidence }) =>
-      hasLateEvidence === true && victim.kind.effect === 'stops' && victim.kind.isHarm === true,
+    applies: ({ victim, hasLateEvidence }) => hasLateEvidence === true && isOutage(victim.finding),
   },
 ];
 
