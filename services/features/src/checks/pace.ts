@@ -9,7 +9,7 @@
 import type { Now } from '@starling/gossip';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { isConclusive, isFailure } from '../shared/probes/outcomes.js';
-import { type Attempts, raisedIntervalMs } from '../shared/verdicts/attempts.js';
+import { type Attempt, type Attempts, raisedIntervalMs } from '../shared/verdicts/attempts.js';
 import type { ProbeFailure } from './record.js';
 
 /** The shortest delay between two probes. */
@@ -44,6 +44,8 @@ export class Pace {
   readonly #realFailures = new Set<string>();
   /** The failure that the raised rate may have provoked, and when the first such probe began. */
   #doubted: { readonly kind: string; readonly atMs: number } | null = null;
+  /** The start of the first of the present failures in a row, including the doubted failures. */
+  #firstFailure: Now | null = null;
   #restrainedUntilMs = Number.NEGATIVE_INFINITY;
   #followsUntilMs = Number.NEGATIVE_INFINITY;
   readonly #mayRaiseRate: (suspicion: Suspicion) => boolean;
@@ -56,6 +58,7 @@ export class Pace {
   counts(result: ProbeFailure, start: Now): boolean {
     const kind = failureKindOf(result);
     const doubted = this.#doubted;
+    this.#firstFailure = isFailure(result.outcome) ? (this.#firstFailure ?? start) : null;
     if (doubted?.kind === kind && start.monotonicMs - doubted.atMs < rateLimitWindowMs) return false;
     this.#doubted = null;
     if (doubted !== null && result.outcome === 'passed') this.#restrainedUntilMs = start.monotonicMs + restraintMs;
@@ -72,6 +75,16 @@ export class Pace {
   }
 
   /**
+   * Returns how long the failure of the probe that began at `start` has lasted. A doubt and a stall of this node both leave
+   * probes out, which must not delay the verdict.
+   */
+  spanOf({ timeoutMs }: Timing, start: Now): Attempt['span'] {
+    const first = this.#firstFailure ?? start;
+    const attempts = 1 + Math.floor((start.monotonicMs - first.monotonicMs) / (raisedIntervalMs + timeoutMs));
+    return { sinceMs: first.wallMs, attempts };
+  }
+
+  /**
    * Returns the delay of the next probe, after a probe that began at `start` and has been added to `attempts`.
    * @param regularDelayMs the delay of the next probe unless the rate is raised
    */
@@ -84,7 +97,12 @@ export class Pace {
     regularDelayMs: number,
   ): number {
     this.#purpose = 'regular';
-    if (!isConclusive(outcome) || this.#doubted !== null) return regularDelayMs;
+    if (!isConclusive(outcome)) return regularDelayMs;
+    if (this.#doubted !== null) {
+      // A failure within the time window would decide nothing, so the last probe of the window moves to its end.
+      const remainingMs = this.#doubted.atMs + rateLimitWindowMs - now.monotonicMs;
+      return remainingMs < regularDelayMs + check.intervalMs ? Math.max(remainingMs, regularDelayMs) : regularDelayMs;
+    }
     const { failingSinceMs, isDown } = attempts;
     if (failingSinceMs !== null && !isDown)
       return this.#hasten('confirmation', check, Math.min(check.intervalMs, raisedIntervalMs));

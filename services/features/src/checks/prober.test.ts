@@ -61,6 +61,11 @@ it('an outage that begins during extra probes is found within one interval and i
   expect(downAt).toEqual([expect.toSatisfy((at: number) => at <= 80 + 60 + 25)]);
 });
 
+it('a hang that begins during extra probes is reported as soon as it has outlasted a rate limit', async () => {
+  const { downAt } = await probeSite({}, ({ length }, now) => (length === 2 ? 502 : now >= 80 ? noAnswer : 200));
+  expect(downAt).toEqual([80 + 60 + 5]);
+});
+
 it('a broken server is believed at once, also during extra probes', async () => {
   const { downAt } = await probeSite({}, ({ length }, now) => (length === 2 ? 502 : now >= 80 ? 500 : 200));
   expect(downAt).toEqual([expect.toSatisfy((at: number) => at <= 100)]);

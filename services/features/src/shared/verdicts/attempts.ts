@@ -18,6 +18,8 @@ export interface Attempt {
   readonly durationMs: number | null;
   /** How many such failures in a row mean "down" for a service that was reliable so far. The default is 2. */
   readonly failuresForDown?: number;
+  /** The Unix time since which no attempt has passed, and how many attempts fit into that time at the raised rate. */
+  readonly span?: { readonly sinceMs: number; readonly attempts: number } | undefined;
 }
 
 /** A limit of `Infinity` switches its verdict off. */
@@ -127,11 +129,12 @@ class FailureShare {
     return true;
   }
 
-  add({ hasFailed, failuresForDown = 2 }: Attempt, now: Now, limits: QualityLimits): void {
+  add({ hasFailed, failuresForDown = 2, span }: Attempt, now: Now, limits: QualityLimits): void {
     const limit = limits.unreliableShare ?? defaultUnreliableShare;
     if (hasFailed) {
-      this.run ??= { count: 0, needed: Math.max(failuresForDown, this.#unlikelyRunLength()), sinceMs: now.wallMs };
-      this.run.count += 1;
+      const sinceMs = span?.sinceMs ?? now.wallMs;
+      this.run ??= { count: 0, needed: Math.max(failuresForDown, this.#unlikelyRunLength()), sinceMs };
+      this.run.count = Math.max(this.run.count + 1, Math.min(this.run.needed, span?.attempts ?? 0));
       if (this.run.count >= this.run.needed + outageAttempts) return this.#forget();
       this.#window ??= [];
       this.#start ??= now;
