@@ -40,3 +40,21 @@ it('a workload that is listed as affected is not also at risk', () => {
   expect(describeSurroundings(cause, 'Affected: shop/worker and shop/web')).toEqual([]);
   expect(describeSurroundings(cause, 'Affected: shop/web. Affected for a short time: shop/worker')).toEqual([]);
 });
+
+it('an outage without a cause states the signs of its deepest services', () => {
+  const service = (name: string, role: string, ...signs: string[]) => ({
+    service: name,
+    role,
+    signs,
+    lines: [],
+    hasLog: true,
+  });
+  const trailOf = (...examined: object[]) =>
+    describeSurroundings({ ...causeIn('shop'), examined } as unknown as Finding);
+  const pool = service('pgbouncer', 'other', 'has no lasting connection to postgresql');
+  expect(trailOf(pool, service('postgresql', 'other'))).toEqual([
+    'No sign of a fault: postgresql',
+    'Also seen: pgbouncer has no lasting connection to postgresql',
+  ]);
+  expect(trailOf(service('redis', 'cause', 'is frozen'), pool)).toEqual([]);
+});

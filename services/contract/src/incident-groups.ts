@@ -17,6 +17,7 @@ export interface FindingGroup {
 }
 
 const maxAffectedNames = 8;
+const maxHints = 2;
 
 /** Returns true if a finding is meant to reach people: it is no note, and no silence covers it. */
 export function raisesAlert({ isQuiet = false, silence }: Pick<Finding, 'isQuiet' | 'silence'>): boolean {
@@ -115,12 +116,16 @@ function describeTrail(examined: readonly ExaminedService[]): string[] {
   const ends = unexamined.flatMap(({ service, signs: [sign] }) =>
     sign && path.length === 0 ? `${service}, which ${sign}` : [],
   );
+  // Signs that prove no cause are still the best hint. The deepest services come last.
+  const signs = examined.flatMap(({ service, signs: [sign] }) => (sign ? `${service} ${sign}` : []));
+  const hints = path.length + ends.length === 0 ? [...new Set(signs)].slice(-maxHints) : [];
   const gaps = [...groupBy(unexamined, (service) => service.gaps?.join('; '))].map(
     ([reasons, services]) => `${listOf(namesOf(services))} (${reasons})`,
   );
   return [
     ...(parts.length === 0 ? [] : [`${parts.join('. ')}${lacksLogs ? ' (logs not read)' : ''}`]),
     ...(ends.length === 0 ? [] : [`The trail ends at ${listOf(ends)}`]),
+    ...(hints.length === 0 ? [] : [`Also seen: ${hints.join('; ')}`]),
     ...(gaps.length === 0 ? [] : [`Not examined: ${listOf(gaps)}`]),
   ];
 }
