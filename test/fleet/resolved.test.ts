@@ -59,6 +59,33 @@ it.each([
   ).toHaveLength(count);
 });
 
+it.each([
+  ['has no clients is no longer measured', false, /^No longer measured/],
+  ['serves its clients is resolved', true, /^Resolved/],
+])('after a restart, a hung service that %s', async (_, hasClients, expected) => {
+  const fleet = await Fleet.start({
+    warmUp: '4m',
+    machines: [
+      {
+        name: 'app-1',
+        isSender: true,
+        services: [{ ...application, polls: ['db-1:5432'], connections: 'closed-by-client' }],
+      },
+      { name: 'db-1', services: [{ ...postgresql, name: 'postgresql' }] },
+    ],
+  });
+  const database = fleet.machine('db-1').service('postgresql');
+  database.isHung = true;
+  await fleet.run('3m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringContaining('does not answer its clients')]);
+
+  if (!hasClients) fleet.machine('app-1').service(application.name).polls = [];
+  database.isHung = !hasClients;
+  database.restart();
+  await fleet.run('4m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(expected)]);
+});
+
 it('a locked database is not resolved by a restart of the nodes, but by the recovery of the shop', async () => {
   const fleet = await startShop();
   const database = fleet.machine('db-1').service('postgresql');

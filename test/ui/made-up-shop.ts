@@ -188,7 +188,13 @@ export class MadeUpShop {
         return { port: Number(port), owner, state: isDead && port === '5432' ? 'closed' : 'open' } as const;
       });
       node.addRecord(dependenciesKind, () => ({ uses, hints: [] }));
-      node.addRecord(servedPortsKind, () => ({ ports: served, shortClients: [], matches: [], stalls: [] }));
+      node.addRecord(servedPortsKind, () => ({
+        ports: served,
+        shortClients: [],
+        matches: [],
+        stalls: [],
+        untested: [],
+      }));
     }
     const unavailable = { outcome: 'wrong-status', status: 503, sinceMs: sinceMs + 9_000 } as const;
     if (isDead || isBlocked) this.#failures.set('checkout', unavailable);

@@ -40,7 +40,13 @@ export function plantTiers(nodes: readonly MadeUpNode[], nowMs: number): void {
       });
       const served = { port, owner: pool, state: node === dead ? 'closed' : 'open' } as const;
       node.addRecord(dependenciesKind, () => ({ uses, hints: [] }));
-      node.addRecord(servedPortsKind, () => ({ ports: [served], shortClients: [], matches: [], stalls: [] }));
+      node.addRecord(servedPortsKind, () => ({
+        ports: [served],
+        shortClients: [],
+        matches: [],
+        stalls: [],
+        untested: [],
+      }));
       node.addRecord(portUnitsKind, () => [{ port: String(port), unit: `${pool}.service` }]);
     }
   const closed = { cause: 'port-closed', name: '5432', reason: '(postgres) has stopped listening', sinceMs } as const;

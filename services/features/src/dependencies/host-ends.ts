@@ -190,8 +190,8 @@ export class HostEnds implements Ends {
       uses.flatMap((use) => (use.state === 'idle' ? [] : use.port)),
     );
     const { nodeAt } = this.#addresses;
-    this.ports.onFlows(scan, new Set(usedByMembers), (address) => nodeAt(address) === self.id, nowMs);
     const untraced = incoming.reduce((rest, { traces }) => rest - traces, counters.accepted);
+    this.ports.onFlows(scan, new Set(usedByMembers), (address) => nodeAt(address) === self.id, nowMs, untraced > 0);
     // A client withdraws its hint once it has an answer, which makes room for the next clients.
     this.#matches = [
       ...matchHints(new Map(clients.map(([client, { hints }]) => [client, hints])), incoming, nodeAt),
@@ -228,7 +228,8 @@ export class HostEnds implements Ends {
 
   served(): ServedPorts {
     const ports = this.ports.list(this.#context.clock.now().monotonicMs);
-    return { ports, shortClients: this.#shortClients, matches: this.#matches, stalls: this.ports.stalls() };
+    const [stalls, untested] = [this.ports.stalls(), this.ports.untested()];
+    return { ports, shortClients: this.#shortClients, matches: this.#matches, stalls, untested };
   }
 
   /** Returns false if the client has ended, or if the port is known to listen: it hangs, or it is open and local. */

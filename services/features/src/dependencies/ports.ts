@@ -22,7 +22,7 @@ const reboundDelays = { forMs: minuteMs, keepMs: 10 * minuteMs } as const;
 const minQueueMs = 10_000;
 const unansweredMs = 45_000;
 /** A restart also empties the backlog of a hung service, so a hang is over only if no new backlog forms in these times. */
-const recheck = { minMs: 10_000, maxMs: 150_000 } as const;
+const recheck = { minMs: 10_000, withoutClientsMs: 60_000, maxMs: 150_000 } as const;
 /** A port that leaks connections, but answers, is not examined again for this time. */
 const clearedMs = 10 * minuteMs;
 
@@ -87,6 +87,8 @@ interface Port {
   backlog: Backlog | null;
   /** A hang whose backlog has vanished, until the service is known to answer or to hang again. */
   formerHang: { readonly silentSinceMs: number; readonly vanishedAtMs: number } | null;
+  /** True from the restart of a hung service until its first client. */
+  isUntested: boolean;
   clearedAtMs: number;
 }
 
@@ -111,6 +113,7 @@ export class PortJudge {
           port.restartedAtMs = [...port.restartedAtMs, nowMs].slice(-crashLoop.count);
         const silentSinceMs = port.backlog?.silentSinceMs ?? port.formerHang?.silentSinceMs;
         port.formerHang = silentSinceMs === undefined ? null : { silentSinceMs, vanishedAtMs: nowMs };
+        port.isUntested ||= silentSinceMs !== undefined;
         port.backlog = null;
       }
       // A port may move to the loopback address on purpose, after its clients have moved. Then nobody is refused.
@@ -134,15 +137,18 @@ export class PortJudge {
   /**
    * @param usedByMembers the ports that other members say they use. A client that closes first leaves no trace here.
    * @param isOwnAddress says whether a client is on this machine
+   * @param hasUntracedClients true if this machine has accepted connections that have left no trace
    */
   onFlows(
     { incoming, unserved }: Flows,
     usedByMembers: ReadonlySet<number>,
     isOwnAddress: (address: string) => boolean,
     nowMs: number,
+    hasUntracedClients = false,
   ): void {
     const active = incoming.filter(({ clientPorts, traces }) => clientPorts.size + traces > 0);
     const used = new Set(active.map(({ port }) => port));
+    const connected = new Set(active.flatMap(({ port, clientPorts }) => (clientPorts.size > 0 ? port : [])));
     const remote = new Set(active.flatMap(({ address, port }) => (isOwnAddress(address) ? [] : port)));
     const closing = new Set(incoming.flatMap(({ port, newestTraceAgeMs }) => (newestTraceAgeMs < 10_000 ? port : [])));
     for (const [number, port] of this.#ports) {
@@ -153,6 +159,11 @@ export class PortJudge {
       // A service that has just closed a connection is running.
       const isExamined = mayBeSilent && !closing.has(number) && nowMs - port.clearedAtMs > clearedMs;
       const backlog = isExamined ? nextBacklog(port.backlog, unserved.get(number) ?? [], nowMs) : null;
+      // The restart itself leaves traces, so only an open connection or a recent trace shows a client.
+      const hasClients =
+        connected.has(number) || closing.has(number) || (hasUntracedClients && usedByMembers.has(number));
+      const isAfterRestart = nowMs - (port.formerHang?.vanishedAtMs ?? 0) >= recheck.minMs;
+      if (backlog !== null || (hasClients && isAfterRestart)) port.isUntested = false;
       port.formerHang = nextFormerHang(port, backlog, nowMs);
       port.backlog = backlog;
     }
@@ -209,6 +220,11 @@ export class PortJudge {
     return stalls.slice(0, servedLimits.stalls);
   }
 
+  /** Returns the ports of restarted services of which nobody can tell yet whether they still hang. */
+  untested(): number[] {
+    return [...this.#ports].flatMap(([number, port]) => (port.isUntested ? number : [])).slice(0, servedLimits.stalls);
+  }
+
   /** Lists the ports, with faults first. If there are too many, the ports with regular clients stay. */
   list(nowMs: number): ServedPort[] {
     const isCrowded = this.#ports.size > servedLimits.ports;
@@ -242,8 +258,9 @@ function nextFormerHang(port: Port, backlog: Backlog | null, nowMs: number): Por
   const silentSinceMs = port.backlog?.silentSinceMs ?? null;
   if (silentSinceMs !== null) return backlog === null ? { silentSinceMs, vanishedAtMs: nowMs } : null;
   const ageMs = nowMs - (port.formerHang?.vanishedAtMs ?? nowMs);
-  const isAnswering = port.isListening && backlog === null && ageMs >= recheck.minMs;
-  return isAnswering || ageMs > recheck.maxMs ? null : port.formerHang;
+  const waitMs = port.isUntested ? recheck.withoutClientsMs : recheck.minMs;
+  const isCalm = port.isListening && backlog === null && ageMs >= waitMs;
+  return isCalm || ageMs > recheck.maxMs ? null : port.formerHang;
 }
 
 /** Returns the Unix time since which a port has not answered, or null if the port is not known to hang. */
@@ -276,6 +293,7 @@ function newPort(listener: PortListener, nowMs: number): Port {
     rebound: new Sustained(),
     backlog: null,
     formerHang: null,
+    isUntested: false,
     clearedAtMs: Number.NEGATIVE_INFINITY,
   };
 }

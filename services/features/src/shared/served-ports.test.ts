@@ -7,5 +7,6 @@ it('a record of release 0.3.0, which ends after three lists, has no stalls', () 
     shortClients: [],
     matches: [],
     stalls: [],
+    untested: [],
   });
 });

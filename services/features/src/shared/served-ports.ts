@@ -62,6 +62,8 @@ export interface ServedPorts {
   readonly shortClients: readonly ShortClient[];
   readonly matches: readonly Match[];
   readonly stalls: readonly Stall[];
+  /** The ports that hung until a restart of their service, and have had no client since. */
+  readonly untested: readonly number[];
 }
 
 export const servedLimits = { ports: 128, shortClients: 128, matches: 128, stalls: 16 } as const;
@@ -91,7 +93,7 @@ export const servedPortsKind: RecordKind<ServedPorts> = {
   number: 43,
   summary: 'How the TCP ports of the machine serve their clients, and the clients that only the server can see.',
   examples: [
-    { ports: [], shortClients: [], matches: [], stalls: [{ port: 80, sinceMs: 1_800_000_000_000 }] },
+    { ports: [], shortClients: [], matches: [], stalls: [{ port: 80, sinceMs: 1_800_000_000_000 }], untested: [443] },
     {
       ports: [
         { port: 6_379, state: 'open', owner: 'redis-server' },
@@ -100,6 +102,7 @@ export const servedPortsKind: RecordKind<ServedPorts> = {
       shortClients: [{ client: '0123456789ab', port: 6_379, connections: 16 }],
       matches: [{ client: 'ba9876543210', port: 6_379, clientPort: 41_234 }],
       stalls: [{ port: 8_080, sinceMs: 1_800_000_000_000 }],
+      untested: [6_379],
     },
   ],
   ...codecOf(
@@ -120,6 +123,7 @@ export const servedPortsKind: RecordKind<ServedPorts> = {
         field.list(field.object({ port: portField, sinceMs: field.time }), servedLimits.stalls),
         [],
       ),
+      untested: field.appended(field.list(portField, servedLimits.stalls), []),
     }),
   ),
 };

@@ -3,10 +3,11 @@ import { factsOf, type Finding, groupBy, type NodeStatus } from '@starling/contr
 import { kindOf, isAbsence } from '../../finding-kinds.js';
 import type { NetworkSnapshot } from '../../finder.js';
 import { watchOfWorkload } from '../../shared/kubernetes/watched-workloads.js';
+import { servedPortsKind } from '../../shared/served-ports.js';
 import { serviceReportsKind } from '../../shared/service-reports.js';
 import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';
 import { isOfMostMachines } from '../graph/most-machines.js';
-import { parseSubject } from '../graph/subject.js';
+import { parseSubject, subjectId } from '../graph/subject.js';
 import { isOfRemovedCheck } from '../policy/removed-check.js';
 import type { ProblemEnd } from './problem.js';
 
@@ -79,6 +80,7 @@ export function verdictsIn(
     const newCauseKey = symptoms.find(({ causeKey }) => causeKey !== undefined)?.causeKey;
     if (newCauseKey !== undefined) return { state: 'inhibited', byKey: newCauseKey };
     if (symptoms.length > 0) return { state: 'unknown' };
+    if (isOfUntestedPort(vanished, record)) return { state: 'ended', outcome: 'unknown', withdrawal: 'unmeasured' };
     const ofHang = verdictOnHang(vanished, nodeOf, record);
     if (ofHang !== undefined) return ofHang;
     const workload = workloadOf(vanished);
@@ -112,6 +114,12 @@ function verdictOnHang(
     .flatMap((report) => report.waits);
   const isStillStuck = waits.some(({ port, isStuck }) => isStuck && port === waitedPort);
   return isStillStuck || node?.state !== 'alive' ? { state: 'unknown' } : undefined;
+}
+
+/** A hung service that is restarted while it has no clients looks the same whether it answers or hangs again. */
+function isOfUntestedPort({ cause, node, about }: Finding, record: NonNullable<Observation['record']>): boolean {
+  const untested = cause === 'port-stalled' ? (record(servedPortsKind, node)?.untested ?? []) : [];
+  return untested.some((port) => about === subjectId('port', node, String(port)));
 }
 
 /** Findings of single machines can merge into one finding of the network only if this text is equal. */
