@@ -42,19 +42,13 @@ it('a workload that is listed as affected is not also at risk', () => {
 });
 
 it('an outage without a cause states the signs of its deepest services', () => {
-  const service = (name: string, role: string, ...signs: string[]) => ({
-    service: name,
-    role,
-    signs,
-    lines: [],
-    hasLog: true,
-  });
-  const trailOf = (...examined: object[]) =>
-    describeSurroundings({ ...causeIn('shop'), examined } as unknown as Finding);
-  const pool = service('pgbouncer', 'other', 'has no lasting connection to postgresql');
-  expect(trailOf(pool, service('postgresql', 'other'))).toEqual([
-    'No sign of a fault: postgresql',
-    'Also seen: pgbouncer has no lasting connection to postgresql',
+  const service = (name: string, ...signs: string[]) => ({ service: name, machine: 'db-1', role: 'other', signs });
+  const examined = [service('pgbouncer', 'has no lasting connection to postgresql'), service('postgresql')];
+  const linesOf = (evidence: object) => describeSurroundings({ evidence, examined } as unknown as Finding);
+  const clear = 'No sign of a fault: postgresql (logs not read)';
+  expect(linesOf({ check: 'shop' })).toEqual([
+    clear,
+    'Also seen: pgbouncer on db-1 has no lasting connection to postgresql',
   ]);
-  expect(trailOf(service('redis', 'cause', 'is frozen'), pool)).toEqual([]);
+  expect(linesOf({ service: 'redis' })).toEqual([clear]);
 });

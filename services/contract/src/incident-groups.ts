@@ -91,7 +91,7 @@ export function describeSurroundings(finding: Finding, affected = ''): string[] 
   return [
     ...(line === undefined || text.includes(line) ? [] : [`In its log: "${line}"`]),
     // If a service is plainly down, the healthy services above it tell people nothing.
-    ...(title === undefined ? describeTrail(examined) : []),
+    ...(title === undefined ? describeTrail(examined, check !== undefined) : []),
     ...(evidence['services'] === undefined ? [] : [`Lost with it: ${evidence['services']}`]),
     ...(atRisk.length === 0 ? [] : [`At risk: ${atRisk.join(', ')}`]),
     ...(finding.possiblyRelated === undefined ? [] : [`Possibly related: ${finding.possiblyRelated.join('; ')}`]),
@@ -100,7 +100,7 @@ export function describeSurroundings(finding: Finding, affected = ''): string[] 
 }
 
 /** Returns a line such as `Path: haproxy → app → postgresql. No sign of a fault: redis`, and a line with the gaps. */
-function describeTrail(examined: readonly ExaminedService[]): string[] {
+function describeTrail(examined: readonly ExaminedService[], lacksCause: boolean): string[] {
   const namesOf = (services: readonly ExaminedService[]): string[] => [...new Set(services.map((one) => one.service))];
   const path = namesOf(examined.filter(({ role }) => role !== 'other'));
   const unexamined = examined.filter(({ role, gaps }) => role !== 'cause' && gaps !== undefined);
@@ -117,8 +117,10 @@ function describeTrail(examined: readonly ExaminedService[]): string[] {
     sign && path.length === 0 ? `${service}, which ${sign}` : [],
   );
   // Signs that prove no cause are still the best hint. The deepest services come last.
-  const signs = examined.flatMap(({ service, signs: [sign] }) => (sign ? `${service} ${sign}` : []));
-  const hints = path.length + ends.length === 0 ? [...new Set(signs)].slice(-maxHints) : [];
+  const signs = examined.flatMap(({ service, machine, signs: [sign] }) =>
+    sign ? `${service} on ${machine} ${sign}` : [],
+  );
+  const hints = lacksCause && ends.length === 0 ? signs.slice(-maxHints) : [];
   const gaps = [...groupBy(unexamined, (service) => service.gaps?.join('; '))].map(
     ([reasons, services]) => `${listOf(namesOf(services))} (${reasons})`,
   );
