@@ -13,15 +13,15 @@ const ids = ['a', 'b', 'c'];
 const lastingFailure = { viewer: 'a', failedAgoMs: 60_000, passPublishedAgoMs: 70_000, passingAgoMs: 1e6, stalls: 3 };
 
 /** The check fails from the node `a`, and the nodes `b` and `c` have last published a pass. */
-function stateOf(situation: typeof lastingFailure, arePassesSteady = false): string {
+function stateOf(situation: typeof lastingFailure, { arePassesSteady = false, isCutOff = false } = {}): string {
   const { viewer, failedAgoMs, passPublishedAgoMs, passingAgoMs, stalls } = situation;
   const votesOf = (id: string): object => {
-    const [outcome, agoMs] = id === 'a' ? ['wrong-status', failedAgoMs] : ['passed', passingAgoMs];
+    const [outcome, agoMs] = id === 'a' ? ['connect-timeout', failedAgoMs] : ['passed', passingAgoMs];
     const vote = { check: 1, outcome, status: 0, sinceMs: nowMs - agoMs, strip: '1' };
     return { atMs: id === 'a' ? nowMs : nowMs - passPublishedAgoMs, votes: [vote] };
   };
   const view = {
-    asOf: { node: viewer, time: new Date(nowMs).toISOString() },
+    asOf: { node: viewer, time: new Date(nowMs).toISOString(), ...(isCutOff && { cutOffSince: '' }) },
     nodes: ids.map((id) => ({ id, state: 'alive', labels: {} }) as NodeStatus),
     record: (kind: unknown, id: string): unknown => {
       if (kind === stallsKind) return Array.from({ length: stalls }, () => ({ atMs: nowMs, durationMs: 9_000 }));
@@ -39,10 +39,14 @@ it('a lasting failure is an outage although starved probers have last published 
   expect(stateOf(lastingFailure)).toBe('down');
 });
 
+it('these passes do not end the outage when the failing prober is cut off', () => {
+  expect(stateOf(lastingFailure, { isCutOff: true })).toBe('unknown');
+});
+
 it('the steady passes of starved probers count only if these probers have published since the failure', () => {
   const longFailure = { ...lastingFailure, failedAgoMs: 130_000 };
-  expect(stateOf({ ...longFailure, passPublishedAgoMs: 140_000 }, true)).toBe('down');
-  expect(stateOf({ ...longFailure, passPublishedAgoMs: 5_000 }, true)).toBe('partial');
+  expect(stateOf({ ...longFailure, passPublishedAgoMs: 140_000 }, { arePassesSteady: true })).toBe('down');
+  expect(stateOf({ ...longFailure, passPublishedAgoMs: 5_000 }, { arePassesSteady: true })).toBe('partial');
 });
 
 it.each([

@@ -236,7 +236,11 @@ function withoutOutsiders(places: readonly CheckPlace[]): readonly CheckPlace[] 
  */
 function withoutOverduePasses(places: readonly CheckPlace[], view: FinderView): readonly CheckPlace[] {
   const nowMs = Date.parse(view.asOf.time);
-  const failureMs = Math.min(...places.flatMap(({ state, sinceMs }) => (state === 'down' ? sinceMs : [])));
+  // The failure of a node that is cut off proves no outage, but the older passes prove no recovery either.
+  const isFailing = (place: CheckPlace): boolean =>
+    place.state === 'down' ||
+    (place.node.id === view.asOf.node && view.asOf.cutOffSince !== undefined && hasNotReached(place));
+  const failureMs = Math.min(...places.filter(isFailing).map(({ sinceMs }) => sinceMs));
   if (nowMs - failureMs < maxWaitForStarvedMs) return places;
   // A steady vote is dated to the present, so only the regular record tells when its prober was last heard.
   const publishedAtMs = (id: NodeId): number => view.localTime(id, view.record(votesKind, id)?.atMs ?? 0);
