@@ -34,6 +34,16 @@ it.each([
   expect(viewOf({ state: 'failed', ageSeconds }, stalls).nodes[1]?.state).toBe(state);
 });
 
+it.each([
+  [170, { self: 10 }, undefined, 'suspect'],
+  [190, { self: 10 }, undefined, 'failed'],
+  [190, { self: 10 }, 20, 'failed'],
+  [190, { self: 10 }, 190, 'suspect'],
+  [190, {}, undefined, 'suspect'],
+])('a suspect of %i s after the stalls %j and a cut of %s s counts as %s', (ageSeconds, stalls, cutSeconds, state) => {
+  expect(viewOf({ state: 'suspect', ageSeconds }, stalls, cutSeconds).nodes[1]?.state).toBe(state);
+});
+
 it('a peer that has said farewell is gone, whatever its stalls', () => {
   expect(viewOf({ state: 'left', ageSeconds: 1 }, { peer: 60 }).nodes[1]?.state).toBe('left');
 });

@@ -34,6 +34,8 @@ const patience = {
   minMs: 60_000,
   /** A machine that is absent for this long is missing, whatever preceded its absence. */
   maxMs: 120_000,
+  /** The gossip of a starved node may never give up a suspect, because each stall postpones the deadline. */
+  maxSuspectMs: 180_000,
 } as const;
 
 const stallField = field.object<Stall>({ atMs: field.time, durationMs: field.integer(stallLimits.maxMs) });
@@ -46,13 +48,15 @@ export const stallsKind: RecordKind<readonly Stall[]> = {
   ...codecOf(field.list(stallField, stallLimits.maxPublished)),
 };
 
-/** Returns the network without the absences that the stalls of either node explain. */
+/** Returns the network without the absences that the stalls of either node explain, and with the overdue absences. */
 export function withPatience(view: FinderView): NetworkSnapshot {
   const { cutOffSince, ...connected } = view.asOf;
   if (cutOffSince === undefined && !view.nodes.some(isSilent)) return view;
-  const nodes = view.nodes.map((node) =>
-    isSilent(node) && 1_000 * node.ageSeconds < allowedAbsenceMs(node.id, view) ? asAlive(node) : node,
-  );
+  const nodes = view.nodes.map((node) => {
+    if (!isSilent(node)) return node;
+    if (1_000 * node.ageSeconds < allowedAbsenceMs(node.id, view)) return asAlive(node);
+    return isOverdue(node, view) ? asFailed(node, connected.time) : node;
+  });
   const cutOffMs = Date.parse(connected.time) - Date.parse(cutOffSince ?? '');
   const expectsPeer =
     cutOffSince !== undefined &&
@@ -76,6 +80,15 @@ function allowedAbsenceMs(node: NodeId, view: FinderView): number {
   return patienceMs === 0 ? 0 : Math.max(patience.minMs, patienceMs);
 }
 
+/** A node without peers cannot tell who is missing. A starved node loses its peers for moments all the time. */
+function isOverdue({ state, ageSeconds }: NodeStatus, view: FinderView): boolean {
+  const { node, time, cutOffSince = time } = view.asOf;
+  const isConnected = Date.parse(time) - Date.parse(cutOffSince) < patience.minMs;
+  return (
+    state === 'suspect' && 1_000 * ageSeconds >= patience.maxSuspectMs && isConnected && stalledMsOf(node, view) > 0
+  );
+}
+
 function isSilent({ state, stopReason }: NodeStatus): boolean {
   return (state === 'suspect' || state === 'failed') && stopReason !== 'certificate-expired';
 }
@@ -83,6 +96,11 @@ function isSilent({ state, stopReason }: NodeStatus): boolean {
 function stalledMsOf(node: NodeId, { record, ageMs }: FinderView): number {
   const recent = (record(stallsKind, node) ?? []).filter(({ atMs }) => Math.abs(ageMs(node, atMs)) < patience.windowMs);
   return recent.reduce((sum, { durationMs }) => sum + durationMs, 0);
+}
+
+function asFailed(node: NodeStatus, time: string): NodeStatus {
+  const missingSince = new Date(Date.parse(time) - 1_000 * node.ageSeconds).toISOString();
+  return { ...node, state: 'failed', stopReason: 'stopped-answering', missingSince };
 }
 
 function asAlive(node: NodeStatus): NodeStatus {
