@@ -86,6 +86,23 @@ it.each([
   expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(expected)]);
 });
 
+it.each(['db-1', 'app-1'])('a blocked port is not resolved by the death of %s', async (name) => {
+  const fleet = await Fleet.start({
+    warmUp: '4m',
+    machines: [
+      { name: 'watcher', isSender: true },
+      { name: 'app-1', services: [{ ...application, calls: ['db-1:5432'] }] },
+      { name: 'db-1', services: [postgresql] },
+    ],
+  });
+  fleet.network.impair({ to: ['db-1'], port: 5_432 });
+  await fleet.run('3m');
+  expect(fleet.takeTexts().join(), fleet.describe()).toContain('app-1 cannot reach port 5432');
+  fleet.machine(name).cutPower();
+  await fleet.run('3m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(`^Critical: ${name} is missing`)]);
+});
+
 it('a locked database is not resolved by a restart of the nodes, but by the recovery of the shop', async () => {
   const fleet = await startShop();
   const database = fleet.machine('db-1').service('postgresql');

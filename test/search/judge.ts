@@ -291,12 +291,17 @@ function falseRecoveries(statements: readonly Statement[], episodes: readonly Ep
     // A service that answers with errors does run, so "runs again" is true of it, whereas "works again" is false.
     const contradicts = ({ role, step }: Deed): boolean =>
       role === 'fault' && !(line.includes(' runs again') && faultsOfRunningServices.includes(step.act));
-    const isBroken = (id: string): boolean =>
-      subject.type === 'check'
-        ? episodes.some((episode) => episode.service === id && episode.isTotal && lasts(episode))
-        : subject.type !== 'path' &&
-          !isRepaired(id, atMs, run) &&
-          run.deeds.some((deed) => contradicts(deed) && deed.defects.includes(id) && lasts(deed));
+    const isBroken = (id: string): boolean => {
+      if (subject.type === 'check')
+        return episodes.some((episode) => episode.service === id && episode.isTotal && lasts(episode));
+      // A path recovers when its clients move to another server, but not because the machine of its server has died.
+      if (subject.type === 'path')
+        return episodes.some((episode) => episode.isTotal && episode.defects.has(hostOf(id)) && lasts(episode));
+      return (
+        !isRepaired(id, atMs, run) &&
+        run.deeds.some((deed) => contradicts(deed) && deed.defects.includes(id) && lasts(deed))
+      );
+    };
     return line.startsWith('Resolved') && subject.ids.every(isBroken) ? `"${line}" came while the fault lasted` : [];
   });
 }

@@ -64,7 +64,12 @@ export function failingTargets(view: FinderView): FailingTarget[] {
     // A node that has restarted no longer lists its closed ports, so lasting refusals of an unlisted port count too.
     const isStillClosed = ({ state, isRefused }: Use): boolean =>
       served === undefined ? state === 'failing' && isRefused : isPortFault({ served });
-    const failing = uses.filter((use) => isFailing(use) && (!use.awaitsServer || isStillClosed(use)));
+    // A starved server counts as alive for a while after its death, and its last record then proves no return.
+    const isUnheardOf = ({ client, sinceMs }: ClientUse): boolean =>
+      1_000 * (node?.ageSeconds ?? 0) > view.ageMs(client, sinceMs);
+    const failing = uses.filter(
+      (use) => isFailing(use) && (!use.awaitsServer || isStillClosed(use) || isUnheardOf(use)),
+    );
     const working = uses.flatMap(({ state, client }) => (state === 'working' && client !== server ? client : []));
     const needy = failing.filter((use) => !unitsOf(use).every(isWatcher));
     const substitutes = needy.map((use) => pools.substitutesFor(use.client, use));

@@ -73,6 +73,11 @@ export function verdictsIn(
       const isExpectedAbsence = isAbsence(vanished) && nodes[0]?.state !== 'suspect';
       return isExpectedAbsence ? { state: 'ended', outcome: 'removed' } : { state: 'unknown' };
     }
+    const absentEnd = absentEndOfPath(vanished, nodeOf);
+    if (absentEnd !== undefined) {
+      const absence = presentByNode.get(absentEnd)?.find(isAbsence);
+      return absence === undefined ? { state: 'unknown' } : { state: 'inhibited', byKey: absence.key };
+    }
     if (isAbsence(vanished) && hasNoNewRecord(vanished, nodes[0])) return { state: 'unknown' };
     if (inhibitedByKey.has(key)) return { state: 'inhibited', byKey: inhibitedByKey.get(key)?.causeKey };
     // The examination lists a culprit only while the culprit explains a symptom. The end of that symptom is the recovery.
@@ -114,6 +119,19 @@ function verdictOnHang(
     .flatMap((report) => report.waits);
   const isStillStuck = waits.some(({ port, isStuck }) => isStuck && port === waitedPort);
   return isStillStuck || node?.state !== 'alive' ? { state: 'unknown' } : undefined;
+}
+
+/** Returns the server or the client of a failing path if its absence, and not a recovery, has ended the finding. */
+function absentEndOfPath(
+  { cause, about = '', subject }: Finding,
+  nodeOf: (id: string) => NodeStatus | undefined,
+): string | undefined {
+  if (cause !== 'dependency-unreachable') return undefined;
+  const isAbsent = (id: string): boolean =>
+    !isRemoved(nodeOf(id)) && ['failed', 'left'].includes(nodeOf(id)?.state ?? '');
+  const { node } = parseSubject(about);
+  if (isAbsent(node)) return node;
+  return subject.nodes.every(isAbsent) ? subject.nodes[0] : undefined;
 }
 
 /** A hung service that is restarted while it has no clients looks the same whether it answers or hangs again. */
