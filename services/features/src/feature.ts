@@ -166,6 +166,8 @@ export interface OwnNode {
   readonly name: string;
   readonly cluster: string;
   readonly version: string;
+  /** True if no node has used the data directory before this run. */
+  readonly isFirstRun?: boolean;
   /** Returns this node's current labels. On Kubernetes, the zone and pool labels may arrive after the start. */
   readonly labels: () => NodeStatus['labels'];
   /**

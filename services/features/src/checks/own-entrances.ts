@@ -95,10 +95,12 @@ export class OwnEntrances {
   #doubtsUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: OwnEntrancesOptions) {
-    const { source, saved, publish } = options;
+    const { source, saved, publish, self } = options;
     this.#options = options;
     this.#isNewInstallation = saved.loaded?.isNewInstallation;
     this.#list = { scope: source.scope, isNotifying: false, omitted: 0, entrances: [] };
+    // An installer may restart a new node before its first measurement, and the next run must not look like an upgrade.
+    if (self.isFirstRun === true) this.#remember(true);
     // Until the source answers, the saved list keeps the open findings from being withdrawn.
     if (saved.loaded?.list.scope === source.scope && saved.loaded.list.entrances.length > 0)
       publish(entrancesKind, (this.#list = { ...saved.loaded.list, isNotifying: this.#isNotifying() }));
@@ -135,13 +137,11 @@ export class OwnEntrances {
 
   /** Reads the declarations again. Call this method with each measurement. */
   update(): void {
-    const { source, policy, network, self, saved } = this.#options;
+    const { source, policy, network, self } = this.#options;
     if (this.#inputs.length === 0) {
       const restarts = network.record(restartsKind, self.id);
       if (restarts === undefined) return;
-      this.#isNewInstallation ??= restarts.length === 0;
-      saved.track(() => ({ isNewInstallation: this.#isNewInstallation === true, list: this.#list }));
-      void saved.save();
+      this.#remember(this.#isNewInstallation ?? restarts.length === 0);
     }
     const declarations = source.declarations();
     // The node learns a moment after a new policy which checks have an address of its machine.
@@ -209,6 +209,13 @@ export class OwnEntrances {
   /** Call this method when a node has joined or left, since the probers then take other shares and turns. */
   onMembersChanged(): void {
     if (this.#otherLists.size > 0 && this.#declaredNames.size > 0) this.#publishSoon();
+  }
+
+  #remember(isNewInstallation: boolean): void {
+    const { saved } = this.#options;
+    this.#isNewInstallation = isNewInstallation;
+    saved.track(() => ({ isNewInstallation, list: this.#list }));
+    void saved.save();
   }
 
   #isNotifying(): boolean {

@@ -99,6 +99,7 @@ function featureContext(
       name,
       cluster,
       version,
+      isFirstRun: identity.incarnation === 1,
       labels,
       clusterTag: clusterTagOf(cluster),
       sign: identity.sign,
