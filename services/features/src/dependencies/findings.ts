@@ -4,6 +4,7 @@ import type { NodeId } from '@starling/gossip/format';
 import { subjectId } from '../base/graph/subject.js';
 import type { Finder, FinderView, FindingDraft } from '../finder.js';
 import { portFaults, type ServedPort, servedPortsKind } from '../shared/served-ports.js';
+import { patienceMsWith } from '../shared/stalls.js';
 import { isWatcher, unitsOf } from './pools.js';
 import { type FailingTarget, failingTargets } from './targets.js';
 import { namesClients } from './traits.js';
@@ -101,7 +102,8 @@ function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
   };
 }
 
-function describePlace({ place, served, working, failing }: FailingTarget, { nameOf }: FinderView): string {
+function describePlace({ place, server, served, working, failing }: FailingTarget, view: FinderView): string {
+  const { nameOf } = view;
   const others = working.length === 0 ? '' : `; ${listOf(working.map(nameOf).sort())} can`;
   switch (place) {
     case 'port': {
@@ -116,6 +118,7 @@ function describePlace({ place, served, working, failing }: FailingTarget, { nam
     case 'client':
       return `${others || '; it cannot reach other servers either'}, so the fault is at ${nameOf(failing[0]?.client ?? '')}`;
     case 'unknown':
-      return served === undefined ? '' : ', although the port is open';
+      // The record of a starved server may be older than the fault.
+      return served === undefined || patienceMsWith(server ?? '', view) > 0 ? '' : ', although the port is open';
   }
 }

@@ -4,6 +4,7 @@ import { type SubjectId, subjectId } from '../base/graph/subject.js';
 import type { FinderView } from '../finder.js';
 import { togetherMs } from '../shared/began-together.js';
 import { type ServedPort, servedPortsKind } from '../shared/served-ports.js';
+import { patienceMsWith } from '../shared/stalls.js';
 import { isWatcher, Pools, unitsOf } from './pools.js';
 import { dependenciesKind, isFailing, type Use } from './record.js';
 
@@ -70,7 +71,9 @@ export function failingTargets(view: FinderView): FailingTarget[] {
     const failing = uses.filter(
       (use) => isFailing(use) && (!use.awaitsServer || isStillClosed(use) || isUnheardOf(use)),
     );
-    const working = uses.flatMap(({ state, client }) => (state === 'working' && client !== server ? client : []));
+    // The record of a starved client may be older than the fault, and must not shift the blame to another client.
+    const isWitness = (client: NodeId): boolean => client !== server && patienceMsWith(client, view) === 0;
+    const working = uses.flatMap(({ state, client }) => (state === 'working' && isWitness(client) ? client : []));
     const needy = failing.filter((use) => !unitsOf(use).every(isWatcher));
     const substitutes = needy.map((use) => pools.substitutesFor(use.client, use));
     const servedBy = substitutes.every((servers) => servers.length > 0) ? [...new Set(substitutes.flat())] : [];
