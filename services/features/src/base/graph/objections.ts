@@ -25,6 +25,8 @@ export interface Objection extends Exception<Candidate> {
 
 /** A series of planned stops takes over one victim for at most this long, so that the series cannot hide an outage. */
 const maxPlannedStopsMs = 5 * 60_000;
+/** The outage of an unreliable service is dated too early if a few of its scattered failures precede the outage. */
+const scatteredFailuresMs = 15_000;
 
 /** The cases in which a victim that has worked since a fault began may still be the victim of that fault. */
 const harmDespiteWork: readonly Exception<Candidate>[] = [
@@ -208,7 +210,7 @@ function noticeTimeOf({ victim, cause }: Candidate): number {
 /** Returns true if the fault began after the victim, even if the fault was dated late. */
 function beganAfterVictim(candidate: Candidate): boolean {
   const { victim, cause, context } = candidate;
-  const lagMs = cause.kind.isSeenAtOnce === true ? datingLags.measuredMs : datingLagOf(cause);
+  const lagMs = cause.kind.isSeenAtOnce === true ? datingLags.measuredMs + scatteredFailuresMs : datingLagOf(cause);
   return (
     latestStartOf(victim, context) < cause.startMs - lagMs && !holds(nextPlannedStop, candidate, context.exceptions)
   );

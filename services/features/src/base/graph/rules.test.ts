@@ -86,6 +86,11 @@ describe('a cause needs evidence', () => {
     expect(causeOf(findingAbout('check//shop', 'check-slow'), { isAssumed: true })).toBe(fault.key);
   });
 
+  it('but a port that was found closed one scan after a few scattered failures is their cause', () => {
+    const fault = closed(database, 40 / 60);
+    expect(causeOfFirst([down(0), fault], shopWith({}))).toBe(fault.key);
+  });
+
   it('so a port that closed a minute after the victim failed is not its cause', () => {
     expect(causeOfFirst([down(), closed(database, 1)], shopWith({}))).toBeUndefined();
   });
