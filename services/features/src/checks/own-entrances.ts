@@ -100,7 +100,7 @@ export class OwnEntrances {
     this.#isNewInstallation = saved.loaded?.isNewInstallation;
     this.#list = { scope: source.scope, isNotifying: false, omitted: 0, entrances: [] };
     // An installer may restart a new node before its first measurement, and the next run must not look like an upgrade.
-    if (self.isFirstRun === true) this.#remember(true);
+    if (self.isFirstRun === true && saved.loaded === null) this.#remember(true);
     // Until the source answers, the saved list keeps the open findings from being withdrawn.
     if (saved.loaded?.list.scope === source.scope && saved.loaded.list.entrances.length > 0)
       publish(entrancesKind, (this.#list = { ...saved.loaded.list, isNotifying: this.#isNotifying() }));

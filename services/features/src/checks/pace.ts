@@ -9,7 +9,7 @@
 import type { Now } from '@starling/gossip';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { isConclusive, isFailure } from '../shared/probes/outcomes.js';
-import { type Attempt, type Attempts, raisedIntervalMs } from '../shared/verdicts/attempts.js';
+import { type Attempts, raisedIntervalMs } from '../shared/verdicts/attempts.js';
 import type { ProbeFailure } from './record.js';
 
 /** The shortest delay between two probes. */
@@ -75,13 +75,12 @@ export class Pace {
   }
 
   /**
-   * Returns how long the failure of the probe that began at `start` has lasted. A doubt and a stall of this node both leave
-   * probes out, which must not delay the verdict.
+   * Returns how many probes at the raised rate fit between the first of the present failures and `start`. Fewer probes were
+   * made if this node has stalled, or has waited for the end of a rate limit.
    */
-  spanOf({ timeoutMs }: Timing, start: Now): Attempt['span'] {
-    const first = this.#firstFailure ?? start;
-    const attempts = 1 + Math.floor((start.monotonicMs - first.monotonicMs) / (raisedIntervalMs + timeoutMs));
-    return { sinceMs: first.wallMs, attempts };
+  probesSinceFailure({ timeoutMs }: Timing, start: Now): number {
+    const failingForMs = start.monotonicMs - (this.#firstFailure ?? start).monotonicMs;
+    return 1 + Math.floor(failingForMs / (raisedIntervalMs + timeoutMs));
   }
 
   /**

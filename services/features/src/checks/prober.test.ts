@@ -61,9 +61,15 @@ it('an outage that begins during extra probes is found within one interval and i
   expect(downAt).toEqual([expect.toSatisfy((at: number) => at <= 80 + 60 + 25)]);
 });
 
-it('a hang that begins during extra probes is reported as soon as it has outlasted a rate limit', async () => {
+it('a hang that begins during extra probes is reported with one confirmation after a rate limit has ended', async () => {
   const { downAt } = await probeSite({}, ({ length }, now) => (length === 2 ? 502 : now >= 80 ? noAnswer : 200));
-  expect(downAt).toEqual([80 + 60 + 5]);
+  expect(downAt).toEqual([80 + 60 + 15]);
+});
+
+it('two short failures a minute apart do not count as one outage', async () => {
+  const isBroken = (now: number) => now === 80 || (now >= 140 && now < 143);
+  const { downAt } = await probeSite({}, ({ length }, now) => (length === 2 ? 502 : isBroken(now) ? 503 : 200));
+  expect(downAt).toEqual([]);
 });
 
 it('a broken server is believed at once, also during extra probes', async () => {

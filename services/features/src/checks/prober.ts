@@ -239,7 +239,7 @@ export class Prober {
       hasFailed,
       durationMs: serviceTimeOf(durationMs - resolutionMs),
       failuresForDown: isResolverFailure(outcome) && check.target.protocol !== 'dns' ? 3 : 2,
-      span: pace.spanOf(check, start),
+      dueAttempts: pace.probesSinceFailure(check, start),
     };
     if (isConclusive(outcome)) attempts.add(attempt, start);
     scheduleNext();

@@ -39,7 +39,7 @@ it('a lasting failure is an outage although starved probers have last published 
   expect(stateOf(lastingFailure)).toBe('down');
 });
 
-it('these passes do not end the outage when the failing prober is cut off', () => {
+it('the old passes of starved probers do not end an outage when the failing prober is cut off', () => {
   expect(stateOf(lastingFailure, { isCutOff: true })).toBe('unknown');
 });
 

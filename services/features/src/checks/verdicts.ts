@@ -10,7 +10,7 @@ import type { Assignment } from './assignment.js';
 import type { ServiceCheck } from '../base/policy/check-definition.js';
 import { isConclusive, isFailure, isUnreached } from '../shared/probes/outcomes.js';
 import type { CertificateDates } from '../shared/probes/probes.js';
-import { recentStalls, stallsKind } from '../shared/stalls.js';
+import { recentStalls, stallLimits, stallsKind } from '../shared/stalls.js';
 import { raisedIntervalMs } from '../shared/verdicts/attempts.js';
 import {
   decideVerdict,
@@ -76,8 +76,6 @@ const minUnreachedHosts = 3;
 const maxWaitForStarvedMs = 40_000;
 /** A starved prober may need this long to confirm a failure that another prober has seen. */
 const starvedRoundMs = 120_000;
-/** A prober counts as starved from this number of recent stalls on. */
-const minStalls = 3;
 
 /** A check that each node runs for itself is in the worst state of any node. */
 const worstFirst: readonly VerdictState[] = ['down', 'unreliable', 'slow', 'unknown', 'up'];
@@ -236,7 +234,7 @@ function withoutOutsiders(places: readonly CheckPlace[]): readonly CheckPlace[] 
  */
 function withoutOverduePasses(places: readonly CheckPlace[], view: FinderView): readonly CheckPlace[] {
   const nowMs = Date.parse(view.asOf.time);
-  // The failure of a node that is cut off proves no outage, but the older passes prove no recovery either.
+  // Count the failure of this node also while it is cut off, so that the older passes do not end the outage.
   const isFailing = (place: CheckPlace): boolean =>
     place.state === 'down' ||
     (place.node.id === view.asOf.node && view.asOf.cutOffSince !== undefined && hasNotReached(place));
@@ -249,7 +247,7 @@ function withoutOverduePasses(places: readonly CheckPlace[], view: FinderView): 
     id !== view.asOf.node &&
     sinceMs < failureMs &&
     publishedAtMs(id) < failureMs + starvedRoundMs &&
-    recentStalls(view.record(stallsKind, id), nowMs).length >= minStalls;
+    recentStalls(view.record(stallsKind, id), nowMs).length >= stallLimits.starvedCount;
   return places.filter((place) => !isOverdue(place));
 }
 

@@ -5,11 +5,16 @@ import { currentViewOf, type FinderView } from '../finder.js';
 const nowMs = Date.UTC(2027, 0, 1);
 
 /** Returns the view of the node `self`, whose only peer has the given status. Each stall has ended a minute ago. */
-function viewOf(peer: Partial<NodeStatus>, stallSeconds: Record<string, number>, cutOffSeconds?: number): FinderView {
+function viewOf(
+  peer: Partial<NodeStatus>,
+  stallSeconds: Record<string, number>,
+  cutOffSeconds?: number,
+  count = 1,
+): FinderView {
   const cutOff = cutOffSeconds !== undefined && { cutOffSince: new Date(nowMs - 1_000 * cutOffSeconds).toISOString() };
   const stallsOf = (_kind: unknown, node: string) => [
     { atMs: nowMs - 600_000, durationMs: 60_000 },
-    { atMs: nowMs - 60_000, durationMs: 1_000 * (stallSeconds[node] ?? 0) },
+    ...Array(count).fill({ atMs: nowMs - 60_000, durationMs: 1_000 * (stallSeconds[node] ?? 0) }),
   ];
   return currentViewOf({
     asOf: () => ({ node: 'self', name: 'self', time: new Date(nowMs).toISOString(), ...cutOff }),
@@ -35,13 +40,13 @@ it.each([
 });
 
 it.each([
-  [170, { self: 10 }, undefined, 'suspect'],
-  [190, { self: 10 }, undefined, 'failed'],
-  [190, { self: 10 }, 20, 'failed'],
-  [190, { self: 10 }, 190, 'suspect'],
-  [190, {}, undefined, 'suspect'],
-])('a suspect of %i s after the stalls %j and a cut of %s s counts as %s', (ageSeconds, stalls, cutSeconds, state) => {
-  expect(viewOf({ state: 'suspect', ageSeconds }, stalls, cutSeconds).nodes[1]?.state).toBe(state);
+  [170, 3, undefined, 'suspect'],
+  [190, 3, undefined, 'failed'],
+  [190, 3, 20, 'failed'],
+  [190, 3, 190, 'suspect'],
+  [190, 2, undefined, 'suspect'],
+])('a suspect of %i s after %i own stalls and a cut of %s s counts as %s', (ageSeconds, count, cutSeconds, state) => {
+  expect(viewOf({ state: 'suspect', ageSeconds }, { self: 10 }, cutSeconds, count).nodes[1]?.state).toBe(state);
 });
 
 it('a peer that has said farewell is gone, whatever its stalls', () => {

@@ -23,6 +23,8 @@ export const stallLimits = {
   /** A longer stall is a suspended machine, which is no overload. */
   maxMs: 120_000,
   maxPublished: 8,
+  /** A node counts as starved from this number of recent stalls on. */
+  starvedCount: 3,
 } as const;
 
 const patience = {
@@ -80,13 +82,12 @@ function allowedAbsenceMs(node: NodeId, view: FinderView): number {
   return patienceMs === 0 ? 0 : Math.max(patience.minMs, patienceMs);
 }
 
-/** A node without peers cannot tell who is missing. A starved node loses its peers for moments all the time. */
-function isOverdue({ state, ageSeconds }: NodeStatus, view: FinderView): boolean {
-  const { node, time, cutOffSince = time } = view.asOf;
-  const isConnected = Date.parse(time) - Date.parse(cutOffSince) < patience.minMs;
-  return (
-    state === 'suspect' && 1_000 * ageSeconds >= patience.maxSuspectMs && isConnected && stalledMsOf(node, view) > 0
-  );
+/** Returns true if this node is starved and has suspected a node for too long, although it had peers a moment ago. */
+function isOverdue({ state, ageSeconds }: NodeStatus, { asOf, record }: FinderView): boolean {
+  if (state !== 'suspect' || 1_000 * ageSeconds < patience.maxSuspectMs) return false;
+  const nowMs = Date.parse(asOf.time);
+  const hadPeers = nowMs - Date.parse(asOf.cutOffSince ?? asOf.time) < patience.minMs;
+  return hadPeers && recentStalls(record(stallsKind, asOf.node), nowMs).length >= stallLimits.starvedCount;
 }
 
 function isSilent({ state, stopReason }: NodeStatus): boolean {

@@ -18,8 +18,8 @@ export interface Attempt {
   readonly durationMs: number | null;
   /** How many such failures in a row mean "down" for a service that was reliable so far. The default is 2. */
   readonly failuresForDown?: number;
-  /** The Unix time since which no attempt has passed, and how many attempts fit into that time at the raised rate. */
-  readonly span?: { readonly sinceMs: number; readonly attempts: number } | undefined;
+  /** How many attempts were due since the first failure. The omitted attempts count as failed. */
+  readonly dueAttempts?: number;
 }
 
 /** A limit of `Infinity` switches its verdict off. */
@@ -129,12 +129,12 @@ class FailureShare {
     return true;
   }
 
-  add({ hasFailed, failuresForDown = 2, span }: Attempt, now: Now, limits: QualityLimits): void {
+  add({ hasFailed, failuresForDown = 2, dueAttempts = 0 }: Attempt, now: Now, limits: QualityLimits): void {
     const limit = limits.unreliableShare ?? defaultUnreliableShare;
     if (hasFailed) {
-      const sinceMs = span?.sinceMs ?? now.wallMs;
-      this.run ??= { count: 0, needed: Math.max(failuresForDown, this.#unlikelyRunLength()), sinceMs };
-      this.run.count = Math.max(this.run.count + 1, Math.min(this.run.needed, span?.attempts ?? 0));
+      this.run ??= { count: 0, needed: Math.max(failuresForDown, this.#unlikelyRunLength()), sinceMs: now.wallMs };
+      // A further attempt must confirm the failure, because the service may have worked during the omitted attempts.
+      this.run.count = Math.max(this.run.count + 1, Math.min(this.run.needed - 1, dueAttempts));
       if (this.run.count >= this.run.needed + outageAttempts) return this.#forget();
       this.#window ??= [];
       this.#start ??= now;
