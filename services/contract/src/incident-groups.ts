@@ -121,13 +121,14 @@ function describeTrail(examined: readonly ExaminedService[], lacksCause: boolean
     sign ? `${service} on ${machine} ${sign}` : [],
   );
   const hints = lacksCause && ends.length === 0 ? signs.slice(-maxHints) : [];
+  const moreHints = signs.length - hints.length;
   const gaps = [...groupBy(unexamined, (service) => service.gaps?.join('; '))].map(
     ([reasons, services]) => `${listOf(namesOf(services))} (${reasons})`,
   );
   return [
     ...(parts.length === 0 ? [] : [`${parts.join('. ')}${lacksLogs ? ' (logs not read)' : ''}`]),
     ...(ends.length === 0 ? [] : [`The trail ends at ${listOf(ends)}`]),
-    ...(hints.length === 0 ? [] : [`Also seen: ${hints.join('; ')}`]),
+    ...(hints.length === 0 ? [] : [`Also seen: ${hints.join('; ')}${moreHints > 0 ? `; and ${moreHints} more` : ''}`]),
     ...(gaps.length === 0 ? [] : [`Not examined: ${listOf(gaps)}`]),
   ];
 }
