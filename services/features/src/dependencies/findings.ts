@@ -118,7 +118,7 @@ function describePlace({ place, server, served, working, failing }: FailingTarge
     case 'client':
       return `${others || '; it cannot reach other servers either'}, so the fault is at ${nameOf(failing[0]?.client ?? '')}`;
     case 'unknown':
-      // The record of a starved server may be older than the fault.
+      // Do not call the port open if stalls may have delayed the record of the server.
       return served === undefined || patienceMsWith(server ?? '', view) > 0 ? '' : ', although the port is open';
   }
 }

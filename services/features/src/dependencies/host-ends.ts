@@ -43,6 +43,8 @@ import { readSilence } from './ss.js';
 type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'clock' | 'dial'>;
 
 const maxReportedConnections = 64;
+/** Fewer accepted connections in 30 s may be logins and scrapes, which leave no trace in the flows either. */
+const minUntracedConnections = 5;
 /** Every node knows of a dead machine within this time. */
 const absenceKnownMs = 12_000;
 /** The server of a wait is searched for this long after the start of that wait. */
@@ -191,7 +193,8 @@ export class HostEnds implements Ends {
     );
     const { nodeAt } = this.#addresses;
     const untraced = incoming.reduce((rest, { traces }) => rest - traces, counters.accepted);
-    this.ports.onFlows(scan, new Set(usedByMembers), (address) => nodeAt(address) === self.id, nowMs, untraced > 0);
+    const isOwnAddress = (address: string): boolean => nodeAt(address) === self.id;
+    this.ports.onFlows(scan, new Set(usedByMembers), isOwnAddress, nowMs, untraced >= minUntracedConnections);
     // A client withdraws its hint once it has an answer, which makes room for the next clients.
     this.#matches = [
       ...matchHints(new Map(clients.map(([client, { hints }]) => [client, hints])), incoming, nodeAt),
@@ -228,8 +231,13 @@ export class HostEnds implements Ends {
 
   served(): ServedPorts {
     const ports = this.ports.list(this.#context.clock.now().monotonicMs);
-    const [stalls, untested] = [this.ports.stalls(), this.ports.untested()];
-    return { ports, shortClients: this.#shortClients, matches: this.#matches, stalls, untested };
+    return {
+      ports,
+      shortClients: this.#shortClients,
+      matches: this.#matches,
+      stalls: this.ports.stalls(),
+      untested: this.ports.untested(),
+    };
   }
 
   /** Returns false if the client has ended, or if the port is known to listen: it hangs, or it is open and local. */

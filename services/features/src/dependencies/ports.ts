@@ -21,7 +21,10 @@ const reboundDelays = { forMs: minuteMs, keepMs: 10 * minuteMs } as const;
 /** Two scans that are closer than this may show the same burst of connections. */
 const minQueueMs = 10_000;
 const unansweredMs = 45_000;
-/** A restart also empties the backlog of a hung service, so a hang is over only if no new backlog forms in these times. */
+/**
+ * A restart or a firewall also empties the backlog of a hung service, so a hang is over only if the port serves a client
+ * after `minMs`. A port without clients is published as untested after `withoutClientsMs`, and a closed port after `maxMs`.
+ */
 const recheck = { minMs: 10_000, withoutClientsMs: 60_000, maxMs: 150_000 } as const;
 /** A port that leaks connections, but answers, is not examined again for this time. */
 const clearedMs = 10 * minuteMs;
@@ -87,7 +90,7 @@ interface Port {
   backlog: Backlog | null;
   /** A hang whose backlog has vanished, until the service is known to answer or to hang again. */
   formerHang: { readonly silentSinceMs: number; readonly vanishedAtMs: number } | null;
-  /** True from the restart of a hung service until its first client. */
+  /** True from the end of the backlog of a hang until the port serves a client. */
   isUntested: boolean;
   clearedAtMs: number;
 }
@@ -159,12 +162,14 @@ export class PortJudge {
       // A service that has just closed a connection is running.
       const isExamined = mayBeSilent && !closing.has(number) && nowMs - port.clearedAtMs > clearedMs;
       const backlog = isExamined ? nextBacklog(port.backlog, unserved.get(number) ?? [], nowMs) : null;
-      // The restart itself leaves traces, so only an open connection or a recent trace shows a client.
+      port.formerHang = nextFormerHang(port, backlog, nowMs);
+      // The end of a hang leaves traces too, so only an open connection or a later trace shows a client.
       const hasClients =
         connected.has(number) || closing.has(number) || (hasUntracedClients && usedByMembers.has(number));
-      const isAfterRestart = nowMs - (port.formerHang?.vanishedAtMs ?? 0) >= recheck.minMs;
-      if (backlog !== null || (hasClients && isAfterRestart)) port.isUntested = false;
-      port.formerHang = nextFormerHang(port, backlog, nowMs);
+      const isServing = hasClients && !unserved.has(number) && port.listener.waiting === 0;
+      if (port.formerHang?.vanishedAtMs === nowMs) port.isUntested = true;
+      else if (isServing && nowMs - (port.formerHang?.vanishedAtMs ?? 0) >= recheck.minMs)
+        Object.assign(port, { isUntested: false, formerHang: null });
       port.backlog = backlog;
     }
   }
@@ -209,7 +214,7 @@ export class PortJudge {
       const seenForMs = monotonicMs - backlog.sinceMs;
       const silentForMs = Math.min(Math.max(seenForMs, silence?.durationMs ?? 0), seenForMs + minuteMs);
       backlog.silentSinceMs ??= port.formerHang?.silentSinceMs ?? Math.round(wallMs - silentForMs);
-    } else Object.assign(port, { backlog: null, formerHang: null, clearedAtMs: monotonicMs });
+    } else Object.assign(port, { backlog: null, formerHang: null, isUntested: false, clearedAtMs: monotonicMs });
   }
 
   stalls(): Stall[] {
@@ -220,7 +225,7 @@ export class PortJudge {
     return stalls.slice(0, servedLimits.stalls);
   }
 
-  /** Returns the ports of restarted services of which nobody can tell yet whether they still hang. */
+  /** Returns the ports that hung, and have not been seen to serve a client since. */
   untested(): number[] {
     return [...this.#ports].flatMap(([number, port]) => (port.isUntested ? number : [])).slice(0, servedLimits.stalls);
   }
@@ -258,8 +263,7 @@ function nextFormerHang(port: Port, backlog: Backlog | null, nowMs: number): Por
   const silentSinceMs = port.backlog?.silentSinceMs ?? null;
   if (silentSinceMs !== null) return backlog === null ? { silentSinceMs, vanishedAtMs: nowMs } : null;
   const ageMs = nowMs - (port.formerHang?.vanishedAtMs ?? nowMs);
-  const waitMs = port.isUntested ? recheck.withoutClientsMs : recheck.minMs;
-  const isCalm = port.isListening && backlog === null && ageMs >= waitMs;
+  const isCalm = port.isListening && backlog === null && ageMs >= recheck.withoutClientsMs;
   return isCalm || ageMs > recheck.maxMs ? null : port.formerHang;
 }
 

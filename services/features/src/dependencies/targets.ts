@@ -24,6 +24,8 @@ export interface FailingTarget {
   readonly sinceMs: number;
   /** The other machines that use the port without trouble. */
   readonly working: readonly NodeId[];
+  /** True if further machines have reported no trouble, but perhaps before the fault. */
+  readonly hasLateClients: boolean;
   /** The servers that work in place of this server. Empty unless each failing client has such a server. */
   readonly servedBy: readonly NodeId[];
   /**
@@ -31,7 +33,7 @@ export interface FailingTarget {
    * - `server`: the port is open, but several clients fail and none works.
    * - `client`: one client fails, while other clients work or while the client fails to reach other servers too.
    * - `path`: several clients fail while others work.
-   * - `unknown`: the port has only one client.
+   * - `unknown`: the port has only one client, or the records of its other clients may be old.
    */
   readonly place: 'port' | 'server' | 'client' | 'path' | 'unknown';
   /** Faults with the same subject become one incident, as when a firewall closes two ports of one server. */
@@ -65,20 +67,23 @@ export function failingTargets(view: FinderView): FailingTarget[] {
     // A node that has restarted no longer lists its closed ports, so lasting refusals of an unlisted port count too.
     const isStillClosed = ({ state, isRefused }: Use): boolean =>
       served === undefined ? state === 'failing' && isRefused : isPortFault({ served });
-    // A starved server counts as alive for a while after its death, and its last record then proves no return.
+    // Keep a failure until the server has reported again, since a starved server counts as alive after its death.
     const isUnheardOf = ({ client, sinceMs }: ClientUse): boolean =>
       1_000 * (node?.ageSeconds ?? 0) > view.ageMs(client, sinceMs);
     const failing = uses.filter(
       (use) => isFailing(use) && (!use.awaitsServer || isStillClosed(use) || isUnheardOf(use)),
     );
-    // The record of a starved client may be older than the fault, and must not shift the blame to another client.
-    const isWitness = (client: NodeId): boolean => client !== server && patienceMsWith(client, view) === 0;
-    const working = uses.flatMap(({ state, client }) => (state === 'working' && isWitness(client) ? client : []));
+    const others = uses.flatMap(({ state, client }) => (state === 'working' && client !== server ? client : []));
+    // Leave out the clients whose records stalls may have delayed, so that an old record shifts no blame.
+    const working = others.filter((client) => patienceMsWith(client, view) === 0);
+    const hasLateClients = working.length < others.length;
     const needy = failing.filter((use) => !unitsOf(use).every(isWatcher));
     const substitutes = needy.map((use) => pools.substitutesFor(use.client, use));
     const servedBy = substitutes.every((servers) => servers.length > 0) ? [...new Set(substitutes.flat())] : [];
     const sinceMs = failing.reduce((start, use) => Math.min(start, view.localTime(use.client, use.sinceMs)), Infinity);
-    return failing.length === 0 ? [] : { server, port: first.port, served, failing, sinceMs, working, servedBy };
+    return failing.length === 0
+      ? []
+      : { server, port: first.port, served, failing, sinceMs, working, hasLateClients, servedBy };
   });
   return placeFaults(targets);
 }
@@ -120,7 +125,7 @@ function placeFaults(targets: readonly Unplaced[]): FailingTarget[] {
     lostServers.set(loneClientOf(target), (lostServers.get(loneClientOf(target)) ?? new Set()).add(target.server));
   const pathNames = namesOfBlockedPaths(targets);
   return targets.map((target): FailingTarget => {
-    const { server, port, failing, working } = target;
+    const { server, port, failing, working, hasLateClients } = target;
     const client = loneClientOf(target);
     if (client !== undefined && (lostServers.get(client)?.size ?? 0) > 1)
       return { ...target, place: 'client', about: subjectId('path', client, 'to its servers') };
@@ -128,7 +133,8 @@ function placeFaults(targets: readonly Unplaced[]): FailingTarget[] {
     if (server === null) return { ...target, place: 'unknown', about: subjectId('endpoint', '', String(port)) };
     const about = subjectId('path', server, pathNames.get(target) ?? `to port ${port}`);
     if (isPortFault(target)) return { ...target, place: 'port', about };
-    if (working.length === 0) return { ...target, place: failing.length > 1 ? 'server' : 'unknown', about };
+    if (working.length === 0)
+      return { ...target, place: failing.length > 1 && !hasLateClients ? 'server' : 'unknown', about };
     return { ...target, place: failing.length > 1 ? 'path' : 'client', about };
   });
 }

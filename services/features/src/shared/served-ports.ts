@@ -62,7 +62,7 @@ export interface ServedPorts {
   readonly shortClients: readonly ShortClient[];
   readonly matches: readonly Match[];
   readonly stalls: readonly Stall[];
-  /** The ports that hung until a restart of their service, and have had no client since. */
+  /** The ports that hung, and have not been seen to serve a client since. */
   readonly untested: readonly number[];
 }
 

@@ -25,7 +25,7 @@ export interface Objection extends Exception<Candidate> {
 
 /** A series of planned stops takes over one victim for at most this long, so that the series cannot hide an outage. */
 const maxPlannedStopsMs = 5 * 60_000;
-/** The outage of an unreliable service is dated too early if a few of its scattered failures precede the outage. */
+/** Allow this much more for a cause, because scattered failures just before an outage move the start of that outage. */
 const scatteredFailuresMs = 15_000;
 
 /** The cases in which a victim that has worked since a fault began may still be the victim of that fault. */

@@ -134,7 +134,7 @@ function absentEndOfPath(
   return subject.nodes.every(isAbsent) ? subject.nodes[0] : undefined;
 }
 
-/** A hung service that is restarted while it has no clients looks the same whether it answers or hangs again. */
+/** Returns true for the hang of a port that has had no client since, so that nobody knows whether the port answers. */
 function isOfUntestedPort({ cause, node, about }: Finding, record: NonNullable<Observation['record']>): boolean {
   const untested = cause === 'port-stalled' ? (record(servedPortsKind, node)?.untested ?? []) : [];
   return untested.some((port) => about === subjectId('port', node, String(port)));
