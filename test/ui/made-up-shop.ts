@@ -14,7 +14,7 @@ import { type Vote, votesKind } from '../../services/features/src/checks/record.
 import { clusterHealthKind, clusterParts } from '../../services/features/src/cluster-health/record.js';
 import { expectationsKind } from '../../services/features/src/expectations/record.js';
 import { longSpans, monthKind } from '../../services/features/src/history/long/record.js';
-import { dependenciesKind, type Use } from '../../services/features/src/dependencies/record.js';
+import { dependenciesKind, type Use } from '../../services/features/src/shared/used-ports.js';
 import { portUnitsKind, suspicionsKind } from '../../services/features/src/expectations/evidence.js';
 import { workloadsKind } from '../../services/features/src/shared/kubernetes/workloads-record.js';
 import { servedPortsKind, tagOf } from '../../services/features/src/shared/served-ports.js';

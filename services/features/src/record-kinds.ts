@@ -5,7 +5,7 @@ export { rulesKind } from './base/conditions/rules-record.js';
 export { withdrawalsKind } from './base/conditions/withdrawals.js';
 export { consumersKind } from './consumers/record.js';
 export { containersKind } from './containers/record.js';
-export { dependenciesKind } from './dependencies/record.js';
+export { dependenciesKind } from './shared/used-ports.js';
 export { clientTraitsKind } from './dependencies/traits.js';
 export { blindSpotsKind } from './shared/blind-spots.js';
 export { localServicesKind } from './shared/local-services.js';

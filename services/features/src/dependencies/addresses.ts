@@ -12,7 +12,7 @@ import { isLoopback } from '../shared/machine/connections.js';
 import { type Match, tagOf } from '../shared/served-ports.js';
 import type { Edge } from './edges.js';
 import { type Flow } from './flows.js';
-import { type Dependencies, dependencyLimits, type Hint } from './record.js';
+import { type Dependencies, dependencyLimits, type Hint } from '../shared/used-ports.js';
 
 const maxAddresses = 4_096;
 /** Linux takes a client's port from the even numbers of its ephemeral range. */

@@ -2,7 +2,7 @@
 import type { Machine } from '../shared/machine/machine.js';
 import { publicUnitName, purposeOf } from '../shared/machine/unit-names.js';
 import { type Edge, isEarned } from './edges.js';
-import { dependencyLimits } from './record.js';
+import { dependencyLimits } from '../shared/used-ports.js';
 import { readOwnedSockets } from './ss.js';
 
 /** A short connection is rarely open when `ss` runs, so a new edge is looked up in several scans. */

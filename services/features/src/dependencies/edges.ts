@@ -6,7 +6,7 @@ import type { NodeId } from '@starling/gossip/format';
 import { tagOf } from '../shared/served-ports.js';
 import { Sustained } from '../shared/sustained.js';
 import { areNearPorts } from './pools.js';
-import { byUrgency, dependencyLimits, urgency, type Use, type UseState } from './record.js';
+import { byUrgency, dependencyLimits, urgency, type Use, type UseState } from '../shared/used-ports.js';
 import { haveRefusalsRisen, isProbeDue, type RefusalCounts } from './refusals.js';
 import { evidenceOf, freshMs, isInUse, renewedPortsOf, type Sighting } from './sightings.js';
 import type { PortMove } from './traits.js';

@@ -17,7 +17,7 @@ import { serviceReportsKind } from '../shared/service-reports.js';
 import { sshPort } from './flows.js';
 import { hasPortlessService, isContainerOwner, isPortlessService, localNeedsOf } from './local-needs.js';
 import { isDataStorePort, isSameUse, isWatcher, isWorking, type Member, Pools, unitsOf, unnamedUnit } from './pools.js';
-import { dependenciesKind, isFailing, type Use } from './record.js';
+import { dependenciesKind, isFailing, type Use } from '../shared/used-ports.js';
 import { type FailingTarget, failingTargets } from './targets.js';
 import { clientTraitsKind, namesClients } from './traits.js';
 

@@ -36,7 +36,7 @@ import type { Ends, NamedScan, Scan } from './learner.js';
 import { OwnConnections } from './own-connections.js';
 import { isDataStorePort } from './pools.js';
 import { PortJudge } from './ports.js';
-import { type Dependencies, dependenciesKind, isFailing } from './record.js';
+import { type Dependencies, dependenciesKind, isFailing } from '../shared/used-ports.js';
 import { probeServers } from './refusals.js';
 import { readSilence } from './ss.js';
 

@@ -20,7 +20,7 @@ import {
   type Pace,
   type Scan,
 } from './learner.js';
-import type { Use } from './record.js';
+import type { Use } from '../shared/used-ports.js';
 import { proxyUserIn, withoutProxy } from './sidecars.js';
 
 export interface NamespaceSource {

@@ -20,7 +20,7 @@ import { fittingItems } from '../shared/record-room.js';
 import { NamespaceOwners, type NamespaceSource } from './namespaces.js';
 import { followShortCalls } from './pod-short-calls.js';
 import { isWatcher } from './pools.js';
-import { byUrgency } from './record.js';
+import { byUrgency } from '../shared/used-ports.js';
 import { ServiceNames } from './service-names.js';
 import { namespaceEdgesFile } from './stored.js';
 

@@ -7,7 +7,7 @@ import type { NodeId } from '@starling/gossip/format';
 import type { FinderView } from '../finder.js';
 import { serviceNameOf } from '../shared/machine/unit-names.js';
 import { type NodeTag, type ServedPort, servedPortsKind, tagOf } from '../shared/served-ports.js';
-import { dependenciesKind, isFailing, type Use } from './record.js';
+import { dependenciesKind, isFailing, type Use } from '../shared/used-ports.js';
 import { clientTraitsKind, type PortMove } from './traits.js';
 
 /** The unit without a name stands for the programs of a machine whose units the kernel has not named. */

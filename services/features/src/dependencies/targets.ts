@@ -6,7 +6,7 @@ import { togetherMs } from '../shared/began-together.js';
 import { type ServedPort, servedPortsKind } from '../shared/served-ports.js';
 import { patienceMsWith } from '../shared/stalls.js';
 import { isWatcher, Pools, unitsOf } from './pools.js';
-import { dependenciesKind, isFailing, type Use } from './record.js';
+import { dependenciesKind, isFailing, type Use } from '../shared/used-ports.js';
 
 export interface ClientUse extends Use {
   readonly client: NodeId;

@@ -12,7 +12,7 @@ import { TaskGroup } from '../shared/scheduler.js';
 import { servedPortsKind, tagOf } from '../shared/served-ports.js';
 import { MemoryDirectory, VirtualTime } from '../shared/virtual-time.fixture.js';
 import { dependenciesFeature } from './node.js';
-import { dependenciesKind } from './record.js';
+import { dependenciesKind } from '../shared/used-ports.js';
 
 export interface Socket {
   readonly localPort: number;

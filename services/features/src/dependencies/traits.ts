@@ -4,7 +4,7 @@ import type { FinderView } from '../finder.js';
 import type { RecordKind } from '../record-kind.js';
 import { codecOf, field } from '../shared/fields.js';
 import { portField } from '../shared/served-ports.js';
-import { dependenciesKind } from './record.js';
+import { dependenciesKind } from '../shared/used-ports.js';
 
 /** A client has moved from one port of a server to another port, as in a blue/green deployment. */
 export interface PortMove {

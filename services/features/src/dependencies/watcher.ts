@@ -12,7 +12,7 @@ import type { Edge } from './edges.js';
 import type { HostEnds } from './host-ends.js';
 import { Learner, learnerLimits, type Pace } from './learner.js';
 import type { OwnerEdges } from './namespaces.js';
-import { byUrgency, dependenciesKind, dependencyLimits, isFailing, type Use } from './record.js';
+import { byUrgency, dependenciesKind, dependencyLimits, isFailing, type Use } from '../shared/used-ports.js';
 import { clientTraitsKind } from './traits.js';
 
 const { tickMs } = learnerLimits;

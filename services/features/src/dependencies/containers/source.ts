@@ -12,7 +12,7 @@ import { tagOf } from '../../shared/served-ports.js';
 import { unixPort } from '../../shared/service-reports.js';
 import type { ServerState } from '../edges.js';
 import type { NamespaceSource, OwnerEdges } from '../namespaces.js';
-import { byUrgency, isFailing, type Use } from '../record.js';
+import { byUrgency, isFailing, type Use } from '../../shared/used-ports.js';
 import type { ContainerLink } from './links.js';
 
 export interface Servers {

@@ -1,7 +1,7 @@
 /** The record in which a machine lists the ports that it uses, by node and never by address (PROTOCOL 4.24). */
 import type { RecordKind } from '../record-kind.js';
-import { codecOf, field } from '../shared/fields.js';
-import { type NodeTag, portField, tagField } from '../shared/served-ports.js';
+import { codecOf, field } from './fields.js';
+import { type NodeTag, portField, tagField } from './served-ports.js';
 
 /**
  * - `working`: the client has used the service in the last minutes.
