@@ -86,21 +86,52 @@ it.each([
   expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(expected)]);
 });
 
-it.each(['db-1', 'app-1'])('a blocked port is not resolved by the death of %s', async (name) => {
+async function blockDatabase(clients = ['app-1'], servers = ['db-1']) {
+  const calls = servers.map((name) => `${name}:5432`);
   const fleet = await Fleet.start({
-    warmUp: '4m',
+    warmUp: '6m',
     machines: [
       { name: 'watcher', isSender: true },
-      { name: 'app-1', services: [{ ...application, calls: ['db-1:5432'] }] },
-      { name: 'db-1', services: [postgresql] },
+      ...clients.map((name) => ({ name, services: [{ ...application, calls }] })),
+      ...servers.map((name) => ({ name, services: [{ ...postgresql, startup: '70s' }] })),
     ],
   });
-  fleet.network.impair({ to: ['db-1'], port: 5_432 });
+  const repair = fleet.network.impair({ to: servers, port: 5_432 });
   await fleet.run('3m');
-  expect(fleet.takeTexts().join(), fleet.describe()).toContain('app-1 cannot reach port 5432');
-  fleet.machine(name).cutPower();
+  expect(fleet.takeTexts().join(), fleet.describe()).toContain('cannot reach port 5432');
+  return { fleet, repair };
+}
+
+it.each([
+  ['its server', ['db-1'], ['app-1'], ['db-1']],
+  ['its client', ['app-1'], ['app-1'], ['db-1']],
+  ['all its clients', ['app-1', 'app-2'], ['app-1', 'app-2'], ['db-1']],
+  ['all the servers of its client', ['db-1', 'db-2'], ['app-1'], ['db-1', 'db-2']],
+])('a blocked port is not resolved by the death of %s', async (_, dying, clients, servers) => {
+  const { fleet } = await blockDatabase(clients, servers);
+  for (const name of dying) fleet.machine(name).cutPower();
   await fleet.run('3m');
-  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(`^Critical: ${name} is missing`)]);
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([expect.stringMatching(/^Critical: .* missing/)]);
+  for (const name of dying) fleet.machine(name).boot();
+  await fleet.run('8m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([
+    expect.stringMatching(/^Resolved: (?!.*could not reach).* was missing/s),
+    expect.stringMatching(/^Critical: .*cannot reach port 5432/),
+  ]);
+});
+
+it.each([
+  ['a reboot of its server', (fleet) => fleet.machine('db-1').reboot('90s')],
+  ['a reboot of its client', (fleet) => fleet.machine('app-1').reboot('90s')],
+  ['a restart of its service', (fleet) => fleet.machine('db-1').service(postgresql.name).restart()],
+])('a blocked port is not resolved by %s, but by its repair', async (_, act) => {
+  const { fleet, repair } = await blockDatabase();
+  act(fleet);
+  await fleet.run('8m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
+  repair();
+  await fleet.run('5m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
 });
 
 it('a locked database is not resolved by a restart of the nodes, but by the recovery of the shop', async () => {

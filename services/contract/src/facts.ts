@@ -21,6 +21,9 @@ export interface Facts {
   readonly reason?: string;
   /** How the attempts to reach a server have failed. */
   readonly attempts?: 'refused' | 'unanswered';
+  /** How many machines fail to reach a port, and how many other machines reach that port. */
+  readonly failingClients?: number;
+  readonly workingClients?: number;
   /** Set if nobody knows which program has made the failed attempts. */
   readonly clients?: 'unknown';
   /** The name by which people know a service, such as `postgresql`. */

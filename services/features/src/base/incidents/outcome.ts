@@ -3,8 +3,9 @@ import { factsOf, type Finding, groupBy, type NodeStatus } from '@starling/contr
 import { kindOf, isAbsence } from '../../finding-kinds.js';
 import type { NetworkSnapshot } from '../../finder.js';
 import { watchOfWorkload } from '../../shared/kubernetes/watched-workloads.js';
-import { servedPortsKind } from '../../shared/served-ports.js';
+import { servedPortsKind, tagOf } from '../../shared/served-ports.js';
 import { serviceReportsKind } from '../../shared/service-reports.js';
+import { dependenciesKind, isFailing, type Use } from '../../shared/used-ports.js';
 import { withdrawalOf, withdrawalsKind } from '../conditions/withdrawals.js';
 import { isOfMostMachines } from '../graph/most-machines.js';
 import { parseSubject, subjectId } from '../graph/subject.js';
@@ -73,9 +74,13 @@ export function verdictsIn(
       const isExpectedAbsence = isAbsence(vanished) && nodes[0]?.state !== 'suspect';
       return isExpectedAbsence ? { state: 'ended', outcome: 'removed' } : { state: 'unknown' };
     }
-    const absentEnd = absentEndOfPath(vanished, nodeOf);
-    if (absentEnd !== undefined) {
-      const absence = presentByNode.get(absentEnd)?.find(isAbsence);
+    const unprovenEnds = unprovenEndsOf(vanished, view);
+    if (unprovenEnds.length > 0) {
+      if (unprovenEnds.every(isRemoved)) return { state: 'ended', outcome: 'removed' };
+      const absence = unprovenEnds
+        .filter(isAbsent)
+        .flatMap((end) => presentByNode.get(end.id) ?? [])
+        .find(isAbsence);
       return absence === undefined ? { state: 'unknown' } : { state: 'inhibited', byKey: absence.key };
     }
     if (isAbsence(vanished) && hasNoNewRecord(vanished, nodes[0])) return { state: 'unknown' };
@@ -121,17 +126,33 @@ function verdictOnHang(
   return isStillStuck || node?.state !== 'alive' ? { state: 'unknown' } : undefined;
 }
 
-/** Returns the server or the client of a failing path if its absence, and not a recovery, has ended the finding. */
-function absentEndOfPath(
-  { cause, about = '', subject }: Finding,
-  nodeOf: (id: string) => NodeStatus | undefined,
-): string | undefined {
-  if (cause !== 'dependency-unreachable') return undefined;
-  const isAbsent = (id: string): boolean =>
-    !isRemoved(nodeOf(id)) && ['failed', 'left'].includes(nodeOf(id)?.state ?? '');
-  const { node } = parseSubject(about);
-  if (isAbsent(node)) return node;
-  return subject.nodes.every(isAbsent) ? subject.nodes[0] : undefined;
+/**
+ * The finding about a path leaves out absent machines, and the clients that may not yet have noticed the return of a port.
+ * Returns the machines that prevent a good observation of such a path: its absent server, or the clients that still fail.
+ */
+function unprovenEndsOf(path: Finding, { nodes, record }: Required<NetworkSnapshot>): NodeStatus[] {
+  if (path.cause !== 'dependency-unreachable') return [];
+  const { port, failingClients = 1, workingClients = 0 } = factsOf(path);
+  const tag = path.id.split(':')[1];
+  const server = nodes.find(({ id }) => tagOf(id) === tag);
+  if (server !== undefined && isAbsent(server)) return [server];
+  const clientsWith = (matches: (use: Use) => boolean): NodeStatus[] =>
+    nodes.filter(({ id }) =>
+      record(dependenciesKind, id)?.uses.some(
+        (use) => (use.server ?? 'outside') === tag && use.port === port && matches(use),
+      ),
+    );
+  const failing = clientsWith(isFailing);
+  if (!failing.every(isAbsent)) return failing.filter((client) => !isAbsent(client));
+  // The last record of an absent client may be old, so that record does not count if another client has recovered.
+  const working = clientsWith(({ state }) => state === 'working').filter(
+    (client) => client !== server && !isAbsent(client),
+  );
+  return failing.length >= failingClients && working.length <= workingClients ? failing : [];
+}
+
+function isAbsent({ state }: NodeStatus): boolean {
+  return state === 'failed' || state === 'left';
 }
 
 /** Returns true for the hang of a port that has had no client since, so that nobody knows whether the port answers. */
