@@ -254,10 +254,13 @@ export class Traffic {
       return waits.map((wait) => ({ ...socket(wait, states.established), info: wait.serverInfo, isLate: true }));
     const hungMs = outcome === 'hung' ? this.#fleet.nowMs - sinceMs : 0;
     const waiting = outcome === 'hung' ? { receiveQueue: 40 } : {};
+    // The kernel accepts the connections of a client that starts during a hang, but the server never answers them.
+    const sent =
+      outcome === 'hung' && stream.servedAtMs === Number.NEGATIVE_INFINITY ? '' : 'bytes_sent:900 bytes_acked:900 ';
     const sockets: TcpSocket[] = pool.map((connection) => ({
       ...socket(connection, states.established),
       ...waiting,
-      info: `bytes_sent:900 bytes_acked:900 bytes_received:800 lastsnd:${hungMs + 500} lastrcv:${hungMs}`,
+      info: `${sent}bytes_received:800 lastsnd:${hungMs + 500} lastrcv:${hungMs}`,
     }));
     // Each client of a hung server gives up after a while, and the server never closes its end.
     for (let i = 0; style !== 'pooled' && i < Math.min(500, hungMs / requestEveryMs); i++) {
