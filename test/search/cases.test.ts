@@ -318,3 +318,16 @@ it('a queue that is stopped right after the node of its unchecked worker has res
   });
   expect(texts).toEqual([expect.stringMatching(/^Critical: queue on host-1 was stopped/)]);
 });
+
+it('a database that has failed over is not blamed for later scattered failures', async () => {
+  const texts = await expectRightAnswers({
+    seed: 160_414,
+    parts: ['pooler', 'replica', 'blue-green', 'script', 'background-resets'],
+    steps: [
+      { at: 31, act: 'failover', on: 'host-3/postgresql' },
+      { at: 97, act: 'bad-release', on: 'host-3/app', until: 252 },
+    ],
+    end: 462,
+  });
+  expect(texts).toContainEqual(expect.stringContaining('shop is unreliable'));
+});

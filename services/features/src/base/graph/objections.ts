@@ -201,10 +201,14 @@ function hasWorkedSince(candidate: Candidate): boolean {
   return workedAtMs > harmDeadlineMs && findException(harmDespiteWork, candidate, context.exceptions) === undefined;
 }
 
-/** Returns how long a victim may have failed unnoticed. That time is short for a full disk, which harms at once. */
-function noticeTimeOf({ victim, cause }: Candidate): number {
+/**
+ * Returns how long a victim may have failed unnoticed. That time is short for the faults that harm at once or never: a full
+ * disk, and a dead server of a pool that its clients may have left.
+ */
+function noticeTimeOf({ victim, cause, isAssumed, isPartial }: Candidate): number {
   const noticeMs = victim.kind.noticeMs ?? datingLagOf(victim);
-  return isFullDisk(cause) && victim.kind.isHarm === true ? Math.min(noticeMs, datingLags.outageMs) : noticeMs;
+  const harmsAtOnce = isFullDisk(cause) || (cause.kind.effect === 'stops' && isAssumed === true && isPartial === true);
+  return harmsAtOnce && victim.kind.isHarm === true ? Math.min(noticeMs, datingLags.outageMs) : noticeMs;
 }
 
 /** Returns true if the fault began after the victim, even if the fault was dated late. */
