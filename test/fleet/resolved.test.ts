@@ -93,7 +93,7 @@ async function blockDatabase(clients = ['app-1'], servers = ['db-1']) {
     machines: [
       { name: 'watcher', isSender: true },
       ...clients.map((name) => ({ name, services: [{ ...application, calls }] })),
-      ...servers.map((name) => ({ name, services: [{ ...postgresql, startup: '70s' }] })),
+      ...servers.map((name) => ({ name, services: [{ ...postgresql, startup: '70s' as const }] })),
     ],
   });
   const repair = fleet.network.impair({ to: servers, port: 5_432 });
@@ -121,9 +121,9 @@ it.each([
 });
 
 it.each([
-  ['a reboot of its server', (fleet) => fleet.machine('db-1').reboot('90s')],
-  ['a reboot of its client', (fleet) => fleet.machine('app-1').reboot('90s')],
-  ['a restart of its service', (fleet) => fleet.machine('db-1').service(postgresql.name).restart()],
+  ['a reboot of its server', (fleet: Fleet) => fleet.machine('db-1').reboot('90s')],
+  ['a reboot of its client', (fleet: Fleet) => fleet.machine('app-1').reboot('90s')],
+  ['a restart of its service', (fleet: Fleet) => fleet.machine('db-1').service(postgresql.name).restart()],
 ])('a blocked port is not resolved by %s, but by its repair', async (_, act) => {
   const { fleet, repair } = await blockDatabase();
   act(fleet);
