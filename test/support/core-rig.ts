@@ -4,6 +4,7 @@
  */
 import {
   type BundleRecord,
+  type Compression,
   type ConnectionId,
   createEngine,
   type BundleReference,
@@ -52,6 +53,7 @@ export interface RigOptions {
   readonly understoodKinds?: readonly number[];
   readonly capabilities?: readonly string[];
   readonly isIdleEnabled?: boolean;
+  readonly compression?: Compression;
 }
 
 type Sent = { readonly connection: ConnectionId; readonly channel: 'datagram' | 'stream'; readonly bytes: Uint8Array };
@@ -97,6 +99,7 @@ export class CoreRig {
       understoodKinds: options.understoodKinds ?? [],
       capabilities: options.capabilities ?? [],
       isIdleEnabled: options.isIdleEnabled ?? false,
+      compression: options.compression,
       random: seededRandom(options.seed ?? 1),
     });
     this.feed({ type: 'started' });

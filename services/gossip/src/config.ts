@@ -1,6 +1,7 @@
 /** What the driver configures. Values that nobody needs to change are in limits.ts. */
 import type { Allocator } from './format/allocator.js';
 import type { NodeId } from './format/bytes.js';
+import type { Compression } from './format/compression.js';
 import type { Descriptor } from './format/descriptor.js';
 import type { Address } from './format/message.js';
 
@@ -34,6 +35,8 @@ export interface EngineConfig {
   readonly understoodKinds?: readonly number[];
   /** Names of behaviours of the application that the node announces, each of at most 64 bytes. */
   readonly capabilities?: readonly string[];
+  /** Without this function pair, the node neither sends nor reads compressed messages (PROTOCOL 7.1). */
+  readonly compression?: Compression | undefined;
   /** With the same seed and the same inputs, an engine gives the same outputs. */
   readonly random: Random;
   /** By default each engine has its own. */

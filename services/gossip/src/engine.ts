@@ -18,6 +18,7 @@ import type { EngineStatistics } from './engine-statistics.js';
 import type { NodeId } from './format/bytes.js';
 import { kinds } from './format/bundle.js';
 import { decodeMessage, isUnknownMessage } from './format/codec.js';
+import { expandMessage } from './format/compression.js';
 import type { Message, Push } from './format/message.js';
 import type { Input, Now, RememberedPeer, RevokedIds } from './input.js';
 import { ConnectionManager, peerCloseCodes } from './membership/connection-manager.js';
@@ -354,16 +355,18 @@ class GossipEngine implements Engine {
       this.#watchedNodes.planRequest();
   }
 
-  #onMessage({ connection, bytes }: Extract<Input, { type: 'message-received' }>): void {
+  #onMessage({ connection, bytes: received }: Extract<Input, { type: 'message-received' }>): void {
     const peer = this.#context.peers.get(connection);
     if (peer === undefined) return;
+    const bytes = expandMessage(received, this.#context.config.compression);
+    if (bytes === null) return this.#connections.refuse(peer, 'malformed message');
     const message = decodeMessage(bytes);
     if (message === null && !isUnknownMessage(bytes)) return this.#connections.refuse(peer, 'malformed message');
     this.#context.emit({
       type: 'message-counted',
       direction: 'received',
       kind: message?.type ?? 'unknown',
-      bytes: bytes.length,
+      bytes: received.length,
       bundles: message?.type === 'push' ? message.bundles.length : 0,
     });
     if (message === null) return;

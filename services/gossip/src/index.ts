@@ -3,6 +3,7 @@ export * from './format/index.js';
 export type * from './input.js';
 export type * from './output.js';
 export type * from './config.js';
+export type { Compression } from './format/compression.js';
 export { createEngine, type Engine, type Wakeup } from './engine.js';
 export type { EngineStatistics } from './engine-statistics.js';
 export type { Capability } from './state/capabilities.js';

@@ -115,6 +115,10 @@ export const limits = {
   /** Above `datagramBacklogBytes` for one peer, bundles are sent on streams of this size. */
   streamBatchBytes: 32_768,
   datagramBacklogBytes: 12_000,
+  /** An eager push is compressed if it has a bundle of this size. A smaller bundle fits in one packet anyway. */
+  minCompressedBundleBytes: 1_200,
+  /** A compressed message may expand to this many times its size, so that few bytes cannot cause much work. */
+  maxCompressionRatio: 32,
   /** Hop counts are capped at this value. */
   maxHops: 64,
   /** Ages are capped at this value, which is beyond `failedRetentionMs`. */

@@ -4,7 +4,9 @@
  * memory and gets fresh records.
  */
 import { kinds } from '../format/bundle.js';
+import { protocolCapabilities } from '../format/capabilities.js';
 import { encodeMessage, pushOverheadBytes, relayedBundleOverheadBytes } from '../format/codec.js';
+import { compressMessage } from '../format/compression.js';
 import type { Message, Push, RelayedBundle } from '../format/message.js';
 import { limits } from '../limits.js';
 import type { Context } from '../state/context.js';
@@ -27,10 +29,11 @@ export class Outbox {
 
   /** `best-effort` sends a datagram if the message fits in one; otherwise it is a stream. */
   send(peer: PeerConnection, message: Message, delivery: 'reliable' | 'best-effort' = 'reliable'): void {
-    const bytes = encodeMessage(message, this.#context.allocator);
-    const channel = delivery === 'best-effort' && bytes.length <= peer.maxDatagramBytes ? 'datagram' : 'stream';
+    const encoded = encodeMessage(message, this.#context.allocator);
+    const channel = delivery === 'best-effort' && encoded.length <= peer.maxDatagramBytes ? 'datagram' : 'stream';
     if (peer.queuedMessages.length >= limits.maxWaitingMessages)
       return this.#context.reportLimitReached('maxWaitingMessages');
+    const bytes = this.#compressIfLarge(peer, message, encoded);
     peer.queuedMessages.push({ channel, bytes });
     this.#context.emit({
       type: 'message-counted',
@@ -40,6 +43,16 @@ export class Outbox {
       bundles: message.type === 'push' ? message.bundles.length : 0,
     });
     this.#drain(peer);
+  }
+
+  #compressIfLarge(peer: PeerConnection, message: Message, encoded: Uint8Array): Uint8Array {
+    const { config, capabilities, isIdle } = this.#context;
+    if (config.compression === undefined || message.type !== 'push') return encoded;
+    // In a large network, which is never idle, CPU time limits a join, and its bytes do not.
+    if (message.path !== 'eager' && !isIdle) return encoded;
+    const isLarge = message.bundles.some(({ bytes }) => bytes.length >= limits.minCompressedBundleBytes);
+    if (!isLarge || !capabilities.peerHas(peer, protocolCapabilities.deflate)) return encoded;
+    return compressMessage(encoded, config.compression);
   }
 
   /** Queues a bundle, and drops queued ones that it supersedes. */

@@ -31,6 +31,8 @@ export const protocolCapabilities = {
   sparse: 'sparse',
   /** The node reads and relays joins that name the member that should dial (PROTOCOL 6.15). */
   namedDiallers: 'named-diallers',
+  /** The node reads compressed messages (PROTOCOL 7.1). */
+  deflate: 'deflate',
 } as const;
 
 const maxNameBytes = 64;

@@ -24,11 +24,12 @@ const protocolKinds: readonly number[] = [
 ];
 
 export function ownCapabilities(
-  { understoodKinds = [], capabilities = [], isIdleEnabled }: EngineConfig,
+  { understoodKinds = [], capabilities = [], isIdleEnabled, compression }: EngineConfig,
   isScraped: boolean,
 ): Capabilities {
   const names = Object.values(protocolCapabilities)
     .filter((name) => isIdleEnabled === true || name !== protocolCapabilities.idle)
+    .filter((name) => compression !== undefined || name !== protocolCapabilities.deflate)
     .filter((name) => !isScraped || name !== protocolCapabilities.sparse);
   return {
     kinds: [...protocolKinds, ...understoodKinds],

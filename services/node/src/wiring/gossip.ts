@@ -8,6 +8,7 @@ import { AdvertisedAddress } from '../discovery/advertised-address.js';
 import { openDiscovery, seedAddressesFile } from '../discovery/discovery.js';
 import { PeerAddresses, peerAddressesFile } from '../discovery/peer-addresses.js';
 import { Driver, type DriverOptions } from '../driver/driver.js';
+import { zlibCompression } from '../driver/zlib-compression.js';
 import { StartError } from '../errors.js';
 import type { Kubernetes } from '../kubernetes/kubernetes.js';
 import { EventLog, logKeyUse } from '../metrics/event-log.js';
@@ -180,6 +181,7 @@ function createNodeEngine(
     sampleIntervalMs,
     isIdleEnabled,
     connections,
+    compression: zlibCompression,
     random,
   });
 }

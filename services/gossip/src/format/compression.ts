@@ -1,0 +1,31 @@
+/**
+ * Compressed messages (PROTOCOL 7.1). A record is always published whole, and the long lists of an outage repeat the same
+ * names and results in every entry.
+ */
+import { limits } from '../limits.js';
+import { Writer } from './writer.js';
+
+/** Raw DEFLATE (RFC 1951), which the driver supplies. */
+export interface Compression {
+  deflate(bytes: Uint8Array): Uint8Array;
+  /** Returns null if the bytes are invalid, or if they expand to more than `maxBytes`. Must not throw. */
+  inflate(bytes: Uint8Array, maxBytes: number): Uint8Array | null;
+}
+
+const compressedCode = 17;
+
+/** Returns the message unchanged if it would not get shorter, or if the receiver would refuse to expand it. */
+export function compressMessage(message: Uint8Array, compression: Compression): Uint8Array {
+  const compressed = new Writer().u8(compressedCode).bytes(compression.deflate(message)).finish();
+  return compressed.length < message.length && message.length <= maxExpandedBytes(compressed) ? compressed : message;
+}
+
+/** Returns the message inside a compressed message, any other message unchanged, and null for invalid bytes. */
+export function expandMessage(message: Uint8Array, compression: Compression | undefined): Uint8Array | null {
+  if (message[0] !== compressedCode || compression === undefined) return message;
+  return compression.inflate(message.subarray(1), maxExpandedBytes(message));
+}
+
+function maxExpandedBytes(compressed: Uint8Array): number {
+  return Math.min(limits.maxMessageBytes, limits.maxCompressionRatio * compressed.length);
+}
