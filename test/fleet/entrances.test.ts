@@ -1,5 +1,7 @@
 /** Harm to visitors is seen without a check, with all default times, and ordinary work on entrances stays silent. */
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { votesKind } from '../../services/features/src/traffic/checks/record.js';
+import { Driver } from '../../services/node/src/driver/driver.js';
 import { isThorough } from '../support/repetitions.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import { RecordedEngine } from './rig/docker.js';
@@ -117,6 +119,30 @@ describe('on Kubernetes', () => {
     await expectTexts(fleet, '2m');
     const requests = fleet.probes.filter(({ atMs, request }) => atMs > startMs + 60_000 && request.headers?.['host']);
     expect(requests.length).toBeLessThan(4 * 60);
+  });
+
+  it('further failures behind a dead controller wake no other node, and the recovery does', async () => {
+    const cluster = await startBlogs(({ ingress }) => {
+      for (let i = 0; i < 20; i++) ingress.sites.set(`site-${i}.example`, { service: 'wiki/app' });
+    });
+    const { fleet } = cluster;
+    const countDown = async () => (await fleet.api('listChecks')).checks.filter(({ state }) => state === 'down').length;
+    const refused = { outcome: 'refused', status: 0, durationMs: 1, certificate: null } as const;
+    const refusal = vi.spyOn(cluster.ingress, 'answer').mockReturnValue(refused);
+    await fleet.until(() => fleet.findings().some(({ cause }) => cause === 'controller-unreachable'));
+    await fleet.run('3s');
+    expect(await countDown()).toBeLessThan(22);
+    const feed = vi.spyOn(Driver.prototype, 'feed');
+    onTestFinished(() => feed.mockRestore());
+    const hasUrgentVotes = () =>
+      feed.mock.calls
+        .flatMap(([input]) => (input.type === 'records-submitted' ? input.records : []))
+        .some(({ kind, isUrgent }) => kind === votesKind.number && isUrgent);
+    await fleet.run('90s');
+    expect([await countDown(), hasUrgentVotes()]).toEqual([22, false]);
+    refusal.mockRestore();
+    await fleet.run('1m');
+    expect(hasUrgentVotes()).toBe(true);
   });
 
   it.runIf(isThorough)('a dead controller with more entrances than a record lists is one message', async () => {

@@ -21,6 +21,7 @@ export function reportHandlersOf(
     state: (declaration) => openState(declaration, file, scheduler),
     past: {
       logged: () => findings.log.incidents,
+      findings: () => findings.last,
       graph: () => findings.lastGraph,
       incidents: () => state.incidents(findings.incidents()),
       history: (range, only) => state.history(range, only),

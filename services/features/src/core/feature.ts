@@ -230,6 +230,8 @@ export interface KnownNetwork {
 export interface KnownPast {
   /** Returns the incident log, as of the last computation of the findings. */
   logged(): readonly LoggedIncident[];
+  /** Returns the findings of their last computation. */
+  findings(): readonly Finding[];
   /** Returns the graph of the last computation of the findings. */
   graph(): Graph;
   /** Returns the incident log, merged with the incidents in the signed histories of all nodes. This is costly. */

@@ -162,6 +162,11 @@ export class Findings {
     return this.#graph;
   }
 
+  /** The findings of the last computation. Reading them causes no computation. */
+  get last(): readonly Finding[] {
+    return this.#computed;
+  }
+
   /** The graph of the last computation. Reading it causes no computation. */
   get lastGraph(): Graph {
     return this.#graph;
@@ -191,7 +196,7 @@ export class Findings {
       results.push(runFinders([finder], view));
       yield;
     }
-    const found = withOwners(sortFindings(results.flat()), view);
+    const found = sortFindings(results.flat());
     const now = this.#view.now();
     const graph = new Graph(
       view,
@@ -203,7 +208,9 @@ export class Findings {
           reviewStage === stage && review ? review(findings, view, graph) : findings,
         given,
       );
-    const reviewed = this.log.withFixedStarts(review('merge', review('filter', found)), now);
+    // A filter may set hundreds of findings aside, whose owners nobody needs.
+    const filtered = withOwners(review('filter', found), view);
+    const reviewed = this.log.withFixedStarts(review('merge', filtered), now);
     yield;
     let silencedKeys: ReadonlySet<string> | undefined;
     const findSilenced = (): string[] =>
@@ -232,11 +239,16 @@ export class Findings {
     const listed = (this.#listed = new Map(findings.map((finding) => [finding.key, finding])));
     // A planned stop that has lost its victims is over, whereas other findings that were set aside may return.
     const setAside = found.filter(({ key, suspicion }) => !listed.has(key) && suspicion !== 'planned');
+    // The tracker opens a problem for each of these conditions, and a silence may select that problem by its owner.
+    const hiddenConditions = withOwners(
+      setAside.filter(({ isCondition }) => isCondition),
+      view,
+    );
     const problems = this.#tracker.update(
       {
         ...view,
         findings,
-        inhibited: [...setAside, ...grouping.inhibited],
+        inhibited: [...hiddenConditions, ...setAside.filter(({ isCondition }) => !isCondition), ...grouping.inhibited],
         ofAbsentNodes: conditionsOfAbsentNodes(view),
         policy: watchedChecksOf(this.#features.find(({ policy }) => policy)?.policy?.(), view),
         withSilences: (hidden) => review('silence', hidden),

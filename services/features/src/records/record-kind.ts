@@ -33,7 +33,7 @@ export interface RecordKind<Value = unknown> {
    */
   readonly examples: readonly Value[];
   /** Returns true if the value is evidence of a fault. Every node then computes its findings within about a second. */
-  showsFault?(value: Value): boolean;
+  showsFault?(value: Value, isUrgent: boolean): boolean;
   encode(value: Value): Uint8Array;
   /** Returns null for invalid bytes, and never throws. Ignores bytes after the last known field (PROTOCOL 4.13). */
   decode(payload: Uint8Array): Value | null;

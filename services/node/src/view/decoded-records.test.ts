@@ -18,3 +18,10 @@ it('shares the value of equal records, and follows each new, dropped or forgotte
   records.forget('b');
   expect(records.read(restartsKind, 'b')).toBeUndefined();
 });
+
+it('gives a reader the value that was decoded when the record arrived', () => {
+  const payload = restartsKind.encode([{ atMs: 1_000, isAfterCrash: true, isAfterBoot: false }]);
+  const records = new DecodedRecords(() => payload);
+  records.onRecord('a', restartsKind.number);
+  expect(records.decode(restartsKind, payload)).toBe(records.read(restartsKind, 'a'));
+});

@@ -35,6 +35,12 @@ export class DecodedRecords {
     for (const { byNode } of this.#kinds.values()) byNode.delete(node);
   }
 
+  /** Decodes a new record, and keeps the value for the next reader. Returns null if the record is unreadable. */
+  decode<Value>(kind: RecordKind<Value>, payload: Uint8Array): Value | null {
+    const known = this.#kinds.get(kind.number)?.byPayload;
+    return known === undefined ? kind.decode(payload) : (decodeOnce(kind, payload, known) ?? null);
+  }
+
   /** Returns a node's decoded record of the given type; undefined if there is none, or if it is unreadable. */
   read<Value>(kind: RecordKind<Value>, node: NodeId): Value | undefined {
     const records = this.#kinds.get(kind.number);

@@ -35,6 +35,11 @@ export class FeatureRecords {
     this.#decoded.forget(this.#id);
   }
 
+  /** Decodes a record that has just arrived, and caches its value. Returns null if it is unreadable. */
+  decode<Value>(kind: RecordKind<Value>, payload: Uint8Array): Value | null {
+    return this.#decoded.decode(kind, payload);
+  }
+
   /** Returns this node's decoded record of the given type; undefined if there is none, or if it is unreadable. */
   read<Value>(kind: RecordKind<Value>): Value | undefined {
     return this.#decoded.read(kind, this.#id);

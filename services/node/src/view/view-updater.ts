@@ -1,7 +1,7 @@
 /** Updates this node's picture of the network from the events of the gossip engine. */
 import { type Absence, type Agreement } from '@starling/contract';
 import { type Condition, conditionsKind, type RecordKind, recordKinds } from '@starling/features';
-import { type EngineEvent, equalBytes, type NodeId, type Now, type RejectionReason } from '@starling/gossip';
+import { type EngineEvent, equalBytes, kinds, type NodeId, type Now, type RejectionReason } from '@starling/gossip';
 import { Anomalies } from './anomalies.js';
 import { printableReason } from './event-timeline.js';
 import { featureKinds } from './feature-records.js';
@@ -138,12 +138,14 @@ export class ViewUpdater {
     const unbrokenMs = isUnbroken ? now.monotonicMs - node.stateSinceMs : 0;
     const isDescribed = node.merge(event, now.monotonicMs);
     node.cachedStatus = null;
+    // Only urgent records travel without a sample.
+    const isUrgent = bundle.records.every(({ kind }) => kind !== kinds.sample);
     for (const { kind, payload } of bundle.records) {
       if (!event.kinds.includes(kind)) continue;
       const sample = node.metrics.sampleOf(kind, payload);
       if (sample !== null) this.#recent.add(origin, sample.metrics, sample.values, now.monotonicMs - ageMs, unbrokenMs);
       const featureKind = featureKinds.get(kind);
-      if (featureKind !== undefined) this.#onFeatureRecord(node, featureKind, payload);
+      if (featureKind !== undefined) this.#onFeatureRecord(node, featureKind, payload, isUrgent);
     }
     // Check whether two processes use this node key, but only for other nodes. For this node's own key, the gossip
     // engine does the check.
@@ -159,8 +161,11 @@ export class ViewUpdater {
     this.#table.notifyChanged(origin, isDescribed ? 'description' : hasNewState ? 'state' : 'record');
   }
 
-  #onFeatureRecord(node: NodeRecord, kind: RecordKind, payload: Uint8Array): void {
-    const value = kind.decode(payload);
+  #onFeatureRecord(node: NodeRecord, kind: RecordKind, payload: Uint8Array, isUrgent: boolean): void {
+    const listeners = this.#recordListeners.filter((entry) => entry.kind === kind.number);
+    // Other records, such as the history, are rarely read, and would only take memory in the cache.
+    const isReadSoon = kind.showsFault !== undefined || listeners.length > 0;
+    const value = isReadSoon ? node.records.decode(kind, payload) : kind.decode(payload);
     node.records.setReadable(kind.name, value !== null);
     if (value === null) {
       this.unreadable[kind.name] = (this.unreadable[kind.name] ?? 0) + 1;
@@ -169,9 +174,8 @@ export class ViewUpdater {
       return;
     }
     if (kind === conditionsKind) node.conditions = value as readonly Condition[];
-    if (kind.showsFault?.(value) === true) this.#table.notifyChanged(node.id, 'state');
-    for (const { kind: wanted, listener } of this.#recordListeners)
-      if (wanted === kind.number) listener(node.id, value);
+    if (kind.showsFault?.(value, isUrgent) === true) this.#table.notifyChanged(node.id, 'state');
+    for (const { listener } of listeners) listener(node.id, value);
   }
 
   #updateIsolation(now: Now): void {

@@ -119,6 +119,7 @@ function featureContext(
     problems: findings.problems,
     past: {
       logged: () => findings.log.incidents,
+      findings: () => findings.last,
       graph: () => findings.lastGraph,
       incidents: () => view.incidents(findings.incidents()),
       history: (range, only) => view.history(range, only),

@@ -28,6 +28,8 @@ const spans: Readonly<Record<SpanName, { readonly slotSeconds: number; readonly 
 const maxHistories = 3 * maxChecks;
 /** A longer time between two verdicts is a pause of this node, about which nothing is known. */
 const maxStepMs = 300_000;
+/** While no check changes its state, the time is counted in steps of at least this length. */
+const minStepMs = 10_000;
 const fillIntervalMs = 60_000;
 const minGapSeconds = 600;
 /** In the first minutes of an hour, the probers' totals may still include a slot that has just left the span. */
@@ -73,10 +75,12 @@ export class Availability {
     { monotonicMs, wallMs }: Now,
   ): void {
     const previous = this.#previous;
+    const isFillDue = monotonicMs >= this.#nextFillMs && wallMs % 3_600_000 >= publicationMs;
+    const isEarly = previous !== null && !isFillDue && monotonicMs - previous.atMs < minStepMs;
+    if (isEarly && haveSameStates(verdicts, previous.verdicts)) return;
     this.#previous = { verdicts, atMs: monotonicMs };
     if (previous === null || monotonicMs - previous.atMs > maxStepMs) return;
     const observedSeconds = (monotonicMs - previous.atMs) / 1_000;
-    const isFillDue = monotonicMs >= this.#nextFillMs && wallMs % 3_600_000 >= publicationMs;
     if (isFillDue) this.#nextFillMs = monotonicMs + fillIntervalMs;
     for (const verdict of previous.verdicts) {
       const share = upShareOf(verdict);
@@ -136,6 +140,13 @@ export class Availability {
     if (this.histories.size > maxHistories) this.histories.delete(this.histories.keys().next().value as string);
     return history;
   }
+}
+
+function haveSameStates(verdicts: readonly CheckVerdict[], others: readonly CheckVerdict[]): boolean {
+  return (
+    verdicts.length === others.length &&
+    verdicts.every(({ check, state }, index) => others[index]?.state === state && others[index].check.id === check.id)
+  );
 }
 
 /** Returns the fraction of visitors that the service serves at present, or null if that is unknown. */

@@ -49,10 +49,11 @@ import { findQuality, findVote, type CheckVerdict, roundMsOf, verdictsOf } from 
 
 export interface OwnChecksOptions extends Pick<
   FeatureContext,
-  'policy' | 'findings' | 'graph' | 'lookForCause' | 'publish' | 'clock' | 'scheduler'
+  'policy' | 'lookForCause' | 'publish' | 'clock' | 'scheduler'
 > {
   readonly self: Pick<FeatureContext['self'], 'id'>;
   readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'record' | 'recordKinds'>;
+  readonly past: Pick<FeatureContext['past'], 'findings' | 'graph'>;
   readonly probe: CheckProberOptions['probe'];
   /** Returns the IP addresses of this machine, without the loopback addresses. */
   readonly ownAddresses: () => readonly string[];
@@ -103,7 +104,8 @@ export class OwnChecks {
   #isAvailabilityTracked = false;
   #hostedChecks: readonly number[] = [];
   #publishedAtMs = Number.NEGATIVE_INFINITY;
-  #urgentPublication: Task | undefined;
+  #batch: Task | undefined;
+  #isBatchUrgent = false;
   #confirmation: Task | undefined;
 
   constructor(options: OwnChecksOptions) {
@@ -123,9 +125,10 @@ export class OwnChecks {
       mayRaiseRate: (check, suspicion) =>
         entrances?.owns(check) !== true || raisedRates.take(check.name, suspicion, clock.now().monotonicMs),
       earlierVoteOf: (check) => this.#earlierVoteOf(check),
-      onOutcome: (isNews) => (isNews ? this.#publishSoon() : this.#publish(false)),
+      onOutcome: (isNews, check) =>
+        isNews ? this.#publishSoon(!this.#isBehindDeadController(check)) : this.#publish(false),
       // An urgent record makes every node recompute its findings, and an overload changes the quality of many entrances.
-      onQuality: (check) => (entrances?.owns(check) === true ? this.#publish(false) : this.#publishSoon()),
+      onQuality: (check) => (entrances?.owns(check) === true ? this.#publish(false) : this.#publishSoon(true)),
       onResolverFailure: () => options.lookForCause([parseSubject(subjectId('resolver', options.self.id))]),
       ownDelay: this.#ownDelay,
     });
@@ -174,6 +177,13 @@ export class OwnChecks {
         this.#confirmation = undefined;
       });
     return checkFindings(verdicts, view, this.memory);
+  }
+
+  /** One finding stands for all entrances of a dead controller, so a further failure among them changes no message. */
+  #isBehindDeadController({ name }: ServiceCheck): boolean {
+    const { entrances, past } = this.#options;
+    const path = entrances?.unreachedControllerPath(name);
+    return path !== undefined && past.findings().some(({ about }) => about === path);
   }
 
   /** When one outside service stops answering, probes the others at once, so that a dead uplink is known in time. */
@@ -229,18 +239,17 @@ export class OwnChecks {
 
   /** A failing entrance need not wait once a fault below it is being announced, so that the first message names its victim. */
   #confirmEntrances(): void {
-    const { entrances, findings, graph, self, clock } = this.#options;
+    const { entrances, past, self, clock } = this.#options;
     if (entrances === undefined) return;
     const { wallMs } = clock.now();
     let faults: readonly string[] | undefined;
     this.#prober.endAllowedOutages((check) => {
       if (!entrances.owns(check) || !entrances.isListed(check.name)) return false;
-      faults ??= findings().flatMap((finding) => (confirmsOutage(finding, wallMs) ? (finding.about ?? []) : []));
+      faults ??= past.findings().flatMap((finding) => (confirmsOutage(finding, wallMs) ? (finding.about ?? []) : []));
       if (faults.length === 0) return false;
-      const below = graph().reachableFrom(
-        [subjectId('check', check.isOnEachNode ? self.id : '', check.name)],
-        maxSubjectsBelow,
-      );
+      const below = past
+        .graph()
+        .reachableFrom([subjectId('check', check.isOnEachNode ? self.id : '', check.name)], maxSubjectsBelow);
       return faults.some((subject) => below.has(subject));
     });
   }
@@ -317,10 +326,11 @@ export class OwnChecks {
     return earlier.sort((a, b) => b.atMs - a.atMs)[0];
   }
 
-  #publishSoon(): void {
-    this.#urgentPublication ??= this.#options.scheduler.after(batchMs, () => {
-      this.#urgentPublication = undefined;
-      this.#publish(true);
+  #publishSoon(isUrgent: boolean): void {
+    this.#isBatchUrgent = isUrgent || (this.#batch !== undefined && this.#isBatchUrgent);
+    this.#batch ??= this.#options.scheduler.after(batchMs, () => {
+      this.#batch = undefined;
+      this.#publish(this.#isBatchUrgent);
       return this.#options.saved.save();
     });
   }

@@ -23,7 +23,7 @@ export interface CheckProberOptions extends Pick<FeatureContext, 'clock' | 'sche
   readonly probe: (check: ServiceCheck) => Promise<ProbeResult>;
   readonly earlierVoteOf: (check: ServiceCheck) => EarlierVote | undefined;
   /** Called when a check's result changes. `isNews` is true if the check has begun or stopped failing. */
-  readonly onOutcome: (isNews: boolean) => void;
+  readonly onOutcome: (isNews: boolean, check: ServiceCheck) => void;
   /** Called when a check begins or ceases to be slow or unreliable. */
   readonly onQuality: (check: ServiceCheck) => void;
   /** Called when a probe is the first in a row to fail because the name servers gave no answer. */
@@ -275,7 +275,7 @@ export class Prober {
     const hasNewCertificate = task.vote.certificate?.notAfterMs !== before.certificate?.notAfterMs;
     const isPublished = this.#options.isPublished?.(task.check) ?? true;
     if (isPublished && (result.outcome !== before.outcome || hasNewCertificate))
-      this.#options.onOutcome(isFailure(result.outcome) !== isFailure(before.outcome));
+      this.#options.onOutcome(isFailure(result.outcome) !== isFailure(before.outcome), task.check);
   }
 }
 

@@ -28,6 +28,7 @@ export interface Votes {
 }
 
 const slotsPerByte = 4;
+const digitsByByte = Array.from({ length: 256 }, (_, byte) => byte.toString(4).padStart(slotsPerByte, '0'));
 const maxSeconds = 2 ** 35 - 1;
 const maxCheckId = 2 ** 32 - 1;
 const maxDurationMs = 2 ** 21 - 1;
@@ -52,9 +53,7 @@ function readVote(reader: Reader): Vote {
   const sinceMs = 1_000 * reader.varintUpTo(maxSeconds);
   const notBeforeMs = 1_000 * reader.varintUpTo(maxSeconds);
   const notAfterMs = 1_000 * reader.varintUpTo(maxSeconds);
-  const digits = Array.from(reader.bytes(stripSlots / slotsPerByte), (byte) =>
-    byte.toString(4).padStart(slotsPerByte, '0'),
-  );
+  const digits = Array.from(reader.bytes(stripSlots / slotsPerByte), (byte) => digitsByByte[byte]);
   const certificate = notAfterMs === 0 ? null : { notBeforeMs, notAfterMs };
   return { check, outcome, status, durationMs, sinceMs, certificate, strip: digits.join('') };
 }
@@ -62,7 +61,8 @@ function readVote(reader: Reader): Vote {
 export const votesKind: RecordKind<Votes> = {
   name: 'votes',
   number: 1056,
-  showsFault: ({ votes }) => votes.some(({ outcome }) => isFailure(outcome)),
+  // A new failure is urgent. The votes that come with a sample only repeat known failures.
+  showsFault: ({ votes }, isUrgent) => isUrgent && votes.some(({ outcome }) => isFailure(outcome)),
   summary: 'The results of the checks that the node probes, each with its last day.',
   maxBytes: 8 + 1 + (maxChecks + maxListedEntrances) * maxVoteBytes,
   // Only the votes about entrances yield, since a node lists no entrance whose vote would not fit.

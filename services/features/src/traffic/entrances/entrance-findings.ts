@@ -181,7 +181,7 @@ function routeOf({ facts: { declaredBy, backend }, scope }: AgreedEntrance): Sub
   return subjectId('path', '', `from ${declaredBy} to ${backend} in ${scope}`);
 }
 
-function controllerPathOf({ facts, scope }: AgreedEntrance): SubjectId {
+export function controllerPathOf({ facts, scope }: Pick<AgreedEntrance, 'facts' | 'scope'>): SubjectId {
   return subjectId('path', '', `${controllerPrefix}${facts.controller} in ${scope}`);
 }
 

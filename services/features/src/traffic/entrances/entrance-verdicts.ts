@@ -25,12 +25,15 @@ export class EntranceVerdicts {
   #evaluatedAtMs = 0;
   /** The reusable verdicts, by the ids of their checks. */
   readonly #settled = new Map<number, CheckVerdict>();
+  /** The last result for the present assignment. */
+  #verdicts: readonly CheckVerdict[] | null = null;
 
-  evaluate(view: FinderView): CheckVerdict[] {
+  evaluate(view: FinderView): readonly CheckVerdict[] {
     const nowMs = Date.parse(view.asOf.time);
     const assignment = assignmentOfEntrances(agreedEntrances(view).shown);
     if (assignment !== this.#assignment) this.#setAssignment(assignment);
     this.#dropOutdated(view, nowMs);
+    if (this.#verdicts !== null && this.#settled.size === assignment.size) return this.#verdicts;
     const checks = [...assignment.keys()];
     const outdated = new Map(assignment);
     this.#settled.forEach(({ check }) => outdated.delete(check));
@@ -38,11 +41,12 @@ export class EntranceVerdicts {
     const verdicts = checks.map((check) => (evaluated.get(check) ?? this.#settled.get(check.id)) as CheckVerdict);
     for (const verdict of evaluated.values())
       if (isSettled(verdict, nowMs)) this.#settled.set(verdict.check.id, verdict);
-    return verdicts;
+    return (this.#verdicts = verdicts);
   }
 
   #setAssignment(assignment: Assignment): void {
     this.#assignment = assignment;
+    this.#verdicts = null;
     this.#probers = [...new Set([...assignment.values()].flatMap(({ regular }) => regular))].sort();
     for (const { check } of this.#settled.values()) if (!assignment.has(check)) this.#settled.delete(check.id);
   }

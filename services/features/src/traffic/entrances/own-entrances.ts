@@ -5,6 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { hostName, isLoopbackName, type NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
+import type { SubjectId } from '../../core/causes/subject.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isSelected } from '../../core/policy/selector.js';
 import type { FeatureContext } from '../../core/feature.js';
@@ -27,6 +28,7 @@ import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import type { Assignment } from '../checks/assignment.js';
 import { allowedOutageMs, checkOfEntrance, entranceIntervalMs } from './entrance-checks.js';
+import { controllerPathOf } from './entrance-findings.js';
 import { EntrancePast, type Learned } from './entrance-past.js';
 import { EntranceRequest } from './entrance-request.js';
 import { EntranceShare, type Turn } from './entrance-share.js';
@@ -137,6 +139,13 @@ export class OwnEntrances {
 
   owns(check: ServiceCheck): boolean {
     return this.#entrances.get(check.name)?.check === check;
+  }
+
+  /** Returns the way into the controller of an entrance, if the last request to that entrance got no connection. */
+  unreachedControllerPath(name: string): SubjectId | undefined {
+    const entrance = this.#entrances.get(name);
+    if (entrance?.past.state !== 'unreached') return undefined;
+    return controllerPathOf({ facts: describe(entrance), scope: this.#list.scope });
   }
 
   /** Reads the declarations again. Call this method with each measurement. */
@@ -347,6 +356,8 @@ export class OwnEntrances {
     const names = new Set(list.entrances.map(({ name }) => name));
     const hasOtherNames = !isDeepStrictEqual(names, this.#listedNames);
     this.#listedNames = names;
+    // The votes are submitted first, so that they share a bundle with the list that names their entrances.
+    if (hasOtherChecks || hasOtherNames) this.onChange();
     if (!isDeepStrictEqual(list, this.#list) && !(isEmpty(list) && isEmpty(this.#list))) {
       const failingOf = ({ entrances }: EntranceList): string[] =>
         entrances.filter(isFailing).map(({ name, state }) => `${name} ${state}`);
@@ -355,7 +366,6 @@ export class OwnEntrances {
       this.#publishedAtMs = this.#options.clock.now().monotonicMs;
       void saved.save();
     }
-    if (hasOtherChecks || hasOtherNames) this.onChange();
   }
 
   /** Returns this node and the other nodes that know the entrances. A node that is only suspected keeps its share. */
