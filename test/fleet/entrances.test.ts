@@ -121,17 +121,17 @@ describe('on Kubernetes', () => {
     expect(requests.length).toBeLessThan(4 * 60);
   });
 
-  it('further failures behind a dead controller wake no other node, and the recovery does', async () => {
+  it('further failures behind a dead controller are no urgent votes, and the recovery is', async () => {
     const cluster = await startBlogs(({ ingress }) => {
-      for (let i = 0; i < 20; i++) ingress.sites.set(`site-${i}.example`, { service: 'wiki/app' });
+      for (let i = 0; i < 58; i++) ingress.sites.set(`site-${i}.example`, { service: 'wiki/app' });
     });
     const { fleet } = cluster;
     const countDown = async () => (await fleet.api('listChecks')).checks.filter(({ state }) => state === 'down').length;
     const refused = { outcome: 'refused', status: 0, durationMs: 1, certificate: null } as const;
     const refusal = vi.spyOn(cluster.ingress, 'answer').mockReturnValue(refused);
-    await fleet.until(() => fleet.findings().some(({ cause }) => cause === 'controller-unreachable'));
+    await fleet.until(() => fleet.findings().some(({ sentence }) => sentence.includes('and other sites')));
     await fleet.run('3s');
-    expect(await countDown()).toBeLessThan(22);
+    expect(await countDown()).toBeLessThan(60);
     const feed = vi.spyOn(Driver.prototype, 'feed');
     onTestFinished(() => feed.mockRestore());
     const hasUrgentVotes = () =>
@@ -139,7 +139,7 @@ describe('on Kubernetes', () => {
         .flatMap(([input]) => (input.type === 'records-submitted' ? input.records : []))
         .some(({ kind, isUrgent }) => kind === votesKind.number && isUrgent);
     await fleet.run('90s');
-    expect([await countDown(), hasUrgentVotes()]).toEqual([22, false]);
+    expect([await countDown(), hasUrgentVotes()]).toEqual([60, false]);
     refusal.mockRestore();
     await fleet.run('1m');
     expect(hasUrgentVotes()).toBe(true);

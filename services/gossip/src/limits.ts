@@ -115,7 +115,7 @@ export const limits = {
   /** Above `datagramBacklogBytes` for one peer, bundles are sent on streams of this size. */
   streamBatchBytes: 32_768,
   datagramBacklogBytes: 12_000,
-  /** An eager push is compressed if it has a bundle of this size. A smaller bundle fits in one packet anyway. */
+  /** A push may be compressed if it has a bundle of at least this size, which fills a packet. */
   minCompressedBundleBytes: 1_200,
   /** A compressed message may expand to this many times its size, so that few bytes cannot cause much work. */
   maxCompressionRatio: 32,

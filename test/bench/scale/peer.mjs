@@ -15,6 +15,7 @@ import {
 import { clusterTagOf, makeCredential } from '../../../services/node/dist/certificates/credential.js';
 import { createRandom, systemClock, systemScheduler } from '../../../services/node/dist/clock.js';
 import { Driver } from '../../../services/node/dist/driver/driver.js';
+import { zlibCompression } from '../../../services/node/dist/driver/zlib-compression.js';
 import { openQuicTransport } from '../../../services/node/dist/transport/quic-transport.js';
 import { cluster } from '../bench-node.mjs';
 
@@ -54,6 +55,7 @@ export async function openPeer({ identity, port, model, records, verifyCredentia
       sampleIntervalMs: 1_000,
       connections: { type: 'logarithmic' },
       random,
+      compression: zlibCompression,
       allocator: new SharingAllocator(),
     }),
     openTransport: async (listener) => {
@@ -73,7 +75,7 @@ export async function openPeer({ identity, port, model, records, verifyCredentia
         send(connection, channel, bytes) {
           if (connection > 0) return quic.send(connection, channel, bytes);
           listener.onSent(connection, 1);
-          if (channel === 'stream' && decodeMessage(bytes).type === 'digest') receive(connection, emptyReply);
+          if (channel === 'stream' && decodeMessage(bytes)?.type === 'digest') receive(connection, emptyReply);
         },
       };
     },

@@ -230,7 +230,7 @@ export interface KnownNetwork {
 export interface KnownPast {
   /** Returns the incident log, as of the last computation of the findings. */
   logged(): readonly LoggedIncident[];
-  /** Returns the findings of their last computation. */
+  /** Returns the findings of the last computation. */
   findings(): readonly Finding[];
   /** Returns the graph of the last computation of the findings. */
   graph(): Graph;

@@ -239,7 +239,7 @@ export class Findings {
     const listed = (this.#listed = new Map(findings.map((finding) => [finding.key, finding])));
     // A planned stop that has lost its victims is over, whereas other findings that were set aside may return.
     const setAside = found.filter(({ key, suspicion }) => !listed.has(key) && suspicion !== 'planned');
-    // The tracker opens a problem for each of these conditions, and a silence may select that problem by its owner.
+    // The tracker opens a problem for each condition that was set aside, and a silence may select it by its owner.
     const hiddenConditions = withOwners(
       setAside.filter(({ isCondition }) => isCondition),
       view,

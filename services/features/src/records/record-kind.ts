@@ -32,8 +32,11 @@ export interface RecordKind<Value = unknown> {
    * them.
    */
   readonly examples: readonly Value[];
-  /** Returns true if the value is evidence of a fault. Every node then computes its findings within about a second. */
-  showsFault?(value: Value, isUrgent: boolean): boolean;
+  /**
+   * Returns true if the value is evidence of a fault. Every node then computes its findings within about a second.
+   * @param previous the record that the value replaces, if the reader still has that record
+   */
+  showsFault?(value: Value, previous?: Value): boolean;
   encode(value: Value): Uint8Array;
   /** Returns null for invalid bytes, and never throws. Ignores bytes after the last known field (PROTOCOL 4.13). */
   decode(payload: Uint8Array): Value | null;

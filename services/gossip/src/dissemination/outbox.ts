@@ -48,7 +48,7 @@ export class Outbox {
   #compressIfLarge(peer: PeerConnection, message: Message, encoded: Uint8Array): Uint8Array {
     const { config, capabilities, isIdle } = this.#context;
     if (config.compression === undefined || message.type !== 'push') return encoded;
-    // In a large network, which is never idle, CPU time limits a join, and its bytes do not.
+    // Leave repairs uncompressed in a large network, which is never idle, because CPU time limits a join there.
     if (message.path !== 'eager' && !isIdle) return encoded;
     const isLarge = message.bundles.some(({ bytes }) => bytes.length >= limits.minCompressedBundleBytes);
     if (!isLarge || !capabilities.peerHas(peer, protocolCapabilities.deflate)) return encoded;

@@ -7,7 +7,7 @@ import { Reader } from './reader.js';
 import { varintBytes, Writer } from './writer.js';
 
 /** The first byte of a message. Code 17 marks a compressed message (compression.ts). */
-const codes: Readonly<Record<MessageType, number>> = {
+export const codes: Readonly<Record<MessageType, number>> = {
   hello: 1,
   proof: 2,
   push: 3,

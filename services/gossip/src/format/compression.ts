@@ -1,8 +1,9 @@
 /**
- * Compressed messages (PROTOCOL 7.1). A record is always published whole, and the long lists of an outage repeat the same
- * names and results in every entry.
+ * Compressed messages (PROTOCOL 7.1). A record is always published whole, and the long lists of an outage repeat the
+ * same names and results in every entry.
  */
 import { limits } from '../limits.js';
+import { codes } from './codec.js';
 import { Writer } from './writer.js';
 
 /** Raw DEFLATE (RFC 1951), which the driver supplies. */
@@ -20,10 +21,11 @@ export function compressMessage(message: Uint8Array, compression: Compression): 
   return compressed.length < message.length && message.length <= maxExpandedBytes(compressed) ? compressed : message;
 }
 
-/** Returns the message inside a compressed message, any other message unchanged, and null for invalid bytes. */
+/** Returns the push inside a compressed message, any other message unchanged, and null for invalid bytes. */
 export function expandMessage(message: Uint8Array, compression: Compression | undefined): Uint8Array | null {
   if (message[0] !== compressedCode || compression === undefined) return message;
-  return compression.inflate(message.subarray(1), maxExpandedBytes(message));
+  const expanded = compression.inflate(message.subarray(1), maxExpandedBytes(message));
+  return expanded?.[0] === codes.push ? expanded : null;
 }
 
 function maxExpandedBytes(compressed: Uint8Array): number {

@@ -68,6 +68,7 @@ it('merges the bundle of a compressed push, and counts the bytes that have trave
 
 it.each([
   ['is empty', Uint8Array.of(17)],
+  ['is no push', Uint8Array.of(17, ...compression.deflate(Uint8Array.of(10)))],
   ['is cut off', compressedPushOf(list).subarray(0, 300)],
   ['expands too much', compressedPushOf(new Uint8Array(12_000))],
   ['expands beyond the size of a message', compressedPushOf(randomBytes(10_000), 7)],

@@ -35,6 +35,11 @@ export class DecodedRecords {
     for (const { byNode } of this.#kinds.values()) byNode.delete(node);
   }
 
+  /** Returns a node's record only if it has been read since it arrived. */
+  cached(kind: number, node: NodeId): unknown {
+    return this.#kinds.get(kind)?.byNode.get(node) ?? undefined;
+  }
+
   /** Decodes a new record, and keeps the value for the next reader. Returns null if the record is unreadable. */
   decode<Value>(kind: RecordKind<Value>, payload: Uint8Array): Value | null {
     const known = this.#kinds.get(kind.number)?.byPayload;

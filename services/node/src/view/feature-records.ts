@@ -35,6 +35,11 @@ export class FeatureRecords {
     this.#decoded.forget(this.#id);
   }
 
+  /** Returns this node's record of the given type, if somebody has read that record. */
+  cached(kind: number): unknown {
+    return this.#decoded.cached(kind, this.#id);
+  }
+
   /** Decodes a record that has just arrived, and caches its value. Returns null if it is unreadable. */
   decode<Value>(kind: RecordKind<Value>, payload: Uint8Array): Value | null {
     return this.#decoded.decode(kind, payload);

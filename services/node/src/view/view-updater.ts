@@ -1,7 +1,7 @@
 /** Updates this node's picture of the network from the events of the gossip engine. */
 import { type Absence, type Agreement } from '@starling/contract';
 import { type Condition, conditionsKind, type RecordKind, recordKinds } from '@starling/features';
-import { type EngineEvent, equalBytes, kinds, type NodeId, type Now, type RejectionReason } from '@starling/gossip';
+import { type EngineEvent, equalBytes, type NodeId, type Now, type RejectionReason } from '@starling/gossip';
 import { Anomalies } from './anomalies.js';
 import { printableReason } from './event-timeline.js';
 import { featureKinds } from './feature-records.js';
@@ -136,16 +136,16 @@ export class ViewUpdater {
     // A node that has stayed alive since its last sample has skipped only measurements that showed no change.
     const isUnbroken = node.state === 'alive' && node.incarnation === bundle.incarnation;
     const unbrokenMs = isUnbroken ? now.monotonicMs - node.stateSinceMs : 0;
+    const previous = event.kinds.map((kind) => node.records.cached(kind));
     const isDescribed = node.merge(event, now.monotonicMs);
     node.cachedStatus = null;
-    // Only urgent records travel without a sample.
-    const isUrgent = bundle.records.every(({ kind }) => kind !== kinds.sample);
     for (const { kind, payload } of bundle.records) {
       if (!event.kinds.includes(kind)) continue;
       const sample = node.metrics.sampleOf(kind, payload);
       if (sample !== null) this.#recent.add(origin, sample.metrics, sample.values, now.monotonicMs - ageMs, unbrokenMs);
       const featureKind = featureKinds.get(kind);
-      if (featureKind !== undefined) this.#onFeatureRecord(node, featureKind, payload, isUrgent);
+      if (featureKind !== undefined)
+        this.#onFeatureRecord(node, featureKind, payload, previous[event.kinds.indexOf(kind)]);
     }
     // Check whether two processes use this node key, but only for other nodes. For this node's own key, the gossip
     // engine does the check.
@@ -161,9 +161,9 @@ export class ViewUpdater {
     this.#table.notifyChanged(origin, isDescribed ? 'description' : hasNewState ? 'state' : 'record');
   }
 
-  #onFeatureRecord(node: NodeRecord, kind: RecordKind, payload: Uint8Array, isUrgent: boolean): void {
+  #onFeatureRecord(node: NodeRecord, kind: RecordKind, payload: Uint8Array, previous: unknown): void {
     const listeners = this.#recordListeners.filter((entry) => entry.kind === kind.number);
-    // Other records, such as the history, are rarely read, and would only take memory in the cache.
+    // Cache only what is read soon, because a record such as the history would take much memory there.
     const isReadSoon = kind.showsFault !== undefined || listeners.length > 0;
     const value = isReadSoon ? node.records.decode(kind, payload) : kind.decode(payload);
     node.records.setReadable(kind.name, value !== null);
@@ -174,7 +174,7 @@ export class ViewUpdater {
       return;
     }
     if (kind === conditionsKind) node.conditions = value as readonly Condition[];
-    if (kind.showsFault?.(value, isUrgent) === true) this.#table.notifyChanged(node.id, 'state');
+    if (kind.showsFault?.(value, previous) === true) this.#table.notifyChanged(node.id, 'state');
     for (const { listener } of listeners) listener(node.id, value);
   }
 

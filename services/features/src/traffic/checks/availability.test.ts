@@ -24,7 +24,7 @@ it('an outage that is shorter than a step counts to the second', () => {
   const wallMs = Date.UTC(2027, 0, 10, 12, 30);
   for (let second = 0; second <= 16; second++) {
     const state = second === 4 || second === 5 ? 'down' : 'up';
-    const verdicts = [{ check: { id: 1, name: 'shop' }, state, places: [] }] as unknown as CheckVerdict[];
+    const verdicts = [{ check: { id: 1, name: 'shop' }, state, places: [], affected: [] }] as unknown as CheckVerdict[];
     availability.update(verdicts, { record: () => undefined }, { monotonicMs: 1_000 * second, wallMs });
   }
 

@@ -143,10 +143,9 @@ export class Availability {
 }
 
 function haveSameStates(verdicts: readonly CheckVerdict[], others: readonly CheckVerdict[]): boolean {
-  return (
-    verdicts.length === others.length &&
-    verdicts.every(({ check, state }, index) => others[index]?.state === state && others[index].check.id === check.id)
-  );
+  const isSame = ({ check, state, affected }: CheckVerdict, other: CheckVerdict | undefined): boolean =>
+    other?.check.id === check.id && other.state === state && other.affected.length === affected.length;
+  return verdicts.length === others.length && verdicts.every((verdict, index) => isSame(verdict, others[index]));
 }
 
 /** Returns the fraction of visitors that the service serves at present, or null if that is unknown. */

@@ -15,6 +15,7 @@ import { parseSubject, subjectId } from '../../core/causes/subject.js';
 import { Assigner, type Assignment } from './assignment.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { Availability, type Histories } from './availability.js';
+import { hasUnnamedSites } from '../entrances/entrance-findings.js';
 import { EntranceVerdicts } from '../entrances/entrance-verdicts.js';
 import { checkFindings, outsideVerdicts } from './findings.js';
 import type { OwnEntrances } from '../entrances/own-entrances.js';
@@ -94,6 +95,7 @@ export class OwnChecks {
   #assignment: Assignment = new Map();
   /** The checks of the policy that are assigned to this node. */
   #assigned: readonly ServiceCheck[] = [];
+  #lastVerdicts: readonly CheckVerdict[] = [];
   #qualities: readonly CheckQuality[] = [];
   #lastPasses: readonly LastPass[] = [];
   #errorPages: readonly ErrorPage[] = [];
@@ -164,7 +166,7 @@ export class OwnChecks {
   }
 
   findings(view: FinderView): FindingDraft[] {
-    const verdicts = this.verdicts(view);
+    const verdicts = (this.#lastVerdicts = this.verdicts(view));
     const now = this.#options.clock.now();
     this.memory.update(verdicts, now.monotonicMs);
     this.#availability.update(verdicts.slice(0, maxChecks + maxListedEntrances), view, now);
@@ -179,11 +181,10 @@ export class OwnChecks {
     return checkFindings(verdicts, view, this.memory);
   }
 
-  /** One finding stands for all entrances of a dead controller, so a further failure among them changes no message. */
+  /** Returns true for an entrance that the finding about its dead controller already counts among the "other sites". */
   #isBehindDeadController({ name }: ServiceCheck): boolean {
-    const { entrances, past } = this.#options;
-    const path = entrances?.unreachedControllerPath(name);
-    return path !== undefined && past.findings().some(({ about }) => about === path);
+    const path = this.#options.entrances?.unreachedControllerPath(name);
+    return path !== undefined && hasUnnamedSites(path, this.#lastVerdicts);
   }
 
   /** When one outside service stops answering, probes the others at once, so that a dead uplink is known in time. */

@@ -61,8 +61,12 @@ function readVote(reader: Reader): Vote {
 export const votesKind: RecordKind<Votes> = {
   name: 'votes',
   number: 1056,
-  // A new failure is urgent. The votes that come with a sample only repeat known failures.
-  showsFault: ({ votes }, isUrgent) => isUrgent && votes.some(({ outcome }) => isFailure(outcome)),
+  // A prober repeats its votes every minute, and a known failure needs no haste.
+  showsFault: ({ votes }, previous) => {
+    const failing = votes.filter(({ outcome }) => isFailure(outcome));
+    const known = new Map(failing.length === 0 ? [] : previous?.votes.map(({ check, outcome }) => [check, outcome]));
+    return failing.some(({ check, outcome }) => known.get(check) !== outcome);
+  },
   summary: 'The results of the checks that the node probes, each with its last day.',
   maxBytes: 8 + 1 + (maxChecks + maxListedEntrances) * maxVoteBytes,
   // Only the votes about entrances yield, since a node lists no entrance whose vote would not fit.

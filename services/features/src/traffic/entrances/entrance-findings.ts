@@ -14,6 +14,8 @@ type JudgedEntrance = AgreedEntrance & { readonly verdict: CheckVerdict };
 type Group = readonly [JudgedEntrance, ...JudgedEntrance[]];
 
 const controllerPrefix = 'into the controller ';
+/** The finding about a controller names this many of its sites. */
+const maxNamedSites = 3;
 
 /**
  * Adapts the findings about the check of an entrance. An entrance that has never worked has no findings, and the findings
@@ -92,7 +94,7 @@ function routeFinding(entrances: Group): FindingDraft {
 function controllerFinding(entrances: Group): FindingDraft {
   const [{ facts, verdict, scope }] = entrances;
   // A node evaluates only some hundred entrances, so the text gives no count.
-  const first = entrances.slice(0, 3).map(({ name }) => name);
+  const first = entrances.slice(0, maxNamedSites).map(({ name }) => name);
   const names = entrances.length > first.length ? `${first.join(', ')} and other sites` : listOf(first);
   return {
     // A message lists its victims by their names, and the controller's own workload is usually the cause.
@@ -111,6 +113,16 @@ function controllerFinding(entrances: Group): FindingDraft {
     evidence: { kubernetesService: facts.controller },
     isQuiet: !entrances.some(({ isNotifying }) => isNotifying),
   };
+}
+
+/** Returns true if a controller has lost more alerting sites than its finding names. */
+export function hasUnnamedSites(path: SubjectId, verdicts: readonly CheckVerdict[]): boolean {
+  let count = 0;
+  for (const { check, state, places } of verdicts) {
+    if (state !== 'down' || check.entrance?.isNotifying !== true) continue;
+    if (controllerPathOf(check.entrance) === path && isLost(places) && ++count > maxNamedSites) return true;
+  }
+  return false;
 }
 
 /** Sets aside the findings of the entrances that the finding about their controller names. */

@@ -144,7 +144,7 @@ export class OwnEntrances {
   /** Returns the way into the controller of an entrance, if the last request to that entrance got no connection. */
   unreachedControllerPath(name: string): SubjectId | undefined {
     const entrance = this.#entrances.get(name);
-    if (entrance?.past.state !== 'unreached') return undefined;
+    if (entrance?.past.state !== 'unreached' || entrance.declaration.controller === '') return undefined;
     return controllerPathOf({ facts: describe(entrance), scope: this.#list.scope });
   }
 
