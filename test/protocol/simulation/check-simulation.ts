@@ -114,8 +114,7 @@ export class CheckSimulation {
       },
       clock: { now },
       scheduler,
-      findings: () => [],
-      graph: () => new Graph({ nodes: [] }, []),
+      past: { findings: () => [], graph: () => new Graph({ nodes: [] }, []) },
       lookForCause: () => undefined,
       probe: async (check) => {
         this.probes.push({ host, check: check.name });

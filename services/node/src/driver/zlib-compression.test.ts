@@ -62,7 +62,7 @@ it('merges the bundle of a compressed push, and counts the bytes that have trave
   const { rig, connection } = connect([]);
   const message = compressedPushOf(list);
   rig.receiveBytes(connection, message);
-  expect(rig.all('bundle-merged').map(({ bundle }) => bundle.payload(kind))).toEqual([list]);
+  expect(rig.all('bundle-merged').map(({ bundle }) => bundle.records[0]?.payload)).toEqual([list]);
   expect(rig.all('message-counted')[0]).toMatchObject({ kind: 'push', bytes: message.length });
 });
 
