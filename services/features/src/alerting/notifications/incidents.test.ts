@@ -64,6 +64,17 @@ describe('an incident', () => {
     expect(heldFor).toBeLessThanOrEqual(15);
   });
 
+  it.each([
+    [5, ['begun down:blog, down:shop']],
+    [15, ['begun down:blog', 'begun down:shop']],
+  ])('joins the message of a site that failed %i s earlier only if its leads have had time', async (seconds, told) => {
+    const network = await SenderNetwork.start(1, chatAndWebhook);
+    const blog = service('blog', { awaitsCause: true });
+    await pass(network, seconds, blog);
+    await pass(network, 60, blog, service('shop', { awaitsCause: true }));
+    expect(network.receivers.chat.told).toEqual(told);
+  });
+
   it('closes its alert at PagerDuty when it is muted for good, and opens the alert again when the mute is removed', async () => {
     const network = await SenderNetwork.start(
       3,

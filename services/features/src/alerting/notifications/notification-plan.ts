@@ -76,6 +76,11 @@ export const notificationTimes = {
    * time. Nodes that failed together can then be named in one message.
    */
   maxSuspectWaitMs: 10_000,
+  /**
+   * The machines below a failing site need this long to scan for changes and to publish them. Until then, the site's
+   * first alert does not join the message of another incident, because no later message would add the changes.
+   */
+  firstLeadsMs: 6_000,
   /** The longest wait for evidence of a deeper cause. One second of the promised limit is left for the timer. */
   maxCauseWaitMs: causeWaitMs - 1_000,
   /**
@@ -222,8 +227,13 @@ export class NotificationPlan {
     // When the notification for one incident is due, include all waiting incidents of the same kind in that message.
     const kindOf = ({ incident: { cause } }: Waiting): string => `${cause.finding.cause} ${cause.pending?.status}`;
     const dueKinds = new Set(waiting.filter((item) => this.#dueAt(item, senders) <= nowMs).map(kindOf));
-    const isDue = (item: Waiting): boolean =>
-      dueKinds.has(kindOf(item)) && item.readyMs <= nowMs + notificationTimes.settleMs;
+    const awaitsFirstLeads = ({ incident: { cause } }: Waiting): boolean =>
+      !cause.isTold &&
+      senders.conventions.awaitsCause(cause.finding) &&
+      nowMs - (cause.pending?.sinceMs ?? Number.NEGATIVE_INFINITY) < notificationTimes.firstLeadsMs;
+    const mayJoin = (item: Waiting): boolean =>
+      dueKinds.has(kindOf(item)) && item.readyMs <= nowMs + notificationTimes.settleMs && !awaitsFirstLeads(item);
+    const isDue = (item: Waiting): boolean => this.#dueAt(item, senders) <= nowMs || mayJoin(item);
     this.nextDueMs = waiting
       .filter((item) => !isDue(item))
       .reduce((soonest, item) => Math.min(soonest, this.#dueAt(item, senders)), Number.POSITIVE_INFINITY);
