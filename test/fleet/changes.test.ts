@@ -129,3 +129,24 @@ it('a failing site on Kubernetes names the changed field and the way back, but n
     await messageAfter({ manager: 'kubectl-rollout', image: 'registry.example/shop:2', restartedAt: 'now' }),
   ).toMatch(/before: shop\/web was only restarted, and reads the Secret db$/m);
 });
+
+it('a passed probe clears a rollout, unless the site then answers that its rate limit is reached', async () => {
+  const cluster = await MadeUpCluster.start({ settings, warmUp: '190s', machineCount: 2 }, (made) => {
+    made.deploy('ingress/traefik', 1);
+    made.deploy('shop/web', 1, { calls: [] });
+    made.ingress.sites.set('shop.example', { service: 'shop/web' });
+  });
+  const { fleet, ingress } = cluster;
+  const countVisits = (): number => fleet.probes.filter(({ request }) => request.headers?.['host']).length;
+  const messageAfter = async (status: number): Promise<string> => {
+    cluster.edit('shop/web', { manager: 'helm', image: `registry.example/shop:${status}` });
+    await fleet.run('40s');
+    const visits = countVisits();
+    await fleet.until(() => countVisits() > visits);
+    ingress.sites.set('shop.example', { service: 'shop/web', status });
+    return messageOf(fleet, () => ingress.sites.set('shop.example', { service: 'shop/web' }));
+  };
+
+  expect(await messageAfter(429), fleet.describe()).toMatch(/status 429.*\n1\. Changed .*shop\/web was rolled out/);
+  expect(await messageAfter(500), fleet.describe()).not.toContain('Changed');
+});

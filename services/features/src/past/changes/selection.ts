@@ -4,7 +4,7 @@
  * A change is _fresh_ if it has happened, or taken effect, between the last good probe and the first bad one. A probe that
  * has passed since a change shows that the change did no immediate harm, so such a change ranks after all fresh changes.
  */
-import { type Finding, groupBy, startMsOf } from '@starling/contract';
+import { factsOf, type Finding, groupBy, startMsOf } from '@starling/contract';
 import type { Graph } from '../../core/causes/graph.js';
 import { kindOf } from '../../core/finding-kinds.js';
 import { type PlacedChange, typeDefinitions } from './change-types.js';
@@ -56,6 +56,8 @@ export function lastGoodProbeMs(
   graph: Graph | undefined,
 ): number | undefined {
   const passesMs = [finding, ...victims]
+    // A rate limit lets some requests through, so a passed probe does not clear the change that has set the limit.
+    .filter((member) => factsOf(member).attempts !== 'rate-limited')
     .flatMap(({ about }) => (about?.startsWith('check/') === true ? (graph?.workedAtMs(about) ?? []) : []))
     .filter((passMs) => passMs <= startMsOf(finding));
   return passesMs.length === 0 ? undefined : passesMs.reduce((a, b) => Math.max(a, b));

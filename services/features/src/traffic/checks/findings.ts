@@ -216,7 +216,8 @@ function evidenceOf({ name, url }: ServiceCheck, verdict?: Verdict<CheckPlace>):
   const isDegraded = verdict?.state === 'slow' || verdict?.state === 'unreliable';
   const figures = isDegraded && reportDegradation(verdict.state, verdict.affected).evidence;
   const isUnanswered = failure?.outcome.endsWith('timeout') === true;
-  return { check: name, url, ...(phase && { phase }), ...(isUnanswered && { attempts: 'unanswered' }), ...figures };
+  const attempts = isUnanswered ? 'unanswered' : failure?.status === 429 && 'rate-limited';
+  return { check: name, url, ...(phase && { phase }), ...(attempts && { attempts }), ...figures };
 }
 
 function certificateFindings(
