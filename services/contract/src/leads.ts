@@ -39,8 +39,16 @@ export function describeIncidentSentence(
 ): string {
   const { harm } = finding;
   if (harm?.link === 'lead') return describeFinding(harm, 'present', formatStart(harm));
-  const sentence = describeFinding(finding, 'present', formatStart(finding));
-  return harm === undefined ? sentence : `${describeBecause(harm)} ${sentence}`;
+  const start = formatStart(finding);
+  if (harm === undefined) return describeFinding(finding, 'present', start);
+  return `${describeBecause(harm)} ${describeFinding(withReasonAsDetail(finding), 'present', start)}`;
+}
+
+/** Moves the reason of a cause behind a colon, so that a sentence says "because" only once. */
+function withReasonAsDetail(finding: Finding): Finding {
+  if (finding.statement?.reason === undefined) return finding;
+  const { reason, detail, ...statement } = finding.statement;
+  return { ...finding, statement: { ...statement, detail: detail ? `${reason}: ${detail}` : reason } };
 }
 
 /** Returns a numbered line for each of the first leads, and the way back from the first lead if one is known. */

@@ -72,7 +72,7 @@ it.each<[DeclaredObject, DeclaredObject | undefined, string]>([
     declaredService(serviceOf('kubectl-patch', 8_081)),
     'the Service blog/web was changed by kubectl-patch: the targetPort went from 8080 to 8081 | ',
   ],
-  [declaredService(serviceOf(undefined, 8_080)), undefined, 'the Service blog/web was changed: it was deleted | '],
+  [declaredService(serviceOf(undefined, 8_080)), undefined, 'the Service blog/web was deleted | '],
   [
     ingressOf(undefined, 'web'),
     ingressOf('helm', 'wbe'),

@@ -1,4 +1,11 @@
-import { describeIncidentTitle, describeLeads, type Finding, inState, type Lead } from '@starling/contract';
+import {
+  describeIncidentSentence,
+  describeIncidentTitle,
+  describeLeads,
+  type Finding,
+  inState,
+  type Lead,
+} from '@starling/contract';
 import { expect, it } from 'vitest';
 import { completeFinding } from '../finder.js';
 import { graphOf } from './graph.fixture.js';
@@ -65,4 +72,13 @@ it('a witnessed cause has no leads, and an earlier change is never in a title', 
   expect(incidentOf({ ...closed, leads })).not.toHaveProperty('leads');
   const outage = findingOf('check-down', 'check//shop', 'shop', 'down', { leads });
   expect(withHarmsAndLeads([outage], graph).map(describeIncidentTitle)).toEqual(['shop is down']);
+});
+
+it('a sentence says "because" only once', () => {
+  const statement = { subject: 'db', ...inState('missing'), reason: 'it stopped answering', end: 'is back' };
+  const missing = findingOf('missing', 'machine/db/', 'db', 'missing', { statement });
+  expect([missing, incidentOf(missing)].map((finding) => describeIncidentSentence(finding, () => '14:20'))).toEqual([
+    'db is missing because it stopped answering, since 14:20',
+    'shop is down, because db is missing: it stopped answering, since 14:20',
+  ]);
 });

@@ -4,7 +4,12 @@
  */
 import { listOf } from '@starling/contract';
 import type { ClusterWorkload, Declaration, DeclaredObject } from '../../platform/kubernetes/cluster.js';
-import { type DeclaredChange, formatDeclaredChange, maxReasonBytes } from '../../records/kubernetes/declared-change.js';
+import {
+  type DeclaredChange,
+  formatDeclaredChange,
+  maxReasonBytes,
+  deletedText,
+} from '../../records/kubernetes/declared-change.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 
 /** A changed ConfigMap is reported for at most this many of the workloads that read it. */
@@ -78,7 +83,7 @@ function compareObjects(earlier: DeclaredObject, present: DeclaredObject | undef
   const { kind, name, declaration } = earlier;
   const change = { type: 'reconfigured', kind } as const;
   if (present === undefined) {
-    const text = kind === 'ConfigMap' ? `the ConfigMap ${name.split('/')[1]} was deleted` : 'it was deleted';
+    const text = kind === 'ConfigMap' ? `the ConfigMap ${name.split('/')[1]} was deleted` : deletedText;
     return { ...change, undo: '', argument: '', manager: '', text };
   }
   const differences = differencesOf(declaration, present.declaration);

@@ -4,7 +4,7 @@
 import { type Change as ListedChange, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
-import type { DeclaredChange } from '../../records/kubernetes/declared-change.js';
+import { type DeclaredChange, deletedText } from '../../records/kubernetes/declared-change.js';
 import type { JournalEntry, ChangeType } from './record.js';
 import type { WayBack } from './way-back.js';
 
@@ -58,6 +58,7 @@ function describeDeclared(name: string, { type, kind, manager, text }: DeclaredC
   if (type === 'rollout') return `${name} was rolled out${by}: ${text}`;
   if (type === 'stopped') return `${name} was scaled ${text}${by}`;
   if (type === 'restarted') return `${name} was only restarted${text && `, and reads ${text}`}`;
+  if (text === deletedText) return `the ${kind} ${name} was deleted`;
   return kind === 'ConfigMap'
     ? `the configuration of ${name} was changed${by}: ${text}`
     : `the ${kind} ${name} was changed${by}: ${text}`;

@@ -38,3 +38,6 @@ export function parseDeclaredChange(reason: string): DeclaredChange | null {
   const type = types[Number(typeNumber)];
   return type === undefined ? null : { type, kind, undo: undos[Number(undoNumber)] ?? '', argument, manager, text };
 }
+
+/** The text of a change that has deleted its Service or Ingress. */
+export const deletedText = 'it was deleted';
