@@ -1,6 +1,6 @@
 /** The command line of the search for wrong answers (docs/develop/search.md). */
 import { createHash } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { clusterScenarioOf } from './cluster/generator.js';
@@ -24,6 +24,7 @@ const usage = `Usage: npm run search -- [OPTIONS]
   --clusters    Kubernetes clusters in place of hosts
   --entrances   an entrance in place of the typed check of the shop, on hosts or clusters
   --json FILE   also write the scores, the story of each failing seed, and the seeds whose culprit was not first
+  --stories DIR also write the steps and messages of each seed into a file, to compare two commits with diff
   --seed N      replay one seed, and print its steps, its harm and its messages
   --shrink      with --seed: shrink a failing seed, and print it as a test
 
@@ -53,6 +54,7 @@ function readOptions() {
         only: text,
         seed: text,
         json: text,
+        stories: text,
         shrink: flag,
         mishaps: flag,
         errors: flag,
@@ -128,6 +130,11 @@ async function replay(seed: number, shrinks: boolean): Promise<boolean> {
   return first === undefined;
 }
 
+function writeStory(folder: string, seed: number, story: string): void {
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, `${seed}.txt`), `${story}\n`);
+}
+
 async function search(seeds: readonly number[], jsonPath: string | undefined): Promise<boolean> {
   const verdicts: Verdict[] = [];
   const failures: object[] = [];
@@ -137,6 +144,7 @@ async function search(seeds: readonly number[], jsonPath: string | undefined): P
     const run = await play(scenario, playOptions).catch((cause: unknown) => {
       throw new Error(`Seed ${seed} could not be played.`, { cause });
     });
+    if (options.stories !== undefined) writeStory(options.stories, seed, describeRun(run));
     const verdict = judge(run);
     const { violations } = verdict;
     verdicts.push(verdict);
