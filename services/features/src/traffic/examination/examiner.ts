@@ -12,15 +12,7 @@ import { isContainerUnit, isWorkloadUnit, publicUnitName, workloadUnitOf } from 
 import { fittingItems } from '../../core/record-room.js';
 import type { Task } from '../../platform/scheduler.js';
 import { servedPortsKind } from '../../records/served-ports.js';
-import {
-  areUnusual,
-  type Gap,
-  hasSignOfFault,
-  reportLimits,
-  type ServiceReport,
-  serviceReportsKind,
-  type Wait,
-} from '../../records/service-reports.js';
+import { hasSignOfFault, reportLimits, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
 import type { LogJudge } from './log-judge.js';
 import { type LogReport, reportOnLog } from './log-report.js';
 import { listOtherServices } from './other-services.js';
@@ -28,12 +20,29 @@ import { stateOfGroup } from '../../platform/machine/processes.js';
 import { Sampler } from './sampler.js';
 import { countClients, isSymptom, maxSubjects, serversAt, unitOf } from './services.js';
 import type { Connection } from './sockets.js';
+import { type Examination, firstLookMs, isAlarming, reportOnUnit, type UnitSample } from './unit-report.js';
 import type { SampleContext, UnusualWait } from './waits.js';
 
 export type ExaminerContext = Pick<
   FeatureContext,
   'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish' | 'findings' | 'graph'
 >;
+
+/** What one look at the machine has shown, before any unit is judged. */
+interface MachineSample {
+  readonly nowMs: number;
+  readonly graph: Graph;
+  /** The listening TCP ports. */
+  readonly ports: readonly number[];
+  /** The units that listen on a TCP port. */
+  readonly servers: Set<string>;
+  readonly connections: readonly Connection[];
+  readonly waits: readonly UnusualWait[];
+  readonly hasGroups: boolean;
+  /** Returns the directory of a unit's control group. */
+  readonly groupOf: (unit: string) => string | undefined;
+  readonly areGroupsUnreadable: () => boolean;
+}
 
 const intervals = {
   regularMs: 60_000,
@@ -45,8 +54,6 @@ const intervals = {
 const examinationMs = 5 * 60_000;
 /** A machine without known edges is sampled only this often after the start of its node. */
 const firstSamples = 5;
-const firstLookMs = 30_000;
-const abandonedAfterMs = 45_000;
 /** After their first looks, the services beside the path are examined only this often, because each log costs a process. */
 const besidePathMs = 30_000;
 /** The services beside the path leave this many reports to the services that turn out to be stuck or frozen. */
@@ -59,8 +66,7 @@ export class Examiner {
   readonly #sampler: Sampler;
   /** The reports of the stuck clients of each node. */
   readonly #stuckClients = new Map<NodeId, readonly ServiceReport[]>();
-  /** When the examination of each unit began, as a Unix time, and the start of the symptom that it serves. */
-  #examined = new Map<string, { readonly startedAtMs: number; readonly symptomAtMs: number }>();
+  #examined = new Map<string, Examination>();
   /** The examined units that lie on no path, each with the Unix time of the latest look. */
   #besidePath = new Map<string, number>();
   #reports: readonly ServiceReport[] = [];
@@ -120,16 +126,10 @@ export class Examiner {
   }
 
   async #examine(isRegular: boolean): Promise<void> {
-    const { machine, clock, network, self } = this.#context;
+    const { clock, self } = this.#context;
     const { wallMs: nowMs, monotonicMs } = clock.now();
     const graph = this.#context.graph();
-    const sampler = this.#sampler;
     const isNew = this.#chooseServices(graph, nowMs);
-    const isYoung = (unit: string): boolean => nowMs - (this.#examined.get(unit)?.startedAtMs ?? 0) < examinationMs;
-    const isUrgent = (): boolean =>
-      [...this.#examined.keys()].some(isYoung) ||
-      this.#reports.some(({ state, sinceMs }) => state === 'frozen' && nowMs - sinceMs < examinationMs) ||
-      sampler.hostJudge.needsFollowUp;
     const sampleContext: SampleContext = {
       nowMs,
       isRegular,
@@ -138,11 +138,35 @@ export class Examiner {
       isMember: ({ unit, port }) =>
         serversAt(self.id, unit, port, graph).some((id) => parseSubject(id).type === 'port'),
     };
-    const isDue = isRegular ? this.#hasEdges(graph) : isUrgent();
+    const isDue = isRegular ? this.#hasEdges(graph) : this.#isUrgent(nowMs);
     if (!isDue && (this.#reports.length === 0 || (!isRegular && this.#examined.size > 0)))
-      return isRegular ? sampler.sampleNamespaces(sampleContext) : undefined;
+      return isRegular ? this.#sampler.sampleNamespaces(sampleContext) : undefined;
 
     this.#sampledAtMs = monotonicMs;
+    const sample = await this.#sampleMachine(sampleContext, graph);
+    await this.#markLogs(sample, isRegular);
+    const reports = await this.#reportOnUnits(sample, isNew);
+    this.#reports = reports.sort((a, b) => Number(hasSignOfFault(b)) - Number(hasSignOfFault(a)));
+    // One sample cannot show a wait, and a report without its waits would send the search in the wrong direction.
+    if (!isNew) this.#publish();
+    if (isNew || this.#isUrgent(nowMs)) this.#schedule(isNew ? intervals.secondMs : intervals.examiningMs);
+  }
+
+  #isYoung(unit: string, nowMs: number): boolean {
+    return nowMs - (this.#examined.get(unit)?.startedAtMs ?? 0) < examinationMs;
+  }
+
+  #isUrgent(nowMs: number): boolean {
+    return (
+      [...this.#examined.keys()].some((unit) => this.#isYoung(unit, nowMs)) ||
+      this.#reports.some(({ state, sinceMs }) => state === 'frozen' && nowMs - sinceMs < examinationMs) ||
+      this.#sampler.hostJudge.needsFollowUp
+    );
+  }
+
+  async #sampleMachine(sampleContext: SampleContext, graph: Graph): Promise<MachineSample> {
+    const { machine, network, self } = this.#context;
+    const sampler = this.#sampler;
     const inventory = machine.inventory(scanIntervalMs);
     const nameOf = (unit = ''): string => (this.#showsNames ? publicUnitName(unit) : '');
     // A node that learns the edges of pods does not learn the edges of its host.
@@ -162,99 +186,102 @@ export class Examiner {
       hasHost ? sampler.sampleHost(allPorts && listeners, sampleContext) : [],
       sampler.sampleNamespaces(sampleContext),
     ]);
-    if (isRegular) this.#clientUnits = new Set(connections.map(({ unit }) => unit));
+    if (sampleContext.isRegular) this.#clientUnits = new Set(connections.map(({ unit }) => unit));
     for (const { unit, state } of this.#reports) {
       const group = state === 'ended' && isContainerUnit(unit) ? groupOf(unit) : undefined;
       if (group !== undefined && stateOfGroup(machine, group) !== 'ended') this.#forgetWaitsAbove(unit, graph);
     }
-    const { waits } = sampler;
+    return {
+      nowMs: sampleContext.nowMs,
+      graph,
+      ports: [...listeners.keys()],
+      servers: new Set(listeners.values()),
+      connections,
+      waits: sampler.waits,
+      hasGroups: groups.size > 0,
+      groupOf,
+      areGroupsUnreadable: () => inventory.workloads() === null,
+    };
+  }
 
-    const servers = new Set(listeners.values());
+  /** Notes how far each log is written, so that a later symptom can tell new errors from old errors. */
+  async #markLogs({ servers, groupOf, nowMs }: MachineSample, isRegular: boolean): Promise<void> {
+    const { machine, network, self } = this.#context;
     const localServices = network.record(localServicesKind, self.id)?.map(({ unit }) => unit) ?? [];
     const regular = isRegular ? [...servers, ...this.#clientUnits, ...localServices] : [];
     const marked = new Set([...this.#examined.keys(), ...regular]);
     const hasLog = (unit: string): boolean =>
       unit === '' ? machine.host.system.ownAddress !== undefined : !isWorkloadUnit(unit);
     for (const unit of marked) if (hasLog(unit)) await this.#logs?.mark(unit, groupOf(unit), nowMs);
+  }
 
+  async #reportOnUnits(sample: MachineSample, isNew: boolean): Promise<ServiceReport[]> {
+    const { nowMs, graph, servers } = sample;
     // The graph learns the unit of a new port late. Until then, the port counts among the unnamed programs.
-    const units = this.#unitsToLookAt(connections, waits, servers);
+    const units = this.#unitsToLookAt(sample.connections, sample.waits, servers);
     const unlinked = new Set(servers);
-    for (const port of units.includes('') ? listeners.keys() : [])
-      unlinked.delete(unitOf(subjectId('port', self.id, String(port)), graph) ?? '');
+    for (const port of units.includes('') ? sample.ports : [])
+      unlinked.delete(unitOf(subjectId('port', this.#context.self.id, String(port)), graph) ?? '');
 
     const reports: ServiceReport[] = [];
     for (const unit of units) {
       const previous = this.#reports.find((report) => report.unit === unit);
-      const isPausing = !isYoung(unit) || nowMs - (this.#besidePath.get(unit) ?? 0) < besidePathMs;
-      if (this.#examined.has(unit) && isPausing && previous !== undefined && !hasSignOfFault(previous)) {
+      if (this.#isPausing(unit, nowMs) && previous !== undefined && !hasSignOfFault(previous)) {
         reports.push(previous);
         continue;
       }
       if (this.#besidePath.has(unit) && !isNew) this.#besidePath.set(unit, nowMs);
-      const group = groupOf(unit);
-      // A unit without a control group has ended, unless the machine shows no control groups at all.
-      const hasEnded = unit !== '' && !isWorkloadUnit(unit) && groups.size > 0 && !servers.has(unit);
-      const state = group === undefined ? (hasEnded ? 'ended' : 'running') : stateOfGroup(machine, group);
-      // A job that has just finished is no sign of a fault.
-      if (state === 'ended' && this.#besidePath.has(unit)) continue;
-      const ownWaits = waits.filter((wait) => wait.unit === unit || (unit === '' && unlinked.has(wait.unit)));
-      const log = await this.#judgeLog(unit, state, graph, nowMs);
-      const hasBegun = state === 'frozen' || this.#isCrowded(unit) || log.errors.length > 0;
-      const dated = (seenSinceMs: number): number => this.#startOfSign(unit, seenSinceMs, nowMs);
-      const sinceMs = hasBegun ? (previous?.state === state && previous.sinceMs) || dated(nowMs) : 0;
-      const waitsAt = (side: Connection['side'], known: readonly Wait[] = []): Wait[] =>
-        ownWaits
-          .filter((wait) => wait.side === side)
-          .map(({ port, longestMs, isStuck, sinceMs: seenSinceMs }) => ({
-            port,
-            longestMs,
-            isStuck,
-            sinceMs: known.find((wait) => wait.port === port)?.sinceMs ?? dated(seenSinceMs),
-          }));
-      // A node that has started just before the symptom cannot tell that a service waits for nobody.
-      const baselineAtMs = (this.#examined.get(unit)?.symptomAtMs ?? Number.POSITIVE_INFINITY) - firstLookMs;
-      const { gap, calledPorts, lostPorts, unixClients } = sampler.sightOf(unit, baselineAtMs, group);
-      const gaps: Gap[] = [...(log.gaps ?? [])];
-      // A broker waits for its workers, which are its clients, so neither the broker nor its callers can be blamed for a wait.
-      const mayBeBroker = sampler.hasStandingWait(unit, nowMs) && countClients(self.id, unit, graph) > 1;
-      const reason = mayBeBroker ? 'it may pass requests on to one of its clients' : gap;
-      if (reason !== null && state === 'running') gaps.unshift({ part: 'waits', reason });
-      if (group === undefined && unit !== '' && !isWorkloadUnit(unit) && inventory.workloads() === null)
-        gaps.push({ part: 'state', reason: 'the control groups cannot be read' });
-      if (unit === '' && unlinked.size > 0)
-        gaps.push({ part: 'state', reason: 'the unit of its port is not published' });
+      const unitSample = await this.#sampleUnit(unit, sample, unlinked);
+      if (unitSample === null) continue;
+      const report = reportOnUnit(unitSample, previous);
+      if (this.#examined.has(unit) || isAlarming(report)) reports.push(report);
+    }
+    return reports;
+  }
+
+  /** Returns true if an examined unit is looked at again only if its last report has a sign of a fault. */
+  #isPausing(unit: string, nowMs: number): boolean {
+    const isRecentlySeen = nowMs - (this.#besidePath.get(unit) ?? 0) < besidePathMs;
+    return this.#examined.has(unit) && (!this.#isYoung(unit, nowMs) || isRecentlySeen);
+  }
+
+  /**
+   * Reads what a unit's report needs, or returns null if the unit gets no report. `unlinked` has the servers whose ports the
+   * graph does not link to a unit yet.
+   */
+  async #sampleUnit(unit: string, sample: MachineSample, unlinked: ReadonlySet<string>): Promise<UnitSample | null> {
+    const { machine, self } = this.#context;
+    const { nowMs, graph, servers, connections } = sample;
+    const sampler = this.#sampler;
+    const group = sample.groupOf(unit);
+    const lacksGroup = group === undefined && unit !== '' && !isWorkloadUnit(unit);
+    // A unit without a control group has ended, unless the machine shows no control groups at all.
+    const hasEnded = lacksGroup && sample.hasGroups && !servers.has(unit);
+    const state = group === undefined ? (hasEnded ? 'ended' : 'running') : stateOfGroup(machine, group);
+    // A job that has just finished is no sign of a fault.
+    if (state === 'ended' && this.#besidePath.has(unit)) return null;
+    const log = await this.#judgeLog(unit, state, graph, nowMs);
+    const examination = this.#examined.get(unit);
+    // A node that has started just before the symptom cannot tell that a service waits for nobody.
+    const baselineAtMs = (examination?.symptomAtMs ?? Number.POSITIVE_INFINITY) - firstLookMs;
+    return {
+      unit,
+      state,
+      nowMs,
+      examination,
+      log,
+      waits: sample.waits.filter((wait) => wait.unit === unit || (unit === '' && unlinked.has(wait.unit))),
+      sight: sampler.sightOf(unit, baselineAtMs, group),
+      mayBeBroker: sampler.hasStandingWait(unit, nowMs) && countClients(self.id, unit, graph) > 1,
+      isGroupUnreadable: lacksGroup && sample.areGroupsUnreadable(),
+      hasUnlinkedPort: unit === '' && unlinked.size > 0,
       // The rule for stalled ports notices the clients of a port, but not the clients of a Unix socket.
       // A replica may have no clients at all, and only leaves the data of its own server unread.
-      const hasUnseenClients =
+      hasUnseenClients:
         !servers.has(unit) ||
         sampler.queuedUnits.has(unit) ||
-        connections.some((end) => end.unit === unit && isUnreadByClient(end));
-      const report: ServiceReport = {
-        unit,
-        state,
-        sinceMs,
-        isAbandoned: state === 'frozen' && hasUnseenClients && nowMs - sinceMs >= abandonedAfterMs,
-        waits: waitsAt('client', previous?.waits),
-        holds: waitsAt('server', previous?.holds),
-        ...log,
-        ...(gaps.length > 0 && { gaps }),
-        ...(calledPorts.length > 0 && { calledPorts }),
-        ...(lostPorts.length > 0 && state === 'running' && { lostPorts }),
-        ...(unixClients !== undefined && { unixClients }),
-      };
-      if (
-        this.#examined.has(unit) ||
-        areUnusual(unixClients) ||
-        state === 'frozen' ||
-        report.waits.some(({ isStuck }) => isStuck)
-      )
-        reports.push(report);
-    }
-    this.#reports = reports.sort((a, b) => Number(hasSignOfFault(b)) - Number(hasSignOfFault(a)));
-    // One sample cannot show a wait, and a report without its waits would send the search in the wrong direction.
-    if (!isNew) this.#publish();
-    if (isNew || isUrgent()) this.#schedule(isNew ? intervals.secondMs : intervals.examiningMs);
+        connections.some((end) => end.unit === unit && isUnreadByClient(end)),
+    };
   }
 
   /**
@@ -276,7 +303,7 @@ export class Examiner {
           starts.push([subjectId('unit', node, unit), Math.min(sinceMs, nowMs)]);
     // Each subject is visited once, for its newest symptom, so that a thousand symptoms cost little more than one.
     const visited = new Set<SubjectId>();
-    const examined = new Map<string, { startedAtMs: number; symptomAtMs: number }>();
+    const examined = new Map<string, Examination>();
     const add = (unit: string, symptomAtMs: number): void => {
       const known = this.#examined.get(unit);
       const isRenewed = known === undefined || symptomAtMs > known.startedAtMs;
@@ -332,12 +359,6 @@ export class Examiner {
     const idOf = (unit: string): SubjectId => subjectId('unit', this.#context.self.id, unit);
     for (const unit of this.#examined.keys())
       if (graph.reachableFrom([idOf(unit)], maxSubjects).has(idOf(container))) this.#sampler.forgetWaits(unit);
-  }
-
-  /** An examination begins after its symptom, so a sign that its first samples show is as old as that symptom. */
-  #startOfSign(unit: string, seenSinceMs: number, nowMs: number): number {
-    const { startedAtMs = 0, symptomAtMs = nowMs } = this.#examined.get(unit) ?? {};
-    return nowMs - startedAtMs <= firstLookMs ? Math.min(seenSinceMs, symptomAtMs) : seenSinceMs;
   }
 
   #hasEdges(graph: Graph): boolean {
