@@ -93,36 +93,51 @@ export class RecordSplitter {
   #addLine(line: string): void {
     if (line === '') return;
     const record = this.#record;
-    // Some loggers align their levels to the right.
-    const isIndented = line.charCodeAt(0) <= 32 && !/^ {1,2}(?:[A-Z]{4,5} |⨯ |\d{4}-\d\d-\d\d)/.test(line);
-    if (isIndented) return record === null || frame.test(line) ? undefined : this.#continue(record, line);
+    if (isIndented(line)) return record === null || frame.test(line) ? undefined : this.#continue(record, line);
     // A log with levels does not pay for the fingerprints of its routine lines.
     const fingerprint = record?.header === noHeader ? fingerprintOf(line) : undefined;
     const isKnownPlain = fingerprint !== undefined && this.#plainFingerprints.has(fingerprint);
     const header = isKnownPlain ? noHeader : headerOf(line);
-    const wrapped = header.label === 'NOTICE:' || header.label === 'WARNING:' ? workerOutput.exec(line) : null;
-    if (wrapped !== null) return this.#addLine(wrapped[1] ?? wrapped[2] ?? '');
+    const wrapped = workerOutputIn(line, header);
+    if (wrapped !== null) return this.#addLine(wrapped);
     if (record !== null && isInsideRequest(record) && !leadingTime.test(line)) return this.#continue(record, line, '');
     if (header.level === 'routine' && !this.#awaitsException) {
       this.#isInRoutine = header.format === 'text' && leadingTime.test(line);
       return this.end();
     }
-    const isTrace = line.startsWith('Traceback (most recent call last)');
-    const hasHeader = header.format !== 'text' || leadingTime.test(line);
-    if (record !== null && this.#awaitsException && !isTrace && /^[A-Za-z_][\w.]*(?::|$)/.test(line)) {
+    if (record !== null && this.#isAwaitedException(line)) {
       this.#awaitsException = false;
       return this.#continue(record, line, line);
     }
-    const stated = header.format === 'text' && !isKnownPlain ? exceptionIn(line) : '';
-    const isNewPlain = fingerprint !== undefined && !isKnownPlain && header === noHeader && stated === '';
-    if (isNewPlain && this.#plainFingerprints.size < maxPlainFingerprints) this.#plainFingerprints.add(fingerprint);
-    this.#isInRoutine &&= header.level === 'none' && !hasHeader && !isTrace && stated === '';
+    const stated = isKnownPlain ? '' : this.#findException(line, header, fingerprint);
+    this.#placeLine(line, header, stated, fingerprint);
+  }
+
+  #isAwaitedException(line: string): boolean {
+    return this.#awaitsException && !opensPythonTrace(line) && /^[A-Za-z_][\w.]*(?::|$)/.test(line);
+  }
+
+  /** Returns the exception that a line states, or the empty text. Remembers a line that has neither a level nor an exception. */
+  #findException(line: string, header: Header, fingerprint: number | undefined): string {
+    const stated = header.format === 'text' ? exceptionIn(line) : '';
+    const isPlain = fingerprint !== undefined && header === noHeader && stated === '';
+    if (isPlain && this.#plainFingerprints.size < maxPlainFingerprints) this.#plainFingerprints.add(fingerprint);
+    return stated;
+  }
+
+  /** Drops a line as the rest of a routine message, adds the line to the open record, or begins a record with the line. */
+  #placeLine(line: string, header: Header, stated: string, fingerprint: number | undefined): void {
+    const record = this.#record;
+    const isTrace = opensPythonTrace(line);
+    const opensTrace = isTrace || stated !== '';
+    const hasHeader = header.format !== 'text' || leadingTime.test(line);
+    this.#isInRoutine &&= header.level === 'none' && !hasHeader && !opensTrace;
     if (this.#isInRoutine) return;
-    if (record !== null && !(hasHeader && stated === '') && continues(record, line, header, isTrace || stated !== ''))
+    if (record !== null && !(hasHeader && stated === '') && continues(record, line, header, opensTrace))
       this.#continue(record, line, stated);
     else {
       this.end();
-      const level = header.level === 'none' && (isTrace || stated !== '') ? 'error' : header.level;
+      const level = header.level === 'none' && opensTrace ? 'error' : header.level;
       if (level !== 'routine')
         this.#record = {
           header,
@@ -142,6 +157,21 @@ export class RecordSplitter {
     record.exceptions[Math.min(1, record.exceptions.length)] = stated;
     if (record.level === 'none') record.level = 'error';
   }
+}
+
+function isIndented(line: string): boolean {
+  // Some loggers align their levels to the right.
+  return line.charCodeAt(0) <= 32 && !/^ {1,2}(?:[A-Z]{4,5} |⨯ |\d{4}-\d\d-\d\d)/.test(line);
+}
+
+function opensPythonTrace(line: string): boolean {
+  return line.startsWith('Traceback (most recent call last)');
+}
+
+/** Returns the output of a PHP-FPM worker that a line wraps, or null if the line wraps none. */
+function workerOutputIn(line: string, { label }: Header): string | null {
+  const wrapped = label === 'NOTICE:' || label === 'WARNING:' ? workerOutput.exec(line) : null;
+  return wrapped === null ? null : (wrapped[1] ?? wrapped[2] ?? '');
 }
 
 /** nginx writes the decoded path of a request, with any line ends in it, before the field `client`. */
