@@ -45,6 +45,27 @@ export interface PortOwner {
   readonly isHeld: boolean;
 }
 
+/** What `ss` and systemd show about a listening socket. */
+interface Socket {
+  /** The path of the socket's cgroup, or the empty text. */
+  readonly group: string;
+  /** The cgroup as `ss` prints it, which is no path once the cgroup has been removed. */
+  readonly printedGroup: string;
+  readonly unit: string | undefined;
+  readonly program: string | undefined;
+  /** The program, if its name identifies a service. */
+  readonly tellingProgram: string | undefined;
+}
+
+interface ContainerBehind {
+  readonly container: string | undefined;
+  /** True if the port belongs to a runtime's daemon or to its proxy, which listen on behalf of many containers. */
+  readonly isOfRuntime: boolean;
+  readonly isHeld: boolean;
+  /** True if the port is published for a container that has not started yet. */
+  readonly isStarting: boolean;
+}
+
 /** Program names that do not identify a service, such as interpreters. The systemd unit's name is shown instead. */
 const genericProgram = /^(?:systemd$|node$|python|java|ruby|perl|php|dotnet|beam|deno|bun|socat|nc\b)/;
 /** The systemd units of container runtimes, which listen on behalf of all their containers. */
@@ -52,6 +73,7 @@ const containerRuntime = /^(?:docker|snap\.docker\.dockerd|podman|containerd)\.s
 
 const dockerGroup = '/system.slice/docker.service';
 const podmanHelper = /^(?:conmon|rootlessport|pasta|slirp4netns)/;
+const holdingPrograms: ReadonlySet<string | undefined> = new Set(['conmon', 'dockerd']);
 const containerGroup = /docker|libpod|machine\.slice/;
 
 export function isContainerRuntime(unit: string | undefined): boolean {
@@ -81,57 +103,103 @@ export async function findOwners(
   const ownGroup = /^0::(.+)$/m.exec(machine.read('/proc/self/cgroup'))?.[1];
   const published = new PublishedPorts(machine, workloads ?? []);
   return new Map(
-    listeners.map(({ name, port, inode, uid }) => {
-      const line = lines.get(inode) ?? '';
-      const group = / cgroup:(\/\S*)/.exec(line)?.[1] ?? groupsByUser?.get(Number(uid)) ?? '';
-      const unit = socketUnits?.get(name) ?? /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/.exec(group)?.[1];
-      // Show Node.js as `node`, although it names its process `MainThread`.
-      const program = /users:\(\("([^"]+)"/.exec(line)?.[1]?.replace(/^(?:node-)?MainThread$/, 'node');
-      const tellingProgram = genericProgram.test(program ?? '') ? undefined : program;
-      // Docker listens on behalf of many unrelated containers. So if one of its ports closes and another opens, do not
-      // assume that one service has switched ports.
-      const listed = containers.find(({ publishedPorts }) => publishedPorts.includes(name))?.unit;
-      // A node in a container cannot run `ss`, so it looks for a proxy of each port where Docker usually runs.
-      const proxied = listed ?? (machine.root === '' ? undefined : published.dockerContainerOf(dockerGroup, port));
-      const isOfRuntime = isContainerRuntime(unit) || program === 'docker-proxy' || proxied !== undefined;
-      const docker = proxied ?? (isOfRuntime ? published.dockerContainerOf(group || dockerGroup, port) : undefined);
-      const mayBePodman = listed === undefined && (program === undefined || podmanHelper.test(program));
-      const podman = mayBePodman ? published.podmanContainerOf(/ cgroup:(\S*)/.exec(line)?.[1] ?? '', uid) : undefined;
-      const container = docker ?? podman ?? published.containerIn(group);
-      // A container that systemd manages has the life of its unit, and a guess is no service.
-      const isOwnService = isContainerUnit(container ?? '') && (unit === undefined || isContainerRuntime(unit));
+    listeners.map((listener) => {
+      const line = lines.get(listener.inode) ?? '';
+      const socket = parseSocket(line, socketUnits?.get(listener.name), groupsByUser?.get(Number(listener.uid)));
+      const behind = findContainer(listener, socket, containers, published, machine);
       const owner =
-        (container !== undefined && containers.some((other) => other.unit === container)
-          ? serviceNameOf(container)
-          : container?.replace(/^(.+) \((.+)\)$/, '$2 in $1')) ??
-        tellingProgram ??
-        (unit === undefined ? undefined : serviceNameOf(publicUnitName(unit))) ??
-        program ??
-        `user ${users.get(uid) ?? uid}`;
-      const isHeld = isOfRuntime || podman !== undefined || program === 'conmon' || program === 'dockerd';
-      const service = isOfRuntime ? undefined : (unit ?? (isHeld ? undefined : tellingProgram));
-      const isOfContainer = unit === undefined && (isHeld || containerGroup.test(group));
-      const origin = isOfContainer ? 'container' : originOf(group, unit ?? '', Number(uid));
-      // A port in a login session or container may be closed on purpose, by a logout or `docker stop`. That excuse does
-      // not apply in this node's own session or container, because this node would have been stopped too.
-      const isOfOtherGroup = group !== ownGroup;
-      const traits = {
-        owner,
-        ...(unit !== undefined && { unit }),
-        ...(isOwnService && container !== undefined && { container }),
-        ...(service !== undefined && { service }),
-        ...(origin === 'session' && isOfOtherGroup && { isConfigured: false }),
-      };
-      const isUnmanagedContainer = isOfRuntime || (isOfOtherGroup && isOfContainer);
-      const isGuess =
-        socketUnits === null ||
-        (line === '' && (output.ok ? output.value !== '' : output.isAbsent !== true)) ||
-        workloads === null ||
-        docker === null ||
-        podman === null;
-      return [inode, { traits, isGuess, origin, isUnmanagedContainer, isHeld }];
+        nameOwner(socket, behind.container, containers) ?? `user ${users.get(listener.uid) ?? listener.uid}`;
+      const isLineMissing = line === '' && (output.ok ? output.value !== '' : output.isAbsent !== true);
+      const isGuess = socketUnits === null || isLineMissing || workloads === null || behind.isStarting;
+      return [listener.inode, { ...describeOwner(owner, socket, behind, Number(listener.uid), ownGroup), isGuess }];
     }),
   );
+}
+
+/** Reads a line of `ss`. `socketUnit` is the unit that systemd listens for, and `userGroup` the cgroup of the socket's user. */
+function parseSocket(line: string, socketUnit: string | undefined, userGroup: string | undefined): Socket {
+  const group = / cgroup:(\/\S*)/.exec(line)?.[1] ?? userGroup ?? '';
+  // Show Node.js as `node`, although it names its process `MainThread`.
+  const program = /users:\(\("([^"]+)"/.exec(line)?.[1]?.replace(/^(?:node-)?MainThread$/, 'node');
+  return {
+    group,
+    printedGroup: / cgroup:(\S*)/.exec(line)?.[1] ?? '',
+    unit: socketUnit ?? /^\/system\.slice\/(?:[^/]+\.slice\/)*([^/]+\.service)/.exec(group)?.[1],
+    program,
+    tellingProgram: genericProgram.test(program ?? '') ? undefined : program,
+  };
+}
+
+function findContainer(
+  { name, port, uid }: Listener,
+  { group, printedGroup, unit, program }: Socket,
+  containers: readonly ListedContainer[],
+  published: PublishedPorts,
+  machine: Files,
+): ContainerBehind {
+  const listed = containers.find(({ publishedPorts }) => publishedPorts.includes(name))?.unit;
+  // A node in a container cannot run `ss`, so it looks for a proxy of each port where Docker usually runs.
+  const proxied = listed ?? (machine.root === '' ? undefined : published.dockerContainerOf(dockerGroup, port));
+  const isOfRuntime = isContainerRuntime(unit) || program === 'docker-proxy' || proxied !== undefined;
+  const docker = proxied ?? (isOfRuntime ? published.dockerContainerOf(group || dockerGroup, port) : undefined);
+  const mayBePodman = listed === undefined && (program === undefined || podmanHelper.test(program));
+  const podman = mayBePodman ? published.podmanContainerOf(printedGroup, uid) : undefined;
+  return {
+    container: docker ?? podman ?? published.containerIn(group),
+    isOfRuntime,
+    isHeld: isOfRuntime || podman !== undefined || holdingPrograms.has(program),
+    isStarting: docker === null || podman === null,
+  };
+}
+
+/** Returns the most telling name of a port's owner, or undefined if only the socket's user is known. */
+function nameOwner(
+  { unit, program, tellingProgram }: Socket,
+  container: string | undefined,
+  containers: readonly ListedContainer[],
+): string | undefined {
+  if (container === undefined)
+    return tellingProgram ?? (unit === undefined ? program : serviceNameOf(publicUnitName(unit)));
+  const isListed = containers.some((other) => other.unit === container);
+  return isListed ? serviceNameOf(container) : container.replace(/^(.+) \((.+)\)$/, '$2 in $1');
+}
+
+function describeOwner(
+  owner: string,
+  socket: Socket,
+  behind: ContainerBehind,
+  uid: number,
+  ownGroup: string | undefined,
+): Omit<PortOwner, 'isGuess'> {
+  const { group, unit } = socket;
+  const { isOfRuntime, isHeld } = behind;
+  const isOfContainer = unit === undefined && (isHeld || containerGroup.test(group));
+  const origin = isOfContainer ? 'container' : originOf(group, unit ?? '', uid);
+  // A port in a login session or container may be closed on purpose, by a logout or `docker stop`. That excuse does
+  // not apply in this node's own session or container, because this node would have been stopped too.
+  const isOfOtherGroup = group !== ownGroup;
+  const traits = {
+    owner,
+    ...identifyService(socket, behind),
+    ...(origin === 'session' && isOfOtherGroup && { isConfigured: false }),
+  };
+  return { traits, origin, isUnmanagedContainer: isOfRuntime || (isOfOtherGroup && isOfContainer), isHeld };
+}
+
+function identifyService(
+  { unit, tellingProgram }: Socket,
+  { container, isOfRuntime, isHeld }: ContainerBehind,
+): Pick<PortOwner['traits'], 'unit' | 'container' | 'service'> {
+  // A container that systemd manages has the life of its unit, and a guess is no service.
+  const isOwnService = isContainerUnit(container ?? '') && (unit === undefined || isContainerRuntime(unit));
+  // Docker listens on behalf of many unrelated containers. So if one of its ports closes and another opens, do not
+  // assume that one service has switched ports.
+  const service = isOfRuntime ? undefined : (unit ?? (isHeld ? undefined : tellingProgram));
+  return {
+    ...(unit !== undefined && { unit }),
+    ...(isOwnService && container !== undefined && { container }),
+    ...(service !== undefined && { service }),
+  };
 }
 
 function originOf(group: string, unit: string, uid: number): PortOwner['origin'] {
