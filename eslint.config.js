@@ -164,6 +164,11 @@ export default tseslint.config(
           selector: 'ImportDeclaration[importKind="value"][source.value=/^node:(fs|child_process|os|dns|dgram|http)/]',
           message: 'Use the machine or the probes of the context, which a test can replace.',
         },
+        {
+          selector:
+            'ObjectExpression > Property[key.name=/^(isQuiet|quietReasons)$/], AssignmentExpression[left.property.name=/^(isQuiet|quietReasons)$/]',
+          message: 'Name the reason why the finding sends no message, with quietIf or withQuietIf of core/quiet.ts.',
+        },
       ],
     },
   },

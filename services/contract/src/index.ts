@@ -23,6 +23,7 @@ export * from './policy-edits.js';
 export * from './printable.js';
 export * from './problems.js';
 export * from './quantities.js';
+export * from './quiet-reasons.js';
 export * from './service-parts.js';
 export * from './summary-text.js';
 export * from './tcp-reasons.js';

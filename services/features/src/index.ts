@@ -33,6 +33,7 @@ export { headlineOfIncident } from './past/reports/headline.js';
 export { outcomeLabels } from './past/reports/markdown.js';
 export { reportFromLog } from './past/reports/report.js';
 export * from './core/finder.js';
+export * from './core/quiet.js';
 export * from './records/job-runs.js';
 export { describeRefusal } from './members/presence/refusals.js';
 export * from './members/links/other-sides.js';

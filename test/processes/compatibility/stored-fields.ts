@@ -191,6 +191,7 @@ interface ListedFields {
     | 'isCondition'
     | 'lastKnown'
     | 'isQuiet'
+    | 'quietReasons'
     | 'key'
     | 'name'
     | 'node'

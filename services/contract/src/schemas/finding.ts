@@ -121,6 +121,12 @@ export const finding = object(
       type: 'boolean',
       description: 'True if it is shown, but causes no notification and no alert; otherwise absent',
     },
+    quietReasons: {
+      type: 'array',
+      items: { type: 'string' },
+      description:
+        'With `isQuiet`, the names of the reasons, such as `stopped-on-request` (docs/reference/no-message.md). Later releases may add names; absent up to release 0.6.0',
+    },
     about: {
       type: 'string',
       description: 'The subject in the graph of what needs what, as `TYPE/NODE/NAME`; absent if the finding has none',
@@ -253,6 +259,7 @@ export const finding = object(
     'statement',
     'causeSince',
     'isQuiet',
+    'quietReasons',
     'about',
     'owners',
     'acknowledged',

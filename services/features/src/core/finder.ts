@@ -18,10 +18,11 @@ import type { FinderView, NetworkSnapshot } from '../records/finder-view.js';
 import type { Phrases } from './finding-kind.js';
 import { kindOf } from './finding-kinds.js';
 import { withPatience } from '../records/stalls.js';
+import { type Quiet, quietOf } from './quiet.js';
 
 export type { FinderView, NetworkSnapshot, Phrases };
 
-export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text'> {
+export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text'>, Quiet {
   /** What the finding is about: the id of one node, or a named subject such as a zone or a service. */
   readonly subject: NodeId | (Finding['subject'] & { readonly name: string });
   /** The parts of the sentences that people read. `text` is for programs, and is shown only if there is no statement. */
@@ -37,7 +38,6 @@ export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text
   readonly since?: string | null | undefined;
   readonly evidence?: Finding['evidence'];
   readonly isCondition?: boolean;
-  readonly isQuiet?: boolean;
   /** The finding's subject in the graph of what needs what. The default follows from `about` of the finding's cause. */
   readonly about?: SubjectId | undefined;
   /**
@@ -105,7 +105,6 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
     since = null,
     evidence = {},
     isCondition = false,
-    isQuiet = false,
   } = draft;
   const { name, subject } = subjectOf(draft, nameOf);
   const node = typeof draft.subject === 'string' ? draft.subject : '';
@@ -127,7 +126,7 @@ export function completeFinding(draft: FindingDraft, { nameOf }: Pick<FinderView
     since,
     evidence,
     isCondition,
-    ...(isQuiet && { isQuiet }),
+    ...quietOf(draft),
     ...(about !== undefined && { about: printable(about) }),
     ...(draft.suspicion !== undefined && { suspicion: draft.suspicion }),
   };

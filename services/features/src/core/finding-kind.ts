@@ -2,6 +2,7 @@
 import type { Statement } from '@starling/contract';
 import type { Rule } from './rules/rule.js';
 import type { SubjectType } from './causes/subject.js';
+import type { Quiet } from './quiet.js';
 
 /** The wording of a fault for one machine and for several: `['has a full disk', 'have full disks']`. */
 export type Phrases = readonly [one: string, several: string];
@@ -28,7 +29,8 @@ export interface RuleFacts {
   readonly value: string;
 }
 
-export interface FindingKind {
+/** A kind whose rule can also fire on a healthy machine names that reason with `quietIf`, and sends no notification. */
+export interface FindingKind extends Quiet {
   readonly class: FaultClass;
   /** How the summary headline words this kind of finding. A single finding may override the wording. */
   readonly phrases: Phrases;
@@ -117,8 +119,6 @@ export interface FindingKind {
   readonly isLocal?: true;
   /** True if the finding stands for conditions that did not fit into their record, whose state is then unknown. */
   readonly isOverflow?: true;
-  /** True if the rule can also fire on a healthy machine. Its findings are then shown, but send no notification. */
-  readonly isQuiet?: true;
   /** The built-in threshold rule that raises this kind of finding. The rule is named after the kind of finding. */
   readonly rule?: Rule;
   /**

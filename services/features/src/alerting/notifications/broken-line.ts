@@ -9,6 +9,7 @@ import { kindOf } from '../../core/finding-kinds.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import type { MessageItem } from './message.js';
 import type { SenderView } from './sender-view.js';
+import { withQuietIf } from '../../core/quiet.js';
 
 /** The built-in rule that fires when notifications cannot be delivered. */
 export const failureRule = 'notifications-failing';
@@ -92,6 +93,6 @@ export function withRecoveringSenders(
     );
   return findings.map((finding) => {
     const isFromBefore = finding.cause === failureRule && returnsMs.some((atMs) => startMsOf(finding) < atMs);
-    return isFromBefore ? { ...finding, isQuiet: true } : finding;
+    return withQuietIf(finding, { 'awaits-delivery': isFromBefore });
   });
 }

@@ -18,6 +18,7 @@ import type { FindingDraft } from '../../core/finder.js';
 import { isOwnerSelected, ownerSelectorOf } from '../../core/policy/owner-selector.js';
 import { describeSelector } from '../../core/policy/selector.js';
 import { announcementCause, muteAnnouncementCause, selectsNode } from './findings.js';
+import { quietIf } from '../../core/quiet.js';
 
 /** An announcement can cause a notification only for this long. Afterwards the finding is only displayed. */
 const alertingMs = 120_000;
@@ -74,7 +75,7 @@ export class SilenceAnnouncements {
           end: 'is no longer silenced',
           timing: 'outlook',
         },
-        isQuiet: monotonicMs - seenAtMsOf(silence) >= alertingMs,
+        ...quietIf({ 'already-announced': monotonicMs - seenAtMsOf(silence) >= alertingMs }),
       };
     });
   }
@@ -157,7 +158,7 @@ export class MuteAnnouncements {
           detail: `it stops ${scope}`,
           end: 'is no longer new',
         },
-        isQuiet: monotonicMs - seenAtMs >= alertingMs,
+        ...quietIf({ 'already-announced': monotonicMs - seenAtMs >= alertingMs }),
       };
     });
   }

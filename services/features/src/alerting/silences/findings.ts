@@ -18,6 +18,7 @@ import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { silenceExceptions } from './exceptions.js';
 import { decodeSilence } from './record.js';
 import { openSpanOf } from './windows.js';
+import { withQuietIf } from '../../core/quiet.js';
 
 /** The kind of finding that tells of a silence for all machines. No silence can mute this finding. */
 export const announcementCause = 'silenced-everywhere';
@@ -134,7 +135,7 @@ export function attachSilences(
     if (silence === undefined) return finding;
     const { id, until, reason, by } = silence;
     // A muted finding is a note from then on. Like any note, it is named in a message if it causes harm.
-    return { ...finding, ...(isEndless(silence) && { isQuiet: true }), silence: { id, until, reason, by } };
+    return { ...withQuietIf(finding, { muted: isEndless(silence) }), silence: { id, until, reason, by } };
   });
 }
 

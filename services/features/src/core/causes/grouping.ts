@@ -28,6 +28,7 @@ import type { Graph } from './graph.js';
 import { harmlessAttemptsIn, withAnnouncedAbsences, withServedClients } from './harm.js';
 import { otherFaultsOf } from './other-faults.js';
 import type { SubjectId } from './subject.js';
+import { withQuietIf } from '../quiet.js';
 
 /** The first message about an incident with `awaitsCause` waits at most this long for evidence of a deeper cause. */
 export const causeWaitMs = 15_000;
@@ -122,14 +123,17 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
     const hasNeeds = fault.subject.id !== '' && graph.needsOf(fault.subject.id).length > 0;
     const awaitsCause = (isSymptom === true && hasNeeds) || (isTransient === true && hasAlertingVictim);
     const atRisk = risks.get(fault) ?? [];
+    const isHarmlessStop = isPlanned(fault) && !hasAlertingVictim;
     return {
-      ...fault.finding,
+      ...withQuietIf(fault.finding, {
+        'stopped-on-request': isHarmlessStop && isStoppedOnRequest(fault),
+        'planned-stop': isHarmlessStop && !isStoppedOnRequest(fault),
+      }),
       ...(own.length > 0 && { role: 'cause' }),
       ...(awaitsCause && { awaitsCause }),
       ...otherFaultsOf(fault, affected, { causes, dismissed }),
       ...(atRisk.length > 0 && { atRisk }),
       ...(holds(suspicionRaisesNoSeverity, { fault, victims: own }, exceptions) && { severity: 'warning' }),
-      ...(isPlanned(fault) && !hasAlertingVictim && { isQuiet: true }),
     };
   });
   return { findings, inhibited };
@@ -149,9 +153,13 @@ function asVictim(
     doubt < doubts.possible &&
     (!isRemote || history.wasExpected(fault.finding)) &&
     !holds(stopMutesOnlyCertainVictims, blamed, exceptions);
-  const isQuiet = isExpected || isStoppedOnRequest(fault) || (isStoppedOnRequest(cause) && isHarmlessAttempt(fault));
+  const finding = withQuietIf(fault.finding, {
+    'planned-stop': isExpected,
+    'stopped-on-request': isStoppedOnRequest(fault),
+    'checks-decide': isStoppedOnRequest(cause) && isHarmlessAttempt(fault),
+  });
   const certainty = certainties[doubt] ?? 'possible';
-  return { ...fault.finding, role: 'affected', causeKey: cause.finding.key, certainty, ...(isQuiet && { isQuiet }) };
+  return { ...finding, role: 'affected', causeKey: cause.finding.key, certainty };
 }
 
 /**

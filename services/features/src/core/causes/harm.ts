@@ -11,6 +11,7 @@ import { isFailing } from './evidence.js';
 import { type Fault, type GroupingContext, stoppedSubjectsIn, withFinding } from './fault.js';
 import type { Graph } from './graph.js';
 import { parseSubject, type SubjectId } from './subject.js';
+import { withQuietIf } from '../quiet.js';
 
 const maxSubjectsBelowChecks = 10_000;
 
@@ -99,8 +100,8 @@ export function withAnnouncedAbsences(faults: readonly Fault[], graph: Graph): r
     if (!announced.has(fault)) return fault;
     const takeovers = portsOf(fault).flatMap((port) => takeoversOf(port, graph, stopped));
     if (takeovers.some(({ servers }) => servers.length === 0)) return fault;
-    const isQuiet = fault.facts.ended === 'ephemeral';
-    return withFinding(fault, { ...fault.finding, severity: 'warning', ...(isQuiet && { isQuiet }) });
+    const finding = withQuietIf(fault.finding, { 'ephemeral-machine': fault.facts.ended === 'ephemeral' });
+    return withFinding(fault, { ...finding, severity: 'warning' });
   });
 }
 

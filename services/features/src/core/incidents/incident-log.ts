@@ -255,7 +255,8 @@ export class IncidentLog {
     const { finding } = problem;
     // Carry over fields that only the entry's earlier finding has, such as the list of preceding changes. Do not carry
     // over the fields that describe the present moment.
-    const { silence: _silence, isQuiet: _isQuiet, suspicion: _suspicion, harm: _harm, leads, ...kept } = known.finding;
+    const { isQuiet: _isQuiet, quietReasons: _quietReasons, ...earlier } = known.finding;
+    const { silence: _silence, suspicion: _suspicion, harm: _harm, leads, ...kept } = earlier;
     // An entry from before a restart may have a worse text than the tracker knows.
     const worst = compareBadness(known.finding, problem.worst) > 0 ? known.finding : problem.worst;
     const latest = isTransient(finding) && !isTransient(worst) ? known.finding : { ...kept, ...finding };

@@ -25,6 +25,7 @@ import {
 import { compareBadness } from './incident.js';
 import { isPortFault, type Observation, type Verdict, verdictsIn, workloadOf } from './outcome.js';
 import { type Problem, type Problems, rootOf, type SavedProblem } from './problem.js';
+import { withQuietIf } from '../quiet.js';
 
 /** Clocks and probers date the same start a little differently after a restart. */
 const startToleranceMs = 30_000;
@@ -189,13 +190,13 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
   /** A victim that was muted through its cause stays muted while it recovers from that cause. */
   #withMuteOfCause({ cause, finding: before, hasOutlastedCause }: Tracked, finding: Finding): Finding {
     const wasVictim = cause !== null || (hasOutlastedCause && before.isQuiet === true);
-    if (holds(pausedVictimStaysQuiet, { finding, wasVictim }, this.#exceptions)) return { ...finding, isQuiet: true };
+    if (holds(pausedVictimStaysQuiet, { finding, wasVictim }, this.#exceptions))
+      return withQuietIf(finding, { 'told-with-cause': true });
     if (cause === null || finding.causeKey === cause.finding.key) return finding;
     const victim = { before, cause: cause.finding };
     return {
       ...(before.silence && holds(silenceOutlastsCause, victim, this.#exceptions) && { silence: before.silence }),
-      ...finding,
-      ...(holds(muteOutlastsReboot, victim, this.#exceptions) && { isQuiet: true }),
+      ...withQuietIf(finding, { 'recovering-from-stop': holds(muteOutlastsReboot, victim, this.#exceptions) }),
     };
   }
 

@@ -7,6 +7,7 @@ import { rulesKind } from '../rules/rules-record.js';
 import { type Doubt, findDoubts } from './doubts.js';
 import type { Policy } from './policy.js';
 import { policyStatusKind } from './record.js';
+import { quietIf } from '../quiet.js';
 
 /** A node that has just started does not know all nodes and receivers yet, and labels may arrive after a policy. */
 const doubtDelayMs = 45_000;
@@ -58,7 +59,7 @@ export class DoubtWatcher {
         subject: { type: 'network', nodes: [], name: 'The policy' },
         cause: 'policy-doubtful',
         severity: 'warning',
-        isQuiet: !doubts.some(({ losesAlerts }) => losesAlerts),
+        ...quietIf({ 'loses-no-alert': !doubts.some(({ losesAlerts }) => losesAlerts) }),
         text: `The policy is doubtful: ${shown.join('; ')}`,
         statement: {
           subject: 'the policy',

@@ -7,5 +7,5 @@ it('a condition is a non-alerting finding only if the table of causes says so', 
   const conditions = ['port-gone:80', 'port-closed:443', 'own-rule'].map((id) => ({ id, since: time }));
   const nodes = [{ id: 'a', name: 'a', state: 'alive', conditions }];
   const view = finderViewOf({ asOf: { node: 'a', time }, nodes } as unknown as NetworkSnapshot);
-  expect(conditionFindings(view).map(({ isQuiet }) => isQuiet)).toEqual([true, false, false]);
+  expect(conditionFindings(view).map(({ isQuiet }) => isQuiet)).toEqual([true, undefined, undefined]);
 });

@@ -5,6 +5,7 @@ import type { FinderView, FindingDraft } from '../finder.js';
 import { conditionFactsKind, factsInText } from './facts.js';
 import { ruleOf } from './overflow.js';
 import type { NamedFacts } from './record.js';
+import { quietOf } from '../quiet.js';
 
 export function conditionFindings({ nodes, localTime, record, nameOf }: FinderView): FindingDraft[] {
   // Ignore nodes that are not alive, because their last published conditions may be outdated.
@@ -36,7 +37,7 @@ export function conditionFindings({ nodes, localTime, record, nameOf }: FinderVi
         since: Number.isNaN(sinceMs) ? null : new Date(sinceMs).toISOString(),
         evidence,
         isCondition: true,
-        isQuiet: kindOf(cause).isQuiet === true,
+        ...quietOf(kindOf(cause)),
       };
     }),
   );

@@ -1,6 +1,7 @@
 /** The default rules about disks, memory, CPUs and hardware, each with its meaning and advice. */
 import { happened, inState, timeless, unableTo } from '@starling/contract';
 import type { FindingKinds, RuleFacts } from '../finding-kind.js';
+import { quietIf } from '../quiet.js';
 
 const minute = 60;
 const hour = 60 * minute;
@@ -181,7 +182,7 @@ export const machineRuleKinds: FindingKinds = {
   'raid-inactive': {
     class: 'machine',
     isFaultMetric: true,
-    isQuiet: true,
+    ...quietIf({ 'often-harmless': true }),
     phrases: ['has an inactive RAID array', 'have inactive RAID arrays'],
     meaning:
       'A software RAID array has not been active since the node started. It may be the remains of an old array on a used disk, so this finding sends no notification. An array that `mdadm.conf` lists by its number, such as `/dev/md0`, is `raid-degraded` instead, so it sends a notification if it does not assemble after a reboot. A mount that is missing because of the array is a finding of its own.',

@@ -3,6 +3,7 @@ import { happened, inState } from '@starling/contract';
 import type { FindingKinds } from '../../core/finding-kind.js';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
 import { statementOfFailedUnit } from './unit-statement.js';
+import { quietIf } from '../../core/quiet.js';
 
 export const consumerKinds: FindingKinds = {
   'memory-limit': {
@@ -57,7 +58,7 @@ export const consumerKinds: FindingKinds = {
     meaning:
       'A service has used up its `CPUQuota` nearly all the time. That is the purpose of a quota on a batch job, so the finding only explains other findings, such as a slow check.',
     advice: 'Raise or remove `CPUQuota`, unless the unit is meant to run slowly.',
-    isQuiet: true,
+    ...quietIf({ 'often-harmless': true }),
     rule: {
       metric: 'starling.systemd.unit_throttled_ratio',
       above: 0.8,
@@ -79,7 +80,7 @@ export const consumerKinds: FindingKinds = {
     meaning:
       'A systemd unit has failed that also fails on healthy machines: a refresh of package lists, a wait for the network, or the handler of one connection.',
     advice: 'If the unit matters, read `journalctl -u <unit>`. `systemctl reset-failed` clears the finding.',
-    isQuiet: true,
+    ...quietIf({ 'often-harmless': true }),
     rule: {
       metric: 'starling.systemd.unit_failed_minor',
       above: 0,

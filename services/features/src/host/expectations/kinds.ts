@@ -5,6 +5,7 @@
 import { inState, type Statement } from '@starling/contract';
 import type { FindingKinds, RuleFacts } from '../../core/finding-kind.js';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
+import { quietIf } from '../../core/quiet.js';
 
 export const expectationKinds: FindingKinds = {
   'port-closed': {
@@ -32,7 +33,7 @@ export const expectationKinds: FindingKinds = {
     meaning:
       'A port of a container or of a login session has closed, or its program has exited without an error. The node cannot tell a stop from a crash. The port is forgotten after a day. A container that keeps restarting, or does not return after a reboot, does send a notification.',
     advice: 'Check `docker ps -a` or the program. If the port is gone on purpose, run `starling retire <node> <port>`.',
-    isQuiet: true,
+    ...quietIf({ 'perhaps-on-purpose': true }),
     rule: { metric: 'starling.port.gone', above: 0, text: 'port {port} {reason}, perhaps on purpose' },
     says: (facts) => ({ ...statementOfClosedPort(facts), qualifier: 'perhaps on purpose' }),
   },
@@ -86,7 +87,7 @@ export const expectationKinds: FindingKinds = {
     meaning:
       'A service is restarted again and again. The node has seen no failure, so the restarts may be by design. That applies to a service that has ended without an error, or that has `Restart=always` and runs of at least 20 s.',
     advice: 'Read `journalctl -u <unit>`. If the service ends by design, exclude the unit from the rule with `except`.',
-    isQuiet: true,
+    ...quietIf({ 'perhaps-on-purpose': true }),
     rule: { metric: 'starling.systemd.unit_cycling', above: 0, text: '{unit} restarts often, perhaps by design' },
     says: ({ machine, unit = '' }) => ({
       subject: `${serviceNameOf(unit)} on ${machine}`,
@@ -116,7 +117,7 @@ export const expectationKinds: FindingKinds = {
     meaning:
       'A ZFS dataset was unmounted while the machine ran, as happens with `zfs destroy` and `zpool export`. The dataset is forgotten after a day, but a dataset that does not return after a reboot sends a notification.',
     advice: 'Check `zfs list`. If the dataset is gone on purpose, run `starling retire <node> <mount point>`.',
-    isQuiet: true,
+    ...quietIf({ 'perhaps-on-purpose': true }),
     rule: { metric: 'starling.mount.gone', above: 0, text: '{mountpoint} is no longer mounted, perhaps on purpose' },
     says: (facts) => ({ ...statementOfLostMount(facts), qualifier: 'perhaps on purpose' }),
   },

@@ -5,6 +5,7 @@ import { kindOf } from '../../core/finding-kinds.js';
 import { completeFinding, type FinderView } from '../../core/finder.js';
 import { conditionFindings } from '../../core/rules/findings.js';
 import { nodeById } from '../../core/find-node.js';
+import { withQuietIf } from '../../core/quiet.js';
 
 const brokenFileSystem = ['filesystem-read-only', 'mount-failing'];
 const forecasts = ['running-out', 'disk-growing'];
@@ -47,7 +48,7 @@ export function withOneForecast(all: readonly Finding[]): readonly Finding[] {
     const { cause, about = '' } = finding;
     if (cause !== 'filesystem-filling' || factsOf(finding).threshold !== defaultThreshold || confirmed.has(about))
       return finding;
-    return growing.has(about) ? [] : { ...finding, isQuiet: true };
+    return growing.has(about) ? [] : withQuietIf(finding, { 'default-threshold': true });
   });
 }
 

@@ -1,6 +1,7 @@
 /** The default rules about limits, forecasts, hardware and the hypervisor. */
 import { inState, type Statement, timeless } from '@starling/contract';
 import type { FindingKinds, RuleFacts } from '../../core/finding-kind.js';
+import { quietIf } from '../../core/quiet.js';
 
 const minute = 60;
 
@@ -39,7 +40,7 @@ export const resourceKinds: FindingKinds = {
     meaning:
       'A disk fills in a way that often ends in time: for less than three hours, as during a backup, or with images that the kubelet will delete.',
     advice: 'If no backup, copy or image pull explains the growth, find what writes to the disk.',
-    isQuiet: true,
+    ...quietIf({ 'often-harmless': true }),
     rule: {
       metric: 'starling.time_left',
       where: { growth: ['may end'] },
@@ -189,7 +190,7 @@ export const resourceKinds: FindingKinds = {
     phrases: ['is throttled by its hypervisor', 'are throttled by their hypervisors'],
     meaning: 'The hypervisor withholds a part of the CPU time, which is normal for a busy burstable instance.',
     advice: 'If services are slow, check the CPU credits of the instance or the load of the physical host.',
-    isQuiet: true,
+    ...quietIf({ 'often-harmless': true }),
     rule: {
       metric: 'starling.cpu.steal_ratio',
       above: 0.3,

@@ -10,6 +10,7 @@ import { allParts, leaseParts, type Part } from './details-record.js';
 import { hasFault, type Observation, observationsOf } from './observations.js';
 import { clusterHealthKind, clusterParts } from './record.js';
 import { statementOfCluster, statementOfDegradation, statementOfMachine } from './statements.js';
+import { quietIf } from '../../core/quiet.js';
 
 interface Wording {
   readonly cause: string;
@@ -89,12 +90,12 @@ export function clusterHealthFindings(view: FinderView): FindingDraft[] {
       return [
         ...failures(part, all, verdict, nowMs, isOnlyMachine).map((finding) => ({
           ...finding,
-          isQuiet: !isReleased && !isNotifying,
+          ...quietIf({ 'partial-faults-only-shown': !isReleased && !isNotifying }),
           ...(mayBeUpgrade(part, finding, nowMs) && { severity: 'warning' as const }),
         })),
         ...(isTrusted ? degradations(part, all, verdict) : []).map((finding) => ({
           ...finding,
-          isQuiet: !isNotifying,
+          ...quietIf({ 'partial-faults-only-shown': !isNotifying }),
         })),
       ];
     });

@@ -6,6 +6,7 @@ import { conditionEffects, isCertainFault } from './node-conditions.js';
 import { type CommonFault, findCommonFault, type MachineFault } from '../../core/common-fault.js';
 import { append } from '../../records/kubernetes/agreement.js';
 import type { ReportedMachine } from '../../records/kubernetes/reported-machines.js';
+import { quietIf, quietOf, withQuietIf } from '../../core/quiet.js';
 
 /**
  * A fault counts as cluster-wide if it affects most Kubernetes machines, or at least this many. The fixed number is
@@ -36,7 +37,7 @@ export function nodeConditionFindings(machines: readonly ReportedMachine[]): Fin
       const finding = machineFinding(machine, alive.id);
       // If the same fault has just appeared on most Kubernetes machines, do not notify about each machine separately.
       // One notification for the whole cluster will follow.
-      return common === null ? finding : { ...finding, isQuiet: true };
+      return withQuietIf(finding, { 'awaits-other-machines': common !== null });
     });
   });
 }
@@ -68,12 +69,13 @@ function machineFinding(machine: ReportedMachine, subject: string): FindingDraft
     severity: effect === undefined ? 'warning' : 'critical',
     text: `Kubernetes reports ${reason}${effect === undefined ? '' : `: ${effect}`}`,
     statement: { ...statementOfCondition(reason, name), detail: effect ?? '' },
-    isQuiet: !isCertainFault(reason),
+    ...quietIf({ 'often-harmless': !isCertainFault(reason) }),
   };
 }
 
 function commonFinding(first: ReportedMachine, { affected, machines }: CommonFault): FindingDraft {
-  const { cause, about, severity, since, isQuiet = false } = machineFinding(first, '');
+  const ofFirst = machineFinding(first, '');
+  const { cause, about, severity, since } = ofFirst;
   const type = typeOf(first);
   const phrase = `reports ${type} on ${machines}`;
   return {
@@ -86,7 +88,7 @@ function commonFinding(first: ReportedMachine, { affected, machines }: CommonFau
     statement: statementOfCondition(type, machines),
     phrases: [phrase, phrase],
     since,
-    isQuiet,
+    ...quietOf(ofFirst),
     evidence: { condition: type, affected, machines: first.scopeSize },
   };
 }

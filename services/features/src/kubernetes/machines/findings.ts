@@ -8,6 +8,7 @@ import { type FinderView, type FindingDraft, withClause, withText } from '../../
 import { nodeConditionFindings } from './condition-findings.js';
 import { unreachablePods } from './report.js';
 import { type ReportedMachine, reportedMachines } from '../../records/kubernetes/reported-machines.js';
+import { withQuietIf } from '../../core/quiet.js';
 
 /**
  * When Kubernetes removes a machine on purpose, findings about the machine are suppressed for this long. The time
@@ -92,7 +93,7 @@ export function reviewAbsences(findings: readonly Finding[], view: FinderView, g
     if (report === undefined) return finding;
     if (report.reason !== '') return withReason(finding, report.reason);
     const isBeingDiagnosed = finding.cause === 'missing' && Math.abs(nowMs - report.sinceMs) < diagnosisMs;
-    return isBeingDiagnosed ? { ...finding, isQuiet: true } : finding;
+    return withQuietIf(finding, { 'awaits-kubelet': isBeingDiagnosed });
   });
 }
 

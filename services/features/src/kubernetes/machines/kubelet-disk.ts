@@ -5,6 +5,7 @@
 import { factsOf, type Finding } from '@starling/contract';
 import type { Reading } from '../../core/feature.js';
 import { imageCacheShare } from './kinds.js';
+import { withQuietIf } from '../../core/quiet.js';
 
 const kubeletDiskMetric = 'starling.kubernetes.disk.utilization';
 
@@ -45,8 +46,8 @@ export function kubeletDiskReadings(readings: readonly Reading[]): Reading[] {
  */
 export function quietImageCache(findings: readonly Finding[]): Finding[] {
   return findings.map((finding) =>
-    finding.cause === 'kubelet-disk' && factsOf(finding).threshold === imageCacheShare
-      ? { ...finding, isQuiet: true }
-      : finding,
+    withQuietIf(finding, {
+      'default-threshold': finding.cause === 'kubelet-disk' && factsOf(finding).threshold === imageCacheShare,
+    }),
   );
 }

@@ -11,6 +11,7 @@ import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
 import { reportedMachines } from '../../records/kubernetes/reported-machines.js';
 import { reportedClusters } from '../../records/kubernetes/workloads-record.js';
 import { containerFaults, type ContainerProblem, containersKind } from './record.js';
+import { quietIf, withQuietIf } from '../../core/quiet.js';
 
 interface PlacedProblem extends ContainerProblem {
   readonly node: string;
@@ -26,14 +27,14 @@ const crashing = { present: 'keeps crashing', past: 'kept crashing', end: 'no lo
 
 export function containerFindings(view: FinderView): FindingDraft[] {
   const findings: FindingDraft[] = [];
-  const isQuiet = (node: string): boolean => view.record(containersKind, node)?.isNotifying !== true;
+  const isOnlyShown = (node: string): boolean => view.record(containersKind, node)?.isNotifying !== true;
   const draftOf = (subject: string, cause: string, text: string, sinceMs: number): FindingDraft => ({
     subject,
     cause,
     severity: 'warning',
     text,
     since: new Date(view.localTime(subject, sinceMs)).toISOString(),
-    isQuiet: isQuiet(subject),
+    ...quietIf({ 'containers-only-shown': isOnlyShown(subject) }),
   });
   const byNode = new Map<string, PlacedProblem[]>();
   for (const [workload, problems] of problemsByWorkload(view)) {
@@ -56,7 +57,7 @@ export function containerFindings(view: FinderView): FindingDraft[] {
         id: `container-crash-loop:${workload}`,
         statement: { subject: workload, ...crashing, figures: `on ${machineCount} machines` },
         phrases: ['crashes in a loop', 'crash in a loop'],
-        isQuiet: loops.every(({ node }) => isQuiet(node)),
+        ...quietIf({ 'containers-only-shown': loops.every(({ node }) => isOnlyShown(node)) }),
       });
   }
   for (const [node, problems] of byNode)
@@ -131,8 +132,8 @@ export function reviewLimitKills(findings: readonly Finding[], view: FinderView)
     // Only the name of a pod contains a slash.
     const victim = finding.cause === 'memory-limit' ? parseSubject(finding.about ?? '').name : '';
     if (!victim.includes('/')) return finding;
-    const isQuiet = view.record(containersKind, finding.node)?.isNotifying !== true;
+    const isOnlyShown = view.record(containersKind, finding.node)?.isNotifying !== true;
     const about = subjectId('workload', '', workloadOfPod(victim));
-    return withOwners([{ ...finding, about, ...(isQuiet && { isQuiet }) }], view);
+    return withOwners([withQuietIf({ ...finding, about }, { 'containers-only-shown': isOnlyShown })], view);
   });
 }

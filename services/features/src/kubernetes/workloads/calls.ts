@@ -16,6 +16,7 @@ import {
 import { hasOwnFault, obstacleOf } from './obstacles.js';
 import { callMapOf, isController, isRouter } from './routers.js';
 import { scaledToZero } from './services.js';
+import { quietIf } from '../../core/quiet.js';
 
 /** Callers that are being stopped together with their server have ended after this time. */
 const unservedMs = 60_000;
@@ -25,12 +26,12 @@ const rolloutMs = 10 * 60_000;
 /** @param view the view of the cluster's own nodes */
 export function callFindings(cluster: ReportedCluster, view: FinderView): FindingDraft[] {
   const { reports, scope } = cluster;
-  const isQuiet = !notifiesAboutApplications(cluster);
+  const isNotifying = notifiesAboutApplications(cluster);
   const failing = [...callMapOf(view).byService.values()].flatMap((calls) => [
     ...groupBy(calls.filter(hasFailed), ({ caller }) => caller).values(),
   ]);
   return [
-    ...failing.flatMap((calls) => unreachableFinding(calls, isQuiet, view)),
+    ...failing.flatMap((calls) => unreachableFinding(calls, isNotifying, view)),
     ...reports.flatMap((report) => (report.state === 'unserved' ? unservedFinding(report, view) : [])),
     ...sharedNeedFindings(reports, view),
   ].map((finding) => ({ ...finding, id: `${finding.id}:${scope}` }));
@@ -41,7 +42,7 @@ export function notifiesAboutApplications({ isNotifying, reports }: ReportedClus
 }
 
 /** @param calls the failing edges from one workload to one Service, on all machines */
-function unreachableFinding(calls: readonly Call[], isQuiet: boolean, view: FinderView): FindingDraft | [] {
+function unreachableFinding(calls: readonly Call[], isNotifying: boolean, view: FinderView): FindingDraft | [] {
   const [first] = calls;
   if (first === undefined) return [];
   const { caller, target, port } = first;
@@ -72,7 +73,7 @@ function unreachableFinding(calls: readonly Call[], isQuiet: boolean, view: Find
     statement: { subject: caller, ...unableTo(`reach ${target}`), detail, remark: comparison },
     since: new Date(sinceMs).toISOString(),
     evidence: { workload: caller, kubernetesService: target, port, reporters: listOf(reporters) },
-    isQuiet,
+    ...quietIf({ 'applications-only-shown': !isNotifying }),
     suspicion: isConfirmed ? undefined : 'early',
   };
 }
@@ -95,7 +96,7 @@ function unservedFinding({ name: service, reason, sinceMs }: WorkloadReport, vie
   const startMs = Math.min(sinceMs, failingSinceMs(failed, view), Date.parse(view.asOf.time));
   return {
     ...aboutService(service, 'service-unserved', startMs),
-    ...(isNote && { suspicion: undefined, isQuiet: true }),
+    ...(isNote && { suspicion: undefined, ...quietIf({ 'no-failed-call': true }) }),
     ...(isAboutCallers && { subject: { type: 'network', nodes: [], name: names } }),
     text: isAboutCallers ? `${names} cannot reach ${service}: ${reason}` : ofService,
     statement: statementOfUnserved(service, reason, callers),

@@ -14,6 +14,7 @@ import { callFindings, callGraph, notifiesAboutApplications } from './calls.js';
 import { keepsFailing } from './history.js';
 import { hasFailedAfterStart, hasOwnFault, obstacleOf, type Reason, reasons } from './obstacles.js';
 import { dnsCheck } from './services.js';
+import { quietIf } from '../../core/quiet.js';
 
 const detailPattern = /^(pod|container|initContainer|machine|image|restarts|exitCode|lacking)=(.+)$/;
 
@@ -72,7 +73,7 @@ function cronJobFinding(report: WorkloadReport, cluster: ReportedCluster, view: 
     },
     since: sinceOf(report, view),
     evidence: { workload: name },
-    isQuiet: !notifiesAboutApplications(cluster),
+    ...quietIf({ 'applications-only-shown': !notifiesAboutApplications(cluster) }),
   };
 }
 
@@ -123,7 +124,11 @@ function workloadFinding(
       ...(reason.startsWith(keepsFailing) && { course: 'recurring' }),
       ...details,
     },
-    isQuiet: state !== 'died' || !isNotifying,
+    ...quietIf({
+      'never-worked': state === 'down',
+      'pods-still-ready': state === 'stuck',
+      'workloads-only-shown': !isNotifying,
+    }),
     suspicion: isOverdue ? undefined : 'early',
   };
 }
@@ -140,7 +145,7 @@ function placeFinding(report: WorkloadReport, cluster: ReportedCluster, view: Fi
   const common = {
     cause: 'pods-cannot-start',
     since: sinceOf(report, view),
-    isQuiet: !cluster.isNotifying,
+    ...quietIf({ 'workloads-only-shown': !cluster.isNotifying }),
     suspicion: isOverdue ? undefined : 'early',
   } as const;
   if (name === '')

@@ -3,6 +3,7 @@
  */
 import { type Finding, formatCount, inState } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
+import { quietIf } from '../../core/quiet.js';
 
 export function catchingUpFindings({ asOf, nodes, nameOf }: FinderView): FindingDraft[] {
   if (asOf.catchingUpSince === undefined) return [];
@@ -20,7 +21,7 @@ export function catchingUpFindings({ asOf, nodes, nameOf }: FinderView): Finding
         end: 'has caught up',
       },
       since: asOf.catchingUpSince,
-      isQuiet: true,
+      ...quietIf({ 'not-joined': true }),
     },
   ];
 }

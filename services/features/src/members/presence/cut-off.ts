@@ -18,6 +18,7 @@ import {
 import { type GraphSource, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { mayVanish } from '../../core/ephemeral.js';
+import { quietIf } from '../../core/quiet.js';
 
 /** What only the connections of this node tell about the loss of its peers. */
 export interface Disconnection {
@@ -37,8 +38,13 @@ export function cutOffFindings(view: FinderView, disconnection: Disconnection): 
   if (asOf.cutOffSince === undefined) return [];
   const { refusal, isOneAddress } = disconnection;
   const lost = lostNodesOf(view);
-  const isQuiet = mayVanish(asOf.node, view) || (lost.length > 0 && lost.every(({ id }) => mayVanish(id, view)));
-  const draft = { cause: 'cut-off', severity: 'critical', since: asOf.cutOffSince, isQuiet } as const;
+  const isEphemeral = mayVanish(asOf.node, view) || (lost.length > 0 && lost.every(({ id }) => mayVanish(id, view)));
+  const draft = {
+    cause: 'cut-off',
+    severity: 'critical',
+    since: asOf.cutOffSince,
+    ...quietIf({ 'ephemeral-machine': isEphemeral }),
+  } as const;
   const zone = foreignZoneOf(lost, view);
   const isOneSite = lost.length > 0 && (zone !== null || isOneAddress || lost.length <= maxUnlabelledSite);
   if (refusal === null && isOneSite) return [{ ...draft, ...lostSiteWording(lost, zone, view) }];

@@ -16,8 +16,9 @@ import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { togetherMs } from '../../core/began-together.js';
 import { cutOffFindings, unexplained } from './cut-off.js';
 import { mayVanish } from '../../core/ephemeral.js';
+import { type Quiet, quietIf, withQuietIf } from '../../core/quiet.js';
 
-type Details = Pick<FindingDraft, 'severity' | 'text' | 'statement' | 'id' | 'since' | 'evidence' | 'isQuiet'>;
+type Details = Pick<FindingDraft, 'severity' | 'text' | 'statement' | 'id' | 'since' | 'evidence'> & Quiet;
 
 /** By default, a cleanly stopped node is reported after this time, which is longer than a reboot. */
 export const defaultShutdownGraceMs = 300_000;
@@ -59,9 +60,9 @@ export function plannedAbsences(view: FinderView, shutdownGraceMs: number): Find
 /** Applies the policy's delay: a machine that is missing or cut off is shown at once, but causes a message only later. */
 export function withDelay(finding: FindingDraft, { asOf }: FinderView, delayMs: number): FindingDraft {
   const isRecent = delayMs > 0 && Date.parse(asOf.time) - startMsOf(finding) < delayMs;
-  return isRecent && (finding.cause === 'missing' || finding.cause === 'cut-off')
-    ? { ...finding, isQuiet: true }
-    : finding;
+  return withQuietIf(finding, {
+    'delayed-by-policy': isRecent && (finding.cause === 'missing' || finding.cause === 'cut-off'),
+  });
 }
 
 function draftOf(node: string, cause: string, details: Details): FindingDraft {
@@ -127,7 +128,7 @@ function findingsOfNode(node: NodeStatus, ownSide: string | null, view: FinderVi
         end: 'reports again',
       },
       evidence: lastRecord,
-      isQuiet: true,
+      ...quietIf({ 'only-late': true }),
     });
   if (isKeyShared)
     add('key-shared', {

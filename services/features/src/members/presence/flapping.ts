@@ -8,6 +8,7 @@ import { type GraphSource, type SubjectId, subjectId } from '../../core/causes/s
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, field } from '../../records/fields.js';
+import { quietIf } from '../../core/quiet.js';
 
 /** A series of outages, in which a node lost all its peers again and again within minutes. */
 export interface Outages {
@@ -65,7 +66,7 @@ export function flappingFindings(view: FinderView): FindingDraft[] {
         end: 'have a steady connection again',
         isPlural: true,
       },
-      isQuiet: cutOffMs !== null,
+      ...quietIf({ 'awaits-peers': cutOffMs !== null }),
     },
   ];
 }
@@ -95,7 +96,7 @@ function findingsOfNodes({ asOf, nodes, record, localTime, nameOf }: FinderView)
       evidence: { outages: count },
       // Do not notify while this node has no peers: it cannot learn whether another node has already sent the
       // notification.
-      isQuiet: isSelf && awayMs !== null,
+      ...quietIf({ 'awaits-peers': isSelf && awayMs !== null }),
     };
   });
 }

@@ -31,6 +31,7 @@ import {
 import { describeRefusal } from './refusals.js';
 import { rejectionFindings, rejectionMemoryMs, type RejectionSeries } from './rejections.js';
 import { sharedNameReadings } from './shared-name.js';
+import { withQuietIf } from '../../core/quiet.js';
 
 const settings = {
   ...graceSettings,
@@ -80,10 +81,10 @@ export const membershipFeature: Feature<typeof settings> = {
         const overloads = overloadFindings(view);
         const flapping = flappingFindings(view).filter((finding) => !isExplainedByOverload(finding, overloads));
         // A flapping node that is cut off at this moment leaves the notification to the other nodes.
-        const isQuiet = flapping.some((finding) => finding.isQuiet === true);
+        const awaitsPeers = flapping.some((finding) => finding.isQuiet === true);
         return [
           ...membershipFindings(view, shutdownGraceMs, { refusal, isOneAddress: outageCounter.hasLostOneAddress })
-            .map((finding) => (isQuiet && finding.cause === 'cut-off' ? { ...finding, isQuiet } : finding))
+            .map((finding) => withQuietIf(finding, { 'awaits-peers': awaitsPeers && finding.cause === 'cut-off' }))
             .map((finding) => withDelay(finding, view, policy()?.missing.notifyAfterMs ?? 0)),
           ...plannedAbsences(view, shutdownGraceMs),
           ...flapping,

@@ -10,6 +10,7 @@ import { notificationsKind } from '../../records/notification-records.js';
 import { findRestartLoop } from '../../core/restart-loop.js';
 import { patienceMsWith, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
 import { flappingLimits } from './flapping.js';
+import { quietIf, withQuietIf } from '../../core/quiet.js';
 
 export { type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
 
@@ -60,11 +61,11 @@ export function overloadFindings(view: FinderView): FindingDraft[] {
       since: new Date(Math.min(nowMs, ...stalls.map(({ atMs }) => atMs))).toISOString(),
       evidence: { value: longestMs / 1_000, ...(isPaused && { course: 'paused' }) },
       // A full record has lost its first stalls, so the overload is older than it seems.
-      isQuiet: stalls.length < stallLimits.maxPublished && nowMs - (stalls[0]?.atMs ?? 0) < overload.gatherMs,
+      isNew: stalls.length < stallLimits.maxPublished && nowMs - (stalls[0]?.atMs ?? 0) < overload.gatherMs,
     };
   });
-  const isQuiet = drafts.every((draft) => draft.isQuiet);
-  return drafts.map((draft) => ({ ...draft, isQuiet }));
+  const quiet = quietIf({ 'awaits-other-overloads': drafts.every(({ isNew }) => isNew) });
+  return drafts.map(({ isNew: _, ...draft }) => ({ ...draft, ...quiet }));
 }
 
 /** All senders must agree on the end of an overload, so the rule of an earlier sender's release applies. */
@@ -117,7 +118,7 @@ export function withOverloadSymptoms(findings: readonly Finding[], view: FinderV
     // A record that has waited for the end of a stall looks like the record of a wrong clock. The finding stays listed as a
     // note, because its end would be announced as a recovery.
     if (finding.cause === 'clock' && 1_000 * Math.abs(clockOffsetSeconds) < patienceMsWith(finding.node, view))
-      return { ...finding, isQuiet: true };
+      return withQuietIf(finding, { 'explained-by-stalls': true });
     const isOfSource = finding.cause === 'source-failed' || finding.cause === 'mount-unusable';
     const isSymptom = isOfSource && failure === 'timeout' && overloaded.has(finding.node);
     return isSymptom ? { ...finding, about: subjectId('machine', finding.node) } : finding;

@@ -1,6 +1,7 @@
 /** What each reason for rejecting a record means, and what to do: docs/PROTOCOL.md section 5, docs/alerts.md. */
 import type { RejectionReason } from '@starling/gossip/format';
 import type { FindingDraft } from '../../core/finder.js';
+import { quietIf } from '../../core/quiet.js';
 
 export interface RejectionAdvice {
   /**
@@ -126,7 +127,7 @@ export function rejectionFindings(self: string, series: readonly RejectionSeries
       },
       since: new Date(sinceMs).toISOString(),
       evidence: { reason, count },
-      isQuiet: true,
+      ...quietIf({ 'loses-no-alert': true }),
     };
   });
 }

@@ -24,6 +24,7 @@ import {
   revocationsKind,
   subjectOfRevocation,
 } from './record.js';
+import { quietIf } from '../../core/quiet.js';
 
 const settings = operatorKeySettings;
 
@@ -123,6 +124,6 @@ export function revokedFinding(self: string, name: string): FindingDraft {
       remark: 'to return, it must leave, and join with a new invitation',
       end: 'is no longer revoked',
     },
-    isQuiet: true,
+    ...quietIf({ revoked: true }),
   };
 }

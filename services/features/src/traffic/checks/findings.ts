@@ -25,6 +25,7 @@ import {
   statementOfVerdict,
   unknownState,
 } from './statements.js';
+import { quietIf, withQuietIf } from '../../core/quiet.js';
 
 /** How long a service may need to listen after its node has started, in addition to one check interval. */
 const noticeMs = 90_000;
@@ -72,7 +73,9 @@ export function checkFindings(
           : sharedFindings(verdict, view, memory);
       if (check.entrance !== undefined) return adaptToEntrance(drafts, verdict, check.entrance, view);
       const isHeld = ofUplink.length === 0 && awaitsUplinkTest(verdict, outside, nowMs);
-      return drafts.map((draft) => (isHeld && draft.cause === 'check-down' ? { ...draft, isQuiet: true } : draft));
+      return drafts.map((draft) =>
+        withQuietIf(draft, { 'awaits-uplink-test': isHeld && draft.cause === 'check-down' }),
+      );
     }),
     ...routingFindings(verdicts),
     ...ofUplink,
@@ -122,17 +125,21 @@ function sharedFindings(verdict: CheckVerdict, view: FinderView, memory: Verdict
     },
   };
   if (state === 'unknown') {
-    const isQuiet = undecidedForMs < maxUnknownMs || areProbersAbsent(verdict, view);
-    return [...findings, { ...draft, cause: 'check-unknown', severity: 'warning', isQuiet }];
+    const quiet = quietIf({
+      'awaits-result': undecidedForMs < maxUnknownMs,
+      'probers-absent': areProbersAbsent(verdict, view),
+    });
+    return [...findings, { ...draft, cause: 'check-unknown', severity: 'warning', ...quiet }];
   }
   if (isFaultOfProbers) return findings;
   if (state === 'partial') {
     const id = `check-partial:${check.name}`;
-    return [...findings, { ...draft, id, cause: 'check-partial', severity: 'warning', isQuiet: !isDisputed }];
+    const quiet = quietIf({ 'reached-by-others': !isDisputed });
+    return [...findings, { ...draft, id, cause: 'check-partial', severity: 'warning', ...quiet }];
   }
   if (state !== 'down') return [...findings, { ...draft, cause: `check-${state}`, severity: 'warning' }];
-  const isQuiet = machine !== undefined && mayBeOwnReboot(check, machine, sinceMs, view);
-  return [...findings, { ...draft, cause: 'check-down', severity: check.severity, ...(isQuiet && { isQuiet }) }];
+  const quiet = quietIf({ 'just-started': machine !== undefined && mayBeOwnReboot(check, machine, sinceMs, view) });
+  return [...findings, { ...draft, cause: 'check-down', severity: check.severity, ...quiet }];
 }
 
 /**
@@ -179,9 +186,10 @@ function localFindings(check: ServiceCheck, place: CheckPlace, view: FinderView,
     const text = `the check ${check.name} has no fresh result${detail && `: ${detail}`}`;
     const phrases = ['has a check without a result', 'have checks without results'] as const;
     const evidence = evidenceOf(check);
+    const quiet = quietIf({ 'no-result': true });
     return [
       ...findings,
-      { ...draft, cause: 'check-unknown', severity: 'warning', text, statement, phrases, evidence, isQuiet: true },
+      { ...draft, cause: 'check-unknown', severity: 'warning', text, statement, phrases, evidence, ...quiet },
     ];
   }
   return [
@@ -195,7 +203,7 @@ function localFindings(check: ServiceCheck, place: CheckPlace, view: FinderView,
       phrases: [`has a service that is ${state}`, `have services that are ${state}`],
       since: new Date(sinceMs).toISOString(),
       evidence: evidenceOf(check, verdict),
-      isQuiet: state === 'down' && mayStillBeStarting(check, node, sinceMs, view),
+      ...quietIf({ 'just-started': state === 'down' && mayStillBeStarting(check, node, sinceMs, view) }),
     },
   ];
 }
@@ -242,7 +250,7 @@ function certificateFindings(
       evidence: { ...evidenceOf(check), notAfter: new Date(certificate.notAfterMs).toISOString() },
       // Once the certificate has expired, the check itself fails and sends a notification. Keep showing the expiry
       // warning anyway, because removing it would send a false "resolved" message.
-      isQuiet: hasExpired,
+      ...quietIf({ 'told-by-check': hasExpired }),
     },
   ];
 }
@@ -272,7 +280,7 @@ function proberFindings(verdicts: readonly CheckVerdict[], { nameOf }: FinderVie
       },
       since: new Date(Math.min(...failing.map(({ sinceMs }) => sinceMs))).toISOString(),
       evidence: { checks: affected.length },
-      isQuiet: affected.every((verdict) => verdict.failing.length === 1),
+      ...quietIf({ 'reached-by-others': affected.every((verdict) => verdict.failing.length === 1) }),
     },
   ];
 }

@@ -9,6 +9,7 @@ import { isWatcher, unitsOf } from './pools.js';
 import { type FailingTarget, failingTargets } from './targets.js';
 import { namesClients } from './traits.js';
 import { statementOfRule } from '../../core/rules/findings.js';
+import { quietIf } from '../../core/quiet.js';
 
 /** On these ports of mail and web, two machines that each lose one of their many outside servers have no fault in common. */
 const publicPorts: readonly number[] = [25, 80, 443];
@@ -109,10 +110,11 @@ function findingOf(target: FailingTarget, view: FinderView): FindingDraft | [] {
       workingClients: target.working.length,
       ...(servedBy.length > 0 && { servedBy: substitutes }),
     },
-    isQuiet:
-      servedBy.length > 0 ||
-      deciding.every((use) => unitsOf(use).every(isWatcher)) ||
-      (isOneOfMany && deciding.every(({ isPartial }) => isPartial)),
+    ...quietIf({
+      'served-by-others': servedBy.length > 0,
+      'only-monitors-fail': deciding.every((use) => unitsOf(use).every(isWatcher)),
+      'some-attempts-work': isOneOfMany && deciding.every(({ isPartial }) => isPartial),
+    }),
     ...(!isConfirmed && { suspicion: 'early' }),
   };
 }

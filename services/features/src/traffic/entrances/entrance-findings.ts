@@ -9,6 +9,7 @@ import { isUnreached } from '../../platform/probes/outcomes.js';
 import { type CheckPlace, type CheckVerdict, localVerdictOf } from '../checks/verdicts.js';
 import { describeFault } from '../checks/wording.js';
 import { asChangedAnswer, excuseOf } from './changed-answers.js';
+import { quietIf, withQuietIf } from '../../core/quiet.js';
 
 type JudgedEntrance = AgreedEntrance & { readonly verdict: CheckVerdict };
 type Group = readonly [JudgedEntrance, ...JudgedEntrance[]];
@@ -37,11 +38,16 @@ export function adaptToEntrance(
     const formerNames = typeof draft.subject === 'string' ? formerNamesOf(entrance, draft.subject, view).join(' ') : '';
     const { declaredBy } = own ?? entrance.facts;
     const evidence = { ...draft.evidence, declaredBy, ...(formerNames !== '' && { formerNames }) };
-    // A missing result is no harm, and nobody has asked for this check.
-    const isQuiet = !(own ?? entrance).isNotifying || draft.cause === 'check-unknown';
     // A message begins with the machine, whose name is often part of the entrance's name too.
     const text = own !== undefined && draft.text.startsWith(entrance.name) ? `the site ${draft.text}` : draft.text;
-    const adapted = { ...draft, text, evidence, ...(isQuiet && { isQuiet }) };
+    const adapted = withQuietIf(
+      { ...draft, text, evidence },
+      {
+        'entrances-only-shown': !(own ?? entrance).isNotifying,
+        // A missing result is no harm, and nobody has asked for this check.
+        'no-result': draft.cause === 'check-unknown',
+      },
+    );
     const excuse = draft.cause === 'check-down' ? excuseOf(own ? [own] : entrance.probers.values()) : undefined;
     return excuse === undefined ? adapted : asChangedAnswer(adapted, entrance.name, excuse, reasonOf(draft));
   });
@@ -85,7 +91,10 @@ function routeFinding(entrances: Group): FindingDraft {
     },
     since: startOf(entrances),
     evidence: { declaredBy, kubernetesService: backend },
-    isQuiet: !isAlerting,
+    ...quietIf({
+      'never-worked': !entrances.some(({ hasWorked }) => hasWorked),
+      'entrances-only-shown': !isAlerting && entrances.some(({ isNotifying }) => !isNotifying),
+    }),
     // Without a controller there is nothing to request, so no failed request can confirm the harm.
     suspicion: isAlerting && controller !== '' ? 'early' : undefined,
   };
@@ -111,7 +120,7 @@ function controllerFinding(entrances: Group): FindingDraft {
     },
     since: startOf(entrances),
     evidence: { kubernetesService: facts.controller },
-    isQuiet: !entrances.some(({ isNotifying }) => isNotifying),
+    ...quietIf({ 'entrances-only-shown': !entrances.some(({ isNotifying }) => isNotifying) }),
   };
 }
 
@@ -184,7 +193,7 @@ export function withBalancedEntrances(findings: readonly Finding[], graph: Graph
     if (finding.node === '' || factsOf(finding).declaredBy === undefined) return finding;
     const targets = graph.needsOf(finding.about ?? '').map(({ subject }) => subject);
     const isBalanced = targets.some((target) => parseSubject(target).type === 'port' && hasOtherServer(target));
-    return isBalanced ? { ...finding, isQuiet: true } : finding;
+    return withQuietIf(finding, { 'served-by-others': isBalanced });
   });
 }
 

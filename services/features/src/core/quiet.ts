@@ -1,0 +1,34 @@
+/**
+ * The only place that makes a finding non-alerting, which the linter enforces. So each finding that sends no message
+ * names its reasons, which the table in `services/contract/src/quiet-reasons.ts` explains.
+ */
+/* eslint-disable no-restricted-syntax -- This file sets the fields for all other files. */
+import type { Finding, QuietReasonName } from '@starling/contract';
+
+/** Whether a finding sends no message, and why. */
+export type Quiet = Readonly<Pick<Finding, 'isQuiet' | 'quietReasons'>>;
+
+/** Says of each reason whether it holds. */
+export type QuietConditions = Readonly<Partial<Record<QuietReasonName, boolean>>>;
+
+/**
+ * Returns the fields for a new draft or a kind of finding, which is non-alerting if any reason holds:
+ *
+ *     ...quietIf({ 'never-worked': state === 'down', 'workloads-only-shown': !isNotifying })
+ */
+export function quietIf(conditions: QuietConditions): Required<Quiet> {
+  const quietReasons = Object.entries(conditions).flatMap(([name, holds]) => (holds ? name : []));
+  return { isQuiet: quietReasons.length > 0, quietReasons };
+}
+
+/** Adds the reasons that hold to the reasons that a finding or draft already has. */
+export function withQuietIf<Value extends Quiet>(finding: Value, conditions: QuietConditions): Value {
+  const added = quietIf(conditions);
+  if (!added.isQuiet) return finding;
+  return { ...finding, ...added, quietReasons: [...new Set([...(finding.quietReasons ?? []), ...added.quietReasons])] };
+}
+
+/** Copies the fields from a kind or a draft. An alerting finding has neither field. */
+export function quietOf({ isQuiet, quietReasons }: Quiet): Quiet {
+  return isQuiet === true ? { isQuiet, ...(quietReasons && { quietReasons }) } : {};
+}
