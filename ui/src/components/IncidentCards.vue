@@ -23,6 +23,7 @@ import AcknowledgeButton from './AcknowledgeButton.vue';
 import ChangesBefore from './ChangesBefore.vue';
 import IncidentLink from './incident/IncidentLink.vue';
 import MuteButton from './policy/MuteButton.vue';
+import QuietNote from './QuietNote.vue';
 import SeverityIcon from './SeverityIcon.vue';
 import SilenceNote from './SilenceNote.vue';
 
@@ -148,6 +149,7 @@ function open(item: AttentionItem): void {
             <span v-if="card.since !== null" class="secondary"
               >since {{ formatSince(Date.parse(card.since), network.shownMs.value) }}</span
             >
+            <QuietNote :findings="card.findings ?? []" />
           </span>
         </component>
         <ul v-if="opened === card.key" class="nodes">

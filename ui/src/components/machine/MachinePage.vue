@@ -13,6 +13,7 @@ import { useNodeDetail } from '../../stores/node-detail.js';
 import { usePage } from '../../stores/page.js';
 import ChangesBefore from '../ChangesBefore.vue';
 import FindingLink from '../incident/FindingLink.vue';
+import QuietNote from '../QuietNote.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 import SilenceNote from '../SilenceNote.vue';
 import StateIcon from '../StateIcon.vue';
@@ -95,6 +96,7 @@ const areDetailsDue = useTimeout(detailsDelayMs);
               >since {{ formatSince(Date.parse(finding.since), network.shownMs.value) }}</span
             >
 
+            <QuietNote :findings="[finding]" />
             <SilenceNote :findings="[finding]" />
             <FindingLink :finding="finding" />
             <button v-if="charts?.has(finding)" type="button" class="link" @click="charts?.show(finding)">

@@ -20,6 +20,7 @@ import FindingLink from '../incident/FindingLink.vue';
 import IncidentFrame from '../incident/IncidentFrame.vue';
 import IncidentRows from '../incident/IncidentRows.vue';
 import SilenceButton from '../machine/SilenceButton.vue';
+import QuietNote from '../QuietNote.vue';
 import SeverityIcon from '../SeverityIcon.vue';
 import CheckCharts from './CheckCharts.vue';
 import CheckDetails from './CheckDetails.vue';
@@ -134,7 +135,7 @@ const selectors = computed(() => {
         <span v-for="cause in causes" :key="cause.key">
           <SeverityIcon :severity="cause.isQuiet ? 'info' : cause.severity" />
           {{ isOwn(cause) ? '' : isOnlyLead(cause) ? 'Lead: ' : 'Cause: ' }}{{ printable(describeFinding(cause)) }} ·
-          <FindingLink :finding="cause" />
+          <FindingLink :finding="cause" /> <QuietNote :findings="[cause]" />
         </span>
         <span v-if="workload !== undefined">{{ workload.kind }}</span>
         <a
