@@ -16,7 +16,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 description: A full machine must still have its node, and evict it last.
 # The highest value below the classes of Kubernetes itself, which some providers reserve by a quota.
 value: 1000000000
@@ -31,7 +31,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   podSelector:
     matchLabels:
@@ -67,7 +67,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   hard: {pods: "100k"}
   scopeSelector:
@@ -84,7 +84,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 # Only the container that needs the token mounts it.
 automountServiceAccountToken: false
 ---
@@ -98,7 +98,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 data:
   policy: "{}"
 ---
@@ -113,7 +113,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 data:
   targets: "*=https://starling-gossip.starling.svc.cluster.local:9741"
 ---
@@ -126,7 +126,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 rules:
   # Zone and pool of the own machine. Three nodes also watch which machines exist, are being removed or are not ready.
   - apiGroups: [""]
@@ -192,7 +192,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -212,7 +212,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 rules:
   - apiGroups: [cert-manager.io]
     resources: [certificaterequests]
@@ -237,7 +237,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 rules:
   # On how many machines a node should run.
   - apiGroups: [apps]
@@ -259,7 +259,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -279,7 +279,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -300,7 +300,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   clusterIP: None
   # Nodes must find each other before they are ready.
@@ -325,7 +325,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   ipFamilyPolicy: SingleStack
   ipFamilies: [IPv4]
@@ -349,7 +349,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   type: ClusterIP
   ipFamilyPolicy: SingleStack
@@ -374,7 +374,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   minReadySeconds: 0
   revisionHistoryLimit: 5
@@ -433,7 +433,7 @@ spec:
       initContainers:
         # The kubelet creates the directory for root, and a volume of the type hostPath ignores fsGroup. The files may belong to an earlier user.
         - name: identity
-          image: localhost/starling-node:0.6.0
+          image: localhost/starling-node:0.7.0
           imagePullPolicy: IfNotPresent
           command: [chown, --recursive, "64740:1000", /var/lib/starling]
           securityContext:
@@ -450,7 +450,7 @@ spec:
             - {name: identity, mountPath: /var/lib/starling}
       containers:
         - name: node
-          image: localhost/starling-node:0.6.0
+          image: localhost/starling-node:0.7.0
           imagePullPolicy: IfNotPresent
           # `kubectl describe pod` then shows the last line of a node that cannot start, which has the reason.
           terminationMessagePolicy: FallbackToLogsOnError
@@ -625,7 +625,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
   annotations:
     starling/ui-access: port-forward
 spec:
@@ -671,7 +671,7 @@ spec:
               app.kubernetes.io/component: ui
       containers:
         - name: ui
-          image: localhost/starling-ui:0.6.0
+          image: localhost/starling-ui:0.7.0
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -763,7 +763,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   secretName: "starling-ca-a"
   isCA: true
@@ -792,7 +792,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   secretName: "starling-anchor-a"
   dnsNames: [anchor.invalid]
@@ -817,7 +817,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   secretName: "starling-ui-tls"
   uris:
@@ -844,7 +844,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   selfSigned: {}
 ---
@@ -858,7 +858,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   ca:
     secretName: "starling-ca-a"
@@ -872,7 +872,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -935,7 +935,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -1000,7 +1000,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   policyName: "starling.starling-certificate-requests"
   validationActions: [Deny]
@@ -1018,7 +1018,7 @@ metadata:
     app.kubernetes.io/instance: starling
     app.kubernetes.io/name: starling
     app.kubernetes.io/part-of: starling
-    app.kubernetes.io/version: 0.6.0
+    app.kubernetes.io/version: 0.7.0
 spec:
   policyName: "starling.starling-authority"
   validationActions: [Deny]

@@ -37,7 +37,7 @@ const modules: Partial<Record<Release, Record<string, string>>> = {
   '0.1.0-beta': { history: 'history/history.ts' },
   '0.2.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/policy/index.ts' },
   '0.4.0': { policy: '../../features/src/base/policy/index.ts' },
-  '0.5.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/base/policy/index.ts' },
+  '0.6.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/core/policy/index.ts' },
 };
 
 export async function importReleased<Module>(release: Release, name: string): Promise<Module> {

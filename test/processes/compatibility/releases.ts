@@ -10,6 +10,7 @@ export const currentVersion = (JSON.parse(readFileSync(join(root, 'package.json'
 
 /** The commit of each release, newest first. docs/reference/compatibility.md has the same table. */
 export const commits = {
+  '0.6.0': '223b2388',
   '0.5.0': '8c7fae2a',
   '0.4.0': '7062dd31',
   '0.3.0': '582c83ff',
@@ -22,9 +23,10 @@ export const commits = {
 export type Release = keyof typeof commits;
 
 export const releases = Object.keys(commits) as Release[];
-export const lastRelease = '0.5.0' satisfies Release;
+export const lastRelease = '0.6.0' satisfies Release;
 /** The releases whose nodes form one network with today's nodes. */
 export const gossipingReleases = [
+  '0.6.0',
   '0.5.0',
   '0.4.0',
   '0.3.0',

@@ -16,7 +16,7 @@ import { deadlineMs, queueSettings, today } from './programs.js';
 import { programsOf } from './released-build.js';
 import { lastRelease, skipReason } from './releases.js';
 
-const senderReleases = ['0.2.0', '0.4.0', lastRelease] as const;
+const senderReleases = ['0.2.0', '0.4.0', '0.5.0', lastRelease] as const;
 const reason = skipReason(...senderReleases);
 const poll = { timeout: deadlineMs, interval: 250 };
 /** The names of these rules make the second finding a victim of the first. */
