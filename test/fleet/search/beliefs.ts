@@ -3,6 +3,7 @@ import { type Finding, groupByIncident, raisesAlert } from '@starling/contract';
 import { keyOf } from '../../../services/features/src/alerting/notifications/told-counts.js';
 import type { Fleet } from '../rig/fleet.js';
 import type { Delivery, WebhookBody } from '../rig/receivers.js';
+import { Waits } from './waits.js';
 
 /** These times count only while the receiver works and a sender runs. */
 export const beliefLimits = {
@@ -19,6 +20,8 @@ type ReceiverType = keyof typeof receiverHosts;
 
 export class Beliefs {
   readonly errors: string[] = [];
+  /** Reading a status makes its node compute the findings, so the waits are measured in the status that is read here. */
+  readonly waits = new Waits();
   readonly #fleet: Fleet;
   readonly #startMs: number;
   /** The sentence of each open alert, by the counter key of its problem. A pager's key ends with the severity. */
@@ -56,6 +59,7 @@ export class Beliefs {
     const status = senders[0]?.node.api?.findings;
     if (status === undefined) return;
     const findings = status.recent();
+    this.waits.observe(senders[0]?.name ?? '', findings, fleet.nowMs - this.#startMs);
     const lasting = [
       ...findings,
       ...status.incidents().flatMap(({ outcome, finding }) => (outcome === 'open' ? finding : [])),

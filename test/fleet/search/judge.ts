@@ -1,4 +1,4 @@
-/** Compares what the chat received with the truth about a run. Only `believed` and `agreed` rest on the word of a node. */
+/** Compares what the chat received with the truth about a run. Only the last three properties rest on a node's word. */
 import type { Defect, Harm } from '../rig/visitors.js';
 import type { ActName } from './acts.js';
 import { type Lead, readChat, type Statement, type Subject } from './chat.js';
@@ -34,6 +34,7 @@ export const properties = {
   severity: 'alerts about one server of a working pool that were only warnings',
   bounded: 'runs with a bounded number of messages',
   truthful: 'runs whose resolved messages, last messages and claims of "has worked since" are true',
+  waited: 'runs in which no finding was quiet for longer than its reason allows',
   believed: 'runs in which the webhook and the pager followed the status in time',
   agreed: 'runs that ended with the same count, ids and outcomes on every surface',
 } as const;
@@ -120,12 +121,13 @@ export function judge(run: Run): Verdict {
       ...falseLastWords(statements, lasting, run),
       ...falseAlibis(alerts, episodes, run),
     ].slice(0, 1),
+    waited: run.longWaits?.slice(0, 1) ?? [],
     believed: run.falseBeliefs?.slice(0, 1) ?? [],
     agreed: run.disagreements?.slice(0, 1) ?? [],
   };
   // A mishap may delay or repeat a message, and has findings of its own.
   const hasMishap = run.deeds.some(({ role }) => role === 'mishap');
-  const judged = hasMishap ? (['believed', 'agreed'] as const) : (Object.keys(texts) as Property[]);
+  const judged = hasMishap ? (['waited', 'believed', 'agreed'] as const) : (Object.keys(texts) as Property[]);
   const trials = { told: lasting.length, cause: namedCauses.length, leads: leads.length, severity: covered.length };
   const trialsOf = (property: Property): number => (property in trials ? trials[property as keyof typeof trials] : 1);
   const countNamed = (maxLeads: number): number =>

@@ -44,6 +44,8 @@ export interface Run {
   readonly messages: readonly Message[];
   /** What a program or a pager wrongly believed for too long. */
   readonly falseBeliefs?: readonly string[];
+  /** The findings that sent no message for longer than their reason allows. */
+  readonly longWaits?: readonly string[];
   /** Where the routes, the metrics and the messages contradicted each other at the end. */
   readonly disagreements?: readonly string[];
   readonly startMs: number;
@@ -87,7 +89,8 @@ export async function play(
     });
   await fleet.run(end * 1_000);
   const run = { system, deeds, harms: structuredClone(harms), messages: fleet.messages, startMs, endMs: fleet.nowMs };
-  return { ...run, falseBeliefs: [...beliefs.errors], disagreements: await lastingDisagreements(fleet) };
+  const longWaits = [...beliefs.waits.errors];
+  return { ...run, falseBeliefs: [...beliefs.errors], longWaits, disagreements: await lastingDisagreements(fleet) };
 }
 
 /** A step is left out if its machine is off, or if another step is using its target. One sender always stays on. */

@@ -33,8 +33,8 @@ export async function replay(run: Run, frames: readonly Frame[], exceptions: Exc
   const endMs = epochMs + run.endMs;
   for (const frame of frames.filter(({ wallMs }) => wallMs <= endMs)) await sender.apply(frame);
   await sender.runUntil(endMs);
-  // A replay has no webhook, pager or API, so the judge gets no evidence about `believed` and `agreed`.
-  return { ...run, messages: sender.messages, falseBeliefs: [], disagreements: [] };
+  // A replay has no webhook, pager or API, so the judge gets no evidence about `waited`, `believed` and `agreed`.
+  return { ...run, messages: sender.messages, longWaits: [], falseBeliefs: [], disagreements: [] };
 }
 
 class ReplayedSender {
