@@ -7,6 +7,7 @@ import { httpApiPage } from './http-api.js';
 import { machineMetricsPage } from './machine-metrics.js';
 import { messagesText } from './messages.js';
 import { alertRules, chartCauses, dashboards, withoutKubernetes } from './monitoring.js';
+import { noMessagePage } from './no-message.js';
 import { protocolLimitsPage } from './protocol-limits.js';
 import { recordKindsPage } from './record-kinds.js';
 import { alerts, alertsPage, metricsPage, rulesPage, settingsPage } from './tables.js';
@@ -19,6 +20,7 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/machine-metrics.md', machineMetricsPage],
   ['reference/rules.md', rulesPage],
   ['reference/findings.md', findingsPage],
+  ['reference/no-message.md', noMessagePage],
   ['reference/messages.txt', messagesText],
   ['reference/alerts.md', alertsPage],
   ['reference/http-api.md', httpApiPage],

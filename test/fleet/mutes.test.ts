@@ -81,6 +81,8 @@ it('a muted warning sends a message when it becomes critical', async () => {
   disk.usedBytes = 0.92 * disk.sizeBytes;
   await fleet.run('3m');
   expect(fleet.findings()).toContainEqual(expect.objectContaining({ cause: 'filesystem-full', isQuiet: true }));
+  const { incidents } = await fleet.api('listIncidents');
+  expect(incidents.find(({ finding }) => finding.cause === 'filesystem-full')?.finding.quietReasons).toEqual(['muted']);
   expect(fleet.takeTexts()).toEqual([]);
   disk.usedBytes = 0.995 * disk.sizeBytes;
   await fleet.run('3m');

@@ -1,6 +1,8 @@
 /** `starling status NAME`: what is wrong with one machine or service, who needs it, and what it needs. */
 import {
   describeGroup,
+  describeQuietReason,
+  explainQuiet,
   type Finding,
   findNodes,
   type GraphResponse,
@@ -137,11 +139,19 @@ export function formatStatusOfOne(status: StatusOfOne, state: string | undefined
     ...findings.map(
       // This list is about one machine or service, so each line leaves out the harm and the leads of the whole incident.
       ({ harm: _harm, leads: _leads, ...finding }) =>
-        `  ${(finding.isQuiet ? 'note' : finding.severity).padEnd(8)}  ${describeGroup([finding], now)}\n`,
+        `  ${(finding.isQuiet ? 'note' : finding.severity).padEnd(8)}  ${describeGroup([finding], now)}\n${quietLines(finding)}`,
     ),
     section('Needed by', neededBy),
     indirect.length === 0 ? '' : `  and through these: ${all ? indirect.join(', ') : listOf(indirect)}\n`,
     section('Needs', needs),
     isTruncated ? '\nThe graph is too large for one answer, so some edges are missing.\n' : '',
   ].join('');
+}
+
+/** Says why a note sends no message of its own, and what to do. */
+function quietLines(finding: Finding): string {
+  return explainQuiet([finding])
+    .flatMap((reason) => [describeQuietReason(reason), reason.remedy.replaceAll('`', '"')])
+    .map((line) => `${' '.repeat(12)}${line}\n`)
+    .join('');
 }

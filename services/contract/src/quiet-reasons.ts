@@ -259,6 +259,11 @@ export interface ShownQuietReason extends Explanation {
   readonly label: string;
 }
 
+/** Returns a line such as `No message (muted): A mute of the policy covers the finding.` */
+export function describeQuietReason({ label, sentence }: ShownQuietReason): string {
+  return `No message (${label}): ${sentence}`;
+}
+
 /**
  * Returns why the findings of an incident send no message. The list is empty if any finding alerts, or if an earlier
  * release has computed the findings. Waits are left out beside a lasting reason, because no message follows such a wait.

@@ -1,6 +1,15 @@
 import { happened, inState, type NodesResponse, type NodeSummary, type Peer } from '@starling/contract';
-import { completeFinding, type FindingDraft, findingsOf, Graph, groupFindings, kindOf } from '@starling/features';
+import {
+  completeFinding,
+  type FindingDraft,
+  findingsOf,
+  Graph,
+  groupFindings,
+  kindOf,
+  quietIf,
+} from '@starling/features';
 import { expect, it } from 'vitest';
+import { formatStatusOfOne } from '../status-of-one.js';
 import { formatStatus, formatTcpPeers } from './status.js';
 
 const id = 'ab'.repeat(32);
@@ -64,7 +73,7 @@ it('answers in one sentence, then names what needs attention, then lists the nod
   );
 });
 
-it('lists an incident once with its cause first, and a finding without a notification as a note', () => {
+it('lists an incident once with its cause first, and a finding without a notification as a note with its reason', () => {
   const check = (name: string): FindingDraft => ({
     subject: { type: 'network', nodes: [], name },
     id: name,
@@ -80,7 +89,7 @@ it('lists an incident once with its cause first, and a finding without a notific
       severity: 'warning',
       text: '',
       statement: { subject: 'db-1', ...inState('throttled'), end: '' },
-      isQuiet: true,
+      ...quietIf({ 'often-harmless': true }),
     },
     check('shop'),
     check('checkout'),
@@ -100,12 +109,13 @@ it('lists an incident once with its cause first, and a finding without a notific
     graph,
     { kindOf },
   );
-  expect(formatStatus(answer('db-1'), findings, 0).split('\n').slice(0, 5)).toEqual([
+  expect(formatStatus(answer('db-1'), findings, 0).split('\n').slice(0, 6)).toEqual([
     'redis on db-1 has failed, which affects checkout and 1 more.',
     '',
     '  critical  redis on db-1 has failed',
     '            Affected: checkout, shop',
     '  note      db-1 is throttled',
+    '            No message (often harmless): Healthy machines often have this finding too.',
   ]);
 });
 
@@ -153,4 +163,14 @@ it.each([
 ])('names the state of a node that is %s as the page does', (stopReason, word) => {
   const nodes = [{ ...node('node-1'), state: 'left' as const, stopReason }];
   expect(formatStatus({ ...answer('node-1'), nodes }, [], 1)).toContain(`node-1  ${word}  `);
+});
+
+it('the status of one machine gives the reason and the remedy of a note', () => {
+  const draft = { subject: id, cause: 'check-down', severity: 'critical', text: 'the site is down' } as const;
+  const note = completeFinding({ ...draft, ...quietIf({ 'entrances-only-shown': true }) }, { nameOf: () => 'db-1' });
+  const graph = { subjects: [], neededBy: [], indirectlyNeededBy: [], needs: [], isTruncated: false };
+  const { asOf } = answer('db-1');
+  expect(formatStatusOfOne({ ...graph, name: 'db-1', findings: [note] }, 'alive', asOf.time, false)).toMatch(
+    /note .*\n +No message \(entrances only shown\): .*\n +Set "STARLING_ENTRANCES=notify"/,
+  );
 });

@@ -4,12 +4,14 @@ import {
   describeAcknowledgement,
   describeAffected,
   describeGroup,
+  describeQuietReason,
   describeSilence,
   describeLeads,
   describeSurroundings,
   describeMixedVersions,
   type Disagreement,
   disagreementText,
+  explainQuiet,
   fallbackText,
   type Finding,
   type FindingGroup,
@@ -200,12 +202,14 @@ function linesOfCause(incidents: readonly FindingGroup[], now: string): string[]
   );
   const groups = [...byText.values()];
   const lines = groups.slice(0, maxLinesOfCause).map(([{ cause, affected, severity, isQuiet }, ...alike]) => {
-    const sentence = describeGroup([cause, ...alike.map((incident) => incident.cause)], now, timeOf);
+    const causes = [cause, ...alike.map((incident) => incident.cause)] as const;
+    const sentence = describeGroup(causes, now, timeOf);
     const details = [
       ...(alike.length === 0 ? describeLeads(cause) : []),
       describeAffected(affected, cause),
       ...(alike.length === 0 ? describeSurroundings(cause, describeAffected(affected, cause)) : []),
-      ...[cause, ...alike.map((incident) => incident.cause)]
+      ...explainQuiet(isQuiet ? causes : []).map(describeQuietReason),
+      ...causes
         .slice(0, maxLinesOfCause)
         .map(({ name, acknowledged }) =>
           acknowledged === undefined

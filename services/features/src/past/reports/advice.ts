@@ -1,5 +1,5 @@
 /** What a report tells people to do: about the fault, and so that it is found sooner next time. */
-import { type ExaminedService, factsOf, type Finding } from '@starling/contract';
+import { describeQuietReason, type ExaminedService, explainQuiet, factsOf, type Finding } from '@starling/contract';
 import { parseSubject } from '../../core/causes/subject.js';
 import { isHarm, kindOf } from '../../core/finding-kinds.js';
 import type { IncidentEntries } from './entries.js';
@@ -27,6 +27,10 @@ export function adviceOf({ cause, victims }: IncidentEntries, examined: readonly
     advice.push('With `STARLING_LOGS=true`, the next report quotes the errors that the services log.');
   if (isService && ![cause, ...victims].some((entry) => isHarm(entry.finding)))
     advice.push('No check failed, so the effect on users is unknown. `starling check add` adds a check.');
+  const members = [cause, ...victims].map((entry) => entry.finding);
+  // An incident may have become a note after its message, as when somebody has muted it.
+  if (members.every(({ notified }) => notified === undefined))
+    advice.push(...explainQuiet(members).map((reason) => `${describeQuietReason(reason)} ${reason.remedy}`));
   return advice;
 }
 

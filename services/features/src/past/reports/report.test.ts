@@ -229,3 +229,13 @@ it('a mention after a backtick becomes code in Markdown', () => {
   const { markdown } = reportOf({ notes: [{ incident: killed.id, atMs: epochMs, text: '`@team`', by: 'web-1' }] });
   expect(markdown).toContain('Note: web-1: \\``@team`\\`\n');
 });
+
+it('the report of a note says why no message was sent, unless a victim alerts or a message was sent before', () => {
+  const note: Finding = { ...shop, isQuiet: true, quietReasons: ['entrances-only-shown'] };
+  const { report, markdown } = reportOf({ cause: entryOf(note, 10, 19) });
+  expect(report.figures).toContainEqual({ label: 'Message', value: 'none: entrances only shown' });
+  expect(markdown).toMatch(/No message .*are switched off\. Set `STARLING_ENTRANCES=notify`/);
+  const told = entryOf({ ...note, notified: { by: 'ops-1', receivers: ['slack'] } }, 10, 19);
+  for (const facts of [{ cause: told }, { cause: entryOf(note, 10, 19), victims: [killed] }])
+    expect(reportOf(facts).markdown).not.toContain('No message');
+});

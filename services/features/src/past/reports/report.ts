@@ -7,6 +7,7 @@ import {
   describeSurroundings,
   describeTitle,
   type ExaminedService,
+  explainQuiet,
   factsOf,
   type Finding,
   firstCommandOf,
@@ -121,7 +122,9 @@ function reactionFiguresOf(facts: ReportFacts, events: readonly ReportEvent[]): 
   const withoutMessage = (): string => {
     if (members.some(({ finding }) => raisesAlert(finding)))
       return cause.source === 'recorded' ? 'unknown' : 'none seen';
-    return members.some(({ finding }) => finding.silence) ? 'none: silenced' : 'none: only shown';
+    if (members.some(({ finding }) => finding.silence)) return 'none: silenced';
+    const labels = explainQuiet(members.map(({ finding }) => finding)).map(({ label }) => label);
+    return `none: ${labels.join(', ') || 'only shown'}`;
   };
   return [
     message === undefined
