@@ -1,7 +1,12 @@
 /** One end of a transport that keeps what it is told, for tests. */
 import type { Channel, ConnectionEndCause, ConnectionId } from '@starling/gossip';
 import type { TlsCertificates } from '@starling/runtime/certificates';
-import type { Transport, TransportListener, TransportOptions } from '../../services/node/src/transport/transport.js';
+import type {
+  Rejection,
+  Transport,
+  TransportListener,
+  TransportOptions,
+} from '../../services/node/src/transport/transport.js';
 import { openTransport } from '../../services/node/src/transport/dual-transport.js';
 import { openQuicTransport } from '../../services/node/src/transport/quic-transport.js';
 import { loadQuiche } from '../../services/node/src/transport/quiche.js';
@@ -13,7 +18,7 @@ export type OpenedConnection = Parameters<TransportListener['onOpened']>[0];
 
 export class RecordingListener implements TransportListener {
   readonly opened: OpenedConnection[] = [];
-  readonly failed: { readonly address: string; readonly reason: string }[] = [];
+  readonly failed: { readonly address: string; readonly reason: string; readonly rejection?: Rejection }[] = [];
   readonly closed: {
     readonly connection: ConnectionId;
     readonly reason: string;
@@ -26,8 +31,8 @@ export class RecordingListener implements TransportListener {
   onOpened(opened: OpenedConnection): void {
     this.opened.push(opened);
   }
-  onDialFailed(_connection: ConnectionId, address: string, reason: string): void {
-    this.failed.push({ address, reason });
+  onDialFailed(_connection: ConnectionId, address: string, reason: string, rejection?: Rejection): void {
+    this.failed.push({ address, reason, ...(rejection && { rejection }) });
   }
   onClosed(connection: ConnectionId, reason: string, cause: ConnectionEndCause | null): void {
     this.closed.push({ connection, reason, cause });

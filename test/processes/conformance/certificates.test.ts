@@ -116,5 +116,6 @@ describe.each(protocols)('a connection over %s', (protocol) => {
       'the dialler reports the reason',
       () => strict.listener.failed[0]?.reason === 'its certificate is not trusted here',
     );
+    expect(strict.listener.failed[0]?.rejection).toBe('other');
   });
 });

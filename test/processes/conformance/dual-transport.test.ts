@@ -42,5 +42,7 @@ it.runIf(process.platform === 'linux')('reports a refused certificate although Q
   const own = await openTestEndpoint(credentials, { protocol: 'both', host: '0.0.0.0' });
   own.transport.dial(own.transport.address.replace('0.0.0.0', '127.0.1.1'));
   await eventually('the dial failed', () => own.listener.failed.length > 0);
-  expect(own.listener.failed).toMatchObject([{ reason: 'certificate refused: ourselves' }]);
+  expect(own.listener.failed).toMatchObject([
+    { reason: 'certificate refused: ourselves', rejection: 'own-certificate' },
+  ]);
 });

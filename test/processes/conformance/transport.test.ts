@@ -109,6 +109,7 @@ describe.each(protocols)('%s between two honest peers', (protocol) => {
     a.transport.dial('127.0.0.1:9');
     const failed = await eventually('the dial failed', () => a.listener.failed[0]);
     expect(failed.reason).toContain('no answer');
+    expect(failed.rejection).toBeUndefined();
   });
 
   it('fails a dial of an invalid address without passing it to the native library', async () => {

@@ -342,9 +342,9 @@ export class Driver {
         this.#connections.add(opened.connection);
         this.feed({ type: 'connection-opened', ...opened });
       },
-      onDialFailed: (_connection, address, reason) =>
+      onDialFailed: (_connection, address, reason, rejection) =>
         this.feed(
-          isDialToSelf(address, reason, this.#ownPort)
+          isDialToSelf(address, rejection, this.#ownPort)
             ? { type: 'dialled-self', address }
             : { type: 'dial-failed', address, reason },
         ),

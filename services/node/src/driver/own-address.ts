@@ -3,11 +3,12 @@ import { networkInterfaces } from 'node:os';
 import { isLoopbackName } from '@starling/contract';
 import type { Address } from '@starling/gossip';
 import { readHostPort } from '@starling/runtime';
+import type { Rejection } from '../transport/transport.js';
 
 /** Returns true if a dial has failed because it reached this process, which listens on `ownPort`. */
-export function isDialToSelf(address: Address, failure: string, ownPort: number): boolean {
+export function isDialToSelf(address: Address, rejection: Rejection | undefined, ownPort: number): boolean {
   const target = readHostPort(address);
-  if (!failure.endsWith('certificate refused: ourselves') || !target.ok || target.value.port !== ownPort) return false;
+  if (rejection !== 'own-certificate' || !target.ok || target.value.port !== ownPort) return false;
   const { host } = target.value;
   return isLoopbackName(host) || interfaceAddresses().includes(host);
 }

@@ -151,12 +151,13 @@ export abstract class BaseTransport<
   }
 
   /** Tells the listener in a later turn, since the owner may be the caller. `phase` is the one in which the connection ended. */
-  protected reportEnd({ id, options, endReason, endCause, isProbe }: Connection, phase: Connection['phase']): void {
+  protected reportEnd(connection: Connection, phase: Connection['phase']): void {
+    const { id, options, endReason, endCause, isProbe, rejection } = connection;
     const { listener } = this.options;
     if (phase !== 'open' && !isProbe) this.count('handshakes_failed');
     setImmediate(() => {
       if (phase === 'open') listener.onClosed(id, endReason, endCause);
-      else if (options.direction === 'dialled') listener.onDialFailed(id, options.address, endReason);
+      else if (options.direction === 'dialled') listener.onDialFailed(id, options.address, endReason, rejection);
     });
   }
 

@@ -208,6 +208,7 @@ export class ConnectionLoop {
     const peer = authenticatePeer({ chain, isResumed, ownLeaf: options.ownLeaf }, this.#options);
     if (!peer.ok) {
       this.#options.count(`peers_refused_${peer.reason.name}`);
+      connection.ownRejection = peer.reason.rejection;
       return this.close(connection, peer.reason.code, peer.reason.text);
     }
     connection.chain = chain;

@@ -11,6 +11,7 @@ import { openTcpTransport } from './tcp-transport.js';
 import {
   type ConnectionStatistics,
   numberConnections,
+  type Rejection,
   type Transport,
   type TransportGauges,
   type TransportListener,
@@ -59,8 +60,8 @@ interface Attempt {
   fallback: NodeJS.Timeout | undefined;
   /** A connection is open, or the owner does not wait for one: failures are not reported. */
   isSettled: boolean;
-  /** Why a certificate was refused on one transport. That says more than the silence of the other transport. */
-  refusal?: string;
+  /** Why the handshake was rejected on one transport. That says more than the silence of the other transport. */
+  refusal?: readonly [reason: string, rejection: Rejection];
 }
 
 class DualTransport implements Transport {
@@ -84,7 +85,7 @@ class DualTransport implements Transport {
     const listener = this.#listener;
     return {
       onOpened: (opened) => this.#onOpened(protocol, opened),
-      onDialFailed: (connection, address, reason) => this.#onDialFailed(connection, address, reason),
+      onDialFailed: (...failure) => this.#onDialFailed(...failure),
       onClosed: (connection, reason, cause) => this.#onClosed(connection, reason, cause),
       onMessage: (connection, channel, bytes) => listener.onMessage(connection, channel, bytes),
       onSent: (connection, count) => listener.onSent(connection, count),
@@ -171,15 +172,16 @@ class DualTransport implements Transport {
     this.#listener.onOpened(opened);
   }
 
-  #onDialFailed(connection: ConnectionId, address: Address, reason: string): void {
+  #onDialFailed(connection: ConnectionId, address: Address, reason: string, rejection?: Rejection): void {
     const attempt = this.#attempts.get(connection);
     this.#attempts.delete(connection);
     attempt?.pending.delete(connection);
-    if (attempt !== undefined && reason.includes('certificate')) attempt.refusal ??= reason;
+    if (attempt !== undefined && rejection !== undefined) attempt.refusal ??= [reason, rejection];
     if (attempt === undefined || attempt.isSettled || attempt.pending.size > 0) return;
     // Over TCP the peer would refuse this node for the same reason.
     clearTimeout(attempt.fallback);
-    this.#listener.onDialFailed(connection, address, attempt.refusal ?? reason);
+    if (attempt.refusal === undefined) this.#listener.onDialFailed(connection, address, reason);
+    else this.#listener.onDialFailed(connection, address, ...attempt.refusal);
   }
 
   #onClosed(connection: ConnectionId, reason: string, cause: ConnectionEndCause | null): void {

@@ -1,6 +1,6 @@
 /** Decides whether a peer whose TLS handshake is complete may stay, and for how long. Both transports ask here. */
 import type { PeerCertificate, Result } from '@starling/gossip';
-import { type TransportOptions, transportCloseCodes } from './transport.js';
+import { type Rejection, type TransportOptions, transportCloseCodes } from './transport.js';
 import { transportLimits } from './transport-limits.js';
 import { type OwnLeaf, type PeerRejectionReason, verifyPeerCertificate } from './verify-peer-certificate.js';
 
@@ -23,6 +23,7 @@ export interface PeerRefusal {
   /** For a counter. */
   readonly name: PeerRejectionReason | 'resumed' | 'untrusted-chain';
   readonly code: number;
+  readonly rejection: Rejection;
   /** For the peer and the log. */
   readonly text: string;
 }
@@ -35,7 +36,10 @@ export function authenticatePeer(
 ): Result<AuthenticatedPeer, PeerRefusal> {
   const { refused, untrusted } = transportCloseCodes;
   const refuse = (name: PeerRefusal['name'], code: number, text: string) =>
-    ({ ok: false, reason: { name, code, text } }) as const;
+    ({
+      ok: false,
+      reason: { name, code, text, rejection: name === 'ourselves' ? 'own-certificate' : 'other' },
+    }) as const;
   const peer = verifyPeerCertificate(chain, cluster, ownLeaf);
   if (!peer.ok) return refuse(peer.reason, refused, `certificate refused: ${peer.reason}`);
   if (isResumed) return refuse('resumed', refused, 'resumption is refused');

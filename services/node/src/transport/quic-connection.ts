@@ -9,7 +9,7 @@ import { BaseConnection, type ConnectionOptions } from './base-connection.js';
 import { Echo, increaseOf, isEcho, RecentLoss } from './echo.js';
 import type { NativeConnection } from './quiche.js';
 import { StreamAssembly } from './stream-assembly.js';
-import { readPeerReason, unanswered } from './transport.js';
+import { isRejectionCode, readPeerReason, unanswered } from './transport.js';
 import { transportLimits } from './transport-limits.js';
 
 export interface QuicConnectionOptions extends ConnectionOptions {
@@ -321,6 +321,12 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
     if (local !== null && !local.isApp) return `refused here: ${describeTransportError(local.errorCode)}`;
     return this.native.isTimedOut() ? unanswered : 'closed';
   }
+
+  get isRejected(): boolean {
+    if (this.#closeReason !== '') return false;
+    const error = this.native.peerError() ?? this.native.localError();
+    return error !== null && (error.isApp ? isRejectionCode(error.errorCode) : isTlsAlert(error.errorCode));
+  }
 }
 
 /**
@@ -351,7 +357,12 @@ const tlsAlerts: Readonly<Record<number, string>> = {
   120: 'no common application protocol',
 };
 
+/** QUIC carries a TLS alert as an error code of this range (RFC 9001 section 4.8). */
+function isTlsAlert(code: number): boolean {
+  return code >= 0x100 && code < 0x200;
+}
+
 function describeTransportError(code: number): string {
-  if (code >= 0x100 && code < 0x200) return `TLS alert ${code - 0x100}, ${tlsAlerts[code - 0x100] ?? 'see RFC 8446'}`;
+  if (isTlsAlert(code)) return `TLS alert ${code - 0x100}, ${tlsAlerts[code - 0x100] ?? 'see RFC 8446'}`;
   return `QUIC error ${code}`;
 }

@@ -28,6 +28,7 @@ export class TcpConnection extends BaseConnection<TcpConnectionOptions> {
   pingAtMs = 0;
   roundTripMs: number | null = null;
   endReason = '';
+  isRejected = false;
   bytesSent = 0;
   bytesReceived = 0;
   readonly reader = new FrameReader();

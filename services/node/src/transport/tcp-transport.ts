@@ -28,6 +28,7 @@ import {
   closeReasons,
   closedWithoutReason,
   type ConnectionStatistics,
+  isRejectionCode,
   readPeerReason,
   type Transport,
   transportCloseCodes,
@@ -226,10 +227,12 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
     const peer = authenticatePeer({ chain, isResumed: socket.isSessionReused(), ownLeaf }, this.options);
     if (!peer.ok) {
       this.count(`peers_refused_${peer.reason.name}`);
+      connection.ownRejection = peer.reason.rejection;
       return this.end(connection, peer.reason.code, peer.reason.text);
     }
     if (!socket.authorized || socket.alpnProtocol !== applicationProtocol) {
       const reason = socket.authorized ? 'no common application protocol' : String(socket.authorizationError);
+      connection.ownRejection = 'other';
       return this.end(connection, transportCloseCodes.refused, `certificate refused: ${reason}`);
     }
     const { certificate } = peer.value;
@@ -324,6 +327,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
       case frameTypes.pong:
         return connection.onPong();
       case frameTypes.close:
+        connection.isRejected = isRejectionCode(payload[0]);
         connection.endReason = `closed by the other side: ${readPeerReason(payload.subarray(1)) || `code ${payload[0]}`}`;
         return this.end(connection, 0, '');
     }

@@ -28,6 +28,9 @@ export interface TransportOptions {
   readonly nextId?: () => ConnectionId;
 }
 
+/** Why a handshake was rejected: the peer has presented this node's own certificate, or either end has another objection. */
+export type Rejection = 'own-certificate' | 'other';
+
 /** Receives the events of a transport. It is called from the event loop, never from inside a call to the transport. */
 export interface TransportListener {
   /** This end has authenticated the peer; the peer may still refuse this end. */
@@ -39,8 +42,8 @@ export interface TransportListener {
     peer: PeerCertificate;
     maxDatagramBytes: number;
   }): void;
-  /** The dial failed; no `onClosed` follows. */
-  onDialFailed(connection: ConnectionId, address: Address, reason: string): void;
+  /** The dial failed; no `onClosed` follows. `rejection` is absent unless one end has rejected the other. */
+  onDialFailed(connection: ConnectionId, address: Address, reason: string, rejection?: Rejection): void;
   /** Called exactly once for each connection that was opened. `cause` is null when either end closed it as it should. */
   onClosed(connection: ConnectionId, reason: string, cause: ConnectionEndCause | null): void;
   /** The receiver owns `bytes`. */
@@ -111,6 +114,11 @@ export const transportCloseCodes = {
   shutdown: 0x23,
   untrusted: 0x24,
 } as const;
+
+/** Returns true for the close codes with which a transport rejects its peer. */
+export function isRejectionCode(code: number | undefined): boolean {
+  return code === transportCloseCodes.refused || code === transportCloseCodes.untrusted;
+}
 
 /** The reason of a dial or a connection that ended because nothing arrived begins with this text, and no other does. */
 export const unanswered = 'no answer';
