@@ -36,6 +36,8 @@ export interface Facts {
   readonly ended?: 'on-request' | 'by-itself' | 'overdue' | 'with-farewell' | 'ephemeral';
   /** Set if the node cannot ask systemd how the service of a closed port has ended. */
   readonly ending?: 'unknown';
+  /** How a listening port fails its clients: it has moved to the loopback address, keeps reopening, or does not answer. */
+  readonly portFault?: 'rebound' | 'restarting' | 'unanswered';
   readonly signal?: 'SIGKILL';
   readonly exitCode?: number | string;
   /** The machines whose servers have taken over the clients of a stopped server. */
@@ -63,6 +65,8 @@ export interface Facts {
   readonly workload?: string;
   /** A Kubernetes Service, as `namespace/name`. */
   readonly kubernetesService?: string;
+  /** Set if that Service has no server because its workloads were scaled to zero. */
+  readonly unserved?: 'scaled-to-zero';
   /** A list of workloads, as people read it. */
   readonly workloads?: string;
   /** A `recurring` fault comes and goes. A `paused` fault has stopped, and only its hysteresis keeps its finding open. */

@@ -7,6 +7,8 @@ import { type Condition, conditionsKind, notificationsKind, recapKind, recordKin
 const extendedKinds = [
   'condition-facts',
   'journal',
+  'workloads',
+  'suspicions',
   'services',
   'pod-edges',
   'service-reports',

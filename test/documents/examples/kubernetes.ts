@@ -11,7 +11,7 @@ import { machineFindings } from '../../../services/features/src/kubernetes/machi
 import { containerFindings } from '../../../services/features/src/kubernetes/pods/findings.js';
 import { containerFaults, containersKind } from '../../../services/features/src/kubernetes/pods/record.js';
 import { workloadFindings } from '../../../services/features/src/kubernetes/workloads/findings.js';
-import { scaledToZero } from '../../../services/features/src/kubernetes/workloads/services.js';
+import { scaledToZero } from '../../../services/features/src/records/kubernetes/report-texts.js';
 import { type MachineState, machinesKind } from '../../../services/features/src/records/kubernetes/machines-record.js';
 import { podEdgesKind, type ServiceUse } from '../../../services/features/src/records/kubernetes/pod-edges.js';
 import {

@@ -7,7 +7,8 @@ import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { FeatureContext } from './feature.js';
 import type { Task } from '../platform/scheduler.js';
-import { agreeOnReports, lastKnownMark, membersByScope, watcherCount } from '../records/kubernetes/agreement.js';
+import { agreeOnReports, membersByScope, watcherCount } from '../records/kubernetes/agreement.js';
+import { lastKnownMark } from '../records/kubernetes/report-texts.js';
 import type { Cluster, OpenCluster } from '../platform/kubernetes/cluster.js';
 import {
   keyOf,

@@ -3,9 +3,9 @@ import type { V1Container, V1ObjectMeta, V1Service } from '@kubernetes/client-no
 import type { ClusterWorkload, DeclaredObject } from '@starling/features/node';
 import { expect, it } from 'vitest';
 import { DeclaredChanges } from '../../../features/src/kubernetes/workloads/declared-changes.js';
-import { toListedChange } from '../../../features/src/past/changes/change-types.js';
+import { describeChangeBriefly, toListedChange } from '../../../features/src/past/changes/change-types.js';
 import { changesOfObject } from '../../../features/src/past/changes/cluster-changes.js';
-import type { WorkloadReport } from '../../../features/src/records/kubernetes/workloads-record.js';
+import { type WorkloadReport, workloadsKind } from '../../../features/src/records/kubernetes/workloads-record.js';
 import { declarationOfWorkload, declaredConfigMap, declaredIngress, declaredService } from './declarations.js';
 
 /** Without a manager, the object has only the entry of its installation, as after `kubectl scale`. */
@@ -26,8 +26,16 @@ function workloadOf(manager?: string, container: Partial<V1Container> = {}, anno
   return { name: 'blog/web', kind: 'StatefulSet', revision: '1', declaration, ...status };
 }
 
+function overTheWire(reports: readonly WorkloadReport[]): readonly WorkloadReport[] {
+  return workloadsKind.decode(workloadsKind.encode({ scope: 'a', isNotifying: true, reports }))?.reports ?? [];
+}
+
+/** Returns the reports as a watcher of release 0.6.0 publishes them. */
+const withoutFacts = (reports: readonly WorkloadReport[]): WorkloadReport[] =>
+  reports.map(({ facts: _, ...rest }) => rest);
+
 function wordsOf(reports: readonly WorkloadReport[]): string {
-  const changes = changesOfObject(reports, 'a');
+  const changes = changesOfObject(overTheWire(reports), 'a');
   return changes.map((change) => `${toListedChange(change, String).text} | ${change.wayBack?.command ?? ''}`).join();
 }
 
@@ -54,7 +62,46 @@ it.each<[ClusterWorkload, string]>([
   ],
   [{ ...workloadOf(), ready: 1 }, ''],
 ])('a changed workload is described by its fields (case %#)', (after, words) => {
-  expect(wordsOf(new DeclaredChanges().ofWorkload(workloadOf(), after, 0, 0))).toBe(words);
+  const reports = new DeclaredChanges().ofWorkload(workloadOf(), after, 0, 0);
+  expect(wordsOf(reports)).toBe(words);
+  expect(wordsOf(withoutFacts(reports))).toBe(words);
+});
+
+function rolloutOf(before: Partial<V1Container>, after: Partial<V1Container>): readonly WorkloadReport[] {
+  return overTheWire(new DeclaredChanges().ofWorkload(workloadOf(undefined, before), workloadOf('helm', after), 0, 0));
+}
+
+it('a long image stays whole in the facts and in the message, and earlier nodes get their cut text', () => {
+  const from = 'registry.example.com/shop/checkout-api:2026.12.30-4f608e4';
+  const to = `registry.example.com/shop/checkout-api:2026.12.31-9a1b2c3@sha256:${'ab'.repeat(32)}`;
+  const reports = rolloutOf({ name: 'checkout-api', image: from }, { name: 'checkout-api', image: to });
+  expect(reports[0]?.facts?.change?.fields).toEqual([
+    { field: 'the image of checkout-api', container: 'checkout-api', edit: 'replaced', from, to, isMasked: false },
+  ]);
+  expect(wordsOf(reports)).toContain(
+    'checkout-api:2026.12.30-4f608e4 to checkout-api:2026.12.31-9a1b2c3@abababababab |',
+  );
+  expect(reports[0]?.reason).toBe(
+    '0|StatefulSet|1|blog|helm|the image of checkout-api went from checkout-api:2026.12.30-4f608e4 to checkout-api:2026.12...',
+  );
+  expect(changesOfObject(reports, 'a').map(describeChangeBriefly)).toEqual(['blog/web was rolled out by helm']);
+  expect(changesOfObject(withoutFacts(reports), 'a')[0]?.declared?.fields).toEqual([]);
+});
+
+it('an image that has moved to another repository has both references in its facts', () => {
+  const reports = rolloutOf({}, { image: 'quay.io/us/blog:1' });
+  expect(reports[0]?.reason).toBe('0|StatefulSet|1|blog|helm|the repository of php changed');
+  expect(reports[0]?.facts?.change?.fields[0]).toMatchObject({ from: 'ghcr.io/us/blog:1', to: 'quay.io/us/blog:1' });
+});
+
+it('the facts hold no address, no hash and no cut value, and count the fields that they omit', () => {
+  const fieldsOf = (after: Partial<V1Container>): unknown => rolloutOf({}, after)[0]?.facts?.change?.fields[0];
+  expect(fieldsOf({ image: '10.0.0.5:5000/blog:2' })).toMatchObject({ to: 'ADDRESS:5000/blog:2', isMasked: true });
+  expect(fieldsOf({ image: `ghcr.io/us/${'x'.repeat(600)}` })).toMatchObject({ edit: 'hidden', from: '', to: '' });
+  expect(fieldsOf({ env: [] })).toMatchObject({ edit: 'removed', from: '', to: '' });
+  const reports = rolloutOf({}, { env: [...'ABCDEF'].map((name) => ({ name, value: 'hunter2' })) });
+  expect(reports[0]?.facts?.change).toMatchObject({ fields: { length: 4 }, others: 3 });
+  expect(wordsOf(reports)).toContain('the variable A of php was added, the variable B of php was added, and 5 more');
 });
 
 const serviceOf = (manager: string | undefined, targetPort: number): V1Service => ({
@@ -83,10 +130,17 @@ it.each<[DeclaredObject, DeclaredObject | undefined, string]>([
     declaredConfigMap({ metadata: metadataOf('kubectl-edit'), data: { 'visits.php': 'hunter2' } }),
     'the configuration of blog/web was changed by kubectl-edit: the key visits.php of the ConfigMap web changed | ',
   ],
+  [
+    declaredConfigMap({ metadata: metadataOf() }),
+    undefined,
+    'the configuration of blog/web was changed: the ConfigMap web was deleted | ',
+  ],
 ])('another changed object is described by its fields (case %#)', (before, after, words) => {
   const changes = new DeclaredChanges();
   expect(changes.ofObjects([before], [workloadOf()], 0)).toEqual([]);
-  expect(wordsOf(changes.ofObjects(after === undefined ? [] : [after], [workloadOf()], 0))).toBe(words);
+  const reports = changes.ofObjects(after === undefined ? [] : [after], [workloadOf()], 0);
+  expect(wordsOf(reports)).toBe(words);
+  expect(wordsOf(withoutFacts(reports))).toBe(words);
 });
 
 it('a controller that only annotates a workload is not named as the author of its rollout', () => {

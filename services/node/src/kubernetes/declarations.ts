@@ -13,7 +13,7 @@ import type {
   V1PodTemplateSpec,
   V1Service,
 } from '@kubernetes/client-node';
-import { type Declaration, type DeclaredObject, withoutAddresses } from '@starling/features/node';
+import { type Declaration, type DeclaredObject, podAnnotationsField, withoutAddresses } from '@starling/features/node';
 import { nameOf } from './pods.js';
 
 /** The name of a field for people, and its value. A field without a value is left out. */
@@ -27,11 +27,10 @@ export function declarationOfWorkload(metadata: V1ObjectMeta = {}, template: V1P
   const { [restartAnnotation]: restartedAt = '', ...annotations } = template.metadata?.annotations ?? {};
   const all = [...containers, ...initContainers];
   const fields: Field[] = [
-    ...all.map(({ name, image = '' }): Field => [`the image of ${name}`, imageNameOf(image)]),
     ...all.flatMap(fieldsOfContainer),
     ...volumes.map((volume): Field => [`the volume ${volume.name}`, hashOf(volume)]),
     ...Object.entries(others).map(([name, value]): Field => [`the field ${name}`, hashOf(value)]),
-    ['the annotations of the pods', hashOf(annotations)],
+    [podAnnotationsField, hashOf(annotations)],
     ['the labels of the pods', hashOf(template.metadata?.labels)],
   ];
   const sources = [
@@ -47,7 +46,11 @@ export function declarationOfWorkload(metadata: V1ObjectMeta = {}, template: V1P
   const reads = sources.flatMap(([configMap, secret]) =>
     configMap ? `ConfigMap ${configMap}` : secret ? `Secret ${secret}` : [],
   );
-  return { ...declarationOf(withManagersOfSpec(metadata), fields), restartedAt, reads: [...new Set(reads)] };
+  const images = all.map(({ name, image = '' }) => ({
+    container: withoutAddresses(name),
+    reference: withoutAddresses(image),
+  }));
+  return { ...declarationOf(withManagersOfSpec(metadata), fields), images, restartedAt, reads: [...new Set(reads)] };
 }
 
 function fieldsOfContainer({ name, image, env = [], resources, ports, ...others }: V1Container): Field[] {
@@ -59,7 +62,7 @@ function fieldsOfContainer({ name, image, env = [], resources, ports, ...others 
     ...amounts('request', resources?.requests),
     [`the port of ${name}`, ports?.map(({ containerPort }) => containerPort).join()],
     ...Object.entries(others).map(([field, value]): Field => [`the ${field} of ${name}`, hashOf(value)]),
-    // The name of an image omits its registry and its folder.
+    // A message names an image without its registry and its folder.
     [`the repository of ${name}`, hashOf(image?.slice(0, Math.max(0, image.lastIndexOf('/'))))],
   ];
 }
@@ -131,19 +134,15 @@ function declarationOf(metadata: V1ObjectMeta, fields: readonly Field[]): Declar
   );
   const further = present.slice(maxFields);
   return {
+    images: [],
     fields: Object.fromEntries([...present.slice(0, maxFields), ['a further field', hashOf(further)] as const]),
-    manager: latest?.manager.replace(/[^\w.-].*/s, '').slice(0, 26) ?? '',
+    manager: latest?.manager.replace(/[^\w.-].*/s, '') ?? '',
     managedAtMs: latest?.atMs ?? 0,
     helmRelease: /^[a-z\d./-]{1,60}$/.test(helmRelease) && release !== '' ? helmRelease : '',
     restartedAt: '',
     reads: [],
     ...(metadata.deletionTimestamp !== undefined && { isDeleted: true }),
   };
-}
-
-/** Returns a name such as `blog:2`. A commit or a digest is cut to 12 digits. */
-function imageNameOf(reference: string): string {
-  return reference.slice(reference.lastIndexOf('/') + 1).replace(/(?:sha256:)?([\da-f]{12})[\da-f]{20,}/g, '$1');
 }
 
 function hashOf(value: unknown): string {

@@ -16,7 +16,7 @@ import {
   raisesAlert,
 } from '@starling/contract';
 import { isHarm, isOutage, kindOf } from '../finding-kinds.js';
-import { portFaults } from '../../records/served-ports.js';
+import { portFaultOf } from '../../records/earlier-texts.js';
 import type { Graph } from './graph.js';
 
 /** The types of leads, from the first rank to the last. Leads of one type keep their order, which is deepest first. */
@@ -55,9 +55,8 @@ export function isWitnessedCause(finding: Finding, victims: readonly Finding[] =
   if (isOnlyLead(finding) || hasOnlyScatteredHarm(finding, victims)) return false;
   const { leadType, effect } = kindOf(finding.cause);
   // A stalled port is a wait, unless its node has seen the port move to the loopback address or keep reopening.
-  const isSeenFault = [portFaults.rebound, portFaults.restarting].some(
-    (fault) => fault && finding.text.includes(fault),
-  );
+  const portFault = portFaultOf(finding);
+  const isSeenFault = portFault === 'rebound' || portFault === 'restarting';
   return (leadType === undefined || isSeenFault) && effect !== 'impairs' && !isUnexplainedHarm(finding);
 }
 

@@ -44,17 +44,7 @@ export function factsOf(conditions: readonly Condition[]): ConditionFacts[] {
   });
 }
 
-/** Nodes up to release 0.3.0 publish no facts, so the whole text of their conditions is read instead. */
-export function factsInText(id: string, text: string): ConditionFacts {
-  return { id, isTimeout: isTimeout(text), culprit: culpritIn(text) };
-}
-
 /** Returns true for the reasons with which collectors, mounts, exporters and programs time out. */
 export function isTimeout(reason: string): boolean {
   return /no answer within|does not answer|took more than/.test(reason);
-}
-
-/** Returns the name in an explanation such as `most: shop/postgres-0, 11.0 GiB`, or '' if there is none. */
-function culpritIn(explanation: string): string {
-  return /\b(?:most|growing|killed): ((?:container |guest )?[\w@./-]+)/.exec(explanation)?.[1] ?? '';
 }

@@ -1,8 +1,9 @@
 /** Converts the conditions that each node publishes about its own machine to findings. */
 import { printable, type Statement, withRemark } from '@starling/contract';
+import { factsInCondition } from '../../records/earlier-texts.js';
 import { kindOf } from '../finding-kinds.js';
 import type { FinderView, FindingDraft } from '../finder.js';
-import { conditionFactsKind, factsInText } from './facts.js';
+import { conditionFactsKind } from './facts.js';
 import { ruleOf } from './overflow.js';
 import type { NamedFacts } from './record.js';
 import { quietOf } from '../quiet.js';
@@ -13,12 +14,16 @@ export function conditionFindings({ nodes, localTime, record, nameOf }: FinderVi
   return alive.flatMap((node) =>
     (node.conditions ?? []).map(({ id, severity, text, since, ...figures }) => {
       const published = record(conditionFactsKind, node.id);
-      const facts = published === undefined ? factsInText(id, text) : published.find((one) => one.id === id);
-      const { isTimeout = false, culprit = '', named = [] } = facts ?? {};
+      const facts = published?.find((one) => one.id === id);
+      const { isTimeout = false, culprit = '' } = published === undefined ? factsInCondition(text) : (facts ?? {});
+      const named: NamedFacts = Object.fromEntries(facts?.named?.map(({ name, value }) => [name, value]) ?? []);
+      const { portFault, ending } = named;
       const evidence = {
         ...figures,
         ...(isTimeout && { failure: 'timeout' }),
         ...(culprit !== '' && { culprit: printable(culprit) }),
+        ...(portFault !== undefined && { portFault: printable(portFault) }),
+        ...(ending !== undefined && { ending: printable(ending) }),
       };
       const cause = ruleOf({ id });
       const sinceMs = localTime(node.id, Date.parse(since));
@@ -28,12 +33,7 @@ export function conditionFindings({ nodes, localTime, record, nameOf }: FinderVi
         cause,
         severity,
         text,
-        statement: statementOfRule(
-          cause,
-          nameOf(node.id),
-          Object.fromEntries(named.map(({ name, value }) => [name, value])),
-          figures.value,
-        ),
+        statement: statementOfRule(cause, nameOf(node.id), named, figures.value),
         since: Number.isNaN(sinceMs) ? null : new Date(sinceMs).toISOString(),
         evidence,
         isCondition: true,

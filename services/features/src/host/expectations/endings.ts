@@ -26,9 +26,6 @@ export type PortEnding = ServiceEnding & { readonly unit: string };
 const maxEndings = 64;
 const keptMs = 30 * 24 * 3_600_000;
 
-/** The text about a closed port ends with these words if its node cannot tell a requested stop from a crash. */
-export const unknownEndingRemark = '; systemd cannot be asked whether it was stopped';
-
 export const endingsKind: RecordKind<readonly ServiceEnding[]> = {
   name: 'endings',
   yields: 'last',

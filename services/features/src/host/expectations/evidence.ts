@@ -37,12 +37,22 @@ export interface Suspicion {
   readonly reason: string;
   /** When the fault was first seen, as Unix time by the node's clock. */
   readonly sinceMs: number;
+  /** True if the node cannot ask systemd how the service of a closed port has ended. */
+  readonly isEndingUnknown?: boolean;
 }
 
 export interface PortUnit {
   readonly port: string;
   readonly unit: string;
 }
+
+const maxSuspicions = 8;
+const suspicionField = field.object<Omit<Suspicion, 'isEndingUnknown'>>({
+  cause: field.oneOf(suspectedCauses),
+  name: field.text(maxNameBytes),
+  reason: field.text(96),
+  sinceMs: field.time,
+});
 
 export const suspicionsKind: RecordKind<readonly Suspicion[]> = {
   name: 'suspicions',
@@ -51,18 +61,18 @@ export const suspicionsKind: RecordKind<readonly Suspicion[]> = {
   showsFault: (suspicions) => suspicions.length > 0,
   summary:
     'Closed ports and other faults of the machine that may be harmless, as evidence for the cause of an incident.',
-  examples: [[], [{ cause: 'port-closed', name: '6379', reason: 'has stopped listening', sinceMs: 1_800_000_000_000 }]],
+  examples: [
+    [],
+    [{ cause: 'port-closed', name: '6379', reason: 'has stopped listening', sinceMs: 1_800_000_000_000 }],
+    [{ cause: 'port-closed', name: '80', reason: '', sinceMs: 1_800_000_000_000, isEndingUnknown: true }],
+  ],
   ...codecOf(
-    field.list(
-      field.object({
-        cause: field.oneOf(suspectedCauses),
-        name: field.text(maxNameBytes),
-        reason: field.text(96),
-        sinceMs: field.time,
-      }),
-      8,
-    ),
+    field.extendedList<Suspicion, 'isEndingUnknown'>(suspicionField, maxSuspicions, {
+      isEndingUnknown: [field.boolean, false],
+    }),
   ),
+  // Earlier releases accept no larger record. The short name of a port leaves room for the addition.
+  maxBytes: field.list(suspicionField, maxSuspicions).maxBytes,
 };
 
 export const maxPortUnits = 32;
@@ -133,7 +143,8 @@ function draftOfStoppedContainer(node: NodeId, unit: string, sinceMs: number, vi
   };
 }
 
-function draftOf(node: NodeId, { cause, name, reason, sinceMs }: Suspicion, view: FinderView): FindingDraft | null {
+function draftOf(node: NodeId, suspicion: Suspicion, view: FinderView): FindingDraft | null {
+  const { cause, name, reason, sinceMs, isEndingUnknown } = suspicion;
   const { rule, about } = kindOf(cause);
   if (rule === undefined || about === undefined) return null;
   const [type, attribute] = about;
@@ -147,6 +158,7 @@ function draftOf(node: NodeId, { cause, name, reason, sinceMs }: Suspicion, view
     severity: rule.critical === undefined ? 'warning' : 'critical',
     text: rule.text.replaceAll(/\{(\w+)\}/g, (_match, key) => (key === 'reason' ? reason : name)),
     statement: statementOfRule(cause, view.nameOf(node), facts),
+    ...(isEndingUnknown === true && { evidence: { ending: 'unknown' } }),
     since: new Date(view.localTime(node, sinceMs)).toISOString(),
     suspicion: 'early',
   };

@@ -7,6 +7,7 @@ import { ifUnread } from '../../platform/machine/errors.js';
 import type { Reading } from '../../core/feature.js';
 import { isContainerRuntime } from '../../platform/machine/port-owners.js';
 import { publicUnitName } from '../../platform/machine/unit-names.js';
+import { portFaults } from '../../records/served-ports.js';
 import { ContainerLoops } from './container-loops.js';
 import { containerStops, PortEndings, type ServiceEnding } from './endings.js';
 import { maxPortUnits, type PortUnit, type Suspicion } from './evidence.js';
@@ -188,10 +189,11 @@ export class ExpectationMonitor {
       .sort((a, b) => Number(a.verdict === 'stopped') - Number(b.verdict === 'stopped'));
     const absences = stoppedLast.flatMap(({ entry, sinceMs, verdict }): Suspicion[] => {
       const cause = entry.kind === 'port' && verdict === 'ambiguous' ? 'port-gone' : absenceCauses[entry.kind];
-      const reason = this.#readingOf({ ...entry, state: 'missing' }).reason ?? '';
+      const { reason = '', facts } = this.#readingOf({ ...entry, state: 'missing' });
+      const known = { reason, sinceMs, ...(facts?.['ending'] !== undefined && { isEndingUnknown: true }) };
       const unit = verdict === 'failed' ? publicUnitName(this.#shown(entry.traits.unit)) : '';
       return [
-        ...(cause === undefined ? [] : [{ cause, name: entry.kind === 'dns' ? '' : entry.name, reason, sinceMs }]),
+        ...(cause === undefined ? [] : [{ cause, name: entry.kind === 'dns' ? '' : entry.name, ...known }]),
         ...(unit === '' ? [] : [{ cause: 'unit-failed' as const, name: unit, reason: '', sinceMs }]),
       ];
     });
@@ -258,8 +260,17 @@ export class ExpectationMonitor {
     const problem = state === 'failing' ? fault : (observer?.describeAbsence?.(name) ?? '');
     const owner = this.#shown(traits.owner);
     const reason = owner === '' ? problem : `(${owner}) ${problem}`;
-    return { metric, value: 1, reason, ...(kind === 'port' && state === 'failing' && { facts: { fault } }) };
+    const reading = { metric, value: 1, reason };
+    if (kind !== 'port') return reading;
+    if (state === 'failing') return { ...reading, facts: { fault, ...factsOfPortFault(fault) } };
+    return observer?.isEndingUnknown?.(name) === true ? { ...reading, facts: { ending: 'unknown' } } : reading;
   }
+}
+
+/** The stored ledger keeps the fault of a port as its entry of `portFaults`. */
+function factsOfPortFault(fault: string): Record<string, string> {
+  const [portFault] = Object.entries(portFaults).find(([, words]) => words === fault) ?? [];
+  return portFault === undefined ? {} : { portFault };
 }
 
 function pluralOf(kind: ExpectationKind): string {

@@ -18,6 +18,8 @@ export interface Observer {
   explain?(absent: readonly Readonly<Entry>[]): Promise<ReadonlyMap<string, AbsenceVerdict>>;
   /** Returns the phrase for a finding about a missing item, such as "has stopped listening". */
   describeAbsence?(name: string): string;
+  /** Returns true if nobody can say whether an absent thing was stopped on request. */
+  isEndingUnknown?(name: string): boolean;
   /** Returns true if the observer suspects a fault that it has not yet confirmed. The next scan then runs sooner. */
   isSuspicious?(): boolean;
   /** Returns since when clients have been waiting for the item, on the monotonic clock, or undefined. */

@@ -9,7 +9,7 @@ import { purposeOf } from '../../platform/machine/unit-names.js';
 import { portFaults } from '../../records/served-ports.js';
 import { AcceptQueues } from './accept-queues.js';
 import { type ContainerLoops, maxContainers } from './container-loops.js';
-import { type PortEndings, unknownEndingRemark } from './endings.js';
+import type { PortEndings } from './endings.js';
 import { earnMs, type Entry, type Sighting, type AbsenceVerdict } from './ledger.js';
 import type { Observer } from './observer.js';
 import type { UnitWatcher } from './unit-watcher.js';
@@ -66,8 +66,12 @@ export class PortObserver implements Observer {
 
   describeAbsence(name: string): string {
     if (this.#isOfCrashingContainer(name)) return 'has stopped listening; a container keeps restarting';
-    const mayBeStop = this.#options.machine.systemd.isOutOfReach && !this.#containerPorts.has(name);
-    return `has stopped listening${mayBeStop ? unknownEndingRemark : ''}`;
+    return `has stopped listening${this.isEndingUnknown(name) ? '; systemd cannot be asked whether it was stopped' : ''}`;
+  }
+
+  isEndingUnknown(name: string): boolean {
+    const isOfContainer = this.#containerPorts.has(name) || this.#isOfCrashingContainer(name);
+    return this.#options.machine.systemd.isOutOfReach && !isOfContainer;
   }
 
   async observe(known: readonly Readonly<Entry>[], nowMs: number, inventory: Inventory): Promise<Sighting[] | null> {

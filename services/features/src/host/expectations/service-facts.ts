@@ -8,7 +8,8 @@ import { type FinderView, withStatement } from '../../core/finder.js';
 import { isAbsence, isLateness, kindOf } from '../../core/finding-kinds.js';
 import { isContainerRuntime } from '../../platform/machine/port-owners.js';
 import { isContainerUnit, serviceNameOf } from '../../platform/machine/unit-names.js';
-import { endingsKind, unknownEndingRemark } from './endings.js';
+import { isEndingUnknown } from '../../records/earlier-texts.js';
+import { endingsKind } from './endings.js';
 import { portUnitsKind } from './evidence.js';
 import { expectationsKind } from './record.js';
 import { statementOfService } from './service-statement.js';
@@ -33,7 +34,7 @@ export function withServiceFacts(findings: readonly Finding[], view: FinderView)
     const evidence = {
       ...names,
       ...(ended !== undefined && { ended }),
-      ...(finding.text.includes(unknownEndingRemark) && { ending: 'unknown' }),
+      ...(isEndingUnknown(finding) && { ending: 'unknown' }),
       ...(wasKilled(subject, view) && { signal: 'SIGKILL' }),
       ...finding.evidence,
     };

@@ -6,7 +6,9 @@ import { groupBy, happened, listOf, type Statement, unableTo } from '@starling/c
 import { type GraphPart, type Need, type SubjectId, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { togetherMs } from '../../core/began-together.js';
+import { factsOfReport } from '../../records/earlier-texts.js';
 import { type Call, hasFailed } from '../../records/kubernetes/pod-edges.js';
+import { scaledToZero } from '../../records/kubernetes/report-texts.js';
 import {
   type ReportedCluster,
   reportedClusters,
@@ -15,7 +17,6 @@ import {
 } from '../../records/kubernetes/workloads-record.js';
 import { hasOwnFault, obstacleOf } from './obstacles.js';
 import { callMapOf, isController, isRouter } from './routers.js';
-import { scaledToZero } from './services.js';
 import { quietIf } from '../../core/quiet.js';
 
 /** Callers that are being stopped together with their server have ended after this time. */
@@ -58,7 +59,7 @@ function unreachableFinding(calls: readonly Call[], isNotifying: boolean, view: 
   if (fault?.state === 'unready') isConfirmed = fault.isOverdue;
   if (fault?.state === 'unserved') isConfirmed ||= Date.parse(view.asOf.time) - sinceMs >= unservedMs;
   const attempts = calls.every(({ isRefused }) => isRefused) ? 'are refused' : 'get no answer';
-  const reason = fault?.reason === scaledToZero ? `it ${scaledToZero}` : fault?.reason;
+  const reason = fault !== undefined && isScaledToZero(fault) ? `it ${scaledToZero}` : fault?.reason;
   const others = callersOf(target, view, ({ state }) => state === 'working').filter((other) => other !== caller);
   const reporters = [...new Set(calls.map(({ node }) => view.nameOf(node)))].sort();
   const comparison = fault === undefined && others.length > 0 ? `${listOf(others)} can` : '';
@@ -82,7 +83,9 @@ function unreachableFinding(calls: readonly Call[], isNotifying: boolean, view: 
  * A Service without a server harms nobody by itself, so the finding is listed only with a victim. The callers of a headless
  * Service cannot be seen to fail, so such a Service is also listed alone, as a note.
  */
-function unservedFinding({ name: service, reason, sinceMs }: WorkloadReport, view: FinderView): FindingDraft {
+function unservedFinding(report: WorkloadReport, view: FinderView): FindingDraft {
+  const { name: service, reason, sinceMs } = report;
+  const isStopped = isScaledToZero(report);
   const failed = callMapOf(view).byService.get(service)?.filter(hasFailed) ?? [];
   const awaiting = awaitingCallersOf(service, view);
   const seen = callersOf(service, view, failed.length > 0 ? hasFailed : ({ state }): boolean => state !== 'idle');
@@ -90,8 +93,8 @@ function unservedFinding({ name: service, reason, sinceMs }: WorkloadReport, vie
   const isNote = awaiting.length > 0 && failed.length === 0 && Date.parse(view.asOf.time) - sinceMs >= unservedMs;
   const names = listOf(callers);
   const demand = callers.length === 0 ? '' : `, and ${names} still ${callers.length === 1 ? 'needs' : 'need'} it`;
-  const isAboutCallers = reason !== scaledToZero && callers.length > 0;
-  const ofService = reason === scaledToZero ? `${service} ${reason}${demand}` : reason;
+  const isAboutCallers = !isStopped && callers.length > 0;
+  const ofService = isStopped ? `${service} ${scaledToZero}${demand}` : reason;
   // The watchers may read a Service some time after its callers have begun to fail.
   const startMs = Math.min(sinceMs, failingSinceMs(failed, view), Date.parse(view.asOf.time));
   return {
@@ -99,16 +102,22 @@ function unservedFinding({ name: service, reason, sinceMs }: WorkloadReport, vie
     ...(isNote && { suspicion: undefined, ...quietIf({ 'no-failed-call': true }) }),
     ...(isAboutCallers && { subject: { type: 'network', nodes: [], name: names } }),
     text: isAboutCallers ? `${names} cannot reach ${service}: ${reason}` : ofService,
-    statement: statementOfUnserved(service, reason, callers),
+    statement: statementOfUnserved(report, callers),
+    ...(isStopped && { evidence: { kubernetesService: service, unserved: 'scaled-to-zero' } }),
   };
 }
 
-function statementOfUnserved(service: string, reason: string, callers: readonly string[]): Statement {
+function isScaledToZero(report: WorkloadReport): boolean {
+  return factsOfReport(report).isScaledToZero === true;
+}
+
+function statementOfUnserved(report: WorkloadReport, callers: readonly string[]): Statement {
+  const { name: service, reason } = report;
   const names = listOf(callers);
   const isPlural = callers.length > 1;
-  if (reason === scaledToZero) {
+  if (isScaledToZero(report)) {
     const remark = names && `${names} still ${isPlural ? 'need' : 'needs'} it`;
-    return { subject: service, ...happened(reason), remark, end: 'no longer fails its callers' };
+    return { subject: service, ...happened(scaledToZero), remark, end: 'no longer fails its callers' };
   }
   if (names !== '') return { subject: names, ...unableTo(`reach ${service}`, isPlural), detail: reason };
   return { subject: service, ...unableTo('be reached'), detail: reason };

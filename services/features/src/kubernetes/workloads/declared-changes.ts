@@ -2,14 +2,20 @@
  * Runs on the elected watchers: compares each workload, Service, Ingress and ConfigMap with its previous version, and reports
  * the changed fields together with the way back.
  */
-import { listOf } from '@starling/contract';
-import type { ClusterWorkload, Declaration, DeclaredObject } from '../../platform/kubernetes/cluster.js';
+import { hasMaskedAddress } from '../../platform/foreign-text/addresses.js';
 import {
-  type DeclaredChange,
-  formatDeclaredChange,
-  maxReasonBytes,
-  deletedText,
+  type ClusterWorkload,
+  type Declaration,
+  type DeclaredObject,
+  podAnnotationsField,
+} from '../../platform/kubernetes/cluster.js';
+import {
+  type ChangeFacts,
+  type FieldChange,
+  noDetails,
+  withinRecordLimits,
 } from '../../records/kubernetes/declared-change.js';
+import { reasonOfChange } from '../../records/kubernetes/report-texts.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 
 /** A changed ConfigMap is reported for at most this many of the workloads that read it. */
@@ -28,7 +34,7 @@ export class DeclaredChanges {
     const { name, revision, ready, desired, isRollingOut } = after;
     const isUnchanged = before.declaration === after.declaration && before.desired === desired;
     const changes = isUnchanged ? [] : compareWorkloads(before, after);
-    const reports = changes.map((change) => fact(name, 'changed', formatDeclaredChange(change), atMs));
+    const reports = changes.map((change) => reportOfChange(name, change, atMs));
     const hasNewTemplate = changes.some(({ type }) => type !== 'stopped');
     if (hasNewTemplate || (before.revision !== '' && before.revision !== revision)) this.#rollouts.set(name, nowMs);
     const isSettled = nowMs - (this.#rollouts.get(name) ?? nowMs) >= statusLagMs && ready >= desired && !isRollingOut;
@@ -48,52 +54,50 @@ export class DeclaredChanges {
       const change = after === before ? null : compareObjects(before, after);
       if (change === null) return [];
       const names = before.kind === 'ConfigMap' ? readersOf(before.name, workloads) : [before.name];
-      return names.map((name) => fact(name, 'changed', formatDeclaredChange(change), atMs));
+      return names.map((name) => reportOfChange(name, change, atMs));
     });
   }
 }
 
-function compareWorkloads(earlier: ClusterWorkload, present: ClusterWorkload): DeclaredChange[] {
+function reportOfChange(name: string, change: ChangeFacts, atMs: number): WorkloadReport {
+  return { ...fact(name, 'changed', reasonOfChange(change), atMs), facts: { change: withinRecordLimits(change) } };
+}
+
+function compareWorkloads(earlier: ClusterWorkload, present: ClusterWorkload): ChangeFacts[] {
   const { declaration: before, desired: formerReplicas } = earlier;
   const { declaration: after, desired, kind } = present;
   if (before === undefined || after === undefined) return [];
-  const origin = { kind, ...originOf(before, after) };
-  const differences = differencesOf(before, after);
-  const changes: DeclaredChange[] = [];
+  const origin = { ...noDetails, kind, ...originOf(before, after) };
+  const fields = differencesOf(before, after);
+  const changes: ChangeFacts[] = [];
   if (formerReplicas > 0 && desired === 0 && kind !== 'DaemonSet' && after.isDeleted !== true) {
-    const text = `from ${formerReplicas} to 0`;
+    const replicas = fieldChangeOf('the replicas', '', String(formerReplicas), '0');
     const undo =
       origin.manager === '' || isKubectl(origin.manager)
         ? { undo: 'scale' as const, argument: String(formerReplicas) }
         : {};
-    changes.push({ ...origin, ...undo, type: 'stopped', text });
+    changes.push({ ...origin, ...undo, type: 'stopped', fields: [replicas] });
   }
-  if (differences.length > 0) {
+  if (fields.length > 0) {
     // A controller would restore its change. A new annotation only announces a change of something else, such as a ConfigMap.
-    const canUndo = isKubectl(origin.manager) && differences.some(({ isAnnotation }) => !isAnnotation);
-    changes.push(withText({ ...origin, ...(canUndo && { undo: 'rollout' }), type: 'rollout' }, differences));
-  } else if (before.restartedAt !== after.restartedAt) {
-    const text = listOf(after.reads.map((source) => `the ${source}`));
-    changes.push({ ...origin, undo: '', argument: '', type: 'restarted', text });
-  }
+    const canUndo = isKubectl(origin.manager) && fields.some(({ field }) => field !== podAnnotationsField);
+    changes.push({ ...origin, ...(canUndo && { undo: 'rollout' }), type: 'rollout', fields });
+  } else if (before.restartedAt !== after.restartedAt)
+    changes.push({ ...origin, undo: '', argument: '', type: 'restarted', reads: after.reads });
   return changes;
 }
 
-function compareObjects(earlier: DeclaredObject, present: DeclaredObject | undefined): DeclaredChange | null {
+function compareObjects(earlier: DeclaredObject, present: DeclaredObject | undefined): ChangeFacts | null {
   const { kind, name, declaration } = earlier;
-  const change = { type: 'reconfigured', kind } as const;
-  if (present === undefined) {
-    const text = kind === 'ConfigMap' ? `the ConfigMap ${name.split('/')[1]} was deleted` : deletedText;
-    return { ...change, undo: '', argument: '', manager: '', text };
-  }
-  const differences = differencesOf(declaration, present.declaration);
-  return differences.length === 0
-    ? null
-    : withText({ ...change, ...originOf(declaration, present.declaration) }, differences);
+  const change = { ...noDetails, type: 'reconfigured', kind } as const;
+  if (present === undefined)
+    return { ...change, undo: '', argument: '', manager: '', deleted: name.slice(name.indexOf('/') + 1) };
+  const fields = differencesOf(declaration, present.declaration);
+  return fields.length === 0 ? null : { ...change, ...originOf(declaration, present.declaration), fields };
 }
 
 /** Kubernetes records no manager for `kubectl scale` or for the removal of a field. The latest entry is then an old one. */
-function originOf(before: Declaration, after: Declaration): Pick<DeclaredChange, 'manager' | 'undo' | 'argument'> {
+function originOf(before: Declaration, after: Declaration): Pick<ChangeFacts, 'manager' | 'undo' | 'argument'> {
   const manager = after.managedAtMs > before.managedAtMs ? after.manager : '';
   const isOfHelm = manager === 'helm' && after.helmRelease !== '';
   return isOfHelm ? { manager, undo: 'helm', argument: after.helmRelease } : { manager, undo: '', argument: '' };
@@ -103,34 +107,38 @@ function isKubectl(manager: string): boolean {
   return manager.startsWith('kubectl');
 }
 
-interface Difference {
-  readonly text: string;
-  readonly isAnnotation: boolean;
+/** Returns the differences in the order of the fields, which begins with the images and the other most telling fields. */
+function differencesOf(earlier: Declaration, present: Declaration): FieldChange[] {
+  const before = valuesOf(earlier);
+  const after = valuesOf(present);
+  const containers = new Map(
+    [...earlier.images, ...present.images].map(({ container }) => [imageFieldOf(container), container]),
+  );
+  return Object.keys({ ...after, ...before }).flatMap((field) =>
+    before[field] === after[field]
+      ? []
+      : fieldChangeOf(field, containers.get(field) ?? '', before[field], after[field]),
+  );
 }
 
-/** Returns the differences in the order of the fields, which begins with the most telling fields. */
-function differencesOf({ fields: before }: Declaration, { fields: after }: Declaration): Difference[] {
-  return Object.keys({ ...after, ...before }).flatMap((name): Difference | [] => {
-    const former = before[name];
-    const present = after[name];
-    if (former === present) return [];
-    const isAnnotation = name.includes('annotations');
-    if (former === undefined || present === undefined)
-      return { text: `${name} was ${former === undefined ? 'added' : 'removed'}`, isAnnotation };
-    const isHidden = former.startsWith('#') || present.startsWith('#');
-    return { text: isHidden ? `${name} changed` : `${name} went from ${former} to ${present}`, isAnnotation };
-  });
+function valuesOf({ images, fields }: Declaration): Declaration['fields'] {
+  const references = images.map(({ container, reference }) => [imageFieldOf(container), reference] as const);
+  return { ...Object.fromEntries(references), ...fields };
 }
 
-/** Names as many differences as fit into a report, and counts the others. */
-function withText(change: Omit<DeclaredChange, 'text'>, differences: readonly Difference[]): DeclaredChange {
-  const room = maxReasonBytes - formatDeclaredChange({ ...change, text: '' }).length;
-  for (let count = Math.min(3, differences.length); ; count--) {
-    const others = differences.length - count;
-    const named = differences.slice(0, count).map(({ text }) => text);
-    const text = `${named.join(', ')}${others === 0 ? '' : `, and ${others} more`}`;
-    if (count === 1 || text.length <= room) return { ...change, text };
-  }
+function imageFieldOf(container: string): string {
+  return `the image of ${container}`;
+}
+
+/** A value that begins with `#` is the hash of a possible secret, and must not leave this node. */
+function fieldChangeOf(field: string, container: string, former?: string, present?: string): FieldChange {
+  const isHidden = [former, present].some((value) => value?.startsWith('#') === true);
+  const from = isHidden ? '' : (former ?? '');
+  const to = isHidden ? '' : (present ?? '');
+  let edit: FieldChange['edit'] = isHidden ? 'hidden' : 'replaced';
+  if (former === undefined) edit = 'added';
+  if (present === undefined) edit = 'removed';
+  return { field, container, edit, from, to, isMasked: [container, from, to].some(hasMaskedAddress) };
 }
 
 function readersOf(configMap: string, workloads: readonly ClusterWorkload[]): string[] {

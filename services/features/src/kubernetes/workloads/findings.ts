@@ -2,7 +2,9 @@
 import { inState, type Statement, unableTo } from '@starling/contract';
 import { type GraphPart, type Need, subjectId } from '../../core/causes/subject.js';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
+import { factsOfReport, splitReason } from '../../records/earlier-texts.js';
 import { append } from '../../records/kubernetes/agreement.js';
+import { describeProblem } from '../../records/kubernetes/report-texts.js';
 import {
   clusterViewOf,
   type ReportedCluster,
@@ -11,8 +13,7 @@ import {
   type WorkloadReport,
 } from '../../records/kubernetes/workloads-record.js';
 import { callFindings, callGraph, notifiesAboutApplications } from './calls.js';
-import { keepsFailing } from './history.js';
-import { hasFailedAfterStart, hasOwnFault, obstacleOf, type Reason, reasons } from './obstacles.js';
+import { hasFailedAfterStart, hasOwnFault, reasons } from './obstacles.js';
 import { dnsCheck } from './services.js';
 import { quietIf } from '../../core/quiet.js';
 
@@ -85,13 +86,13 @@ function detailsOf(workload: string, view: FinderView): Record<string, string> {
   return Object.fromEntries(matches.flatMap((match) => (match ? [[match[1] ?? '', match[2] ?? '']] : [])));
 }
 
-/** Names the container in the fixed words of an obstacle, which the record keeps for the nodes of earlier releases. */
-function withContainer(reason: string, obstacle: Reason | undefined, details: Record<string, string>): string {
-  const { container, initContainer } = details;
-  const { text = '', ofContainer } = obstacle === undefined ? {} : reasons[obstacle];
-  if (ofContainer === undefined || (container ?? initContainer) === undefined) return reason;
+/** Returns the reason of a report. If the pods have several containers, the words name the container that is at fault. */
+function reasonWithContainer(report: WorkloadReport, { container, initContainer }: Record<string, string>): string {
+  const facts = factsOfReport(report);
+  const ofContainer = facts.obstacle && reasons[facts.obstacle].ofContainer;
+  if (ofContainer === undefined || (container ?? initContainer) === undefined) return report.reason;
   const name = container === undefined ? `the init container ${initContainer}` : `the container ${container}`;
-  return reason.replace(text, () => ofContainer(name));
+  return describeProblem(report.state === 'stuck', facts, ofContainer(name)) + splitReason(report).mark;
 }
 
 function workloadFinding(
@@ -99,15 +100,15 @@ function workloadFinding(
   { scope, isNotifying }: ReportedCluster,
   view: FinderView,
 ): FindingDraft {
-  const { name, state, reason, isOverdue } = report;
-  const obstacle = obstacleOf(report);
+  const { name, state, isOverdue } = report;
+  const { obstacle, isRecurring } = factsOfReport(report);
   const cause = state === 'stuck' ? 'rollout-stuck' : 'workload-down';
   const details = detailsOf(name, view);
   const exit =
     obstacle === 'crash' && details['exitCode'] !== undefined ? ` with exit code ${details['exitCode']}` : '';
   const lacking = obstacle !== undefined && details['lacking'] !== undefined ? ` (${details['lacking']})` : '';
   const text =
-    withContainer(reason, obstacle, details) + exit + lacking ||
+    reasonWithContainer(report, details) + exit + lacking ||
     (state === 'stuck' ? 'the rollout has passed its deadline' : 'no pod is ready');
   return {
     subject: { type: 'network', nodes: [], name },
@@ -121,7 +122,7 @@ function workloadFinding(
     evidence: {
       workload: name,
       ...(obstacle !== undefined && { reason: obstacle }),
-      ...(reason.startsWith(keepsFailing) && { course: 'recurring' }),
+      ...(isRecurring === true && { course: 'recurring' }),
       ...details,
     },
     ...quietIf({

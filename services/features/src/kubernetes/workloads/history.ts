@@ -1,9 +1,11 @@
 /** Follows one workload over time, and decides from its status whether the workload is dead. */
-import { formatCount } from '@starling/contract';
 import type { ClusterWorkload } from '../../platform/kubernetes/cluster.js';
+import { factsOfReport } from '../../records/earlier-texts.js';
+import type { ReportFacts } from '../../records/kubernetes/report-facts.js';
+import { describeProblem } from '../../records/kubernetes/report-texts.js';
 import type { WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import { Sustained } from '../../platform/sustained.js';
-import { type Hindrance, obstacleOf, type Reason, reasons } from './obstacles.js';
+import { type Hindrance, type Reason, reasons } from './obstacles.js';
 
 /**
  * A workload without a ready pod is reported after a grace time, which allows for a slow start after a drain or a rollout.
@@ -18,7 +20,6 @@ const steadyShare = 0.2;
  */
 const losses = { count: 3, windowMs: 15 * 60_000, holdMs: 5 * 60_000, minReadyMs: 4_000 } as const;
 const restartReasons: readonly (Reason | undefined)[] = ['out-of-memory', 'liveness', 'crash'];
-export const keepsFailing = 'its pods keep failing';
 
 export class WorkloadHistory {
   workload: ClusterWorkload;
@@ -46,9 +47,9 @@ export class WorkloadHistory {
     this.#down = new Sustained(isDown && inherited.isOverdue);
     if (isDown) this.#down.update(true, inherited.sinceMs, { forMs: Number.POSITIVE_INFINITY });
     else this.#stuckSinceMs = inherited?.sinceMs ?? null;
-    const reason = inherited?.reason.startsWith(keepsFailing) === true ? obstacleOf(inherited) : undefined;
-    if (reason === undefined) return;
-    this.hindrance = { workload: workload.name, machine: '', reason };
+    const { obstacle, isRecurring }: ReportFacts = inherited === undefined ? {} : factsOfReport(inherited);
+    if (obstacle === undefined || isRecurring !== true) return;
+    this.hindrance = { workload: workload.name, machine: '', reason: obstacle };
     this.#lostAtMs = [nowMs, nowMs];
   }
 
@@ -86,15 +87,15 @@ export class WorkloadHistory {
     this.#stuckSinceMs = isStuck ? (this.#stuckSinceMs ?? nowMs) : null;
     const { sinceMs, isFiring } = this.#down;
     if (sinceMs === null && !isStuck) this.hindrance = undefined;
-    const why = this.hindrance === undefined ? '' : `: ${reasons[this.hindrance.reason].text}`;
+    const why: ReportFacts = this.hindrance === undefined ? {} : { obstacle: this.hindrance.reason };
     if (sinceMs !== null && (isFiring || isEmpty || isLoop)) {
-      const count = desired === 1 ? 'its only pod is not ready' : `0 of ${formatCount(desired)} pods are ready`;
-      const reason = (isLoop ? keepsFailing : count) + why;
-      return { name, state: this.wasAvailable ? 'died' : 'down', isOverdue: isFiring, sinceMs, reason };
+      const facts: ReportFacts = { ...why, desiredPods: desired, ...(isLoop && { isRecurring: true }) };
+      const reason = describeProblem(false, facts);
+      return { name, state: this.wasAvailable ? 'died' : 'down', isOverdue: isFiring, sinceMs, reason, facts };
     }
     if (this.#stuckSinceMs === null) return null;
-    const text = `the rollout has passed its deadline${why}`;
-    return { name, state: 'stuck', isOverdue: true, sinceMs: this.#stuckSinceMs, reason: text };
+    const reason = describeProblem(true, why);
+    return { name, state: 'stuck', isOverdue: true, sinceMs: this.#stuckSinceMs, reason, facts: why };
   }
 
   /** A container without a readiness probe is ready for a moment before each crash, and losing that moment does not count. */

@@ -12,6 +12,7 @@ import type {
 } from '../../platform/kubernetes/cluster.js';
 import type { Amounts } from '../../platform/kubernetes/pods.js';
 import type { Scheduler, Task } from '../../platform/scheduler.js';
+import { imageNameOf } from '../../records/kubernetes/report-texts.js';
 import { podListOf, totalsByWorkload } from './pod-list.js';
 import { PodOwners } from './pod-owners.js';
 
@@ -155,6 +156,5 @@ export class WorkloadListing {
 }
 
 function imagesOf({ declaration }: ClusterWorkload): string[] {
-  const fields = Object.entries(declaration?.fields ?? {});
-  return [...new Set(fields.flatMap(([name, value]) => (name.startsWith('the image of ') ? value : [])))];
+  return [...new Set(declaration?.images.map(({ reference }) => imageNameOf(reference)))];
 }

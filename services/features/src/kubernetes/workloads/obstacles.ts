@@ -1,12 +1,11 @@
-/** The wording of each reason why pods do not run, and the rules that decide where such a fault lies. */
-import { lastKnownMark } from '../../records/kubernetes/agreement.js';
+/** What is known of each reason why pods do not run, and the rules that decide where such a fault lies. */
+import { factsOfReport } from '../../records/earlier-texts.js';
 import type { ClusterWorkload, Obstacle } from '../../platform/kubernetes/cluster.js';
 import type { WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 
 export type Reason = Obstacle | 'out-of-memory';
 
 interface ReasonFacts {
-  readonly text: string;
   /** Returns the text for one of several containers, given words such as `the container nginx`. */
   readonly ofContainer?: (container: string) => string;
   /** True if the obstacle also occurs in an ordinary start, so that it does not shorten the delay of a finding. */
@@ -20,48 +19,26 @@ interface ReasonFacts {
   readonly minWorkloads?: number;
 }
 
+const describeImageFault = (container: string): string => `the image of ${container} cannot be pulled`;
+
 /** A workload with several obstacles is described by the obstacle that comes first in this table. */
 export const reasons: Readonly<Record<Reason, ReasonFacts>> = {
-  webhook: { text: 'an admission webhook does not answer', minWorkloads: 2 },
-  quota: { text: 'a quota forbids more pods' },
-  rejected: { text: 'the API server rejects the pods' },
-  'image-absent': {
-    text: 'the image cannot be pulled',
-    ofContainer: (name) => `the image of ${name} cannot be pulled`,
-  },
-  image: { text: 'the image cannot be pulled', minWorkloads: 3 },
-  configuration: {
-    text: 'a Secret or ConfigMap is missing, or the container cannot be created',
-    ofContainer: (name) => `a Secret or ConfigMap is missing, or ${name} cannot be created`,
-  },
-  'no-address': { text: 'no pod address is left', minWorkloads: 1 },
-  sandbox: { text: 'the network or sandbox of the pod cannot be set up', minWorkloads: 2 },
-  volume: { text: 'a volume cannot be mounted', mayPass: true, minWorkloads: 3 },
-  'out-of-memory': {
-    text: 'the containers are killed for lack of memory',
-    ofContainer: (name) => `${name} is killed for lack of memory`,
-  },
-  liveness: {
-    text: 'the liveness probe fails',
-    ofContainer: (name) => `the liveness probe of ${name} fails`,
-    isVague: true,
-    mayPass: true,
-  },
-  crash: { text: 'the containers crash', ofContainer: (name) => `${name} crashes`, isVague: true },
-  'machine-lost': { text: 'the machine of the pods is not ready' },
-  unschedulable: { text: 'no machine can take the pods', mayPass: true },
-  startup: {
-    text: 'the startup probe fails',
-    ofContainer: (name) => `the startup probe of ${name} fails`,
-    isVague: true,
-    mayPass: true,
-  },
-  readiness: {
-    text: 'the readiness probe fails',
-    ofContainer: (name) => `the readiness probe of ${name} fails`,
-    isVague: true,
-    mayPass: true,
-  },
+  webhook: { minWorkloads: 2 },
+  quota: {},
+  rejected: {},
+  'image-absent': { ofContainer: describeImageFault },
+  image: { ofContainer: describeImageFault, minWorkloads: 3 },
+  configuration: { ofContainer: (name) => `a Secret or ConfigMap is missing, or ${name} cannot be created` },
+  'no-address': { minWorkloads: 1 },
+  sandbox: { minWorkloads: 2 },
+  volume: { mayPass: true, minWorkloads: 3 },
+  'out-of-memory': { ofContainer: (name) => `${name} is killed for lack of memory` },
+  liveness: { ofContainer: (name) => `the liveness probe of ${name} fails`, isVague: true, mayPass: true },
+  crash: { ofContainer: (name) => `${name} crashes`, isVague: true },
+  'machine-lost': {},
+  unschedulable: { mayPass: true },
+  startup: { ofContainer: (name) => `the startup probe of ${name} fails`, isVague: true, mayPass: true },
+  readiness: { ofContainer: (name) => `the readiness probe of ${name} fails`, isVague: true, mayPass: true },
 };
 
 /** An obstacle that still holds a pod of a workload back. */
@@ -94,9 +71,8 @@ export function mainHindrance(hindrances: readonly Hindrance[]): Hindrance | und
   return [...hindrances].sort((a, b) => rankOf(a) - rankOf(b) || (podOf(a) < podOf(b) ? -1 : 1))[0];
 }
 
-/** The record carries an obstacle as its fixed words, which end the reason of a report. */
-export function obstacleOf({ reason }: WorkloadReport): Reason | undefined {
-  return reasonOrder.find((obstacle) => reason.replace(lastKnownMark, '').endsWith(reasons[obstacle].text));
+export function obstacleOf(report: WorkloadReport): Reason | undefined {
+  return factsOfReport(report).obstacle;
 }
 
 /** Returns true if the reason of a dead workload, such as a wrong image, rules out what the workload needs as the cause. */

@@ -12,6 +12,7 @@ import type {
 import type { ApplicationMap } from '../../records/kubernetes/pod-edges.js';
 import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
 import type { WorkloadPod } from '../../platform/kubernetes/pods.js';
+import { obstacleTexts } from '../../records/kubernetes/report-texts.js';
 import { keyOf } from '../../records/kubernetes/reports.js';
 import type { Reporter, WatchRound } from '../../core/cluster-watcher.js';
 import { fact, type WorkloadReport, type WorkloadState } from '../../records/kubernetes/workloads-record.js';
@@ -326,7 +327,8 @@ export class WorkloadReporter implements Reporter<WorkloadState> {
         state: 'blocked',
         isOverdue: inherited !== undefined || firing.includes(machine),
         sinceMs: Math.min(inherited?.sinceMs ?? nowMs, this.#blocked.sinceMs(machine) ?? nowMs),
-        reason: reasons[reason].text,
+        reason: obstacleTexts[reason],
+        facts: { obstacle: reason },
       };
     });
   }
@@ -386,6 +388,6 @@ function selectProblems(problems: readonly WorkloadReport[]): WorkloadReport[] {
     .sort((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1));
   const omitted = sorted.slice(workloadLimits.problems).filter(({ isOverdue }) => isOverdue);
   const reason = `${omitted.length} more have no ready pod or a stuck rollout`;
-  const rest = omitted.slice(0, 1).map((first) => ({ ...first, name: 'further workloads', reason }));
+  const rest = omitted.slice(0, 1).map((first) => ({ ...first, name: 'further workloads', reason, facts: {} }));
   return [...sorted.slice(0, workloadLimits.problems), ...rest];
 }

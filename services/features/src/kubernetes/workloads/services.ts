@@ -3,13 +3,14 @@ import type { ClusterService, WorkloadWatch } from '../../platform/kubernetes/cl
 import { type ApplicationMap, hasFailed, maxListedPorts } from '../../records/kubernetes/pod-edges.js';
 import { workloadOfPod } from '../../platform/kubernetes/pod-names.js';
 import { readTarget } from '../../platform/kubernetes/service-sets.js';
+import type { ReportFacts } from '../../records/kubernetes/report-facts.js';
+import { scaledToZero } from '../../records/kubernetes/report-texts.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import { SustainedSet } from '../../platform/sustained.js';
 import type { WorkloadHistory } from './history.js';
 
 /** Stands for the probes of cluster DNS among the names of checks, which contain no spaces. */
 export const dnsCheck = 'cluster DNS';
-export const scaledToZero = 'was scaled to zero';
 
 /** The endpoints of a workload that has just recovered or started may appear this much later. */
 const unselectedMs = 20_000;
@@ -164,10 +165,11 @@ export class ServiceReporter {
       const known = backers.flatMap((workload) => histories.get(workload) ?? []);
       const wanted = known.filter(({ workload }) => workload.desired > 0);
       const read = this.#watch.service(service);
-      const unserved = (reason: string): unknown => faults.set(service, fact(service, 'unserved', reason));
+      const unserved = (reason: string, facts?: ReportFacts): unknown =>
+        faults.set(service, unservedReport(service, reason, facts));
       if (wanted.length > 0 && wanted.every(({ workload }) => workload.ready === 0))
         faults.set(service, { ...fact(service, 'unready'), isOverdue: wanted.some(({ isOverdue }) => isOverdue) });
-      else if (known.length > 0 && wanted.length === 0) unserved(scaledToZero);
+      else if (known.length > 0 && wanted.length === 0) unserved(scaledToZero, { isScaledToZero: true });
       // A public name in a check looks like a Service that does not exist.
       else if (read === undefined || (backers.length === 0 && !map.byService.has(service))) continue;
       else if (!read.exists) unserved('the Service does not exist');
@@ -178,9 +180,13 @@ export class ServiceReporter {
       }
     }
     for (const service of this.#unselected.update(unselected, nowMs, { forMs: unselectedMs }))
-      faults.set(service, fact(service, 'unserved', 'the Service selects no pod'));
+      faults.set(service, unservedReport(service, 'the Service selects no pod'));
     return faults;
   }
+}
+
+function unservedReport(service: string, reason: string, facts: ReportFacts = {}): WorkloadReport {
+  return { ...fact(service, 'unserved', reason), facts };
 }
 
 /** Many Services have a port that nobody uses, so one closed port of several counts only while a caller is refused. */

@@ -4,7 +4,7 @@
 import { type Change as ListedChange, printable } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { serviceNameOf } from '../../platform/machine/unit-names.js';
-import { type DeclaredChange, deletedText } from '../../records/kubernetes/declared-change.js';
+import type { DeclaredChange } from '../../records/kubernetes/declared-change.js';
 import type { JournalEntry, ChangeType } from './record.js';
 import type { WayBack } from './way-back.js';
 
@@ -15,6 +15,8 @@ interface TypeDefinition {
    */
   readonly weight: 1 | 2 | 3;
   readonly describe: (change: JournalEntry) => string;
+  /** Returns the change without its details. The default is the whole description. */
+  readonly title?: (change: JournalEntry) => string;
 }
 
 const describePackages =
@@ -48,20 +50,32 @@ function describeFiles({ subject, detail, others }: JournalEntry): string {
   return others === 0 ? `a file${owner} was changed` : `${others + 1} files${owner} were changed`;
 }
 
-function describeRollout({ subject, detail, former }: JournalEntry): string {
-  const images = former === undefined ? '' : `: its image went from ${former} to ${detail}`;
-  return `${subject || 'a service'} was rolled out${images}`;
+const titleOfRollout = describeWorkload('was rolled out');
+
+function describeRollout(change: JournalEntry): string {
+  const { detail, former } = change;
+  return `${titleOfRollout(change)}${former === undefined ? '' : `: its image went from ${former} to ${detail}`}`;
 }
 
-function describeDeclared(name: string, { type, kind, manager, text }: DeclaredChange): string {
+function describeLink({ subject }: JournalEntry, predicate: string): string {
+  return subject === '' || homePath.test(subject) ? 'a link was swapped' : `${subject} ${predicate}`;
+}
+
+function wordsOfDeclared(name: string, change: DeclaredChange): { readonly title: string; readonly details: string } {
+  const { type, kind, manager, deleted, text } = change;
   const by = manager === '' ? '' : ` by ${manager}`;
-  if (type === 'rollout') return `${name} was rolled out${by}: ${text}`;
-  if (type === 'stopped') return `${name} was scaled ${text}${by}`;
-  if (type === 'restarted') return `${name} was only restarted${text && `, and reads ${text}`}`;
-  if (text === deletedText) return `the ${kind} ${name} was deleted`;
-  return kind === 'ConfigMap'
-    ? `the configuration of ${name} was changed${by}: ${text}`
-    : `the ${kind} ${name} was changed${by}: ${text}`;
+  const details = `: ${text}`;
+  if (type === 'rollout') return { title: `${name} was rolled out${by}`, details };
+  if (type === 'stopped') return { title: `${name} was scaled ${text}${by}`, details: '' };
+  if (type === 'restarted') return { title: `${name} was only restarted`, details: text && `, and reads ${text}` };
+  if (kind === 'ConfigMap') return { title: `the configuration of ${name} was changed${by}`, details };
+  if (deleted !== '') return { title: `the ${kind} ${name} was deleted`, details: '' };
+  return { title: `the ${kind} ${name} was changed${by}`, details };
+}
+
+function describeDeclared(name: string, change: DeclaredChange): string {
+  const { title, details } = wordsOfDeclared(name, change);
+  return title + details;
 }
 
 export const typeDefinitions: Readonly<Record<ChangeType, TypeDefinition>> = {
@@ -75,7 +89,7 @@ export const typeDefinitions: Readonly<Record<ChangeType, TypeDefinition>> = {
   started: { weight: 1, describe: describeWorkload('was started') },
   restarted: { weight: 2, describe: describeWorkload('was restarted') },
   stopped: { weight: 1, describe: describeWorkload('stopped') },
-  rollout: { weight: 3, describe: describeRollout },
+  rollout: { weight: 3, describe: describeRollout, title: titleOfRollout },
   scaled: { weight: 1, describe: ({ subject, detail }) => `${subject} was scaled ${detail}`.trim() },
   'port-opened': { weight: 1, describe: describePort('began to listen') },
   'port-closed': { weight: 1, describe: describePort('stopped listening') },
@@ -96,8 +110,8 @@ export const typeDefinitions: Readonly<Record<ChangeType, TypeDefinition>> = {
   },
   linked: {
     weight: 3,
-    describe: ({ subject, detail }) =>
-      subject === '' || homePath.test(subject) ? 'a link was swapped' : `${subject} now points to ${detail}`,
+    describe: (change) => describeLink(change, `now points to ${change.detail}`),
+    title: (change) => describeLink(change, 'was switched'),
   },
   reloaded: { weight: 2, describe: describeWorkload('was reloaded') },
   reconfigured: { weight: 3, describe: describeWorkload('got new settings') },
@@ -114,9 +128,10 @@ export interface PlacedChange extends JournalEntry {
 }
 
 /** Returns a change without its details, for a title, such as `blog/web was rolled out by helm`. */
-export function describeChangeBriefly({ type, text }: ListedChange): string {
-  if (type === 'linked') return text.replace(/ now points to .*/, ' was switched');
-  return type === 'mark' ? text : text.replace(/(?::|, and reads) .*/, '');
+export function describeChangeBriefly(change: PlacedChange): string {
+  const { type, subject, declared } = change;
+  const { describe, title = describe } = typeDefinitions[type];
+  return printable(declared === undefined ? title(change) : wordsOfDeclared(subject, declared).title);
 }
 
 /** Converts a change to its API form. Its texts come from other nodes, so unprintable characters are replaced. */

@@ -4,7 +4,7 @@
  */
 import { groupBy } from '@starling/contract';
 import type { FinderView } from '../../core/finder.js';
-import { parseDeclaredChange } from '../../records/kubernetes/declared-change.js';
+import { changeOfReport } from '../../records/earlier-texts.js';
 import { reportedMachines } from '../../records/kubernetes/reported-machines.js';
 import { reportedClusters, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import type { PlacedChange } from './change-types.js';
@@ -45,8 +45,9 @@ export function changesOfObject(reports: readonly WorkloadReport[], signer: stri
     if (latestRolloutMs - atMs > sameChangeMs) return Math.min(latestRolloutMs, atMs + usualRolloutMs);
     return Math.min(atMs + maxRolloutMs, settledAtMs >= atMs ? settledAtMs : Infinity);
   };
-  const declared = reports.flatMap(({ state, name, sinceMs: atMs, reason }): PlacedChange | [] => {
-    const change = state === 'changed' ? parseDeclaredChange(reason) : null;
+  const declared = reports.flatMap((report): PlacedChange | [] => {
+    const { state, name, sinceMs: atMs } = report;
+    const change = state === 'changed' ? changeOfReport(report) : null;
     if (change === null) return [];
     const { type, kind, text } = change;
     const isRollout = type === 'rollout' || type === 'restarted';

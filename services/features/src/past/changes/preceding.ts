@@ -95,8 +95,8 @@ export function withPrecedingChanges(
     const named = ranked.slice(0, count).sort((a, b) => b.time.localeCompare(a.time));
     const mayHaveLeads =
       !isWitnessedCause(finding, victims) && (finding.role === 'cause' || kindOf(finding.cause).isSymptom === true);
-    const leads = (mayHaveLeads ? ranked.slice(0, count) : []).map((change, index) =>
-      leadOfChange(change, selected[index]?.isFresh === true, dated),
+    const leads = (mayHaveLeads ? selected.slice(0, count) : []).map((item, index) =>
+      leadOfChange(item, toRankedChange(item, index + 1, byNode, view), dated),
     );
     return {
       ...finding,
@@ -109,8 +109,8 @@ export function withPrecedingChanges(
   return withChangesOfRelatedFaults(annotated);
 }
 
-function leadOfChange(change: Change, isFresh: boolean, { since }: Finding): Lead {
-  const { name, text, time, wayBack, isAfterLastGoodProbe } = change;
+function leadOfChange({ change, isFresh }: SelectedChange, listed: Change, { since }: Finding): Lead {
+  const { name, text, time, wayBack, isAfterLastGoodProbe } = listed;
   const before = describeTimeBefore(time, since);
   const remark = isAfterLastGoodProbe === false ? '; a probe has passed since' : '';
   return {

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { formatDeclaredChange } from '../../records/kubernetes/declared-change.js';
+import { noDetails } from '../../records/kubernetes/declared-change.js';
 import { fact, type WorkloadReport } from '../../records/kubernetes/workloads-record.js';
 import { changesOfObject } from './cluster-changes.js';
 import { isSuperseded } from './selection.js';
 
 function upgradeOf(workload: string, release: string, atMs: number): WorkloadReport {
-  const change = { type: 'rollout', kind: 'Deployment', undo: 'helm', manager: 'helm', text: 'x' } as const;
-  return fact(workload, 'changed', formatDeclaredChange({ ...change, argument: release }), atMs);
+  const change = { ...noDetails, type: 'rollout', kind: 'Deployment', undo: 'helm', manager: 'helm' } as const;
+  return { ...fact(workload, 'changed', '', atMs), facts: { change: { ...change, argument: release } } };
 }
 
 it.each<[string, WorkloadReport, boolean]>([

@@ -13,6 +13,13 @@ const forms = [
 const mappedPrefix = /::ffff:(?=\d{1,3}\.)/gi;
 const address = new RegExp(forms.join('|'), 'gi');
 
+const mask = 'ADDRESS';
+
 export function withoutAddresses(text: string): string {
-  return text.replace(mappedPrefix, '').replace(address, 'ADDRESS');
+  return text.replace(mappedPrefix, '').replace(address, mask);
+}
+
+/** Returns true if `withoutAddresses` may have changed a text, so that the text no longer names a real thing. */
+export function hasMaskedAddress(text: string): boolean {
+  return text.includes(mask);
 }

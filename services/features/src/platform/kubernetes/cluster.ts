@@ -57,7 +57,9 @@ export interface ClusterWatch {
 
 /** What the owner of an object has declared, as far as a message can name its changes. */
 export interface Declaration {
-  /** The values by names for people, such as `the image of php`. A value that begins with `#` is a hash, and is never shown. */
+  /** The whole reference of each container's image, such as `ghcr.io/us/blog:2`. IP addresses are masked. */
+  readonly images: readonly { readonly container: string; readonly reference: string }[];
+  /** The other values by names for people, such as `the port of php`. A value that begins with `#` is a hash, and is never shown. */
   readonly fields: Readonly<Record<string, string>>;
   /** The program that has last written the object, such as `helm`, and the Unix time of that write. */
   readonly manager: string;
@@ -70,6 +72,9 @@ export interface Declaration {
   readonly reads: readonly string[];
   readonly isDeleted?: boolean;
 }
+
+/** The key of `Declaration.fields` for the annotations of a workload's pods. */
+export const podAnnotationsField = 'the annotations of the pods';
 
 export interface DeclaredObject {
   readonly kind: 'Service' | 'Ingress' | 'ConfigMap';

@@ -3,6 +3,7 @@
  * API, and two of them must agree, so that one dishonest node can neither invent nor hide a finding.
  */
 import type { NodeStatus } from '@starling/contract';
+import { splitReason } from '../earlier-texts.js';
 import type { FinderView } from '../finder-view.js';
 import { keyOf, type Report, type WatcherKind, type WatcherRecord } from './reports.js';
 
@@ -20,8 +21,6 @@ export interface AgreedReports<State extends string> {
 
 /** How many nodes watch the Kubernetes API. The live nodes with the lowest ids are chosen. */
 export const watcherCount = 3;
-/** While the Kubernetes API is down, this suffix marks the description of a problem as possibly outdated. */
-export const lastKnownMark = ' (last known)';
 const handoverSeconds = 60;
 const clockToleranceMs = 60_000;
 
@@ -98,20 +97,29 @@ function votesOf<State extends string>(
 
 /**
  * Merges what several nodes report about the same problem. The start is the median, so that one node cannot move it. A
- * reason is shown only if enough of the nodes give the same reason.
+ * reason and its facts count only if enough of the nodes give the same reason and the same facts.
  */
 function mergeVotes<State extends string>(
   votes: readonly [Report<State>, ...Report<State>[]],
   quorum: number,
 ): Report<State> {
-  const plain = ({ reason }: Report<State>): string =>
-    reason.endsWith(lastKnownMark) ? reason.slice(0, -lastKnownMark.length) : reason;
-  const shared = votes.filter((vote) => votes.filter((other) => plain(other) === plain(vote)).length >= quorum);
+  const plain = (vote: Report<State>): string => splitReason(vote).reason;
+  const shared = confirmed(votes, plain, quorum);
   const current = shared.find((vote) => vote.reason === plain(vote)) ?? shared[0];
+  const typed = shared.filter((vote) => vote.facts !== undefined && plain(vote) === plain(current ?? vote));
+  const facts = confirmed(typed, (vote) => JSON.stringify(vote.facts), quorum)[0]?.facts;
   return {
-    ...votes[0],
+    name: votes[0].name,
+    state: votes[0].state,
     isOverdue: votes.filter(({ isOverdue }) => isOverdue).length >= quorum,
     sinceMs: votes.map(({ sinceMs }) => sinceMs).sort((a, b) => a - b)[(votes.length - 1) >> 1] ?? 0,
     reason: current?.reason ?? '',
+    ...(facts !== undefined && { facts }),
   };
+}
+
+/** Returns the votes whose claim at least `quorum` votes make. */
+function confirmed<Vote>(votes: readonly Vote[], claimOf: (vote: Vote) => string, quorum: number): Vote[] {
+  const claims = votes.map(claimOf);
+  return votes.filter((_, index) => claims.filter((claim) => claim === claims[index]).length >= quorum);
 }

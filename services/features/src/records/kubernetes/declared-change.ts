@@ -1,14 +1,30 @@
 /**
- * The reason of a report in the state `changed`: which fields of a Kubernetes object have changed, and how the change can be
- * undone (PROTOCOL 4.17). The reason is one text, because the watchers must agree on the whole change.
+ * The facts of a report in the state `changed`: which fields of a Kubernetes object have changed, and how the change can be
+ * undone (PROTOCOL 4.17). Commands are built from these facts, so a value is whole or absent.
  */
-import { truncateText } from '@starling/gossip/format';
+import { field } from '../fields.js';
 
-const types = ['rollout', 'restarted', 'reconfigured', 'stopped'] as const;
-const undos = ['', 'helm', 'rollout', 'scale'] as const;
+/** The index of an item of these lists is its number on the wire, so add new items at the end. */
+export const declaredTypes = ['rollout', 'restarted', 'reconfigured', 'stopped'] as const;
+export const undos = ['', 'helm', 'rollout', 'scale'] as const;
+const edits = ['replaced', 'added', 'removed', 'hidden'] as const;
 
-export interface DeclaredChange {
-  readonly type: (typeof types)[number];
+export interface FieldChange {
+  /** The name of the field for people, such as `the image of php`. */
+  readonly field: string;
+  /** The name of the container if the field is its image; otherwise empty. */
+  readonly container: string;
+  /** A `hidden` field has a new value, but its values may hold a secret, or are too long for a record. */
+  readonly edit: (typeof edits)[number];
+  /** The former and the present value, such as `ghcr.io/us/blog:1`. A value is empty if it is absent or hidden. */
+  readonly from: string;
+  readonly to: string;
+  /** True if an IP address in the container's name or in a value has been masked. No command may use these texts. */
+  readonly isMasked: boolean;
+}
+
+export interface ChangeFacts {
+  readonly type: (typeof declaredTypes)[number];
   /** The kind of the changed object. The report of a ConfigMap has the name of a workload that reads the ConfigMap. */
   readonly kind: string;
   /** The command that undoes the change: `helm rollback`, `kubectl rollout undo` or `kubectl scale`. */
@@ -17,27 +33,61 @@ export interface DeclaredChange {
   readonly argument: string;
   /** The program that has made the change, such as `kubectl-edit`; empty if it is unknown. */
   readonly manager: string;
+  /** The name of the deleted object, without its namespace. Empty unless the change is a deletion. */
+  readonly deleted: string;
+  /** The changed fields, the most telling first. A workload that was scaled to zero has one field, its replicas. */
+  readonly fields: readonly FieldChange[];
+  /** The objects that a restarted workload reads, such as `ConfigMap web`. */
+  readonly reads: readonly string[];
+  /** How many further fields or objects these two lists omit. */
+  readonly others: number;
+}
+
+/** A change with its words. The change of a watcher of release 0.6.0 has only these words, and no `fields` or `reads`. */
+export interface DeclaredChange extends ChangeFacts {
   /** Such as `the image of php went from blog:1 to blog:2`. */
   readonly text: string;
 }
 
-export const maxReasonBytes = 120;
+export const noDetails = { deleted: '', fields: [], reads: [], others: 0 } as const satisfies Partial<ChangeFacts>;
 
-export function formatDeclaredChange({ type, kind, undo, argument, manager, text }: DeclaredChange): string {
-  const fields = [types.indexOf(type), kind, undos.indexOf(undo), argument, manager, text];
-  const reason = fields.join('|');
-  return new TextEncoder().encode(reason).length <= maxReasonBytes
-    ? reason
-    : `${truncateText(reason, maxReasonBytes - 3)}...`;
+const maxFields = 4;
+const maxReads = 3;
+/** The name of an image has at most 255 bytes, its tag 128, and its digest 71. */
+const maxValueBytes = 512;
+
+export const changeField = field.object<ChangeFacts>({
+  type: field.oneOf(declaredTypes),
+  kind: field.text(63),
+  undo: field.oneOf(undos, ''),
+  argument: field.text(127),
+  manager: field.text(128),
+  deleted: field.text(253),
+  fields: field.list(
+    field.object<FieldChange>({
+      // The longest name of a field holds the names of a ConfigMap and of its key.
+      field: field.text(540),
+      container: field.text(127),
+      edit: field.oneOf(edits, 'hidden'),
+      from: field.text(maxValueBytes),
+      to: field.text(maxValueBytes),
+      isMasked: field.boolean,
+    }),
+    maxFields,
+  ),
+  reads: field.list(field.text(263), maxReads),
+  others: field.integer(),
+});
+
+/** Returns as much of a change as a record holds. Further fields are counted, and a value that is too long is hidden. */
+export function withinRecordLimits(change: ChangeFacts): ChangeFacts {
+  const fits = (value: string): boolean => new TextEncoder().encode(value).length <= maxValueBytes;
+  const fields = change.fields
+    .slice(0, maxFields)
+    .map((changed): FieldChange =>
+      fits(changed.from) && fits(changed.to) ? changed : { ...changed, edit: 'hidden', from: '', to: '' },
+    );
+  const reads = change.reads.slice(0, maxReads);
+  const omitted = change.fields.length - fields.length + change.reads.length - reads.length;
+  return { ...change, fields, reads, others: change.others + omitted };
 }
-
-/** Returns null for a reason that only a later release understands. */
-export function parseDeclaredChange(reason: string): DeclaredChange | null {
-  const [, typeNumber, kind = '', undoNumber, argument = '', manager = '', text = ''] =
-    /^(\d+)\|(\w+)\|(\d+)\|([^|]*)\|([^|]*)\|(.*)$/.exec(reason) ?? [];
-  const type = types[Number(typeNumber)];
-  return type === undefined ? null : { type, kind, undo: undos[Number(undoNumber)] ?? '', argument, manager, text };
-}
-
-/** The text of a change that has deleted its Service or Ingress. */
-export const deletedText = 'it was deleted';

@@ -2,6 +2,8 @@
 import { Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { type Field, field } from '../fields.js';
+import { type ReportFacts, reportFactsField } from './report-facts.js';
+import { maxReasonBytes } from './report-texts.js';
 
 export interface Report<State extends string = string> {
   /** The name of a Node object, or a workload as `namespace/name`. */
@@ -12,6 +14,8 @@ export interface Report<State extends string = string> {
   /** When the problem began, as Unix time. */
   readonly sinceMs: number;
   readonly reason: string;
+  /** What `reason` says, for code. Read it with `factsOfReport`, because watchers up to release 0.6.0 publish no facts. */
+  readonly facts?: ReportFacts;
 }
 
 export interface WatcherRecord {
@@ -49,13 +53,13 @@ export function keyOf({ name, state, reason }: Pick<Report, 'name' | 'state' | '
   return JSON.stringify([state, name, namingStates.has(state) ? reason : '']);
 }
 
-export function reportField<State extends string>(states: readonly State[]): Field<Report<State>> {
-  return field.object<Report<State>>({
+export function reportField<State extends string>(states: readonly State[]): Field<Omit<Report<State>, 'facts'>> {
+  return field.object<Omit<Report<State>, 'facts'>>({
     name: field.text(253),
     state: field.oneOf(states),
     isOverdue: field.boolean,
     sinceMs: field.time,
-    reason: field.text(120),
+    reason: field.text(maxReasonBytes),
   });
 }
 
@@ -68,6 +72,8 @@ export function countFitting(reports: readonly Report[], roomBytes: number = max
   const excess = first.findIndex((report) => {
     const writer = new Writer();
     reportField([report.state]).write(writer, report);
+    // The facts follow the index of their report, which takes at most two bytes.
+    if (report.facts !== undefined) reportFactsField.write(writer.varint(maxReports), report.facts);
     return (freeBytes -= writer.finish().length) < 0;
   });
   return excess < 0 ? first.length : excess;

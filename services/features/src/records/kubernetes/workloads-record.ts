@@ -4,6 +4,7 @@ import type { FinderView } from '../finder-view.js';
 import { codecOf, field } from '../fields.js';
 import { agreeOnReports, membersByScope } from './agreement.js';
 import { machinesKind } from './machines-record.js';
+import { reportFactsField } from './report-facts.js';
 import {
   maxRecordBytes,
   maxReports,
@@ -25,7 +26,7 @@ import {
  * - `run-failed`: the runs of this CronJob have failed since `sinceMs`. The report is overdue from the second run on.
  * - `rollout`, `stopped`: the workload was rolled out, or was scaled to zero or deleted, at `sinceMs`.
  * - `scaled`: the workload was scaled at `sinceMs`, as `reason` says.
- * - `changed`: fields of the workload, Service or Ingress changed at `sinceMs`, as `reason` says (declared-change.ts).
+ * - `changed`: fields of the workload, Service or Ingress changed at `sinceMs`, as `facts.change` says.
  * - `settled`: the latest rollout of the workload was complete at `sinceMs`.
  * - `labelled`: the workload, or the namespace in `name`, has the label in `reason`, such as `team=pay`.
  *
@@ -87,7 +88,9 @@ const recordField = field.mapped(
     scope: scopeField,
     isStarting: field.boolean,
     isNotifying: field.boolean,
-    reports: field.list(reportField(workloadStates), maxReports),
+    reports: field.extendedList<WorkloadReport, 'facts'>(reportField(workloadStates), maxReports, {
+      facts: [reportFactsField, {}],
+    }),
   }),
   (record: WorkloadsRecord) => ({ ...record, isStarting: record.isStarting === true }),
   ({ isStarting, ...record }): WorkloadsRecord => (isStarting ? { ...record, isStarting } : record),
@@ -112,6 +115,42 @@ export const workloadsKind: WatcherKind<WorkloadsRecord, WorkloadState> = {
           reason: '0 of 2 pods are ready',
         },
         { name: 'shop/pay', state: 'rollout', isOverdue: false, sinceMs: 1_795_521_590_000, reason: '' },
+      ],
+    },
+    {
+      scope: '5f1c0a9e3b7d2c48',
+      isNotifying: true,
+      reports: [
+        {
+          ...fact('shop/pay', 'died', 'its pods keep failing: the containers crash', 1_795_521_600_000),
+          facts: { obstacle: 'crash', desiredPods: 2, isRecurring: true },
+        },
+        { ...fact('shop/db', 'unserved', 'was scaled to zero'), facts: { isScaledToZero: true } },
+        {
+          ...fact('shop/pay', 'changed', '0|Deployment|1|shop|helm|the image of app went from pay:1 to pay:2'),
+          facts: {
+            change: {
+              type: 'rollout',
+              kind: 'Deployment',
+              undo: 'helm',
+              argument: 'shop',
+              manager: 'helm',
+              deleted: '',
+              fields: [
+                {
+                  field: 'the image of app',
+                  container: 'app',
+                  edit: 'replaced',
+                  from: 'ghcr.io/example/pay:1',
+                  to: 'ghcr.io/example/pay:2',
+                  isMasked: false,
+                },
+              ],
+              reads: [],
+              others: 0,
+            },
+          },
+        },
       ],
     },
   ],

@@ -59,6 +59,7 @@ function reboundOf(server: NodeId, { port, owner }: ServedPort, sinceMs: number,
     severity: 'critical',
     text: `port ${port}${owner === '' ? '' : ` (${owner})`} ${portFaults.rebound}`,
     statement: statementOfRule('port-stalled', view.nameOf(server), facts),
+    evidence: { portFault: 'rebound' },
     since: new Date(sinceMs).toISOString(),
     suspicion: 'early',
   };

@@ -1,0 +1,82 @@
+/**
+ * The only file that takes facts from the sentences of earlier releases. A record of this release carries its facts, and
+ * the functions here read its text only if these facts are absent.
+ */
+import { type Facts, factsOf, type Finding } from '@starling/contract';
+import { type DeclaredChange, declaredTypes, noDetails, undos } from './kubernetes/declared-change.js';
+import { obstacles, type ReportFacts } from './kubernetes/report-facts.js';
+import {
+  deletedText,
+  describeChange,
+  keepsFailing,
+  lastKnownMark,
+  obstacleTexts,
+  onlyPodIsNotReady,
+  scaledToZero,
+} from './kubernetes/report-texts.js';
+import type { Report } from './kubernetes/reports.js';
+
+const statesWithObstacle: ReadonlySet<string> = new Set(['died', 'down', 'stuck', 'blocked']);
+
+/** Returns the facts of a Kubernetes report, except for a change. Watchers up to release 0.6.0 publish only a `reason`. */
+export function factsOfReport(report: Report): Omit<ReportFacts, 'change'> {
+  const { state, facts } = report;
+  if (facts !== undefined) return facts;
+  if (state === 'unserved') return report.reason === scaledToZero ? { isScaledToZero: true } : {};
+  if (!statesWithObstacle.has(state)) return {};
+  const { reason } = splitReason(report);
+  const obstacle = obstacles.find((known) => reason.endsWith(obstacleTexts[known]));
+  const count = reason.startsWith(onlyPodIsNotReady) ? '1' : /^0 of (.+) pods are ready/.exec(reason)?.[1];
+  return {
+    ...(obstacle !== undefined && { obstacle }),
+    ...(count !== undefined && { desiredPods: Number(count.replaceAll(/\D/g, '')) }),
+    ...(reason.startsWith(keepsFailing) && { isRecurring: true }),
+  };
+}
+
+/** Separates the mark `(last known)` from a reason. The mark has the same form in all releases. */
+export function splitReason({ reason }: Report): { readonly reason: string; readonly mark: string } {
+  const mark = reason.endsWith(lastKnownMark) ? lastKnownMark : '';
+  return { reason: reason.slice(0, reason.length - mark.length), mark };
+}
+
+/**
+ * Returns the change of a report in the state `changed`, or null if only a later release understands the change. The text
+ * of release 0.6.0 may be cut, so it yields no values of fields.
+ */
+export function changeOfReport({ name, reason, facts }: Report): DeclaredChange | null {
+  if (facts?.change !== undefined) return { ...facts.change, text: describeChange(facts.change) };
+  const [, typeNumber, kind = '', undoNumber, argument = '', manager = '', text = ''] =
+    /^(\d+)\|(\w+)\|(\d+)\|([^|]*)\|([^|]*)\|(.*)$/.exec(reason) ?? [];
+  const type = declaredTypes[Number(typeNumber)];
+  if (type === undefined) return null;
+  const deletedConfigMap = /^the ConfigMap (\S+) was deleted$/.exec(text)?.[1] ?? '';
+  const deleted = text === deletedText ? name.slice(name.indexOf('/') + 1) : deletedConfigMap;
+  return { ...noDetails, type, kind, undo: undos[Number(undoNumber)] ?? '', argument, manager, deleted, text };
+}
+
+/** Returns how a listening port fails its clients. Conditions and stored incidents up to release 0.6.0 lack that fact. */
+export function portFaultOf(finding: Finding): Facts['portFault'] {
+  const { portFault } = factsOf(finding);
+  if (portFault !== undefined) return portFault;
+  if (finding.text.includes('now listens only on the loopback address')) return 'rebound';
+  return finding.text.includes('keeps closing and reopening') ? 'restarting' : undefined;
+}
+
+/** Returns true if nobody knows how the service of a closed port has ended. Nodes up to release 0.6.0 say so only in words. */
+export function isEndingUnknown(finding: Finding): boolean {
+  return (
+    factsOf(finding).ending === 'unknown' || finding.text.includes('; systemd cannot be asked whether it was stopped')
+  );
+}
+
+/**
+ * Returns the facts in the text of a condition, such as the culprit in `most: shop/postgres-0, 11.0 GiB`. Nodes up to
+ * release 0.3.0 publish no facts of their conditions.
+ */
+export function factsInCondition(text: string): { readonly isTimeout: boolean; readonly culprit: string } {
+  return {
+    isTimeout: /no answer within|does not answer|took more than/.test(text),
+    culprit: /\b(?:most|growing|killed): ((?:container |guest )?[\w@./-]+)/.exec(text)?.[1] ?? '',
+  };
+}
