@@ -21,10 +21,10 @@ export type WordedFinding = Pick<Finding, 'name' | 'node' | 'text'> &
   Partial<Pick<Finding, 'cause' | 'phrase' | 'statement' | 'title'>>;
 
 /** Returns the parts for a state, such as `is down`, `was down` and `has been down`. */
-export function inState(state: string, isPlural = false): Pick<Statement, Tense | 'lasting' | 'isPlural'> {
+export function inState(state: string, isPlural = false): Pick<Statement, Tense | 'lasting' | 'state' | 'isPlural'> {
   return isPlural
-    ? { present: `are ${state}`, past: `were ${state}`, lasting: `have been ${state}`, isPlural }
-    : { present: `is ${state}`, past: `was ${state}`, lasting: `has been ${state}` };
+    ? { present: `are ${state}`, past: `were ${state}`, lasting: `have been ${state}`, state, isPlural }
+    : { present: `is ${state}`, past: `was ${state}`, lasting: `has been ${state}`, state };
 }
 
 /** Returns the parts for a moment, such as `was killed`, which has the same words while the problem lasts and afterwards. */

@@ -214,7 +214,7 @@ interface ListedFields {
     | 'silence.until'
     | 'since'
     | 'statement'
-    | `statement.${'subject' | 'present' | 'past' | 'lasting' | 'end' | 'figures' | 'qualifier'}`
+    | `statement.${'subject' | 'present' | 'past' | 'lasting' | 'state' | 'end' | 'figures' | 'qualifier'}`
     | `statement.${'reason' | 'detail' | 'pastDetail' | 'remark' | 'timing' | 'isPlural'}`
     | 'subject'
     | 'subject.nodes'

@@ -7,6 +7,7 @@ import {
   describeSurroundings,
   type Finding,
   firstCommandOf,
+  groupBy,
   isOwnCheck,
   isPartOfCause,
   printable,
@@ -52,11 +53,10 @@ const foldedCritical = computed(
 );
 
 /** Victims that fail in the same way share one row, so that the card says each thing once. */
-function groupByText(victims: readonly { name: string; text: string }[]): { names: string[]; text: string }[] {
-  return [...new Set(victims.map(({ text }) => text))].map((text) => ({
-    names: victims.filter((victim) => victim.text === text).map(({ name }) => name),
-    // The verb would not fit several names.
-    text: text.replace(/^is /, ''),
+function groupByLabel(victims: readonly { name: string; label: string }[]): { names: string[]; text: string }[] {
+  return [...groupBy(victims, ({ label }) => label)].map(([text, alike]) => ({
+    names: alike.map(({ name }) => name),
+    text,
   }));
 }
 
@@ -87,7 +87,7 @@ const cards = computed(() =>
         ...surroundings,
       ].filter((note) => note !== ''),
       incident: first && incidentIdOfFinding(first, view),
-      victims: groupByText(victims.slice(0, maxVictims)),
+      victims: groupByLabel(victims.slice(0, maxVictims)),
       moreVictims: victims.length - maxVictims,
       isProbable: affected.every(({ certainty = 'certain' }) => certainty !== 'certain'),
       first: hasCommand ? firstCommandOf(first, props.graph, (node) => nameOf(view, node)) : null,

@@ -74,8 +74,12 @@ it('a victim repeats neither its name nor the reason of its cause', () => {
   });
   const victims = [checkOf('blog', 'connection refused'), checkOf('shop', 'HTTP status 503', 'from 2 of 3 machines')];
   expect(victimRowsOf(victims, checkOf('api', 'connection refused'))).toMatchObject([
-    { name: 'blog', text: 'is down' },
-    { name: 'shop', text: 'is down (from 2 of 3 machines): HTTP status 503' },
+    { name: 'blog', text: 'is down', label: 'down' },
+    {
+      name: 'shop',
+      text: 'is down (from 2 of 3 machines): HTTP status 503',
+      label: 'down (from 2 of 3 machines): HTTP status 503',
+    },
   ]);
 });
 

@@ -4,6 +4,7 @@ import {
   describeBelowTitle,
   describeFinding,
   describeInRow,
+  describePredicate,
   describeIncidentTitle,
   isOnlyLead,
   type Finding,
@@ -80,7 +81,7 @@ export function attentionOf(view: NetworkView, findings: readonly Finding[]): At
 export function victimRowsOf(
   affected: readonly Finding[],
   cause?: Finding,
-): { key: string; name: string; text: string }[] {
+): { key: string; name: string; text: string; label: string }[] {
   const groups = new Map<string, [Finding, ...Finding[]]>();
   for (const finding of [...affected].sort(
     (a, b) => Number(a.node !== '') - Number(b.node !== '') || compareNames(a, b),
@@ -91,17 +92,28 @@ export function victimRowsOf(
   return [...groups].map(([key, group]) => {
     const names = namesOfAffected(group);
     const name = names.length > 2 ? `${formatCount(names.length)} machines` : names.join(', ');
-    return { key, name, text: victimTextOf(group[0], namesOfAffected([group[0]]), cause) };
+    return { key, name, ...wordsOfVictim(group[0], namesOfAffected([group[0]]), cause) };
   });
 }
 
-/** Returns what follows a victim's name, such as `is down: HTTP status 503`. */
-function victimTextOf(victim: Finding, names: readonly string[], cause: Finding | undefined): string {
-  const { statement } = victim;
+/**
+ * Returns what follows a victim's name, such as `is down: HTTP status 503`. The label, `down: HTTP status 503`, has no verb
+ * for a state, so that it also fits several names.
+ */
+function wordsOfVictim(
+  victim: Finding,
+  names: readonly string[],
+  cause: Finding | undefined,
+): { text: string; label: string } {
+  if (victim.statement === undefined) return { text: victim.text, label: victim.text };
   // A victim need not repeat the reason that the card gives for the cause.
-  const isRepeated = statement !== undefined && statement.detail === cause?.statement?.detail;
+  const isRepeated = victim.statement.detail === cause?.statement?.detail;
+  const statement = isRepeated ? { ...victim.statement, detail: '' } : victim.statement;
   const subjects = names.flatMap((name) => [name, `the site ${name}`]);
-  return describeInRow(isRepeated ? { ...victim, statement: { ...statement, detail: '' } } : victim, subjects);
+  const text = describeInRow({ ...victim, statement }, subjects);
+  const { subject, state, timing } = statement;
+  const isState = state !== undefined && timing !== 'moment' && subjects.includes(subject);
+  return { text, label: isState ? describePredicate({ ...statement, present: state }, 'present') : text };
 }
 
 /** Returns the title that the chat has too, and what the sentence adds to that title. `host` is the machine of a check, or empty. */

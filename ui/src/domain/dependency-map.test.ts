@@ -74,6 +74,8 @@ it('an arrow passes through a Service to its workload, and the client that canno
   const map = mapOf(pairs, [findingOf('service//shop/pay'), findingOf('path//shop/pay', fields)]);
   expect(marksOf(map)).toEqual(['front affected', 'payments cause']);
   expect(map.boxes[1]?.sign).toBe('its Service');
+  const scaled = findingOf('service//shop/pay', { evidence: { unserved: 'scaled-to-zero' } });
+  expect(mapOf(pairs, [scaled, findingOf('path//shop/pay', fields)]).boxes[1]?.sign).toBe('scaled to zero');
 });
 
 it('a large fleet has one box for each service of a group', () => {

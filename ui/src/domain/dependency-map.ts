@@ -2,7 +2,7 @@
  * Condenses the graph of what needs what into the picture. A box is a service, and a frame is its machine or its Kubernetes
  * namespace. An incident marks boxes and arrows that exist anyway.
  */
-import { compareNames, type Finding, groupBy, groupByIncident, isOnlyLead } from '@starling/contract';
+import { compareNames, factsOf, type Finding, groupBy, groupByIncident, isOnlyLead } from '@starling/contract';
 import { kindOf, parseSubject } from '@starling/features';
 import type { Edge, ServiceGraph } from './service-graph.js';
 
@@ -203,7 +203,7 @@ class Drawing {
     if (isOnlyLead(cause) && box.mark !== 'cause') box.isLead = true;
     mark(box, isUnexplained(cause, affected) ? 'affected' : 'cause');
     if (about.startsWith('service/') && !box.services.has(about))
-      box.sign = cause.statement?.present.startsWith('was scaled') === true ? 'scaled to zero' : 'its Service';
+      box.sign = factsOf(cause).unserved === 'scaled-to-zero' ? 'scaled to zero' : 'its Service';
   }
 
   #boxOf(subject: string): Box | undefined {

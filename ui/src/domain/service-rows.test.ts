@@ -1,4 +1,4 @@
-import type { HostServicesResponse } from '@starling/contract';
+import { type HostServicesResponse, inState } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf, graphOf } from './service-graph.fixture.js';
 import { ServiceGraph } from './service-graph.js';
@@ -7,7 +7,7 @@ import { serviceRowsOf, type ServiceSources } from './service-rows.js';
 const nowMs = Date.UTC(2027, 0, 10, 12, 10);
 
 /** Returns the rows of a host with two containers, whose list has the given age. */
-function rowsOf(ageMs: number, sources: Partial<ServiceSources> = {}): string[] {
+function wholeRowsOf(ageMs: number, sources: Partial<ServiceSources> = {}): ReturnType<typeof serviceRowsOf> {
   const service = { state: 'running', stoppedSince: null, strip: '1'.repeat(30) };
   const services = ['app', 'db'].map((name) => ({ ...service, unit: `container shop/${name}` }));
   const machines = [{ node: 'm0', measured: new Date(nowMs - ageMs).toISOString(), services }];
@@ -23,12 +23,22 @@ function rowsOf(ageMs: number, sources: Partial<ServiceSources> = {}): string[] 
     observedMs: 3_600_000,
     nowMs,
     ...sources,
-  }).map(({ name, tone, state, strip }) => `${name} ${tone} ${state} ${strip.slice(-6)}`);
+  });
+}
+
+function rowsOf(...input: Parameters<typeof wholeRowsOf>): string[] {
+  return wholeRowsOf(...input).map(({ name, tone, state, strip }) => `${name} ${tone} ${state} ${strip.slice(-6)}`);
 }
 
 it('a closed port puts its container first, even while the list of the host says that the container runs', () => {
   const findings = [findingOf('port/m0/5432', { cause: 'port-closed', text: 'has stopped listening' })];
   expect(rowsOf(10_000, { findings })).toEqual(['shop/db critical fails 111111', 'shop/app good running 111111']);
+});
+
+it('a row says what is wrong without repeating its own name', () => {
+  const statement = { subject: 'shop/db on nas', ...inState('down'), detail: 'port 5432 is closed', end: '' };
+  const findings = [findingOf('port/m0/5432', { cause: 'port-closed', name: 'nas', text: 'closed', statement })];
+  expect(wholeRowsOf(10_000, { findings })[0]?.now).toBe('is down: port 5432 is closed');
 });
 
 it('a container does not look well if its list is old, or if its machine is missing', () => {

@@ -2,6 +2,7 @@
 import {
   type CheckInfo,
   compareNames,
+  describePredicate,
   type Finding,
   groupBy,
   type HostServicesResponse,
@@ -295,8 +296,10 @@ function withFinding(row: ServiceRow, finding: Finding): ServiceRow {
   const tone = isNote(finding) && row.tone !== 'critical' ? 'warning' : finding.severity;
   if (row.tone !== 'good' && row.state !== 'unknown') return { ...row, tone, works: row.works ?? false };
   const isDown = kindOf(finding.cause).effect === 'stops' && row.check === undefined;
-  const text = printable(finding.text);
-  const now = text.startsWith(`${row.name} `) ? text.slice(row.name.length + 1) : text;
+  const { statement, name } = finding;
+  const subjects = [row.name, `${row.name} on ${name}`, `the site ${row.name}`];
+  const isAboutRow = statement !== undefined && subjects.includes(statement.subject);
+  const now = printable(isAboutRow ? describePredicate(statement, 'present') : finding.text);
   return { ...row, tone, state: isDown ? 'fails' : 'has a problem', now, works: !isDown };
 }
 

@@ -11,6 +11,7 @@ export const statement = object(
     lasting: words(
       'Follows the subject before a duration, such as `has been down`; absent unless the problem is a state',
     ),
+    state: words('The state without a verb, such as `down`; absent unless the problem is a state'),
     end: words('Follows the subject at the end of the problem, such as `runs again`'),
     reason: words('Follows after "because" in both tenses, such as `its certificate expired`'),
     figures: words('Measured values, which follow in brackets in both tenses, such as `97.1 % in use`'),
@@ -25,5 +26,5 @@ export const statement = object(
     },
     isPlural: { type: 'boolean', description: 'True if the subject is plural; otherwise absent' },
   },
-  ['lasting', 'reason', 'figures', 'qualifier', 'detail', 'pastDetail', 'remark', 'timing', 'isPlural'],
+  ['lasting', 'state', 'reason', 'figures', 'qualifier', 'detail', 'pastDetail', 'remark', 'timing', 'isPlural'],
 );

@@ -37,7 +37,7 @@ export function statementOfVerdict(verdict: CheckVerdict, nameOf: FinderView['na
   if (state === 'unknown') return { subject: check.name, ...unknownState, qualifier: explainUnknown(verdict, nameOf) };
   const statement = statementOfFault(check.name, check, verdict);
   if (state === 'partial') {
-    const { lasting: _, ...rest } = statement;
+    const { lasting: _lasting, state: _state, ...rest } = statement;
     const where = `only from ${listOf(affected.map((place) => describePlace(place, verdict, nameOf)))}`;
     return { ...rest, present: `fails ${where}`, past: `failed ${where}`, end: 'works from everywhere again' };
   }
