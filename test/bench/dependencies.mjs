@@ -58,7 +58,6 @@ async function measureCpu(ticks) {
     self: { id: 'ab'.repeat(32) },
     machine: { ...own, inventory: () => inventory },
     network: {
-      recordKinds: [],
       record: (kind) => records.get(kind.name),
       onRecord: () => undefined,
       statuses: () => [],

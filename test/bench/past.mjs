@@ -61,7 +61,6 @@ async function countRecordBytes() {
     clock: { now: () => ({ wallMs, monotonicMs: wallMs }) },
     phase: 0.5,
     nodeCount: () => nodeCount,
-    roomBytes: () => Number.POSITIVE_INFINITY,
     publish,
   });
   const header = { isObserving: true, kernel: '6.8.0-52-generic', system: 'Ubuntu 24.04.1 LTS' };

@@ -57,7 +57,6 @@ await learnPodEdges(
       statuses: () => [],
       record: () => undefined,
       onRecord: () => undefined,
-      recordKinds: [],
     },
     probes: { namesOf: async () => ['backend.shop.svc.cluster.local'] },
     state: async () => ({ loaded: null, track: () => undefined }),

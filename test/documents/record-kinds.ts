@@ -6,10 +6,12 @@ import { code, page, table } from './markdown.js';
 export function recordKindsPage(): string {
   const rows = [...recordKinds]
     .sort((a, b) => a.number - b.number)
-    .map(({ number, name, maxBytes, summary }) => [
+    .map(({ number, name, maxBytes, priority, shrinks, summary }) => [
       String(number),
       code(name),
       maxBytes.toLocaleString('en-US'),
+      priority,
+      shrinks === undefined ? '' : 'yes',
       isVolatileKind(number) ? 'yes' : '',
       summary,
     ]);
@@ -17,7 +19,8 @@ export function recordKindsPage(): string {
     'Kinds of records',
     `The records that features publish. Clause 4.5 of [the protocol](../PROTOCOL.md) has the kinds that the protocol reads
 itself, and 9.2 explains volatile kinds. \`test/protocol/vectors/payloads.json\` has examples of each kind below.
+[Extending](../develop/extending.md#the-room-for-records) explains priorities and shrinking.
 
-${table(['Number', 'Kind', 'Most bytes', 'Volatile', 'Content'], rows)}`,
+${table(['Number', 'Kind', 'Most bytes', 'Priority', 'Shrinks', 'Volatile', 'Content'], rows)}`,
   );
 }

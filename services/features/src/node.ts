@@ -13,6 +13,7 @@ export const nodeFeatures: ReadonlyMap<string, Feature> = new Map(
 );
 
 export * from './core/feature.js';
+export { RecordPublisher } from './core/record-publisher.js';
 export { Findings } from './core/findings.js';
 export { allExceptions, type ExceptionSwitch } from './core/exceptions.js';
 export * from './platform/machine/index.js';

@@ -1,8 +1,11 @@
 /** These tests check the rules that every type of record must follow. */
-import { kinds, limits } from '@starling/gossip/format';
+import { submissionLimits } from '@starling/gossip';
+import { kinds } from '@starling/gossip/format';
 import { describe, expect, it } from 'vitest';
-import { rulesKind, summariesWithin } from './core/rules/rules-record.js';
+import { rulesKind } from './core/rules/rules-record.js';
 import { type Condition, conditionsKind, notificationsKind, recapKind, recordKinds } from './index.js';
+import { entrancesKind } from './records/entrances/record.js';
+import { encodeWithin } from './records/shrinking.js';
 
 const extendedKinds = [
   'condition-facts',
@@ -26,6 +29,19 @@ describe.each(recordKinds.map((kind) => [kind.name, kind] as const))('the kind %
     ).toBe(true);
   });
 
+  it('fits in a bundle at its largest', () => {
+    expect(kind.maxBytes).toBeLessThanOrEqual(submissionLimits.payloadBytes);
+  });
+
+  if (kind.shrinks !== undefined)
+    it('keeps all items while it has room, and can shrink to none', () => {
+      const countIn = (payload: Uint8Array): number => kind.shrinks!.count(kind.decode(payload));
+      for (const example of kind.examples) {
+        expect(encodeWithin(kind, example, kind.maxBytes)).toEqual(kind.encode(example));
+        expect(countIn(encodeWithin(kind, example, 0))).toBe(0);
+      }
+    });
+
   it('reads its examples, also with further bytes, and rejects them when truncated', () => {
     expect(kind.examples.length).toBeGreaterThan(0);
     for (const example of kind.examples) {
@@ -45,24 +61,22 @@ it('no name and no number is listed twice', () => {
   expect(new Set(recordKinds.flatMap(({ name, number }) => [name, number])).size).toBe(2 * recordKinds.length);
 });
 
-it('all kinds fit in one origin at their largest (PROTOCOL 8.8)', () => {
-  const dismissalBytes = 1 + limits.maxDismissals * 48;
-  const trustBytes = 1 + limits.maxRoots * 32;
-  const sizes = recordKinds.map(({ yields, maxBytes, fixedBytes = 0 }) =>
-    yields === undefined ? maxBytes : fixedBytes,
-  );
-  const bytes = sizes.reduce((sum, size) => sum + size, dismissalBytes + trustBytes);
-  expect(bytes).toBeLessThanOrEqual(limits.maxOriginBytes - 2 * limits.maxBundleBytes);
-  // The kinds below `firstReport` have their own 16 places, although the table lists three of them.
-  const reports = recordKinds.filter(({ number }) => number >= kinds.firstReport);
-  expect(reports.length).toBeLessThanOrEqual(limits.maxKindsPerOrigin - kinds.firstReport);
+it('a node whose records are full counts the rules that it leaves out', () => {
+  const summaries = rulesKind.examples[1]!;
+  const payload = encodeWithin(rulesKind, summaries, rulesKind.encode(summaries).length - 1);
+  expect(rulesKind.decode(payload)).toEqual({ rules: summaries.rules.slice(0, 1), omitted: 3 });
 });
 
-it('a node whose records are full publishes only the number of its rules', () => {
-  const summaries = rulesKind.examples[1]!;
-  const { length } = rulesKind.encode(summaries);
-  expect(summariesWithin(length, summaries)).toBe(summaries);
-  expect(summariesWithin(length - 1, summaries)).toEqual({ rules: [], omitted: 4 });
+it('a full list of entrances drops its notes and then its last entrances, and counts both', () => {
+  const [first] = entrancesKind.examples[1]!.entrances;
+  const entrances = ['c', 'a', 'b'].map((name) => ({ ...first!, name }));
+  const list = { ...entrancesKind.examples[2]!, entrances };
+  const payload = encodeWithin(entrancesKind, list, entrancesKind.encode(list).length - 60);
+  expect(entrancesKind.decode(payload)).toMatchObject({
+    entrances: [{ name: 'a' }, { name: 'c' }],
+    omitted: 1,
+    notes: { unwatched: [], omitted: 4 },
+  });
 });
 
 it('the largest conditions and notifications take their stated size', () => {

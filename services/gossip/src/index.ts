@@ -10,5 +10,6 @@ export type { Capability } from './state/capabilities.js';
 export type { StoredBundle } from './state/stored-bundle.js';
 export { BoundedMap } from './state/bounded-map.js';
 export { TokenBucket } from './state/token-bucket.js';
+export { submissionLimits } from './dissemination/publisher.js';
 export { aliveForMs, reportedLimits, republishIntervalMs, untilTickMs } from './limits.js';
 export { pickMany, seededRandom } from './state/random.js';

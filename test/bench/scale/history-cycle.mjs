@@ -15,6 +15,7 @@ export function historyCycle(metrics, nodeCount) {
   const published = [];
   const recapsAt = [];
   const publish = (kind, value) => {
+    if (kind.isEmpty?.(value)) return;
     if (kind === recapKind) recapsAt.push(published.length);
     published.push({ kind, value });
   };

@@ -187,7 +187,7 @@ const recentHistory: Sample = {
 
 function openLongHistory(file: StoredFile, elapsedMs: () => number): Promise<LongHistory> {
   const clock = { now: () => ({ monotonicMs: elapsedMs(), wallMs: timeMs + elapsedMs() }) };
-  return LongHistory.open({ file, clock, publish: () => undefined, phase: 0, nodeCount: () => 1, roomBytes: () => 0 });
+  return LongHistory.open({ file, clock, publish: () => undefined, phase: 0, nodeCount: () => 1 });
 }
 
 /** The CPU is half busy for a day. */

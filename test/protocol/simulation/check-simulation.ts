@@ -18,7 +18,7 @@ import { validPolicy } from '../../../services/features/src/core/policy/policy.f
 import { type PolicyInForce, ruleSetFor } from '../../../services/features/src/core/policy/policy.js';
 import { policyStatusKind } from '../../../services/features/src/core/policy/record.js';
 import type { RecordKind } from '../../../services/features/src/records/record-kind.js';
-import { recordKinds } from '../../../services/features/src/index.js';
+import { publishingTo } from '../../../services/features/src/core/record-publisher.fixture.js';
 
 export interface SimulatedHost {
   readonly id: string;
@@ -102,16 +102,15 @@ export class CheckSimulation {
     host.checks = new OwnChecks({
       self: host,
       network: {
-        recordKinds,
         asOf: () => this.#asOf(host),
         statuses: () => this.#currentStatuses(),
         record: this.#record,
       },
       policy: () => this.#policy,
-      publish: (kind, value, options) => {
-        this.urgentRecords += Number(options?.isUrgent === true);
+      publish: publishingTo((kind, value, { isUrgent }) => {
+        this.urgentRecords += Number(isUrgent);
         this.setRecord(host, kind, value);
-      },
+      }),
       clock: { now },
       scheduler,
       past: { findings: () => [], graph: () => new Graph({ nodes: [] }, []) },

@@ -23,6 +23,7 @@ const maxBlindSpots = 12;
 export const blindSpotsKind: RecordKind<readonly BlindSpot[]> = {
   name: 'blind-spots',
   number: 17,
+  priority: 'essential',
   summary: 'What the node cannot read, or what a limit cuts off, with the reason.',
   examples: [[], [{ what: 'waits for outside servers', reason: 'ss is not installed' }]],
   ...codecOf(field.list(field.object<BlindSpot>({ what: field.text(48), reason: field.text(72) }), maxBlindSpots)),

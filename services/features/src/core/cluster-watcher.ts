@@ -2,7 +2,6 @@
  * Lets a few nodes of a DaemonSet watch the Kubernetes API for all, so that the API load grows only linearly with the
  * machines. This file elects these nodes, and publishes what a feature derives from their watches.
  */
-import { isDeepStrictEqual } from 'node:util';
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip';
 import type { FeatureContext } from './feature.js';
@@ -89,7 +88,6 @@ export class ClusterWatcher<Value extends WatcherRecord, State extends string> {
   #rounds: Task;
   #reporter: Reporter<State> | null = null;
   #reports: readonly Report<State>[] = [];
-  #published: Value | null = null;
   /** The timer that discards the last reports while the Kubernetes API does not answer. */
   #expiry: Task | null = null;
   #error = '';
@@ -202,18 +200,9 @@ export class ClusterWatcher<Value extends WatcherRecord, State extends string> {
     const { kind } = this.#options;
     const common = { scope: this.#cluster.scope, ...(this.#isStarting && { isStarting: true as const }) };
     const record = this.#options.recordOf(common, reports);
-    if (this.#isStopped || isDeepStrictEqual(record, this.#published)) return;
-    const overdueKeys = (value: Value | null): string[] =>
-      value === null
-        ? []
-        : kind
-            .reportsOf(value)
-            .filter(({ isOverdue }) => isOverdue)
-            .map(keyOf);
-    const hasNews = !isDeepStrictEqual(overdueKeys(record), overdueKeys(this.#published));
-    const isUrgent = hasNews || (this.#isUrgent && reports.length > 0);
-    this.#published = record;
-    this.#context.publish(kind, record, { isUrgent });
+    if (this.#isStopped) return;
+    const overdue = kind.reportsOf(record).filter(({ isOverdue }) => isOverdue);
+    this.#context.publish(kind, record, { faults: overdue.map(keyOf), isUrgent: this.#isUrgent && reports.length > 0 });
   }
 }
 

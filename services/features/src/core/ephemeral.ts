@@ -7,6 +7,8 @@ import { codecOf, field } from '../records/fields.js';
 export const ephemeralKind: RecordKind<boolean> = {
   name: 'ephemeral',
   number: 105,
+  priority: 'essential',
+  isPublishedAtStart: true,
   summary: 'Whether the machine may vanish without a farewell, as a laptop does.',
   examples: [true],
   ...codecOf(field.boolean),

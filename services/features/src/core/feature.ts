@@ -76,19 +76,15 @@ export interface FeatureContext<Settings = unknown> {
   /** The life of each finding, as the tracker has decided it. Do not call this from a `findings` or `review` hook. */
   readonly problems: Problems;
   readonly past: KnownPast;
-  /** Pass this switch to each table of exceptions (shared/exceptions.ts). */
+  /** Pass this switch to each table of exceptions (core/exceptions.ts). */
   readonly exceptions: ExceptionSwitch;
   /** Lets all features add to a resolved finding what they have learned since, such as why a machine was missing. */
   readonly explainEnd: (finding: Finding) => Finding;
   /**
-   * Publishes a value to all nodes, replacing this node's previous record of the same kind. The value is sent with the
-   * node's next measurement, or at once if it is urgent. A routine value may wait for a minute.
+   * States this node's value of a kind, for all nodes. State the whole value, changed or not, and do not modify it
+   * afterwards: the publisher (record-publisher.ts) sends only changes, and cuts the value to the room.
    */
-  readonly publish: <Value>(
-    kind: RecordKind<Value>,
-    value: Value,
-    options?: { readonly isUrgent?: boolean; readonly isRoutine?: boolean },
-  ) => void;
+  readonly publish: <Value>(kind: RecordKind<Value>, value: Value, options?: PublishOptions) => void;
   /** Returns the nodes whose release is too old to understand the given kind of record or protocol capability. */
   readonly nodesWithout: (kindOrCapability: number | string) => readonly NodeId[];
   /**
@@ -162,6 +158,16 @@ export interface FeatureContext<Settings = unknown> {
   readonly log: Log;
 }
 
+/** Without an option, a changed value is sent with the node's next measurement. */
+export interface PublishOptions {
+  /** Sends a changed value at once. */
+  readonly isUrgent?: boolean;
+  /** The faults that the value shows. The value is urgent if they differ from the faults of the previous value. */
+  readonly faults?: readonly unknown[];
+  /** Lets the value wait for a minute. */
+  readonly isRoutine?: boolean;
+}
+
 export interface OwnNode {
   readonly id: NodeId;
   readonly name: string;
@@ -199,8 +205,6 @@ export interface OwnMachine extends Machine {
 
 /** The network as this node sees it, including this node itself. */
 export interface KnownNetwork {
-  /** The kinds of records of all features. */
-  readonly recordKinds: readonly RecordKind[];
   asOf(): AsOf;
   statuses(): NodeStatus[];
   /** Returns the number of known nodes. This is cheaper than `statuses().length`. */

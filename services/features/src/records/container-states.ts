@@ -1,6 +1,7 @@
 /** The record of a machine's access to its container engine, and of its containers in trouble (PROTOCOL 4.26). */
 import type { RecordKind } from './record-kind.js';
 import { codecOf, field } from './fields.js';
+import { firstItemsOf } from './shrinking.js';
 
 /** The index of a value is its number on the wire. `none` means that containers run, and that the node may not ask. */
 const accesses = ['unneeded', 'none', 'failing', 'granted'] as const;
@@ -37,12 +38,14 @@ export interface ContainerStates {
   readonly absences: readonly ContainerAbsence[];
 }
 
-export const maxContainerFaults = 32;
+const maxContainerFaults = 32;
 
 export const containerStatesKind: RecordKind<ContainerStates> = {
   name: 'container-states',
-  yields: 'last',
   number: 120,
+  priority: 'essential',
+  shrinks: firstItemsOf<ContainerStates>('some faults of containers', 'faults', 'absences'),
+  isEmpty: ({ access, faults, absences }) => access === 'unneeded' && faults.length + absences.length === 0,
   summary:
     'Whether the node can ask Docker or Podman, and the containers that have crashed, are unhealthy or do not run.',
   showsFault: ({ faults, absences }) => [...faults, ...absences].some(({ isConfirmed }) => isConfirmed),

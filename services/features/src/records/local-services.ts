@@ -5,6 +5,7 @@
 import type { RecordKind } from './record-kind.js';
 import { codecOf, field } from './fields.js';
 import { portField } from './served-ports.js';
+import { firstItems, isEmptyList } from './shrinking.js';
 
 export interface LocalService {
   readonly unit: string;
@@ -19,8 +20,10 @@ export const maxLocalServices = 16;
 
 export const localServicesKind: RecordKind<readonly LocalService[]> = {
   name: 'local-services',
-  yields: 'last',
   number: 18,
+  priority: 'essential',
+  shrinks: firstItems('some local services'),
+  isEmpty: isEmptyList,
   summary: 'The services behind Unix sockets and loopback ports, which the other services of the machine may need.',
   examples: [
     [],

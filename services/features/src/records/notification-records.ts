@@ -44,6 +44,7 @@ export function decodeNotifications(payload: Uint8Array): readonly Notified[] | 
 export const notificationsKind: RecordKind<readonly Notified[]> = {
   name: 'notifications',
   number: kinds.notifications,
+  priority: 'essential',
   summary: 'What people have been told, so that several senders notify them once.',
   maxBytes: 2 + limits.maxNotified * (keyBytes + 8),
   examples: [
@@ -76,6 +77,7 @@ const maxCauseBytes = 64;
 export const senderKind: RecordKind<SenderState> = {
   name: 'sender',
   number: 22,
+  priority: 'essential',
   summary: 'What a sender of notifications is sending, and whether its heartbeat works.',
   maxBytes: 2 + maxCauses * (1 + maxCauseBytes),
   examples: [
@@ -107,6 +109,7 @@ export const receiverNamePattern = /^[a-z][a-z0-9_-]{0,23}$/;
 export const receiversKind: RecordKind<readonly string[]> = {
   name: 'receivers',
   number: 24,
+  priority: 'essential',
   summary: 'The names of the receivers of a sender of notifications.',
   examples: [[], ['chat', 'pager']],
   ...codecOf(field.list(field.text(maxReceiverNameBytes), maxReceivers)),

@@ -1,3 +1,13 @@
+import type { Shrinking } from './shrinking.js';
+
+/**
+ * The order in which records get the room of their node:
+ * 1. `essential`: the evidence of an outage, and whatever decides who is notified.
+ * 2. `normal`: what people look up, and what another node can repeat.
+ * 3. `history`: the distant past.
+ */
+export const priorities = ['essential', 'normal', 'history'] as const;
+
 /**
  * Describes one type of record that a feature publishes, and its encoding. The gossip core treats the payload as opaque
  * bytes.
@@ -15,18 +25,22 @@ export interface RecordKind<Value = unknown> {
   readonly number: number;
   /** A one-sentence description of the record type, for the generated reference page. */
   readonly summary: string;
-  /**
-   * The largest payload that `encode` can produce. A test checks that all record types together fit in a node's size
-   * limit.
-   */
+  /** The largest payload that a node publishes or accepts. A kind that shrinks is cut to this size. */
   readonly maxBytes: number;
+  /** Decides which records shrink when the node lacks room. An essential kind also has a reserved place. */
+  readonly priority: (typeof priorities)[number];
   /**
-   * Set if the feature shortens this record when the node's records would exceed their total size limit
-   * (shared/record-room.ts). A record that yields `first` gets only the room that all other records leave.
+   * Set if a node either publishes this essential kind in its first minutes or never. The kind then needs no reserved
+   * place, which would be wasted on most nodes.
    */
-  readonly yields?: 'first' | 'last';
-  /** The size below which a record that yields is never shortened. The default is 0. */
-  readonly fixedBytes?: number;
+  readonly isPublishedAtStart?: true;
+  /** A kind without this field is never cut, and takes its room before all others. So such a kind must be small. */
+  readonly shrinks?: Shrinking<Value>;
+  /**
+   * Returns true if the value says no more than a missing record. Such a value is published only to replace a value
+   * that said more, so that an unused kind takes no place.
+   */
+  isEmpty?(value: Value): boolean;
   /**
    * Example values of this record type; at least one is required. Test vectors and fuzzer inputs are generated from
    * them.

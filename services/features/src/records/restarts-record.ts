@@ -23,6 +23,7 @@ const maxTimeMs = 8e15;
 export const restartsKind: RecordKind<readonly Restart[]> = {
   name: 'restarts',
   number: 16,
+  priority: 'essential',
   summary: 'The last restarts of the node, and whether a crash or a boot of the machine preceded them.',
   maxBytes: 1 + maxRestarts * 9,
   examples: [

@@ -5,6 +5,7 @@
 import { fromHex, type NodeId, toHex } from '@starling/gossip/format';
 import type { RecordKind } from './record-kind.js';
 import { codecOf, type Field, field } from './fields.js';
+import { firstItemsOf, isEmptyList } from './shrinking.js';
 
 /**
  * - `open`, `closed`: the port listens, or has stopped listening.
@@ -89,8 +90,17 @@ export const portField = field.integer(65_535);
 
 export const servedPortsKind: RecordKind<ServedPorts> = {
   name: 'served-ports',
-  yields: 'last',
   number: 43,
+  priority: 'essential',
+  shrinks: firstItemsOf<ServedPorts>(
+    'some ports and their clients',
+    'stalls',
+    'untested',
+    'ports',
+    'shortClients',
+    'matches',
+  ),
+  isEmpty: (served) => Object.values(served).every(isEmptyList),
   summary: 'How the TCP ports of the machine serve their clients, and the clients that only the server can see.',
   examples: [
     { ports: [], shortClients: [], matches: [], stalls: [{ port: 80, sinceMs: 1_800_000_000_000 }], untested: [443] },

@@ -5,6 +5,7 @@
 import type { RecordKind } from './record-kind.js';
 import { codecOf, field } from './fields.js';
 import { portField } from './served-ports.js';
+import { firstItems, isEmptyList } from './shrinking.js';
 
 /** Stands for the Unix sockets of a service wherever a port is expected. */
 export const unixPort = 0;
@@ -175,8 +176,10 @@ const exampleWait: Wait = { port: 5_432, longestMs: 77_000, sinceMs: 1_800_000_0
 
 export const serviceReportsKind: RecordKind<readonly ServiceReport[]> = {
   name: 'service-reports',
-  yields: 'last',
   number: 126,
+  priority: 'essential',
+  shrinks: firstItems('some examined services'),
+  isEmpty: isEmptyList,
   summary: 'What the examination of the services below a symptom has found: waits, frozen processes and new errors.',
   showsFault: (reports) => reports.some(hasSignOfFault),
   examples: [
@@ -219,8 +222,8 @@ export const serviceReportsKind: RecordKind<readonly ServiceReport[]> = {
       (reports) => reports.map(fromWire),
     ),
   ),
-  // Earlier releases accept no larger record.
-  maxBytes: field.list(reportField, reportLimits.services).maxBytes,
+  // The largest reports of all services together would not fit in a bundle.
+  maxBytes: 14_000,
 };
 
 /** The error lines of a Kubernetes workload on one machine. */
@@ -233,8 +236,10 @@ const podReportField = field.object({ workload: field.text(253), sinceMs: field.
 
 export const podReportsKind: RecordKind<readonly PodReport[]> = {
   name: 'pod-reports',
-  yields: 'last',
   number: 116,
+  priority: 'essential',
+  shrinks: firstItems('the logs of some workloads'),
+  isEmpty: isEmptyList,
   summary: 'With logs switched on: the new or last error lines of the Kubernetes workloads below a symptom.',
   showsFault: (reports) => reports.length > 0,
   examples: [

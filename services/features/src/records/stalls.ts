@@ -45,6 +45,7 @@ const stallField = field.object<Stall>({ atMs: field.time, durationMs: field.int
 export const stallsKind: RecordKind<readonly Stall[]> = {
   name: 'stalls',
   number: 83,
+  priority: 'essential',
   summary: 'When the process of the node last stalled for seconds, and for how long.',
   examples: [[], [{ atMs: 1_800_000_000_000, durationMs: 4_200 }]],
   ...codecOf(field.list(stallField, stallLimits.maxPublished)),

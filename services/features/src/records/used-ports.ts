@@ -2,6 +2,7 @@
 import type { RecordKind } from './record-kind.js';
 import { codecOf, field } from './fields.js';
 import { type NodeTag, portField, tagField } from './served-ports.js';
+import { firstItemsOf } from './shrinking.js';
 
 /**
  * - `working`: the client has used the service in the last minutes.
@@ -93,8 +94,10 @@ const working = {
 
 export const dependenciesKind: RecordKind<Dependencies> = {
   name: 'dependencies',
-  yields: 'last',
   number: 42,
+  priority: 'essential',
+  shrinks: firstItemsOf<Dependencies>('further dependencies', 'uses', 'hints'),
+  isEmpty: ({ uses, hints }) => uses.length + hints.length === 0,
   summary: 'The ports that the programs of the machine use, by node id, and whether their attempts fail.',
   showsFault: ({ uses }) => uses.some(isFailing),
   examples: [

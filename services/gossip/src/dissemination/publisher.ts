@@ -49,6 +49,14 @@ const slowSampleEvery = 10;
 /** A sample in which every metric takes the most bytes. */
 const maxSampleBytes = 8 + 8 + 2 + limits.maxMetrics / 8 + limits.maxMetrics * 8;
 
+/** What the application may submit, after room has been set aside for the trust record and the dismissals. */
+export const submissionLimits = {
+  totalBytes: maxReportBytes - (1 + limits.maxRoots * 32) - (1 + limits.maxDismissals * 48),
+  /** A larger payload could not share a bundle with a sample, and would stay pending forever. */
+  payloadBytes: limits.maxBundleBytes - maxSampleBytes - bundleOverheadBytes,
+  kinds: limits.maxKindsPerOrigin - reservedKinds - 2,
+} as const;
+
 function toMultiples(values: MeasuredValues, metrics: readonly MetricDefinition[]): MeasuredValues {
   return metrics.map((metric, i) => toMultiple(values[i], metric));
 }
@@ -124,8 +132,7 @@ export class Publisher {
     for (const { kind, payload, isUrgent = false, isRoutine = false } of records) {
       if (!submittedKinds.has(kind) && (kind < kinds.firstReport || kind >= kinds.end)) continue;
       const isNew = !this.#latestRecords.has(kind);
-      // A payload too large to share a bundle with a sample would stay pending forever.
-      if (bundleOverheadBytes + payload.length > limits.maxBundleBytes - maxSampleBytes) {
+      if (payload.length > submissionLimits.payloadBytes) {
         this.#context.reportLimitReached('maxBundleBytes');
       } else if (isNew && this.#latestRecords.size >= limits.maxKindsPerOrigin - reservedKinds) {
         this.#context.reportLimitReached('maxKindsPerOrigin');

@@ -13,7 +13,7 @@ import type {
   TimelineEvent,
 } from '@starling/contract';
 import { findNodes, ProblemError } from '@starling/contract';
-import { type Condition, type LoggedIncident, type RecordKind, recordKinds } from '@starling/features';
+import { type Condition, type LoggedIncident, type RecordKind } from '@starling/features';
 import type { EngineEvent, NodeId, Now, Random } from '@starling/gossip';
 import type {
   ChangeListener,
@@ -36,7 +36,6 @@ export type { NetworkStateOptions };
 
 /** Answers questions about the network as this node sees it. Durations use the monotonic clock only. */
 export class NetworkState implements NetworkReader {
-  readonly recordKinds = recordKinds;
   readonly #table: NodeTable;
   readonly #past: NetworkPast;
   readonly #replaced: ReplacedNodes;

@@ -1,11 +1,13 @@
 /** Starts the features, and passes them what happens in the node. */
 import type { CheckInfo, RouteHandlers } from '@starling/contract';
+import { recordKinds } from '@starling/features';
 import {
   type Findings,
   type Feature,
   type FeatureContext,
   FeatureStartError,
   type Reading,
+  RecordPublisher,
   type RunningFeature,
 } from '@starling/features/node';
 import type { EngineEvent, Now } from '@starling/gossip';
@@ -92,6 +94,11 @@ function featureContext(
 ): Omit<FeatureContext<Readonly<Record<string, unknown>>>, keyof IsolatedParts> {
   const { settings, identity, version, clock, random, log } = base;
   const { name, cluster } = settings;
+  const { publish } = new RecordPublisher({
+    kinds: recordKinds,
+    network: view,
+    submit: (records) => driver.feed({ type: 'records-submitted', records }),
+  });
   return {
     settings: settings.features,
     self: {
@@ -127,11 +134,7 @@ function featureContext(
     },
     exceptions: findings.exceptions,
     explainEnd: (finding) => running.reduce((result, feature) => feature.explainEnd?.(result) ?? result, finding),
-    publish: (kind, value, options) =>
-      driver.feed({
-        type: 'records-submitted',
-        records: [{ kind: kind.number, payload: kind.encode(value), ...options }],
-      }),
+    publish,
     nodesWithout: (kindOrCapability) => engine.nodesWithout(kindOrCapability),
     rule: (rule) => running.find((feature) => feature.rule !== undefined)?.rule?.(rule),
     policy: () => running.find((feature) => feature.policy !== undefined)?.policy?.() ?? null,

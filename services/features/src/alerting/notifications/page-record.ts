@@ -1,6 +1,7 @@
 /** The wire format of the address of the web UI that an operator has signed (PROTOCOL 6.13). */
 import { codecOf, field } from '../../records/fields.js';
 import { type ReplicatedKind, replicatedKind } from '../../core/replicated/entries.js';
+import { firstItems } from '../../records/shrinking.js';
 
 export interface PageAddress {
   /** The address for the links in messages, as in `STARLING_NOTIFY_PAGE_URL`. */
@@ -12,16 +13,16 @@ export interface PageAddress {
 export const pageAddressLimits = { retired: 16, textBytes: 200 } as const;
 export const pageEntryKey = 'page';
 
-const replicatedPage = replicatedKind({
+/** A node whose records are full does not repeat the address, and another node then does. */
+export const pageKind: ReplicatedKind = replicatedKind({
   name: 'page',
   number: 87,
+  priority: 'normal',
+  shrinks: firstItems('the address of the web UI'),
   summary: 'The address of the web UI that an operator has signed. A few nodes repeat it.',
   maxLifetimeMs: null,
   maxBytes: 4_000,
 });
-
-/** A node whose records are full does not repeat the address, and another node then does. */
-export const pageKind: ReplicatedKind = { ...replicatedPage, yields: 'last' };
 
 const addressText = field.text(pageAddressLimits.textBytes);
 

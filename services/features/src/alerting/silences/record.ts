@@ -2,6 +2,7 @@
 import { type ApiClient, type Person, personSources, printable } from '@starling/contract';
 import { fromHex, Reader, toHex, truncateText, Writer } from '@starling/gossip/format';
 import { replicatedKind } from '../../core/replicated/entries.js';
+import { firstItems } from '../../records/shrinking.js';
 
 export const maxSilenceMs = 7 * 86_400_000;
 /** Maximum size of each text in a silence, in bytes of UTF-8. */
@@ -10,6 +11,8 @@ export const maxSilenceTextBytes = 256;
 export const silencesKind = replicatedKind({
   name: 'silences',
   number: 23,
+  priority: 'essential',
+  shrinks: firstItems('some silences'),
   summary: 'Silences, which mute notifications. Any node may repeat those of others.',
   maxLifetimeMs: maxSilenceMs,
   isSharedFairly: true,

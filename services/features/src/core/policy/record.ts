@@ -10,6 +10,7 @@ export const maxPackedPolicyBytes = 5_400;
 export const policyKind = replicatedKind({
   name: 'policy',
   number: 48,
+  priority: 'essential',
   summary: 'The policy that an operator has signed: rules and checks for all nodes. A few nodes repeat it.',
   maxLifetimeMs: null,
   maxBytes: maxPackedPolicyBytes + 128,
@@ -48,6 +49,7 @@ const runsChecksFlag = 2;
 export const policyStatusKind: RecordKind<PolicyStatus> = {
   name: 'policy-status',
   number: 49,
+  priority: 'essential',
   summary: 'The versions of the policy that the node has received and applied, and what it cannot read.',
   maxBytes: 2 + 2 * (1 + maxVersionBytes) + 2 + maxErrorBytes + maxZoneRulesBytes,
   examples: [

@@ -4,6 +4,7 @@
  */
 import { encodeUtf8, fromHex, nodeIdBytes, Reader, signingInput, toHex, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../../records/record-kind.js';
+import { isEmptyList } from '../../records/shrinking.js';
 
 export interface ReplicatedEntry {
   /** Identifies the entry. If several entries have the same key, only the entry with the highest version is kept. */
@@ -54,7 +55,10 @@ const signatureBytes = 64;
  * Defines a record type that holds replicated entries. All its entries together may take `maxBytes`, by default 14,000.
  */
 export function replicatedKind(
-  definition: Pick<ReplicatedKind, 'name' | 'number' | 'summary' | 'maxLifetimeMs' | 'isSharedFairly'> & {
+  definition: Pick<
+    ReplicatedKind,
+    'name' | 'number' | 'priority' | 'shrinks' | 'summary' | 'maxLifetimeMs' | 'isSharedFairly'
+  > & {
     readonly maxBytes?: number;
   },
 ): ReplicatedKind {
@@ -62,6 +66,7 @@ export function replicatedKind(
   return {
     ...definition,
     maxBytes: Math.min(definition.maxBytes ?? maxRecordBytes, maxRecordBytes),
+    isEmpty: isEmptyList,
     examples: [[], [{ ...example, signature: new Uint8Array(signatureBytes) }]],
     encode: encodeEntries,
     decode: decodeEntries,

@@ -6,6 +6,7 @@ import type { ReplicatedEntry } from './entries.js';
 import { type Replica, type ReplicaContext, replicate } from './node.js';
 import { repeatRoundMs } from './repeaters.js';
 import { createSigner, hourMs, notesKind as kind } from './replicated.fixture.js';
+import { publishingTo } from '../record-publisher.fixture.js';
 
 let time: VirtualTime;
 beforeEach(() => void (time = new VirtualTime()));
@@ -51,11 +52,11 @@ async function createNetwork(size: number, maySign = () => true) {
         record: (_, id) => running.get(id)?.record,
         onRecord: (_, listener) => (node.listener = listener),
       },
-      publish: (_, entries) => {
+      publish: publishingTo((_, entries) => {
         everPublished.add(index);
-        node.record = kind.decode(kind.encode(entries)) ?? [];
+        node.record = entries;
         for (const other of running.values()) other.listener?.(node.id, node.record);
-      },
+      }),
       state: disk.state,
       scheduler: node.tasks,
     };

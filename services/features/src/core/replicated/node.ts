@@ -143,7 +143,6 @@ export class Replica {
   }
 
   #publish(entries: readonly ReplicatedEntry[]): void {
-    if (entries === this.#published || entries.length + this.#published.length === 0) return;
     this.#published = entries;
     this.#context.publish(this.#options.kind, entries, { isUrgent: entries.length > 0 });
   }

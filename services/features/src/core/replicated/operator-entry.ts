@@ -2,10 +2,9 @@
 import type { SeedsResponse } from '@starling/contract';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { FeatureContext } from '../feature.js';
-import { fittingItems } from '../record-room.js';
 import type { ReplicatedEntry, ReplicatedKind } from './entries.js';
 import type { EntryRejection } from './entry-set.js';
-import { type ReplicaContext, type ReplicaOptions, replicate } from './node.js';
+import { type ReplicaOptions, replicate } from './node.js';
 import type { operatorKeySettings } from './operator-keys.js';
 
 export interface OperatorEntry {
@@ -29,12 +28,11 @@ export async function replicateOperatorEntry(
   options: Pick<ReplicaOptions, 'onChange'> = {},
 ): Promise<OperatorEntry> {
   const { network, settings } = context;
-  const publish: ReplicaContext['publish'] = (_, entries, urgency) =>
-    context.publish(kind, fittingItems(context, kind, entries), urgency);
-  const replica = await replicate(
-    { ...context, publish },
-    { ...options, kind, maySign: (signer) => settings.operatorKeys.includes(signer) },
-  );
+  const replica = await replicate(context, {
+    ...options,
+    kind,
+    maySign: (signer) => settings.operatorKeys.includes(signer),
+  });
   return {
     entries: () => replica.entries(),
     add: async (entry) => {

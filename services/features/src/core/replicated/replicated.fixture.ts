@@ -7,6 +7,7 @@ export const notesKind = replicatedKind({
   number: 40,
   summary: '',
   maxLifetimeMs: 24 * hourMs,
+  priority: 'normal',
   maxBytes: 500,
 });
 

@@ -18,7 +18,7 @@ async function conditionsWith(daysLeft: number, obstacle: string | null = null):
     clock: { now: () => ({ monotonicMs: 0, wallMs: notAfterMs - daysLeft * dayMs }) },
     log: { info: () => {}, warn: () => {} },
     policy: () => null,
-    network: { record: () => undefined, recordKinds: [] },
+    network: { record: () => undefined },
     state: async () => ({ loaded: null, track: () => {}, save: async () => {} }),
     explanations: (rule: string, metric: MetricDefinition) => [feature.explainCondition?.(rule, metric) ?? []].flat(),
     publish: (kind: unknown, value: unknown) => kind === conditionsKind && (published = value),

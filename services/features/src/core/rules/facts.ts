@@ -5,6 +5,7 @@
 import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, field } from '../../records/fields.js';
 import { type Condition, publishedId } from './record.js';
+import { firstItems } from '../../records/shrinking.js';
 
 export interface ConditionFacts extends Required<Pick<Condition, 'id' | 'isTimeout' | 'culprit'>> {
   /** The facts for the statement. A node of release 0.5.0 or earlier does not publish them. */
@@ -21,8 +22,9 @@ const namedField = field.list(field.object({ name: field.text(32), value: field.
 
 export const conditionFactsKind: RecordKind<readonly ConditionFacts[]> = {
   name: 'condition-facts',
-  yields: 'last',
   number: 106,
+  priority: 'essential',
+  shrinks: firstItems('the details of some conditions'),
   summary:
     'Which conditions of the node are timeouts, which service each condition blames, and the facts for their sentences.',
   examples: [

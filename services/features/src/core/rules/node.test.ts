@@ -20,7 +20,7 @@ async function start(rules: string | null) {
     log: { info: () => {}, warn: () => {} },
     isIdle: () => true,
     policy: () => null,
-    network: { record: () => undefined, recordKinds: [] },
+    network: { record: () => undefined },
     explanations: () => [],
     publish: (kind: unknown, value: unknown) => published.set(kind, value),
   } as unknown as FeatureContext<never>);

@@ -13,16 +13,15 @@ import { formatTimestamp, type RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { type Feature, type FeatureContext, FeatureStartError, type Reading, type RunningFeature } from '../feature.js';
-import { fittingItems, roomFor } from '../record-room.js';
 import { findNode } from '../find-node.js';
 import type { State } from '../state.js';
 import { watchFile } from '../watch-file.js';
 import { type ConditionChanges, ConditionMonitor, type SavedConditions } from './condition-monitor.js';
-import { type ConditionFacts, conditionFactsKind, factsOf } from './facts.js';
+import { conditionFactsKind, factsOf } from './facts.js';
 import { conditionFindings } from './findings.js';
 import { type Condition, conditionsKind } from './record.js';
 import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.js';
-import { type RuleSummaries, rulesKind, summariesWithin } from './rules-record.js';
+import { type RuleSummaries, rulesKind } from './rules-record.js';
 import { RulesSource } from './rules-source.js';
 import { conditionsFile, withoutEarlierLoad } from './saved-conditions.js';
 import { unmatchedRuleFindings } from './unmatched-rules.js';
@@ -104,7 +103,6 @@ class OwnConditions {
   /** The metrics that the last full measurement of this machine contained. */
   #metrics: readonly MetricDefinition[] = [];
   #summaries: RuleSummaries = { rules: [], omitted: 0 };
-  #facts: readonly ConditionFacts[] | null = null;
   #summarizedAtMs = Number.NEGATIVE_INFINITY;
   /**
    * The last saved condition state as JSON, without measured values and texts. The state is saved again only when this
@@ -129,7 +127,7 @@ class OwnConditions {
     // Publish the conditions from before the restart at once. Otherwise other nodes would briefly report them as resolved.
     if (saved === null) return;
     if (saved.current.length > 0) this.#publish(saved.current, false);
-    this.#publishSummaries(summarizeRules(this.#monitor.rules, []));
+    context.publish(rulesKind, summarizeRules(this.#monitor.rules, []));
   }
 
   onReadings(readings: readonly Reading[], isComplete: boolean): void {
@@ -175,11 +173,8 @@ class OwnConditions {
   }
 
   #publish(conditions: readonly Condition[], isUrgent: boolean): void {
-    const { network, self, publish } = this.#context;
-    const facts = factsOf(conditions);
-    if (!isDeepStrictEqual(facts, this.#facts))
-      publish(conditionFactsKind, fittingItems({ network, self, publish }, conditionFactsKind, facts));
-    this.#facts = facts;
+    const { publish } = this.#context;
+    publish(conditionFactsKind, factsOf(conditions));
     publish(conditionsKind, conditions, { isUrgent });
   }
 
@@ -226,11 +221,7 @@ class OwnConditions {
         );
     this.#summaries = summaries;
     this.#summarizedAtMs = monotonicMs;
-    this.#publishSummaries(summaries);
-  }
-
-  #publishSummaries(summaries: RuleSummaries): void {
-    this.#context.publish(rulesKind, summariesWithin(roomFor(this.#context, rulesKind), summaries));
+    this.#context.publish(rulesKind, summaries);
   }
 }
 

@@ -101,6 +101,7 @@ export function decodeConditions(payload: Uint8Array): readonly Condition[] | nu
 export const conditionsKind: RecordKind<readonly Condition[]> = {
   name: 'conditions',
   number: kinds.conditions,
+  priority: 'essential',
   summary: 'What the node finds wrong with its machine; empty when all is well.',
   maxBytes: 1 + limits.maxConditions * (max.idBytes + max.metricBytes + max.textBytes + 31),
   examples: [

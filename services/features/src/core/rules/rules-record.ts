@@ -3,6 +3,7 @@
  */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../../records/record-kind.js';
+import { countingOmitted, firstItemsOf } from '../../records/shrinking.js';
 
 export interface RuleSummary {
   readonly name: string;
@@ -55,19 +56,13 @@ function decode(payload: Uint8Array): RuleSummaries | null {
   return reader.failed ? null : { rules, omitted };
 }
 
-/** Returns the summaries if they fit into the room, and otherwise only their number. */
-export function summariesWithin(roomBytes: number, summaries: RuleSummaries): RuleSummaries {
-  if (encode(summaries).length <= roomBytes) return summaries;
-  return { rules: [], omitted: summaries.omitted + summaries.rules.length };
-}
-
 export const rulesKind: RecordKind<RuleSummaries> = {
   name: 'rules',
   number: 20,
+  priority: 'normal',
+  shrinks: countingOmitted(firstItemsOf<RuleSummaries>('the summaries of some rules', 'rules')),
   summary: 'The rules of the node, and how many series each of them judges.',
   maxBytes: max.recordBytes,
-  yields: 'last',
-  fixedBytes: 8,
   examples: [
     { rules: [], omitted: 0 },
     {

@@ -45,6 +45,7 @@ const withdrawalField = field.object<PublishedWithdrawal>({
 export const withdrawalsKind: RecordKind<readonly PublishedWithdrawal[]> = {
   name: 'withdrawals',
   number: 85,
+  priority: 'essential',
   summary: 'The conditions that have recently ended without a good value: their rule changed, or their series is gone.',
   examples: [
     [],

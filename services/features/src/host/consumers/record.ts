@@ -29,6 +29,7 @@ function consumerList(resolution: number): Field<readonly Consumer[]> {
 export const consumersKind: RecordKind<TopConsumers> = {
   name: 'consumers',
   number: 1030,
+  priority: 'normal',
   summary: 'The five largest consumers of CPU, memory and disk I/O on a watched machine.',
   examples: [
     {

@@ -1,6 +1,7 @@
 /** The wire format of the list of a machine's containers and systemd services (record kind 1031, PROTOCOL 4.16). */
 import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, type Field, field } from '../../records/fields.js';
+import { countingOmitted, firstItemsOf } from '../../records/shrinking.js';
 
 /** The index of a value is its number on the wire. `finished` is an exit with code 0 that nobody has requested. */
 const serviceStates = [
@@ -55,7 +56,8 @@ const optional = (resolution: number, max: number): Field<number | null> =>
 export const servicesKind: RecordKind<ServiceList> = {
   name: 'services',
   number: 1031,
-  yields: 'last',
+  priority: 'normal',
+  shrinks: countingOmitted(firstItemsOf<ServiceList>('the usage of some services', 'services'), maxServiceRows),
   summary: 'The containers and systemd services of a watched machine, with their states and usage.',
   examples: [
     {

@@ -5,10 +5,9 @@ import { endingOfContainer } from '../../platform/machine/endings.js';
 import type { ListedContainer } from '../../platform/machine/engine-api.js';
 import type { Units } from '../../platform/machine/systemd.js';
 import { isContainerUnit, publicUnitName, purposeOf } from '../../platform/machine/unit-names.js';
-import { roomFor } from '../../core/record-room.js';
 import type { RunHistory } from './run-history.js';
 import type { ServiceUsage } from './scanner.js';
-import { maxServiceRows, type ServiceList, type ServiceRow, servicesKind } from './services-record.js';
+import { maxServiceRows, type ServiceRow, servicesKind } from './services-record.js';
 
 export interface ServiceSources {
   /** The usage of the running services, by name. */
@@ -79,7 +78,7 @@ export function knownServices(
 
 /** Asks systemd for the restarts, so call this function only while somebody looks at the machine. */
 export async function publishServices(
-  context: Pick<FeatureContext, 'machine' | 'publish' | 'self' | 'network'>,
+  context: Pick<FeatureContext, 'machine' | 'publish'>,
   usage: ReadonlyMap<string, ServiceUsage>,
   measuredMs: number,
   history: RunHistory,
@@ -89,13 +88,5 @@ export async function publishServices(
   const ended = await context.machine.inventory().units();
   const units = new Map([...(running ?? []), ...(ended ?? [])]);
   const rows = history.complete(knownServices(context.machine, usage, units));
-  const listOf = (count: number): ServiceList => ({
-    measuredMs,
-    omitted: rows.length - count,
-    services: rows.slice(0, count),
-  });
-  const room = roomFor(context, servicesKind);
-  let count = Math.min(rows.length, maxServiceRows);
-  while (count > 0 && servicesKind.encode(listOf(count)).length > room) count = Math.floor(0.8 * count);
-  context.publish(servicesKind, listOf(count));
+  context.publish(servicesKind, { measuredMs, omitted: 0, services: rows });
 }

@@ -12,7 +12,7 @@
  * Without that setting, the node only says that containers run, so that the scope line can say what is missing.
  */
 import type { Feature, FeatureContext, Reading, RunningFeature } from '../../core/feature.js';
-import { type ContainerStates, containerStatesKind, maxContainerFaults } from '../../records/container-states.js';
+import { type ContainerStates, containerStatesKind } from '../../records/container-states.js';
 import type { ContainerRun } from '../../platform/machine/container-runs.js';
 import { orUnknown } from '../../platform/machine/errors.js';
 import { scanIntervalMs } from '../../platform/machine/machine.js';
@@ -70,7 +70,6 @@ class Reporter {
   readonly #expected: ExpectedServices;
   #unhealthySinceMs: ReadonlyMap<string, number> | null = null;
   #failingSinceMs: number | null = null;
-  #published = JSON.stringify({ access: 'unneeded', faults: [], absences: [] });
   #nextUpdate: Task | undefined;
 
   constructor(context: FeatureContext, expected: ExpectedServices) {
@@ -92,26 +91,21 @@ class Reporter {
       ),
     );
     this.#unhealthySinceMs = unhealthy;
-    const allFaults = engine.runs
+    const faults = engine.runs
       .flatMap((run) => faultOf(run, unhealthy.get(run.unit), nowMs) ?? [])
       .sort((a, b) => Number(b.isConfirmed) - Number(a.isConfirmed) || b.sinceMs - a.sinceMs);
-    const faults = machine.reads.limit('further faults of containers', allFaults, maxContainerFaults);
     const faultyUnits = new Set(faults.flatMap(({ unit, isConfirmed }) => (isConfirmed ? unit : [])));
     const listed = engine.error === null ? engine.listed : null;
     const isListening = (port: string): boolean =>
       orUnknown(() => readListeners(machine))?.some(({ name }) => name === port && !name.endsWith('/udp')) === true;
     const hasListener = (unit: string): boolean | null => this.#hasListener(unit);
     const engineState = { listed, runOf: engine.runOf.bind(engine), faultyUnits, isListening, hasListener };
-    const allAbsences = this.#expected.update(engineState, nowMs);
+    const absences = this.#expected.update(engineState, nowMs);
     const hasNewFault = faults.some(({ isConfirmed, sinceMs }) => !isConfirmed && nowMs - sinceMs < silenceMs);
     this.#nextUpdate?.cancel();
     if (hasNewFault || this.#expected.awaitsPortRelease(nowMs))
       this.#nextUpdate = scheduler.after(confirmationIntervalMs, () => this.update());
-    const absences = machine.reads.limit('further absent containers', allAbsences, maxContainerFaults);
-    const states = { access: this.#checkAccess(), faults, absences };
-    const text = JSON.stringify(states);
-    if (text !== this.#published) publish(containerStatesKind, states, { isUrgent: engine.isConfigured });
-    this.#published = text;
+    publish(containerStatesKind, { access: this.#checkAccess(), faults, absences }, { isUrgent: engine.isConfigured });
   }
 
   readings(): Reading[] {

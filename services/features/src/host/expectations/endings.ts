@@ -6,6 +6,7 @@ import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, field } from '../../records/fields.js';
 import { type ContainerRun, isServiceRun } from '../../platform/machine/container-runs.js';
 import { type Ending, endingOfContainer, endings } from '../../platform/machine/endings.js';
+import { firstItems, isEmptyList } from '../../records/shrinking.js';
 
 export interface ServiceEnding {
   /** The type of the subject in the graph. A container is a `unit`. */
@@ -28,8 +29,10 @@ const keptMs = 30 * 24 * 3_600_000;
 
 export const endingsKind: RecordKind<readonly ServiceEnding[]> = {
   name: 'endings',
-  yields: 'last',
   number: 104,
+  priority: 'essential',
+  shrinks: firstItems('why some services ended'),
+  isEmpty: isEmptyList,
   summary: 'Whether the service behind a closed port, or a container, ended on request or by itself.',
   examples: [
     [],

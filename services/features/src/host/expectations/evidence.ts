@@ -16,6 +16,7 @@ import { servedPortsKind } from '../../records/served-ports.js';
 import { endingsKind } from './endings.js';
 import { type Expectation, expectationsKind, maxNameBytes } from './record.js';
 import { statementOfRule } from '../../core/rules/findings.js';
+import { firstItems, isEmptyList } from '../../records/shrinking.js';
 
 /** A cause's index is its number on the wire, so add new causes at the end. */
 const suspectedCauses = [
@@ -56,8 +57,10 @@ const suspicionField = field.object<Omit<Suspicion, 'isEndingUnknown'>>({
 
 export const suspicionsKind: RecordKind<readonly Suspicion[]> = {
   name: 'suspicions',
-  yields: 'last',
   number: 91,
+  priority: 'essential',
+  shrinks: firstItems('some possible causes'),
+  isEmpty: isEmptyList,
   showsFault: (suspicions) => suspicions.length > 0,
   summary:
     'Closed ports and other faults of the machine that may be harmless, as evidence for the cause of an incident.',
@@ -79,8 +82,10 @@ export const maxPortUnits = 32;
 
 export const portUnitsKind: RecordKind<readonly PortUnit[]> = {
   name: 'port-units',
-  yields: 'last',
   number: 92,
+  priority: 'essential',
+  shrinks: firstItems('the units behind some ports'),
+  isEmpty: isEmptyList,
   summary: 'The systemd unit or the container behind each expected port.',
   examples: [[], [{ port: '6379', unit: 'redis-server.service' }]],
   ...codecOf(field.list(field.object({ port: field.text(9), unit: field.text(48) }), maxPortUnits)),

@@ -16,7 +16,6 @@ import type { Feature, FeatureContext, RunningFeature } from '../../core/feature
 import { scanIntervalMs } from '../../platform/machine/machine.js';
 import { consumerSettings, expectationSettings, graceSettings, watchedParts } from '../../platform/machine/settings.js';
 import { probeSettings } from '../../platform/probes/settings.js';
-import { roomForYieldingRecords } from '../../core/record-room.js';
 import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import { clientFaultOf, servedPortsKind } from '../../records/served-ports.js';
@@ -29,9 +28,7 @@ import { EvidencePublisher } from './evidence-publisher.js';
 import { expectationHandlers } from './handlers.js';
 import { ExpectationMonitor } from './monitor.js';
 import {
-  type Expectation,
   expectationId,
-  type ExpectationList,
   type ExpectationKind,
   expectationKinds,
   expectationsKind,
@@ -124,7 +121,6 @@ class OwnExpectations {
   readonly #state: State<StoredExpectations>;
   readonly #evidence: EvidencePublisher;
   #retirements: readonly string[];
-  #published = '';
   #savedKey: string;
   #earlyScan: Task | undefined;
   #isScanning = false;
@@ -211,31 +207,10 @@ class OwnExpectations {
   #publishAndSave(isUrgent: boolean): void {
     this.#evidence.publish();
     const expectations = this.monitor.list();
-    const text = JSON.stringify(expectations);
-    if (text !== this.#published) this.#context.publish(expectationsKind, this.#fitting(expectations), { isUrgent });
-    this.#published = text;
+    this.#context.publish(expectationsKind, { kinds: this.#kinds, expectations, omitted: 0 }, { isUrgent });
     const key = keyOf(this.#stored());
     if (key !== this.#savedKey) void this.#state.save();
     this.#savedKey = key;
-  }
-
-  /**
-   * Truncates the list of expected ports and mounts to fit this node's size limit for published records. The node's
-   * other records take priority.
-   */
-  #fitting(expectations: readonly Expectation[]): ExpectationList {
-    const { network, self } = this.#context;
-    const before = network.record(expectationsKind, self.id);
-    const room =
-      roomForYieldingRecords(this.#context) + (before === undefined ? 0 : expectationsKind.encode(before).length);
-    for (let count = expectations.length; ; count = Math.floor(count / 2)) {
-      const list = {
-        kinds: this.#kinds,
-        expectations: expectations.slice(0, count),
-        omitted: expectations.length - count,
-      };
-      if (count === 0 || expectationsKind.encode(list).length <= room) return list;
-    }
   }
 
   #stored(): StoredExpectations {

@@ -22,6 +22,7 @@ export interface ResolverHealth {
 export const resolverHealthKind: RecordKind<ResolverHealth> = {
   name: 'resolver-health',
   number: 52,
+  priority: 'essential',
   summary: 'Whether the name servers of the machine lose queries, are slow, or resolve only internal names.',
   examples: [
     { quality: goodQuality, publicFailure: null },

@@ -37,6 +37,8 @@ const partField = field.object<PartDetails>({
 export const clusterDetailsKind: RecordKind<ClusterDetails> = {
   name: 'cluster-details',
   number: 35,
+  priority: 'essential',
+  isPublishedAtStart: true,
   summary:
     'Whether parts of the Kubernetes cluster are slow or lossy, and whether kube-proxy and the control plane work.',
   examples: [

@@ -28,7 +28,7 @@ export interface PartHealth {
 }
 
 export interface PublishedPart extends PartHealth {
-  /** The pass/fail history, with one digit for each half hour of the day before publication (see shared/probes/strip.ts). */
+  /** The pass/fail history, with one digit for each half hour of the day before publication (see platform/probes/strip.ts). */
   readonly strip: string;
 }
 
@@ -81,6 +81,8 @@ function decode(payload: Uint8Array): ClusterHealth | null {
 export const clusterHealthKind: RecordKind<ClusterHealth> = {
   name: 'cluster-health',
   number: 32,
+  priority: 'essential',
+  isPublishedAtStart: true,
   summary: 'Whether the pod of the node can use the DNS, the Services and the API server of its Kubernetes cluster.',
   maxBytes: 17 + max.parts * (12 + max.reasonBytes + stripSlots),
   examples: [

@@ -10,7 +10,6 @@
  * By default these findings send no notification, because they usually concern the application's owner and not the
  * cluster's operator.
  */
-import { isDeepStrictEqual } from 'node:util';
 import type { Feature } from '../../core/feature.js';
 import { containerFindings, reviewLimitKills } from './findings.js';
 import { type ContainerProblem, containersKind, maxContainerProblems } from './record.js';
@@ -27,7 +26,7 @@ export const containersFeature: Feature<typeof containerSettings> = {
     if (containers === 'off') return presenting;
     const restarts = new RestartTracker(machine);
     const throttling = new ThrottlingTracker(machine);
-    let published: readonly ContainerProblem[] | null = null;
+    let previous: readonly ContainerProblem[] = [];
     const scan = (): void => {
       const { monotonicMs, wallMs } = clock.now();
       const problemsOf = (fault: ContainerProblem['fault'], names: readonly string[]): ContainerProblem[] =>
@@ -35,7 +34,7 @@ export const containersFeature: Feature<typeof containerSettings> = {
           `further containers that ${fault === 'throttled' ? 'are throttled' : 'crash'}`,
           [...new Set(names)]
             .map((name) => {
-              const known = published?.find((problem) => problem.fault === fault && problem.name === name);
+              const known = previous.find((problem) => problem.fault === fault && problem.name === name);
               return known ?? { fault, name, sinceMs: Math.round(wallMs) };
             })
             .sort((a, b) => a.sinceMs - b.sinceMs || (a.name < b.name ? -1 : 1)),
@@ -47,8 +46,8 @@ export const containersFeature: Feature<typeof containerSettings> = {
         ...problemsOf('crash-loop', restarts.scan(monotonicMs)),
         ...problemsOf('throttled', throttling.scan(workloads, monotonicMs)),
       ]);
-      if (problems === null || isDeepStrictEqual(problems, published)) return;
-      published = problems;
+      if (problems === null) return;
+      previous = problems;
       publish(containersKind, { isNotifying: containers === 'notify', problems });
     };
     scheduler.after(0, scan);

@@ -1,6 +1,7 @@
 /** Containers records (kind 33): the containers of a Kubernetes machine that crash or are throttled (PROTOCOL 4.17). */
 import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, field } from '../../records/fields.js';
+import { firstItemsOf } from '../../records/shrinking.js';
 
 export const containerFaults = ['crash-loop', 'throttled'] as const;
 
@@ -33,6 +34,9 @@ const problemField = field.object<ContainerProblem>({
 export const containersKind: RecordKind<ContainersRecord> = {
   name: 'containers',
   number: 33,
+  priority: 'essential',
+  isPublishedAtStart: true,
+  shrinks: firstItemsOf<ContainersRecord>('some crashing or throttled containers', 'problems'),
   summary: 'The containers of a Kubernetes machine that crash in a loop or are throttled.',
   examples: [
     { isNotifying: false, problems: [] },

@@ -18,13 +18,11 @@ import type { Feature, FeatureContext, RunningFeature } from '../../core/feature
 import { currentViewOf } from '../../core/finder.js';
 import { servicesOfFailingEntrances } from '../../records/entrances/agreed.js';
 import { applicationMapOf } from '../../records/kubernetes/pod-edges.js';
-import { countFitting, maxRecordBytes } from '../../records/kubernetes/reports.js';
 import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/settings.js';
 import { ClusterWatcher } from '../../core/cluster-watcher.js';
 import { clusterViewOf, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { selectionReports } from '../../records/kubernetes/watched-workloads.js';
 import { noteBlindSpot } from '../../core/blind-spots.js';
-import { roomForYieldingRecords } from '../../core/record-room.js';
 import { maxReportedCronJobs } from './cron-jobs.js';
 import { workloadFindings, workloadGraph } from './findings.js';
 import { noPods, WorkloadListing } from './listing.js';
@@ -60,9 +58,6 @@ const settings = {
     'With `WORKLOADS`: how long a workload may be without a ready pod. Two fifths of this time apply if an event shows a lasting obstacle.',
   ),
 } as const;
-
-/** How often a watcher computes the room that its other records leave for the reports. */
-const roomIntervalMs = 60_000;
 
 /** @param silencedLabelKeys returns the keys of the labels by which silences select namespaces and workloads */
 export const workloadsFeatureWith = (
@@ -111,13 +106,6 @@ export const workloadsFeatureWith = (
       options.isSelected,
       context.settings.configMapChanges,
     );
-    let roomBytes = maxRecordBytes;
-    context.scheduler.every(roomIntervalMs, () => {
-      const own = context.network.record(workloadsKind, context.self.id);
-      if (own !== undefined && own.reports.length > 0)
-        roomBytes = roomForYieldingRecords(context) + workloadsKind.encode(own).length;
-      else roomBytes = maxRecordBytes;
-    });
     const watcher = new ClusterWatcher(context, cluster, {
       subject: 'workloads',
       kind: workloadsKind,
@@ -131,15 +119,13 @@ export const workloadsFeatureWith = (
         const { lacksPods = false, lacksLabels = false } = found.length > 1 ? (reporter?.gaps ?? {}) : {};
         noteBlindSpot(context, 'the pods of operators', lacksPods ? 'the pods cannot be listed' : null);
         noteBlindSpot(context, 'the labels of some workloads', lacksLabels ? 'too many have a fault' : null);
-        const count = countFitting(reports, roomBytes);
         const hasRoomForJobs = reports.filter(({ state }) => state === 'run-failed').length < maxReportedCronJobs;
-        noteBlindSpot(context, 'some workloads and Services', count < reports.length ? 'their record is full' : null);
         noteBlindSpot(
           context,
           'further failing CronJobs',
           hasRoomForJobs ? null : `the limit is ${maxReportedCronJobs}`,
         );
-        return { ...common, isNotifying: workloads === 'notify', reports: reports.slice(0, count) };
+        return { ...common, isNotifying: workloads === 'notify', reports };
       },
     });
     return {

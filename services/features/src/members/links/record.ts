@@ -147,6 +147,7 @@ const totalsBytes = 10;
 export const linksKind: RecordKind<LinkReport> = {
   name: 'links',
   number: 1_024,
+  priority: 'essential',
   summary: 'Loss and round trip of the links of the node, in total and by zone, and at most four bad links.',
   maxBytes:
     7 +

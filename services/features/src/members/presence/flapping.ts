@@ -32,6 +32,7 @@ export const flappingLimits = {
 export const outagesKind: RecordKind<Outages> = {
   name: 'outages',
   number: 84,
+  priority: 'essential',
   summary: 'How often the node has lost all its peers in the last minutes, and since when.',
   examples: [noOutages, { count: 3, sinceMs: 1_800_000_000_000 }],
   ...codecOf(field.object<Outages>({ count: field.integer(), sinceMs: field.time })),

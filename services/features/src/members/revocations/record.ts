@@ -26,6 +26,7 @@ const hasKey = 2;
 export const revocationsKind = replicatedKind({
   name: 'revocations',
   number: 26,
+  priority: 'essential',
   summary: 'The nodes and keys that an operator has revoked. A few nodes repeat them.',
   maxLifetimeMs: null,
 });
@@ -37,6 +38,7 @@ export const revocationsKind = replicatedKind({
 export const revocationsAppliedKind: RecordKind<string> = {
   name: 'revocations-applied',
   number: 27,
+  priority: 'essential',
   summary: 'A digest of the revocations that the node applies.',
   maxBytes: digestBytes,
   examples: ['0123456789abcdef'],

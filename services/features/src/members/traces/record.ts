@@ -30,6 +30,7 @@ export function prefixOf(node: NodeId): string {
 export const traceKind: RecordKind<TraceStep> = {
   name: 'trace',
   number: 1140,
+  priority: 'normal',
   summary:
     'While somebody watches the gossip: a request for a marked record, that record, or the report of its arrival.',
   examples: [

@@ -114,6 +114,7 @@ const journalField = field.object<JournalRecord>({
 export const journalKind: RecordKind<JournalRecord> = {
   name: 'journal',
   number: kinds.journal,
+  priority: 'essential',
   summary: 'The newest changes of the machine, such as upgrades and restarts, and the marks that the node took.',
   examples: [
     { isObserving: false, kernel: '', system: '', changes: [] },

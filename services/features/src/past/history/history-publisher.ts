@@ -45,11 +45,6 @@ export interface PublisherOptions {
    * the same moment thus publish their histories at different times.
    */
   readonly phase: number;
-  /**
-   * Returns how many bytes are left for the optional high-precision copies of history series, within this node's size
-   * limit for published records. If this function is absent, there is no limit.
-   */
-  readonly roomBytes?: (() => number) | undefined;
 }
 
 export interface PublisherInput {
@@ -86,7 +81,6 @@ export class HistoryPublisher {
    */
   #outdatedAtStep = Number.POSITIVE_INFINITY;
   #incrementStep = 0;
-  #hasPublishedDetail = false;
 
   constructor(options: PublisherOptions) {
     this.#options = options;
@@ -123,22 +117,16 @@ export class HistoryPublisher {
   }
 
   #publishRecap(step: number, recap: Recap, isScheduled: boolean): void {
-    const { publish, phase, roomBytes } = this.#options;
-    const wanted = recapDetailOf(recap);
-    const lacksRoom = wanted.series.length > 0 && (roomBytes?.() ?? Infinity) < recapDetailKind.maxBytes;
-    const detail = lacksRoom ? { ...wanted, series: [] } : wanted;
-    // When no history series needs extra precision any more, publish one empty record, so that other nodes delete the
-    // outdated high-precision data.
-    const isDetailNeeded = detail.series.length > 0 || this.#hasPublishedDetail;
-    this.#hasPublishedDetail = detail.series.length > 0;
-    const bytes = encodeRecap(recap).length + (isDetailNeeded ? recapDetailKind.encode(detail).length : 0);
+    const { publish, phase } = this.#options;
+    const detail = recapDetailOf(recap);
+    const bytes = encodeRecap(recap).length + (detail.series.length > 0 ? recapDetailKind.encode(detail).length : 0);
     const incidents = incidentsOf(recap);
     this.#last = { step, base: baseOf(recap), bytes, incidents, share: isScheduled ? 1 : phase };
     this.#earliestRecapStep = step + Math.min(Math.max(1, step), minRecapGap);
     this.#outdatedAtStep = Number.POSITIVE_INFINITY;
     this.#incrementStep = step;
     publish(recapKind, recap);
-    if (isDetailNeeded) publish(recapDetailKind, detail);
+    publish(recapDetailKind, detail);
   }
 
   #publishIncrement({ step, recap, nodeCount, hasOldNodes }: PublisherInput, isUrgent: boolean): void {

@@ -4,6 +4,7 @@ import type { Reading, StoredFile } from '../../core/feature.js';
 import { type History, type HistoryOptions, openHistory } from './history.js';
 import { continueRecap, incrementKind } from './increment.js';
 import { decodeRecap, type Recap, recapKind } from '../../records/history/recap.js';
+import { publishingTo } from '../../core/record-publisher.fixture.js';
 
 export const startMs = Date.UTC(2026, 11, 22);
 
@@ -51,8 +52,9 @@ export class VirtualNode {
       phase: 0.5,
       nodeCount: () => this.nodeCount,
       oldNodes: () => this.oldNodes,
-      publish: (kind, value, { isUrgent = false } = {}) =>
-        this.published.push({ kind: kind.name, second: this.second, payload: kind.encode(value), isUrgent }),
+      publish: publishingTo((kind, _value, sent) =>
+        this.published.push({ kind: kind.name, second: this.second, ...sent }),
+      ),
       ...options,
     });
   }

@@ -11,7 +11,7 @@ import { MachineLog } from './machine-log.js';
 import { Recorder } from './recorder.js';
 import { chooseSeries, fullestFileSystems } from './series-choice.js';
 
-export interface HistoryOptions extends Pick<PublisherOptions, 'publish' | 'phase' | 'roomBytes'> {
+export interface HistoryOptions extends Pick<PublisherOptions, 'publish' | 'phase'> {
   readonly files: HistoryFiles;
   readonly clock: { now(): Now };
   /**
@@ -64,13 +64,13 @@ function mayInherit(saved: Recap | null): boolean {
  * Opens this machine's history. Never rejects: without a saved file or an inherited history, the history starts empty.
  */
 export async function openHistory(options: HistoryOptions): Promise<History> {
-  const { clock, predecessor, version, publish, phase, roomBytes } = options;
+  const { clock, predecessor, version, publish, phase } = options;
   const store = new HistoryStore(options.files);
   const saved = await store.read();
   const start = clock.now();
   let recorder = new Recorder(mainMetrics, saved, start);
   let log = new MachineLog(saved, version, start.wallMs);
-  let publisher = new HistoryPublisher({ publish, phase, roomBytes });
+  let publisher = new HistoryPublisher({ publish, phase });
   /**
    * The number of the last 30-second interval for which the history was updated. If a saved history was loaded, the
    * initial -1 forces that history to be published at once. Other nodes drop a node's records when that node restarts.
@@ -118,7 +118,7 @@ export async function openHistory(options: HistoryOptions): Promise<History> {
     const { nodeId, recap } = found;
     recorder = new Recorder(mainMetrics, { ...recap, predecessor: { nodeId, ownSteps: 0 } }, now);
     log = new MachineLog(recap, version, Math.round(now.wallMs - now.monotonicMs + start.monotonicMs));
-    publisher = new HistoryPublisher({ publish, phase, roomBytes });
+    publisher = new HistoryPublisher({ publish, phase });
     step = -1;
     selectSeries([]);
   };

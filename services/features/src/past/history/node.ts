@@ -12,7 +12,6 @@
  */
 import { conditionsKind } from '../../core/rules/record.js';
 import type { Feature } from '../../core/feature.js';
-import { roomForYieldingRecords } from '../../core/record-room.js';
 import { openHistory } from './history.js';
 import { incrementKind } from './increment.js';
 
@@ -32,7 +31,6 @@ export const historyFeature: Feature = {
       // Use the node's id to stagger the times at which nodes publish their histories. Skip the id's first byte,
       // because that byte already staggers other traffic (PROTOCOL 8.8).
       phase: Number.parseInt(self.id.slice(2, 6), 16) / 0x1_0000,
-      roomBytes: () => roomForYieldingRecords({ network, self }),
       clock,
       predecessor: () => network.predecessor(),
       version: self.version,

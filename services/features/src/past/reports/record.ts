@@ -3,6 +3,7 @@ import { personSources, printable } from '@starling/contract';
 import { codecOf, field } from '../../records/fields.js';
 import { type ReplicatedEntry, type ReplicatedKind, replicatedKind } from '../../core/replicated/entries.js';
 import type { Note } from './kept.js';
+import { firstItems } from '../../records/shrinking.js';
 
 export const maxNoteBytes = 1_000;
 /** A note travels for this long. Each node that has received the note keeps its own copy. */
@@ -11,16 +12,16 @@ export const noteLifetimeMs = 7 * 86_400_000;
 /** An honest node signs a note as soon as it has taken the note. */
 const maxSigningDelayMs = 60_000;
 
-const replicatedNotes = replicatedKind({
+/** A node whose records are full does not repeat the notes, and another node then does. */
+export const incidentNotesKind: ReplicatedKind = replicatedKind({
   name: 'incident-notes',
   number: 19,
+  priority: 'normal',
+  shrinks: firstItems('some incident notes'),
   summary: 'The newest notes that people have added to incidents. A few nodes repeat them.',
   maxLifetimeMs: noteLifetimeMs,
   isSharedFairly: true,
 });
-
-/** A node whose records are full does not repeat the notes, and another node then does. */
-export const incidentNotesKind: ReplicatedKind = { ...replicatedNotes, yields: 'last' };
 
 const noteFields = {
   incident: field.text(32),

@@ -139,10 +139,30 @@ const listWithNotesField: Field<EntranceList> = {
   },
 };
 
+function countListed({ entrances, notes }: EntranceList): number {
+  return entrances.length + (notes?.unwatched.length ?? 0);
+}
+
+/**
+ * Keeps the first entrances, and then as many of the sites that are not watched as `count` allows. The rest is counted.
+ * The record lists its entrances by name, so that a change of their importance alone changes no byte.
+ */
+function keepListed(list: EntranceList, count: number): EntranceList {
+  const entrances = list.entrances.slice(0, count).sort((a, b) => (a.name < b.name ? -1 : 1));
+  const kept = { ...list, entrances, omitted: entranceCountOf(list) - entrances.length };
+  const { notes } = list;
+  if (notes === undefined) return kept;
+  const unwatched = notes.unwatched.slice(0, count - entrances.length);
+  const omitted = notes.omitted + notes.unwatched.length - unwatched.length;
+  return { ...kept, notes: { ...notes, unwatched, omitted } };
+}
+
 export const entrancesKind: RecordKind<EntranceList> = {
   name: 'entrances',
-  yields: 'last',
   number: kinds.entrances,
+  priority: 'essential',
+  shrinks: { what: 'the details of some entrances', count: countListed, keep: keepListed },
+  isEmpty: (list) => entranceCountOf(list) === 0 && list.notes === undefined,
   summary:
     'The entrances that the node requests unasked, with what each has usually answered, and the sites that it leaves out.',
   examples: [

@@ -33,7 +33,7 @@ export interface LongRecap {
 }
 
 export const maxLongSeries = 64;
-export const maxLongRecapBytes = 13_500;
+const maxLongRecapBytes = 13_500;
 const headerBytes = 16;
 const maxValues = longSpans.year.count;
 /** The downsampling factors that are tried, in this order, until all series fit in the published record. */
@@ -114,8 +114,14 @@ function longRecapKind(name: LongSpan, number: number, summary: string): RecordK
   const series = [{ metric: 'system.cpu.utilization', means: [0.25, undefined, 0], maxima: [1, undefined, 0.5] }];
   return {
     name,
-    yields: 'first',
     number,
+    priority: 'history',
+    shrinks: {
+      what: `the ${name} of some metrics`,
+      count: (recap) => recap.series.length,
+      keep: (recap, count, maxBytes) => fitLongRecap({ ...recap, series: recap.series.slice(0, count) }, maxBytes),
+    },
+    isEmpty: (recap) => recap.series.length === 0,
     summary,
     maxBytes: maxLongRecapBytes,
     examples: [

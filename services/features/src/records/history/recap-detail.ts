@@ -9,6 +9,7 @@ import { kinds, limits, Reader, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { packedOverheadBytes, readValues, type PackedValues, writeValues } from './packed-values.js';
 import { type Recap, type RecapSeries, recapSteps } from './recap.js';
+import { firstItemsOf } from '../shrinking.js';
 
 type SeriesValues = Omit<RecapSeries, 'metric'>;
 
@@ -110,8 +111,10 @@ export function maxDetailsBytes(valueCount: number): number {
 
 export const recapDetailKind: RecordKind<RecapDetail> = {
   name: 'recap-detail',
-  yields: 'first',
   number: kinds.recapDetail,
+  priority: 'history',
+  shrinks: firstItemsOf<RecapDetail>('the precise history of some metrics', 'series'),
+  isEmpty: ({ series }) => series.length === 0,
   summary: 'The series of the recap that a peak has flattened, on a logarithmic scale.',
   maxBytes: 8 + maxDetailsBytes(recapSteps.hour.max + 2 * recapSteps.day.max),
   examples: [

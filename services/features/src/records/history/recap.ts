@@ -14,6 +14,7 @@ import {
   Writer,
 } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
+import { firstItemsOf } from '../shrinking.js';
 
 /** The two resolutions of the history: the seconds between two values, and the maximum number of values. */
 export const recapSteps = { hour: { seconds: 30, max: 120 }, day: { seconds: 300, max: 288 } } as const;
@@ -241,6 +242,8 @@ class LazySeries implements RecapSeries {
 export const recapKind: RecordKind<Recap> = {
   name: 'recap',
   number: kinds.recap,
+  priority: 'normal',
+  shrinks: firstItemsOf<Recap>('the last day of some metrics', 'series'),
   summary: 'The last day of the main metrics of the node, and its incidents of the last week.',
   maxBytes: 48 + maxIncidentsBytes + maxSeriesBytes,
   examples: [

@@ -55,6 +55,8 @@ function decode(payload: Uint8Array): MachinesRecord | null {
 export const machinesKind: WatcherKind<MachinesRecord, MachineState> = {
   name: 'machines',
   number: 30,
+  priority: 'essential',
+  isPublishedAtStart: true,
   summary: 'The DaemonSet of the node and, from a few nodes, the machines that are being removed or are not well.',
   maxBytes: maxRecordBytes,
   examples: [

@@ -5,6 +5,7 @@ import type { RecordKind } from '../record-kind.js';
 import { codecOf, field } from '../fields.js';
 import { portField } from '../served-ports.js';
 import { append } from './agreement.js';
+import { firstItems } from '../shrinking.js';
 
 /** The fields have the meanings of a `Use` in the dependencies record. */
 export interface ServiceUse {
@@ -98,8 +99,10 @@ const exampleUse = { port: 8_080, state: 'working', sinceMs: 0, isRefused: false
 /** Workloads with a failing edge come first, so that they survive if the list is truncated. */
 export const podEdgesKind: RecordKind<readonly WorkloadEdges[]> = {
   name: 'pod-edges',
-  yields: 'last',
   number: 115,
+  priority: 'essential',
+  isPublishedAtStart: true,
+  shrinks: firstItems('some calls of pods'),
   summary: 'The Services that the workloads of a Kubernetes machine use, and whether their attempts fail.',
   showsFault: (workloads) => workloads.some(({ uses }) => uses.some(hasFailed)),
   examples: [

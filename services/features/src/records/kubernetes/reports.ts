@@ -66,8 +66,8 @@ export function reportField<State extends string>(states: readonly State[]): Fie
 /**
  * Returns how many reports, from the start of the list, fit in a record. Room is left for an "and N more" entry.
  */
-export function countFitting(reports: readonly Report[], roomBytes: number = maxRecordBytes): number {
-  let freeBytes = Math.min(roomBytes, maxRecordBytes) - 200;
+export function countFitting(reports: readonly Report[]): number {
+  let freeBytes = maxRecordBytes - 200;
   const first = reports.slice(0, maxReports - 1);
   const excess = first.findIndex((report) => {
     const writer = new Writer();

@@ -14,6 +14,7 @@ import {
   type WatcherKind,
   type WatcherRecord,
 } from './reports.js';
+import { firstItemsOf } from '../shrinking.js';
 
 /**
  * What a report says about the workload in its `name`:
@@ -98,8 +99,10 @@ const recordField = field.mapped(
 
 export const workloadsKind: WatcherKind<WorkloadsRecord, WorkloadState> = {
   name: 'workloads',
-  yields: 'last',
   number: 34,
+  priority: 'essential',
+  isPublishedAtStart: true,
+  shrinks: firstItemsOf<WorkloadsRecord>('some workloads and Services', 'reports'),
   summary: 'From a few nodes of a Kubernetes cluster: dead workloads, pods that cannot start, and rollouts.',
   examples: [
     { scope: '5f1c0a9e3b7d2c48', isNotifying: false, reports: [], isStarting: true },

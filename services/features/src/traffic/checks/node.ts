@@ -3,7 +3,7 @@
  * cannot tell "the site is down" from "I cannot reach the site", so several nodes probe each service.
  *
  * Users define the checks in the policy file. A hash assigns each check to three nodes in different zones
- * (assignment.ts). These nodes probe the service (shared/probes) and publish their results. Every node then counts the
+ * (assignment.ts). These nodes probe the service (platform/probes) and publish their results. Every node then counts the
  * results (verdicts.ts):
  *
  *     shop: down from 3 of 3 machines: connection refused     a majority fails, so a notification is sent

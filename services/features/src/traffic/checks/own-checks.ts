@@ -26,19 +26,15 @@ import {
   type CheckQuality,
   checkQualityKind,
   checkTotalsKind,
-  type ErrorPage,
   errorPagesKind,
-  maxErrorPages,
   type SpanName,
   type Totals,
   hostedChecksKind,
-  type LastPass,
   lastPassesKind,
   votesKind,
 } from './record.js';
 import { maxChecks } from '../../core/policy/limits.js';
 import { maxListedEntrances } from '../../records/entrances/record.js';
-import { fittingItems } from '../../core/record-room.js';
 import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
 import { OwnDelay } from '../../core/verdicts/own-delay.js';
@@ -53,7 +49,7 @@ export interface OwnChecksOptions extends Pick<
   'policy' | 'lookForCause' | 'publish' | 'clock' | 'scheduler'
 > {
   readonly self: Pick<FeatureContext['self'], 'id'>;
-  readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'record' | 'recordKinds'>;
+  readonly network: Pick<FeatureContext['network'], 'asOf' | 'statuses' | 'record'>;
   readonly past: Pick<FeatureContext['past'], 'findings' | 'graph'>;
   readonly probe: CheckProberOptions['probe'];
   /** Returns the IP addresses of this machine, without the loopback addresses. */
@@ -97,8 +93,6 @@ export class OwnChecks {
   #assigned: readonly ServiceCheck[] = [];
   #lastVerdicts: readonly CheckVerdict[] = [];
   #qualities: readonly CheckQuality[] = [];
-  #lastPasses: readonly LastPass[] = [];
-  #errorPages: readonly ErrorPage[] = [];
   #outsideProbedAtMs = Number.NEGATIVE_INFINITY;
   #settledAtMs = 0;
   #isAssignmentStale = false;
@@ -300,10 +294,10 @@ export class OwnChecks {
   #publishHostedChecks(): void {
     const checks = (this.#options.policy()?.checks ?? []).filter(({ target }) => /^[\d.]+$|:/.test(target.host));
     const addresses = checks.length === 0 ? [] : this.#options.ownAddresses().map(canonicalIp);
-    const hosted = checks.filter(({ target }) => addresses.includes(canonicalIp(target.host))).map(({ id }) => id);
-    if (isDeepStrictEqual(hosted, this.#hostedChecks)) return;
-    this.#hostedChecks = hosted;
-    this.#options.publish(hostedChecksKind, hosted);
+    this.#hostedChecks = checks
+      .filter(({ target }) => addresses.includes(canonicalIp(target.host)))
+      .map(({ id }) => id);
+    this.#options.publish(hostedChecksKind, this.#hostedChecks);
   }
 
   /**
@@ -339,14 +333,8 @@ export class OwnChecks {
   /** @param isRoutine lets the votes wait up to a minute for a sample that has another reason */
   #publish(isUrgent: boolean, isRoutine = false): void {
     this.#publishedAtMs = this.#options.clock.now().monotonicMs;
-    const lastPasses = this.#prober.lastPasses();
-    if (!isDeepStrictEqual(lastPasses, this.#lastPasses))
-      this.#options.publish(lastPassesKind, fittingItems(this.#options, lastPassesKind, lastPasses));
-    this.#lastPasses = lastPasses;
-    const errorPages = this.#prober.errorPages().slice(0, maxErrorPages);
-    if (!isDeepStrictEqual(errorPages, this.#errorPages))
-      this.#options.publish(errorPagesKind, fittingItems(this.#options, errorPagesKind, errorPages));
-    this.#errorPages = errorPages;
+    this.#options.publish(lastPassesKind, this.#prober.lastPasses());
+    this.#options.publish(errorPagesKind, this.#prober.errorPages());
     const { entrances } = this.#options;
     const entranceIds = new Set(entrances?.checks.map(({ id }) => id));
     const votes = this.#steadyVotes.withoutSteady(
@@ -363,7 +351,7 @@ export class OwnChecks {
     // If the records of this node lack room, omit the healthy checks first.
     const isHealthy = ({ quality }: CheckQuality): number => Number((quality.slow ?? quality.unreliable) === null);
     const worstFirst = [...qualities].sort((a, b) => isHealthy(a) - isHealthy(b));
-    this.#options.publish(checkQualityKind, fittingItems(this.#options, checkQualityKind, worstFirst), { isUrgent });
+    this.#options.publish(checkQualityKind, worstFirst, { isUrgent });
   }
 
   /** Saves and publishes the availability every hour, from the first check on. */
@@ -376,7 +364,7 @@ export class OwnChecks {
       const names = new Set(this.names);
       const own = [...this.#assigned, ...(entrances?.checks ?? [])].filter(({ name }) => names.has(name));
       const totals = own.map(({ id, name }) => ({ check: id, ...this.totalsOf(name) }));
-      if (totals.length > 0) publish(checkTotalsKind, fittingItems(this.#options, checkTotalsKind, totals));
+      if (totals.length > 0) publish(checkTotalsKind, totals);
     };
     scheduler.every(totalsIntervalMs, publishTotals);
   }

@@ -1,7 +1,7 @@
 /**
  * Decides when one node probes one check again, so that the prober never causes the outage that it reports.
  *
- * A failed or slow probe raises the rate (shared/verdicts/attempts.ts), and a service with a rate limit may then begin to
+ * A failed or slow probe raises the rate (core/verdicts/attempts.ts), and a service with a rate limit may then begin to
  * reject probes. So a kind of failure that no regular probe has shown is not counted at first, and the prober returns to
  * the regular rate. A failure that outlasts the time window of a rate limit is real. If the failure ends instead, the
  * rate is not raised again for an hour.

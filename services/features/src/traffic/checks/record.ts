@@ -11,6 +11,7 @@ import type { ProbeResult } from '../../platform/probes/probes.js';
 import { codecOf, field } from '../../records/fields.js';
 import { optionalField, type Quality, qualityField } from '../../core/verdicts/quality.js';
 import { stripSlots } from '../../platform/probes/strip.js';
+import { firstItems, isEmptyList } from '../../records/shrinking.js';
 
 export interface Vote extends ProbeResult {
   /** Identifies the service check to which this result belongs. */
@@ -32,7 +33,7 @@ const digitsByByte = Array.from({ length: 256 }, (_, byte) => byte.toString(4).p
 const maxSeconds = 2 ** 35 - 1;
 const maxCheckId = 2 ** 32 - 1;
 const maxDurationMs = 2 ** 21 - 1;
-export const maxVoteBytes = 5 + 1 + 2 + 3 + 3 * 5 + stripSlots / slotsPerByte;
+const maxVoteBytes = 5 + 1 + 2 + 3 + 3 * 5 + stripSlots / slotsPerByte;
 
 function writeVote(writer: Writer, vote: Vote): Writer {
   const seconds = (timeMs = 0): number => Math.min(maxSeconds, Math.max(0, Math.floor(timeMs / 1_000)));
@@ -61,6 +62,7 @@ function readVote(reader: Reader): Vote {
 export const votesKind: RecordKind<Votes> = {
   name: 'votes',
   number: 1056,
+  priority: 'essential',
   // A prober repeats its votes every minute, and a known failure needs no haste.
   showsFault: ({ votes }, previous) => {
     const failing = votes.filter(({ outcome }) => isFailure(outcome));
@@ -69,9 +71,6 @@ export const votesKind: RecordKind<Votes> = {
   },
   summary: 'The results of the checks that the node probes, each with its last day.',
   maxBytes: 8 + 1 + (maxChecks + maxListedEntrances) * maxVoteBytes,
-  // Only the votes about entrances yield, since a node lists no entrance whose vote would not fit.
-  yields: 'last',
-  fixedBytes: 8 + 1 + maxChecks * maxVoteBytes,
   examples: [
     { atMs: 0, votes: [] },
     {
@@ -102,9 +101,9 @@ export const votesKind: RecordKind<Votes> = {
 export const steadyVotesKind: RecordKind<Votes> = {
   name: 'steady-votes',
   number: kinds.steadyVotes,
+  priority: 'essential',
   summary: 'The results of the healthy entrances of a node that has many, which the record `votes` then omits.',
   maxBytes: 8 + 1 + maxListedEntrances * maxVoteBytes,
-  yields: 'last',
   examples: [
     { atMs: 0, votes: [] },
     {
@@ -133,6 +132,8 @@ export const steadyVotesKind: RecordKind<Votes> = {
 export const hostedChecksKind: RecordKind<readonly number[]> = {
   name: 'hosted-checks',
   number: 50,
+  priority: 'essential',
+  isEmpty: isEmptyList,
   summary: 'The checks whose URL has an IP address of the machine of the node.',
   examples: [[], [1, 0xfedcba98]],
   ...codecOf(field.list(field.integer(maxCheckId), maxChecks)),
@@ -146,8 +147,10 @@ export interface LastPass {
 
 export const lastPassesKind: RecordKind<readonly LastPass[]> = {
   name: 'last-passes',
-  yields: 'last',
   number: 100,
+  priority: 'essential',
+  shrinks: firstItems('when some failing checks last passed'),
+  isEmpty: isEmptyList,
   summary: 'When each check that fails on the node last passed, as evidence against the faults that it has outlived.',
   examples: [[], [{ check: 0xfedcba98, atMs: 1_800_000_000_000 }]],
   ...codecOf(field.list(field.object<LastPass>({ check: field.integer(maxCheckId), atMs: field.time }), maxChecks)),
@@ -159,12 +162,14 @@ export interface ErrorPage {
   readonly text: string;
 }
 
-export const maxErrorPages = 20;
+const maxErrorPages = 20;
 
 export const errorPagesKind: RecordKind<readonly ErrorPage[]> = {
   name: 'error-pages',
-  yields: 'last',
   number: 55,
+  priority: 'essential',
+  shrinks: firstItems('some error pages'),
+  isEmpty: isEmptyList,
   summary: 'The first sentence of the error page of each check that fails on the node with a status from 500 on.',
   examples: [[], [{ check: 0xfedcba98, text: 'Error establishing a database connection' }]],
   ...codecOf(
@@ -195,8 +200,9 @@ const checkQualityField = field.object<CheckQuality>({
 
 export const checkQualityKind: RecordKind<readonly CheckQuality[]> = {
   name: 'check-quality',
-  yields: 'last',
   number: 51,
+  priority: 'essential',
+  shrinks: firstItems('the quality of some checks'),
   summary: 'The usual duration of each check that the node probes, and whether the check is slow or unreliable.',
   examples: [
     [],
@@ -239,8 +245,9 @@ const exampleTotals: Totals = { observedSeconds: 86_400, upSeconds: 86_340, dura
 
 export const checkTotalsKind: RecordKind<readonly CheckTotals[]> = {
   name: 'check-totals',
-  yields: 'last',
   number: kinds.checkTotals,
+  priority: 'history',
+  shrinks: firstItems('the availability of some checks'),
   summary: 'The availability and mean duration over a day, a month and a year of each check that the node probes.',
   examples: [[], [{ check: 0xfedcba98, day: exampleTotals, month: exampleTotals, year: exampleTotals }]],
   ...codecOf(

@@ -33,8 +33,6 @@ class Network {
   readonly #record = (kind: RecordKind): never => this.#records.get(kind) as never;
   readonly #verdicts = new EntranceVerdicts();
   readonly #steadyVotes = new SteadyVotes({
-    self: { id: 'a' },
-    network: { record: this.#record, recordKinds: [] },
     clock: { now: () => ({ wallMs: this.nowMs, monotonicMs: this.nowMs }), errorMs: () => 0 },
     publish: (kind, value): void => {
       this.#records.set(kind, value);

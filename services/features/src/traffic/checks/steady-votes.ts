@@ -7,13 +7,9 @@
  */
 import type { FeatureContext } from '../../core/feature.js';
 import { shiftStrip } from '../../platform/probes/strip.js';
-import { roomForYieldingRecords } from '../../core/record-room.js';
 import { steadyVotesKind, type Vote, type Votes } from './record.js';
 
-export interface SteadyVotesOptions extends Pick<FeatureContext, 'publish' | 'clock'> {
-  readonly self: Pick<FeatureContext['self'], 'id'>;
-  readonly network: Pick<FeatureContext['network'], 'record' | 'recordKinds'>;
-}
+export type SteadyVotesOptions = Pick<FeatureContext, 'publish' | 'clock'>;
 
 const refreshMs = 3_600_000;
 /** The votes of new entrances join the steady votes at most once in this time. */
@@ -45,10 +41,8 @@ export class SteadyVotes {
     const maxAgeMs = passing.every(({ check }) => this.#published.has(check)) ? refreshMs : additionMs;
     // New steady votes pay off once the regular records have carried as many passing votes.
     if (this.#carriedCount >= passing.length || monotonicMs - this.#publishedAtMs >= maxAgeMs) {
-      // In an outage, the regular record must have room for all votes beside the steady votes.
-      const steady = roomForYieldingRecords(this.#options) >= 2 * steadyVotesKind.maxBytes ? passing : [];
-      this.#options.publish(steadyVotesKind, { atMs, votes: steady });
-      this.#published = new Map(steady.map((vote) => [vote.check, vote]));
+      this.#options.publish(steadyVotesKind, { atMs, votes: passing });
+      this.#published = new Map(passing.map((vote) => [vote.check, vote]));
       this.#publishedAtMs = monotonicMs;
       this.#carriedCount = 0;
     }

@@ -8,7 +8,6 @@ import { type LocalService, localServicesKind, maxLocalServices } from '../../re
 import { endingOfUnit } from '../../platform/machine/endings.js';
 import { ifUnread, scanIntervalMs } from '../../platform/machine/index.js';
 import { publicUnitName } from '../../platform/machine/unit-names.js';
-import { fittingItems } from '../../core/record-room.js';
 import { type EdgeLedger, edgeLimits } from './edges.js';
 
 type Context = Pick<FeatureContext, 'self' | 'machine' | 'network' | 'clock' | 'scheduler' | 'publish'>;
@@ -22,7 +21,7 @@ export class LocalServices {
   readonly #edges: EdgeLedger;
   /** A service stays listed for a day after it was last seen, so that its end can explain a long outage. */
   readonly #known = new Map<string, { readonly ports: readonly number[]; readonly seenAtMs: number }>();
-  #published: readonly LocalService[] = [];
+  #services: readonly LocalService[] = [];
   #isScheduled = false;
 
   constructor(context: Context, edges: EdgeLedger) {
@@ -67,10 +66,8 @@ export class LocalServices {
       if (nowMs - seenAtMs > edgeLimits.maxKeptMs) this.#known.delete(unit);
     const overflow = this.#known.size > maxLocalServices ? `more than ${maxLocalServices} services have one` : null;
     noteBlindSpot(context, 'Unix sockets', sockets.ok ? overflow : sockets.reason);
-    const services = await this.#withEndings(nowMs);
-    if (JSON.stringify(services) === JSON.stringify(this.#published)) return;
-    this.#published = services;
-    context.publish(localServicesKind, fittingItems(context, localServicesKind, services), { isUrgent: true });
+    this.#services = await this.#withEndings(nowMs);
+    context.publish(localServicesKind, this.#services, { isUrgent: true });
   }
 
   /** A service that is stopping closes its ports before its sockets, so the known ports stay. */
@@ -85,7 +82,7 @@ export class LocalServices {
     const running = listed.some(([, { seenAtMs }]) => seenAtMs < nowMs) ? machine.systemd.invocations() : undefined;
     const isGone = (unit: string): boolean => this.#known.get(unit)?.seenAtMs !== nowMs && running?.has(unit) === false;
     const gone = listed.flatMap(([unit, { ports }]) => (ports.length === 0 && isGone(unit) ? unit : []));
-    const ended = this.#published.filter(({ unit, endedAtMs }) => endedAtMs > 0 && gone.includes(unit));
+    const ended = this.#services.filter(({ unit, endedAtMs }) => endedAtMs > 0 && gone.includes(unit));
     const states = await machine.systemd.show(gone.filter((name) => !ended.some(({ unit }) => unit === name)));
     return listed.map(([unit, { ports }]) => {
       const service = ended.find((other) => other.unit === unit) ?? { unit, ports, endedAtMs: 0, wasStopped: false };

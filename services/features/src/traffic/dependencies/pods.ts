@@ -2,7 +2,6 @@
  * Supplies the learner with the pods of a Kubernetes machine. The owner of a pod is its workload,
  * and the cluster's DNS translates an address into its Service, so that no right to the Kubernetes API is needed.
  */
-import { isDeepStrictEqual } from 'node:util';
 import type { FeatureContext, RunningFeature } from '../../core/feature.js';
 import { currentViewOf } from '../../core/finder.js';
 import { noteBlindSpot } from '../../core/blind-spots.js';
@@ -12,11 +11,9 @@ import {
   entriesForRecord,
   maxListedUses,
   podEdgesKind,
-  type WorkloadEdges,
 } from '../../records/kubernetes/pod-edges.js';
 import { clusterViewOf, reportsAbout } from '../../records/kubernetes/workloads-record.js';
 import { addressesOf } from '../../platform/machine/container-names.js';
-import { fittingItems } from '../../core/record-room.js';
 import { NamespaceOwners, type NamespaceSource } from './namespaces.js';
 import { followShortCalls } from './pod-short-calls.js';
 import { isWatcher } from './pools.js';
@@ -64,8 +61,6 @@ export async function learnPodEdges(
       reportsAbout(view, service).some(({ state }) => state === 'unready' || state === 'unserved') ? 'closed' : 'open',
     inheritedBy: (workload) => applicationMapOf(view).byCaller.get(workload) ?? [],
   };
-  let published: readonly WorkloadEdges[] | null = null;
-  const failing = (all: readonly WorkloadEdges[]): WorkloadEdges[] => all.filter(({ uses }) => uses.some(hasFailed));
   const learner = new NamespaceOwners(context, source, saved.loaded?.owners ?? [], () => {
     const learned = learner
       .edges()
@@ -76,10 +71,7 @@ export async function learnPodEdges(
       names.lacksNames ? 'cluster DNS has no name for them' : null,
     );
     const edges = entriesForRecord(learned);
-    if (isDeepStrictEqual(edges, published)) return;
-    const isUrgent = !isDeepStrictEqual(failing(edges), failing(published ?? []));
-    published = edges;
-    publish(podEdgesKind, fittingItems(context, podEdgesKind, edges), { isUrgent });
+    publish(podEdgesKind, edges, { faults: edges.filter(({ uses }) => uses.some(hasFailed)) });
   });
   saved.track(() => ({ owners: learner.save() }), saveIntervalMs);
   return {

@@ -13,6 +13,7 @@ import { servedPortsKind, tagOf } from '../../records/served-ports.js';
 import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { dependenciesFeature } from './node.js';
 import { dependenciesKind } from '../../records/used-ports.js';
+import { publishingTo } from '../../core/record-publisher.fixture.js';
 
 export interface Socket {
   readonly localPort: number;
@@ -197,7 +198,6 @@ export class Town {
     const network = {
       statuses: () => this.#statuses(),
       record: this.#record,
-      recordKinds: [dependenciesKind, servedPortsKind],
       onRecord: (kind: RecordKind, listener: () => void) => started.listeners.push({ kind: kind.number, listener }),
     };
     const context = {
@@ -219,7 +219,7 @@ export class Town {
       log: { warn: (fields: unknown) => machine.logged.push(fields) },
       random: () => 0.5,
       network,
-      publish: (kind: RecordKind, value: unknown) => this.publish(machine, kind, value),
+      publish: publishingTo((kind, value) => this.publish(machine, kind, value)),
     };
     machine.running = await dependenciesFeature.start(context as unknown as FeatureContext<never>);
     return started;

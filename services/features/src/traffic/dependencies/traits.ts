@@ -5,6 +5,7 @@ import type { RecordKind } from '../../records/record-kind.js';
 import { codecOf, field } from '../../records/fields.js';
 import { portField } from '../../records/served-ports.js';
 import { dependenciesKind } from '../../records/used-ports.js';
+import { firstItemsOf } from '../../records/shrinking.js';
 
 /** A client has moved from one port of a server to another port, as in a blue/green deployment. */
 export interface PortMove {
@@ -25,8 +26,9 @@ export interface ClientTraits {
 
 export const clientTraitsKind: RecordKind<ClientTraits> = {
   name: 'client-traits',
-  yields: 'last',
   number: 110,
+  priority: 'normal',
+  shrinks: firstItemsOf<ClientTraits>('some network mounts and moved ports', 'networkMounts', 'moves'),
   summary: 'Whether the machine names its clients, its network mounts, and the ports that have replaced each other.',
   examples: [
     { namesClients: false, networkMounts: [], moves: [] },

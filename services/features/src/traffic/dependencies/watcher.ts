@@ -1,18 +1,16 @@
 /** Runs the learner for the host, follows the listening ports, and publishes what the scans have found. */
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
-import type { RecordKind } from '../../records/record-kind.js';
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import { ownNamespace } from '../../platform/machine/connections.js';
 import { scanIntervalMs } from '../../platform/machine/index.js';
-import { fittingItems, roomForYieldingRecords } from '../../core/record-room.js';
 import { servedPortsKind } from '../../records/served-ports.js';
 import { containerLinksKind } from './containers/links.js';
 import type { Edge } from './edges.js';
 import type { HostEnds } from './host-ends.js';
 import { Learner, learnerLimits, type Pace } from './learner.js';
 import type { OwnerEdges } from './namespaces.js';
-import { byUrgency, dependenciesKind, dependencyLimits, isFailing, type Use } from '../../records/used-ports.js';
+import { byUrgency, dependenciesKind, isFailing, type Use } from '../../records/used-ports.js';
 import { clientTraitsKind } from './traits.js';
 
 const { tickMs } = learnerLimits;
@@ -28,10 +26,8 @@ export class Watcher {
   readonly #ends: HostEnds;
   readonly #learner: Learner;
   readonly #showsNames: boolean;
-  readonly #published = new Map<number, { readonly text: string; readonly faults: string }>();
   readonly #logged = new WeakSet<NonNullable<Edge['failure']>>();
   #containerUses: readonly Use[] = [];
-  #publishedLinks = '[]';
   #searchedAtMs = Number.NEGATIVE_INFINITY;
   /** True if the kernel has named the unit of a listening port, and so can also name the units of clients. */
   #hasUnitPorts: boolean;
@@ -75,10 +71,8 @@ export class Watcher {
     this.#containerUses = uses;
     if (hasChanged) this.#publish();
     const links = containers.linksOf(owners);
-    if (JSON.stringify(links) === this.#publishedLinks) return;
-    this.#publishedLinks = JSON.stringify(links);
     const isUrgent = links.some(({ sinceMs }) => sinceMs > 0);
-    this.#context.publish(containerLinksKind, fittingItems(this.#context, containerLinksKind, links), { isUrgent });
+    this.#context.publish(containerLinksKind, links, { isUrgent });
   }
 
   async #scanListeners(): Promise<void> {
@@ -116,59 +110,23 @@ export class Watcher {
 
   #publish(): void {
     const { uses: ownUses, hints } = this.#ends.dependencies();
-    const allUses = byUrgency([...ownUses, ...this.#containerUses]);
-    const uses = allUses.slice(0, dependencyLimits.uses);
-    const limit = `a node publishes at most ${dependencyLimits.uses}`;
-    noteBlindSpot(this.#context, 'further dependencies', allUses.length > uses.length ? limit : null);
+    const { publish } = this.#context;
+    const uses = byUrgency([...ownUses, ...this.#containerUses]);
     const shown = this.#showsNames ? uses : uses.map((use) => ({ ...use, units: [] }));
-    this.#publishChange(dependenciesKind, { uses: shown, hints }, uses.filter(isFailing));
+    publish(dependenciesKind, { uses: shown, hints }, { faults: uses.filter(isFailing) });
     if (uses.length > 0) this.#publishTraits(uses);
     const served = this.#ends.served();
     const troubled = served.ports.filter(({ state }) => state !== 'open' && state !== 'loopback');
-    this.#publishChange(servedPortsKind, served, [...troubled, ...served.stalls]);
+    publish(servedPortsKind, served, { faults: [...troubled, ...served.stalls] });
   }
 
   #publishTraits(uses: readonly Use[]): void {
-    const { machine, network, self, publish } = this.#context;
+    const { machine, publish } = this.#context;
     const mounts = machine.inventory(2 * scanIntervalMs).mounts()?.mounts;
-    const published = network.record(clientTraitsKind, self.id);
-    const traits = {
+    publish(clientTraitsKind, {
       namesClients: this.#showsNames && (this.#hasUnitPorts || uses.some(({ units }) => units.length > 0)),
       networkMounts: (mounts ?? []).flatMap(({ type, mountpoint }) => (networkType.test(type) ? mountpoint : [])),
       moves: this.#ends.edges.moves(),
-    };
-    const isChanged =
-      published === undefined ||
-      Buffer.compare(clientTraitsKind.encode(traits), clientTraitsKind.encode(published)) !== 0;
-    if (isChanged) publish(clientTraitsKind, traits);
+    });
   }
-
-  /**
-   * Publishes a record that has changed, and does so at once if its faults have changed. The lists of the record are halved
-   * until the record fits beside this node's other records.
-   */
-  #publishChange<Value extends Record<keyof Value, readonly unknown[]>>(
-    kind: RecordKind<Value>,
-    value: Value,
-    faults: readonly unknown[],
-  ): void {
-    const { network, self, publish } = this.#context;
-    const previous = this.#published.get(kind.number) ?? { text: '', faults: '[]' };
-    const next = { text: JSON.stringify(value), faults: JSON.stringify(faults) };
-    const before = network.record(kind, self.id);
-    if (next.text === previous.text || (before === undefined && previous.text === '' && !hasEntries(value))) return;
-    this.#published.set(kind.number, next);
-    const room = roomForYieldingRecords(this.#context) + (before === undefined ? 0 : kind.encode(before).length);
-    let fitting = value;
-    while (kind.encode(fitting).length > room && hasEntries(fitting)) {
-      const lists = Object.entries<readonly unknown[]>(fitting);
-      const halves = lists.map(([name, list]) => [name, list.slice(0, Math.floor(list.length / 2))] as const);
-      fitting = { ...fitting, ...Object.fromEntries(halves) };
-    }
-    publish(kind, fitting, { isUrgent: next.faults !== previous.faults });
-  }
-}
-
-function hasEntries<Value extends Record<keyof Value, readonly unknown[]>>(value: Value): boolean {
-  return Object.values<readonly unknown[]>(value).some((list) => list.length > 0);
 }

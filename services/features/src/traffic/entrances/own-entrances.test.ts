@@ -37,7 +37,6 @@ it.each([
     source: { scope: 'k', sites: () => sites, refresh: async () => undefined },
     saved: { loaded: null, track: () => undefined, save: async () => undefined },
     network: {
-      recordKinds: [],
       record: ({ name }: { name: 'restarts' }) => records[name],
       statuses: () => [{ id: 'a1', state: 'alive', labels: {} }],
     },

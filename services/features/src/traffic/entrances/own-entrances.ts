@@ -22,7 +22,6 @@ import {
   maxListedUnwatched,
 } from '../../records/entrances/record.js';
 import type { ProbeRequest, ProbeResult } from '../../platform/probes/probes.js';
-import { roomForYieldingRecords } from '../../core/record-room.js';
 import { restartsKind } from '../../records/restarts-record.js';
 import type { Task } from '../../platform/scheduler.js';
 import type { State } from '../../core/state.js';
@@ -33,7 +32,7 @@ import { EntrancePast, type Learned } from './entrance-past.js';
 import { EntranceRequest } from './entrance-request.js';
 import { EntranceShare, type Turn } from './entrance-share.js';
 import { hostingNodeOf } from '../checks/findings.js';
-import { hostedChecksKind, maxVoteBytes } from '../checks/record.js';
+import { hostedChecksKind } from '../checks/record.js';
 import type { SavedEntrances } from './saved-entrances.js';
 
 export interface OwnEntrancesOptions extends Pick<
@@ -91,6 +90,7 @@ export class OwnEntrances {
   /** The lists of the other nodes that request the entrances of this cluster. */
   readonly #otherLists = new Map<NodeId, ReadonlyMap<string, Entrance>>();
   #inputs: readonly unknown[] = [];
+  /** The list that this node has stated, with the most important entrances first. */
   #list: EntranceList;
   #listedNames: ReadonlySet<string> = new Set();
   #isNewInstallation: boolean | undefined;
@@ -124,7 +124,7 @@ export class OwnEntrances {
   /** The listed entrances at which another prober has seen a failure, with their probers. */
   get assignment(): Assignment {
     const lists = [...this.#otherLists.values()];
-    const troubled = this.#list.entrances.filter(({ name }) =>
+    const troubled = byName(this.#list.entrances).filter(({ name }) =>
       lists.some((list) => (list.get(name)?.state ?? 'well') !== 'well'),
     );
     const regular = [this.#options.self.id, ...this.#otherLists.keys()];
@@ -352,20 +352,20 @@ export class OwnEntrances {
     const { publish, saved } = this.#options;
     this.#publication?.cancel();
     this.#publication = undefined;
-    const list = this.#fittingList();
+    const list = this.#rankedList();
     const names = new Set(list.entrances.map(({ name }) => name));
     const hasOtherNames = !isDeepStrictEqual(names, this.#listedNames);
     this.#listedNames = names;
     // The votes are submitted first, so that they share a bundle with the list that names their entrances.
     if (hasOtherChecks || hasOtherNames) this.onChange();
-    if (!isDeepStrictEqual(list, this.#list) && !(isEmpty(list) && isEmpty(this.#list))) {
-      const failingOf = ({ entrances }: EntranceList): string[] =>
-        entrances.filter(isFailing).map(({ name, state }) => `${name} ${state}`);
-      const isUrgent = hasOtherNames || !isDeepStrictEqual(failingOf(list), failingOf(this.#list));
-      publish(entrancesKind, (this.#list = list), { isUrgent });
-      this.#publishedAtMs = this.#options.clock.now().monotonicMs;
-      void saved.save();
-    }
+    const before = this.#list;
+    this.#list = list;
+    const failingOf = ({ entrances }: EntranceList): string[] =>
+      byName(entrances.filter(isFailing)).map(({ name, state }) => `${name} ${state}`);
+    publish(entrancesKind, list, { isUrgent: hasOtherNames || !isDeepStrictEqual(failingOf(list), failingOf(before)) });
+    if (haveEqualContent(list, before)) return;
+    this.#publishedAtMs = this.#options.clock.now().monotonicMs;
+    void saved.save();
   }
 
   /** Returns this node and the other nodes that know the entrances. A node that is only suspected keeps its share. */
@@ -378,7 +378,7 @@ export class OwnEntrances {
   }
 
   /** Lists the entrances with trouble first, so that only healthy entrances are left out of a full record. */
-  #fittingList(): EntranceList {
+  #rankedList(): EntranceList {
     const others = [...this.#otherLists.values()];
     const rankOf = (entrance: Entrance): number => {
       const statements = [entrance, ...others.flatMap((list) => list.get(entrance.name) ?? [])];
@@ -390,36 +390,26 @@ export class OwnEntrances {
       .map((entrance) => ({ entrance, rank: rankOf(entrance) }))
       .filter(({ entrance, rank }) => rank < healthyRank || this.#share?.isAlwaysListed(entrance.name) === true);
     const all = ranked.sort((a, b) => a.rank - b.rank).map(({ entrance }) => entrance);
-    const freeBytes = roomForYieldingRecords(this.#options) + bytesWithVotes(this.#list);
-    const maxBytes = Math.min(freeBytes, entrancesKind.maxBytes);
-    for (let count = Math.min(all.length, this.#share?.listLength ?? 0); ; count = Math.floor(0.9 * count)) {
-      const entrances = all.slice(0, count).sort((a, b) => (a.name < b.name ? -1 : 1));
-      const list = {
-        scope: this.#list.scope,
-        isNotifying: this.#isNotifying(),
-        omitted: this.#declaredNames.size - count,
-        entrances,
-      };
-      if (count === 0 || bytesWithVotes(this.#withNotes(list, 0)) <= maxBytes) return this.#withNotes(list, maxBytes);
-    }
+    const entrances = all.slice(0, this.#share?.listLength ?? 0);
+    const omitted = this.#declaredNames.size - entrances.length;
+    return this.#withNotes({ scope: this.#list.scope, isNotifying: this.#isNotifying(), omitted, entrances });
   }
 
-  /** Adds the controllers, and as many of the sites that are not watched as fit into `maxBytes`. The rest is counted. */
-  #withNotes(list: EntranceList, maxBytes: number): EntranceList {
+  /** Adds the controllers, and the first of the sites that are not watched. The rest is counted. */
+  #withNotes(list: EntranceList): EntranceList {
     const { unwatched: skipped = [], controllers = [] } = this.#options.source.sites() ?? {};
     const unproven = [...this.#entrances.values()].flatMap(({ declaration: { name, declaredBy }, past }) =>
       past.hasNeverWorked ? { name, declaredBy, reason: 'never-worked' as const } : [],
     );
     const all = [...unproven, ...skipped];
     if (all.length + controllers.length === 0) return list;
-    for (let count = maxBytes === 0 ? 0 : Math.min(all.length, maxListedUnwatched); ; count = Math.floor(0.8 * count)) {
-      const notes: EntranceNotes = {
-        controllers: controllers.slice(0, maxListedControllers),
-        unwatched: all.slice(0, count),
-        omitted: all.length - count,
-      };
-      if (count === 0 || bytesWithVotes({ ...list, notes }) <= maxBytes) return { ...list, notes };
-    }
+    const unwatched = all.slice(0, maxListedUnwatched);
+    const notes: EntranceNotes = {
+      controllers: controllers.slice(0, maxListedControllers),
+      unwatched,
+      omitted: all.length - unwatched.length,
+    };
+    return { ...list, notes };
   }
 }
 
@@ -431,16 +421,17 @@ function needsNewPast(earlier: Entrance | undefined, { skipsController }: Declar
   return skipsController === true && earlier !== undefined && earlier.controller !== '' && !isFailing(earlier);
 }
 
-function isEmpty(list: EntranceList): boolean {
-  return entranceCountOf(list) === 0 && list.notes === undefined;
+function byName(entrances: readonly Entrance[]): Entrance[] {
+  return [...entrances].sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function haveEqualContent(a: EntranceList, b: EntranceList): boolean {
+  if (entrancesKind.isEmpty?.(a) === true && entrancesKind.isEmpty(b)) return true;
+  return isDeepStrictEqual({ ...a, entrances: byName(a.entrances) }, { ...b, entrances: byName(b.entrances) });
 }
 
 function idsOf(nodes: readonly NodeStatus[]): string {
   return nodes.map(({ id }) => id).join();
-}
-
-function bytesWithVotes(list: EntranceList): number {
-  return entrancesKind.encode(list).length + list.entrances.length * maxVoteBytes;
 }
 
 function describe({ declaration, past, request, defectDelay }: OwnEntrance): Entrance {

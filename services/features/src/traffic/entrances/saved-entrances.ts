@@ -2,6 +2,7 @@
 import { toHex } from '@starling/gossip/format';
 import { type EntranceList, entrancesKind } from '../../records/entrances/record.js';
 import { decodeStored, type StateDeclaration, stored } from '../../core/state.js';
+import { encodeWithin } from '../../records/shrinking.js';
 
 export interface SavedEntrances {
   /** True if the node's data directory was new when the file was first written. */
@@ -15,7 +16,10 @@ export const entrancesFile: StateDeclaration<SavedEntrances, { isNewInstallation
   maxBytes: 32_768,
   content: 'entrances of this node',
   schema: stored.object({ isNewInstallation: stored.boolean, list: stored.text }),
-  toStored: ({ isNewInstallation, list }) => ({ isNewInstallation, list: toHex(entrancesKind.encode(list)) }),
+  toStored: ({ isNewInstallation, list }) => ({
+    isNewInstallation,
+    list: toHex(encodeWithin(entrancesKind, list, entrancesKind.maxBytes)),
+  }),
   fromStored: ({ isNewInstallation, list: hex }) => {
     const list = decodeStored(entrancesKind, hex);
     return list && { isNewInstallation, list };

@@ -8,6 +8,7 @@ import { reportLimits, type ServiceReport, serviceReportsKind } from '../../reco
 import { Examiner, type ExaminerContext } from './examiner.js';
 import { LogJudge, maxLogBytes } from './log-judge.js';
 import { maxSubjects } from './services.js';
+import { publishingTo } from '../../core/record-publisher.fixture.js';
 
 /**
  * Starts an examiner below a thousand failed checks. Each check needs a unit of its own on this machine, and each unit needs
@@ -55,11 +56,10 @@ function startBelowThousandChecks() {
     clock: time,
     scheduler: time.scheduler,
     network: {
-      recordKinds: [],
       onRecord: () => undefined,
       record: (kind: unknown) => (kind === servedPortsKind ? { ports: [] } : undefined),
     },
-    publish: (_kind: unknown, reports: readonly ServiceReport[]) => work.records.push(reports),
+    publish: publishingTo((_kind, reports) => work.records.push(reports)),
     findings: () => findings,
     graph: () => graph,
   };

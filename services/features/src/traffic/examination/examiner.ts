@@ -9,7 +9,6 @@ import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
 import { localServicesKind } from '../../records/local-services.js';
 import { ifUnread, scanIntervalMs } from '../../platform/machine/index.js';
 import { isContainerUnit, isWorkloadUnit, publicUnitName, workloadUnitOf } from '../../platform/machine/unit-names.js';
-import { fittingItems } from '../../core/record-room.js';
 import type { Task } from '../../platform/scheduler.js';
 import { servedPortsKind } from '../../records/served-ports.js';
 import { hasSignOfFault, reportLimits, type ServiceReport, serviceReportsKind } from '../../records/service-reports.js';
@@ -70,7 +69,6 @@ export class Examiner {
   /** The examined units that lie on no path, each with the Unix time of the latest look. */
   #besidePath = new Map<string, number>();
   #reports: readonly ServiceReport[] = [];
-  #publishedText = '[]';
   #clientUnits: ReadonlySet<string> = new Set();
   #sampledAtMs = Number.NEGATIVE_INFINITY;
   #nextRun: { readonly atMs: number; readonly task: Task } | null = null;
@@ -409,11 +407,7 @@ export class Examiner {
   }
 
   #publish(): void {
-    const text = JSON.stringify(this.#reports);
-    if (text === this.#publishedText) return;
-    this.#publishedText = text;
-    const reports = fittingItems(this.#context, serviceReportsKind, this.#reports);
-    this.#context.publish(serviceReportsKind, reports, { isUrgent: true });
+    this.#context.publish(serviceReportsKind, this.#reports, { isUrgent: true });
   }
 }
 

@@ -10,7 +10,6 @@ import { completeFinding, type FinderView, type FindingDraft } from '../../core/
 import { noteBlindSpot } from '../../core/blind-spots.js';
 import { reportedClusters } from '../../records/kubernetes/workloads-record.js';
 import { ifUnread } from '../../platform/machine/errors.js';
-import { fittingItems } from '../../core/record-room.js';
 import { type PodReport, podReportsKind, reportLimits } from '../../records/service-reports.js';
 import { LogJudge, reportedLines } from './log-judge.js';
 import { logFilesByWorkload, obstacleToPodLogs, PodLog } from './pod-logs.js';
@@ -53,9 +52,8 @@ export function examinePods(context: FeatureContext): () => void {
     for (const workload of examined) if (!wanted.has(workload)) logs.forget(workload);
     examined = wanted;
     noteBlindSpot(context, 'the log of an examined workload', gap);
-    if (JSON.stringify(next) === JSON.stringify(reports)) return;
     reports = next;
-    context.publish(podReportsKind, fittingItems(context, podReportsKind, next), { isUrgent: true });
+    context.publish(podReportsKind, reports, { isUrgent: true });
   };
   const run = async (): Promise<void> => {
     if (isBusy) return;

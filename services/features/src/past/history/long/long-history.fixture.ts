@@ -4,6 +4,7 @@ import type { Reading } from '../../../core/feature.js';
 import { MemoryFile } from '../history.fixture.js';
 import { LongHistory } from './long-history.js';
 import { longKinds, type LongRecap, type LongSpan } from '../../../records/history/long-recap.js';
+import { publishingTo } from '../../../core/record-publisher.fixture.js';
 
 export const hourMs = 3_600_000;
 export const dayMs = 24 * hourMs;
@@ -20,7 +21,6 @@ export class VirtualMachine {
   wallMs: number;
   monotonicMs = 0;
   nodeCount = 10;
-  roomBytes = 70_000;
   custom: readonly string[] = [];
   readonly file = new MemoryFile();
   /** The records that the node has published, by the name of their kind. */
@@ -40,12 +40,10 @@ export class VirtualMachine {
       phase: 0.3,
       clock: { now: () => ({ monotonicMs: this.monotonicMs, wallMs: this.wallMs }) },
       nodeCount: () => this.nodeCount,
-      roomBytes: () => this.roomBytes,
-      publish: (kind, value) => {
-        const payload = kind.encode(value);
+      publish: publishingTo((kind, _value, { payload }) => {
         this.records.set(kind.name, payload);
         this.publishedBytes += payload.length;
-      },
+      }),
     });
     return this.#history;
   }

@@ -4,6 +4,7 @@ import { gaugeNamed } from '../history.fixture.js';
 import { dayMs, hourMs, VirtualMachine } from './long-history.fixture.js';
 import { type LongHistory, parseLongHistory } from './long-history.js';
 import { fitLongRecap, type LongRecap, monthKind } from '../../../records/history/long-recap.js';
+import { encodeWithin } from '../../../records/shrinking.js';
 
 const startMs = Date.UTC(2026, 0, 1);
 const cpu = (value: number): Reading[] => [{ metric: gaugeNamed('system.cpu.utilization'), value }];
@@ -126,10 +127,9 @@ describe('publishing', () => {
     expect(machine.records.has('month')).toBe(isPublished);
   });
 
-  it('leaves the room of an origin to its other records', () => {
-    machine.roomBytes = 304;
+  it('a month that has little room keeps its first series', () => {
     machine.run(dayMs, 2 * hourMs, () => ['/', '/a', '/b'].map(disk));
-    expect(machine.shown('month')?.series).toHaveLength(1);
+    expect(monthKind.decode(encodeWithin(monthKind, history.recap('month'), 152))?.series).toHaveLength(1);
   });
 
   it('a node that replaces another continues its month', async () => {

@@ -3,14 +3,7 @@ import type { Now } from '@starling/gossip';
 import type { FeatureContext, Reading, StoredFile } from '../../../core/feature.js';
 import { parseFile, serializeHistory } from '../history-store.js';
 import { LongRecorder } from './long-recorder.js';
-import {
-  fitLongRecap,
-  longKinds,
-  type LongRecap,
-  type LongSpan,
-  longSpans,
-  maxLongRecapBytes,
-} from '../../../records/history/long-recap.js';
+import { longKinds, type LongRecap, type LongSpan, longSpans } from '../../../records/history/long-recap.js';
 
 export interface LongHistoryOptions extends Pick<FeatureContext, 'publish' | 'clock'> {
   readonly file: StoredFile;
@@ -20,11 +13,6 @@ export interface LongHistoryOptions extends Pick<FeatureContext, 'publish' | 'cl
    */
   readonly phase: number;
   readonly nodeCount: () => number;
-  /**
-   * Returns how many bytes this node may use to publish its long-term history. The month-long history and the year-long
-   * history share these bytes.
-   */
-  readonly roomBytes: () => number;
 }
 
 export const longHistoryFile = {
@@ -72,7 +60,6 @@ export class LongHistory {
    * in which each was last published.
    */
   readonly #publishedPeriods = new Map<LongSpan, number>();
-  readonly #spansWithValues = new Set<LongSpan>();
   #savedPeriod: number;
 
   /** Opens the month and year of history. Never rejects: without a readable file, the history starts empty. */
@@ -126,7 +113,7 @@ export class LongHistory {
    * restart invalidates everything that the node has published.
    */
   #publishIfDue({ monotonicMs, wallMs }: Now): void {
-    const { phase, nodeCount, roomBytes, publish } = this.#options;
+    const { phase, nodeCount, publish } = this.#options;
     const wasShared = this.#isShared;
     if (monotonicMs - this.#startedAtMs >= settleMs)
       this.#isShared = nodeCount() <= (wasShared ? maxNodes.toContinue : maxNodes.toBegin);
@@ -136,12 +123,7 @@ export class LongHistory {
       if (this.#isShared === wasShared && period === this.#publishedPeriods.get(span)) continue;
       this.#publishedPeriods.set(span, period);
       const whole = this.recap(span);
-      const maxBytes = Math.min(maxLongRecapBytes, roomBytes() / spans.length);
-      const recap = this.#isShared ? fitLongRecap(whole, maxBytes) : { ...whole, series: [] };
-      // Publish an empty history only if it has to replace an earlier history with values.
-      if (recap.series.length > 0) this.#spansWithValues.add(span);
-      else if (!this.#spansWithValues.delete(span)) continue;
-      publish(longKinds[span], recap);
+      publish(longKinds[span], this.#isShared ? whole : { ...whole, series: [] });
     }
   }
 }

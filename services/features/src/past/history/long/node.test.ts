@@ -20,7 +20,6 @@ async function startAgainAfter(firstRunMs: number) {
   await firstRun.save();
   let ownRecap: ((span: LongSpan) => LongRecap) | undefined;
   const network = {
-    recordKinds: [],
     nodeCount: () => 2,
     predecessor: vi.fn(() => ({ nodeId: 'ab'.repeat(32) })),
     record: (kind: unknown) => (kind === longKinds.month ? monthOfPredecessor : undefined),

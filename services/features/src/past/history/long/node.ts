@@ -10,8 +10,6 @@
  */
 import { limits, type NodeId } from '@starling/gossip';
 import type { Feature, FeatureContext, Reading } from '../../../core/feature.js';
-import { recapDetailKind } from '../../../records/history/recap-detail.js';
-import { roomForYieldingRecords } from '../../../core/record-room.js';
 import { LongHistory, longHistoryFile } from './long-history.js';
 import { longKinds, type LongSpan } from '../../../records/history/long-recap.js';
 
@@ -25,7 +23,6 @@ export const longHistoryFeatureWith = (furtherReadings: (context: FeatureContext
       file: storage(longHistoryFile),
       phase: Number.parseInt(self.id.slice(6, 10), 16) / 0x1_0000,
       nodeCount: () => network.nodeCount(),
-      roomBytes: () => roomForYieldingRecords(context) - recapDetailKind.maxBytes,
       publish,
       clock,
     });

@@ -7,6 +7,7 @@ import { containerStatesKind } from '../../../records/container-states.js';
 import { codecOf, field } from '../../../records/fields.js';
 import { serviceNameOf } from '../../../platform/machine/unit-names.js';
 import { portField } from '../../../records/served-ports.js';
+import { firstItems, isEmptyList } from '../../../records/shrinking.js';
 
 /** `interrupted`: one end does not run. `gone`: the server does not run, and no engine has told how it ended. */
 const linkStates = ['working', 'idle', 'failing', 'interrupted', 'gone'] as const;
@@ -31,8 +32,10 @@ const linkField = field.object<Omit<ContainerLink, 'ports'>>({
 
 export const containerLinksKind: RecordKind<readonly ContainerLink[]> = {
   name: 'container-links',
-  yields: 'last',
   number: 121,
+  priority: 'essential',
+  shrinks: firstItems('some calls between containers'),
+  isEmpty: isEmptyList,
   summary: 'Which containers of the machine use which other containers of the machine.',
   examples: [
     [],
