@@ -9,7 +9,7 @@
  *     Access denied for user 'greta'@'10.0.0.7' on /orders/7, token x81Kq: column "vat_id" does not exist
  *     Access denied for user *** on PATH, token ***: column 'vat_id' does not exist
  *
- * A private word in the middle of a plain sentence cannot be told from the sentence, and passes (SECURITY.md). So without
+ * A private word in the middle of a plain sentence cannot be told from the sentence, and passes (threat-model.md). So without
  * `STARLING_LOGS`, no log is read, and `keepCommonWords` reduces an error page to the words of the vocabulary.
  */
 import { stripVTControlCharacters } from 'node:util';

@@ -51,7 +51,7 @@ const records = [
   'ERROR login failed, Authorization: Bearer §',
 ];
 const letters = (pattern: RegExp): fc.Arbitrary<string> => fc.stringMatching(pattern, { size: 'medium' });
-/** A common word of error messages passes even as a password, which SECURITY.md says. */
+/** A common word of error messages passes even as a password, which the threat model says. */
 const secret = fc
   .oneof(
     letters(/^([bdfgklmnprstvz][aeiou]){4,6}$/),
