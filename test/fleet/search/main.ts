@@ -221,7 +221,8 @@ const generate = (seed: number): Scenario =>
 const without = exceptionsNamed(options.without);
 const playOptions: PlayOptions = { adapt: (base) => ({ ...base, exceptions: new SearchSwitch(without) }) };
 if (options.help === true) console.log(usage);
-else if (options.list === true) for (const { name, reason } of namedExceptions) console.log(`${name}: ${reason}`);
+else if (options.list === true)
+  for (const { name, reason, mends } of namedExceptions) console.log(`${name}: ${reason}\n  ${mends}`);
 else if (secondKind !== undefined) exitWithUsage(`--${kind} and --${secondKind} exclude each other.`);
 else if (options.shrink === true && options.seed === undefined) exitWithUsage('--shrink needs --seed.');
 else if (options.values === true) await printValues();

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { allExceptions, type Exception, findException } from './exceptions.js';
 
+const mends = 'Unconfirmed: a number is misjudged.';
 const table: readonly Exception<number>[] = [
-  { name: 'negative', reason: '-1 is negative.', applies: (value) => value < 0 },
-  { name: 'even', reason: '2 is even.', applies: (value) => value % 2 === 0 },
-  { name: 'large', reason: '11 is large.', applies: (value) => value > 10 },
+  { name: 'negative', reason: '-1 is negative.', mends, applies: (value) => value < 0 },
+  { name: 'even', reason: '2 is even.', mends, applies: (value) => value % 2 === 0 },
+  { name: 'large', reason: '11 is large.', mends, applies: (value) => value > 10 },
 ];
 
 it('the first exception that applies decides', () => {

@@ -3,11 +3,19 @@
  * table, so that the search for wrong answers can switch the exception off and measure what it is worth.
  */
 
+/**
+ * Where the fault behind an exception has shown itself. An `Observed` fault is described in a commit that does not say where
+ * the fault occurred. An `Unconfirmed` fault is only reasoned, and staged in a unit test.
+ */
+type Ground = 'Seeds' | 'Real software' | 'Hidden harm' | 'Observed' | 'Unconfirmed';
+
 export interface NamedException {
   /** The name for `npm run search -- --without NAME`, in kebab case. It is unique among all tables. */
   readonly name: string;
   /** One sentence for people, which gives a concrete case. */
   readonly reason: string;
+  /** The fault that earns the exception its place, with the seeds or the commit that record the fault. */
+  readonly mends: `${Ground}: ${string}`;
 }
 
 export interface Exception<Case> extends NamedException {

@@ -12,6 +12,8 @@ const atRiskMs = 60_000;
 export const absenceAwaitsLateNodes: Exception<{ readonly cause: Finding; readonly hasLateNodes: boolean }> = {
   name: 'absence-awaits-late-nodes',
   reason: 'web-1 is missing and web-2 is late, so the message waits up to 10 s, to name both machines.',
+  mends:
+    'Observed: one partition sent two messages, because its nodes were found missing over several seconds (ed415c9d).',
   applies: ({ cause, hasLateNodes }) => hasLateNodes && isAbsence(cause),
 };
 
@@ -19,6 +21,7 @@ export const warningAwaitsConfirmation: Exception<{ readonly finding: Finding; r
   name: 'warning-awaits-confirmation',
   reason:
     'A port has just closed and its clients only warn, or a unit has failed below a check that is now at risk, so the message waits up to a minute, in which it may become critical.',
+  mends: 'Observed: a blocked NFS server sent a warning, and seconds later the same incident as critical (7081accb).',
   applies: ({ finding, severity }) =>
     (finding.suspicion === 'early' || finding.atRisk !== undefined) && severity === 'warning',
 };
@@ -27,12 +30,15 @@ export const victimEndsWithKnownCause: Exception<{ readonly isRootTold: boolean;
   name: 'victim-ends-with-known-cause',
   reason:
     'The shop was told as a victim of a proxy whose own cause is silenced, so the shop ends in the message about the proxy.',
+  mends: 'Seeds: the chat never got the end of a check whose root cause was silenced (8646, f99f30ad).',
   applies: ({ isRootTold, isCauseTold }) => !isRootTold && isCauseTold,
 };
 
 export const guessedVictimIsNews: Exception<Finding> = {
   name: 'guessed-victim-is-news',
   reason: 'A unit fails on a machine whose full disk is known, which may be a coincidence, so the unit gets an update.',
+  mends:
+    'Hidden harm: on a real machine, a read-only volume took an unrelated OOM kill as its victim, and nobody was told (87e0af0e).',
   applies: ({ certainty }) => certainty === 'possible',
 };
 
@@ -47,6 +53,7 @@ interface NewHarm {
 export const predictedHarmIsNoNews: Exception<NewHarm> = {
   name: 'predicted-harm-is-no-news',
   reason: 'The message about db-1 said "At risk: shop", and the shop fails 20 s later, so no update is sent.',
+  mends: 'Seeds: it saves 47 messages in the 589 seeds from 300001, and keeps a power cut at one message (cb1c5b4c).',
   applies: ({ victim, cause, atRisk, messageAgeMs }) => {
     const { check, workload } = factsOf(victim);
     if (!atRisk.includes(String(check ?? workload))) return false;
@@ -60,12 +67,15 @@ export const movedHarmIsNews: Exception<{ readonly victim: Finding; readonly isL
   name: 'moved-harm-is-news',
   reason:
     'The shop was told as a victim of Redis and is now a victim of PostgreSQL, so an update says so before Redis is resolved.',
+  mends:
+    'Hidden harm: a failed check moved to another incident in silence, so the end of the first read as an all-clear (838ac081).',
   applies: ({ victim, isListedElsewhere }) => isHarm(victim) && isListedElsewhere,
 };
 
 export const confirmationIsNotWorse: Exception<{ readonly wasSuspected: boolean }> = {
   name: 'confirmation-is-not-worse',
   reason: 'A suspected unit was told as the critical cause, and its rule fires 30 s later, so no update is sent.',
+  mends: 'Observed: the confirmation of a killed database was a second message (6ec9c62b).',
   applies: ({ wasSuspected }) => wasSuspected,
 };
 

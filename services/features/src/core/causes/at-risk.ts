@@ -17,6 +17,7 @@ const assumedMachineIsNoRisk: Exception<Link> = {
   name: 'assumed-machine-is-no-risk',
   reason:
     'A machine with one of several name servers is lost, which puts no check at risk that is only assumed to use it.',
+  mends: 'Observed: a lost machine with one of several name servers put every user of DNS at risk (72f7ed51).',
   applies: ({ cause, isAssumed }) => isAssumed === true && cause.kind.class === 'absence',
 };
 

@@ -32,6 +32,7 @@ const clearedCauseStaysCleared: Exception<{ readonly cause: Fault; readonly areI
   name: 'cleared-cause-stays-cleared',
   reason:
     'The shop has outlived the dead Redis, so neither the failed path to Redis nor a restart above Redis makes Redis the cause of the shop.',
+  mends: 'Seeds: 2 of the 589 seeds from 300001 get a wrong answer without it.',
   applies: ({ cause, areItsCausesCleared }) =>
     areItsCausesCleared && (['check', 'path'].includes(cause.subject.type) || isSuspicion(cause)),
 };
@@ -44,6 +45,8 @@ const preferUnsilenced: Exception<{
   name: 'prefer-unsilenced',
   reason:
     'Both servers of the shop log errors, and app-1 is silenced, so app-2 is the cause and the silence hides no outage.',
+  mends:
+    'Hidden harm: a bad release on both servers was filed under the silenced server, and nobody was told (e1aa592b).',
   applies: ({ preferred, other, context }) =>
     context.isSilenced(other.finding) && !context.isSilenced(preferred.finding),
 };

@@ -64,6 +64,8 @@ const outageBeginsAnew: Exception<{ readonly fault: Fault; readonly workedAtMs: 
   name: 'outage-begins-anew',
   reason:
     'The check of the database failed at 09:00 and passed once at 09:05, so its outage counts from 09:05, and explains a shop that also answered until 09:05.',
+  mends:
+    'Observed: a message said that a service had worked since a fault, although both had failed together (a6303af3).',
   applies: ({ fault, workedAtMs }) => Number.isFinite(workedAtMs) && workedAtMs > fault.startMs,
 };
 
@@ -71,6 +73,7 @@ const diskHarmsAtOnce: Exception<Fault> = {
   name: 'disk-harms-at-once',
   reason:
     'A disk was found full at 09:00:00, and had filled before that, so a probe that passed at 09:00:03 shows that the disk does no harm.',
+  mends: 'Seeds: 8 of the 589 seeds from 300001 get a wrong answer without it.',
   applies: isFullDisk,
 };
 

@@ -52,6 +52,8 @@ const recoveringVictimStaysMuted: Exception<Blame & { readonly victim: Fault; re
   name: 'recovering-victim-stays-muted',
   reason:
     'A check is still recovering from a planned stop of its service, so neither a guess nor an old fault of a server that the service used ends its mute.',
+  mends:
+    'Observed: a service that returned from maintenance was the victim of a server that it had used before (bb877c00).',
   applies: ({ cause, doubt, isRemote, victim, history }) =>
     (doubt >= doubts.possible || (isRemote && cause.finding.suspicion !== 'planned')) &&
     history.wasExpected(victim.finding),
@@ -61,6 +63,7 @@ const knownStopStaysListed: Exception<{ readonly fault: Fault; readonly history:
   name: 'known-stop-stays-listed',
   reason:
     'People were told that the queue was stopped, and its worker has given up, so the stop stays a note and its end is not announced as a recovery.',
+  mends: 'Seeds: the search found a restarted node that dropped an announced stop from its status (0f5772ea).',
   applies: ({ fault, history }) =>
     isStoppedOnRequest(fault) &&
     (history.previous(fault.finding.key) !== undefined || history.isAnnounced(fault.finding)),
@@ -70,6 +73,7 @@ const suspicionRaisesNoSeverity: Exception<{ readonly fault: Fault; readonly vic
   name: 'suspicion-raises-no-severity',
   reason:
     'A port closed 5 s ago, which may be a harmless restart, and its only victim is a warning, so the incident is a warning too.',
+  mends: 'Observed: the restart of a healthy service below a warning became a critical cause (0c1f777c).',
   applies: ({ fault: { finding }, victims }) =>
     finding.suspicion === 'early' &&
     finding.severity === 'critical' &&
@@ -80,6 +84,7 @@ const stopMutesOnlyCertainVictims: Exception<Blame> = {
   name: 'stop-mutes-only-certain-victims',
   reason:
     'Port 443 of web-1 was stopped on request, and a refused check names an unknown host with port 443, so the stop does not mute that check.',
+  mends: 'Hidden harm: an assumed edge muted a failing check (78430369).',
   applies: ({ cause, doubt }) => isStoppedOnRequest(cause) && doubt === doubts.probable,
 };
 

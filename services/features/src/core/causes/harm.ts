@@ -22,6 +22,7 @@ const checkJudgesUnknownClient: Exception<{
   name: 'check-judges-unknown-client',
   reason:
     'An unknown program on the machine of the shop keeps trying a stopped Redis. It is a script or the shop itself, so the check of the shop shows whether anybody is harmed.',
+  mends: 'Seeds: 6 of the 589 seeds from 300001 get a wrong answer without it.',
   applies: ({ fault, isBelowCheck }) => fault.facts.clients === 'unknown' && isBelowCheck(fault.subject.id),
 };
 
@@ -29,6 +30,7 @@ const servedCrashStaysWarning: Exception<Finding> = {
   name: 'served-crash-stays-warning',
   reason:
     'app-1 crashed, its clients moved to app-2, and their old edges were forgotten an hour later, which is no new harm.',
+  mends: 'Seeds: 2 of the 589 seeds from 300001 get a wrong answer without it.',
   applies: (previous) => factsOf(previous).servedBy !== undefined,
 };
 

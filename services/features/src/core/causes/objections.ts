@@ -16,7 +16,8 @@ export interface Candidate extends Link {
   readonly hasLateEvidence?: boolean;
 }
 
-export interface Objection extends Exception<Candidate> {
+/** A principle or an exception. Only an exception has to name the fault that it mends. */
+export interface Objection extends Omit<Exception<Candidate>, 'mends'> {
   /** What the page of an incident says about a fault that this entry has ruled out. */
   readonly verdict: string;
   /** True if the fault may have a part in the harm after all, so that the message mentions it as possibly related. */
@@ -34,12 +35,14 @@ const harmDespiteWork: readonly Exception<Candidate>[] = [
     name: 'recurring-cause',
     reason:
       'A database has crashed every few minutes since 09:00, so it explains the shop, although the shop answered in between.',
+    mends: 'Unconfirmed: the callers of pods that are killed again and again work between the kills (94849226).',
     applies: ({ cause }) => cause.facts.course === 'recurring',
   },
   {
     name: 'port-of-stopped-unit',
     reason:
       'redis.service failed at 09:00, and a restart of the node dated its closed port at 09:10, so the unit still explains the port.',
+    mends: 'Observed: a failed unit did not explain its own closed port (e7ebfba7).',
     applies: ({ cause, victim, isRemote }) =>
       !isRemote && cause.subject.type === 'unit' && victim.subject.type === 'port' && cause.kind.effect === 'stops',
   },
@@ -49,6 +52,8 @@ const culpritWorkedWithSymptom: Exception<Fault> = {
   name: 'culprit-shares-alibi',
   reason:
     'The shop answered until 09:05, so the service that the examination found below the shop worked until then too, and a fault of 09:00 does not explain that service.',
+  mends:
+    'Real software: an unused full disk took the blame for a bad release, through the new errors of the application (7ee5c9bd).',
   applies: ({ facts }) => facts.workedAtMs !== undefined,
 };
 
@@ -56,6 +61,7 @@ const nextPlannedStop: Exception<Candidate> = {
   name: 'next-planned-stop',
   reason:
     'A check is still recovering from the reboot of web-1 when web-2 reboots, so the second reboot takes the check over.',
+  mends: 'Seeds: a machine that rebooted twice in a row sent a message (15693, f1aea528).',
   applies: ({ cause, victim, context }) =>
     cause.finding.suspicion === 'planned' &&
     cause.startMs - victim.startMs < maxPlannedStopsMs &&
@@ -128,10 +134,11 @@ const principles: readonly Objection[] = [
   },
 ];
 
-const objections: readonly Objection[] = [
+const objections: readonly (Objection & Exception<Candidate>)[] = [
   {
     name: 'server-sends-no-kill',
     reason: 'The application was killed with SIGKILL while its database was down, and a database sends no signal.',
+    mends: 'Seeds: 7 of the 589 seeds from 300001 get a wrong answer without it.',
     verdict: 'The service was killed by a signal, which a server cannot send.',
     applies: ({ victim, isRemote }) => wasKilled(victim) && isRemote,
   },
@@ -139,6 +146,7 @@ const objections: readonly Objection[] = [
     name: 'unknown-ending-needs-no-cause',
     reason:
       'The port of the application closed while its database was down, and systemd cannot be asked, so the application may as well have been stopped or killed.',
+    mends: 'Seeds: without systemctl, a killed service was told as a victim of its database (70240, 9b0d3c44).',
     verdict: 'Starling cannot see whether the service was stopped or killed, which this fault would not explain.',
     leavesDoubt: true,
     applies: (candidate) => candidate.victim.facts.ending === 'unknown' && (candidate.isRemote || isBroad(candidate)),
@@ -146,12 +154,14 @@ const objections: readonly Objection[] = [
   {
     name: 'answering-server-explains-no-hang',
     reason: 'The application hangs, but gets its answers from Redis, so no fault below Redis explains the hang.',
+    mends: 'Hidden harm: a deadlock disappeared in the incident of an unrelated missing node (1986f498).',
     verdict: 'The service gets its answers from the server above this fault.',
     applies: ({ victim, isBehindWorkingEdge }) => victim.kind.isHang === true && isBehindWorkingEdge === true,
   },
   {
     name: 'network-explains-no-machine-fault',
     reason: 'A machine is cut off and has a full disk, and a broken line fills no disk.',
+    mends: 'Hidden harm: no message said that the disk of a machine that was cut off was full (72f7ed51).',
     verdict: 'A fault of the network does not damage a machine.',
     applies: ({ victim, cause }) =>
       cause.kind.class === 'network' && victim.kind.class === 'machine' && victim.kind.isSymptom !== true,

@@ -38,6 +38,7 @@ const reachedPortIsNotCut: Exception<Crossing> = {
   name: 'reached-port-is-not-cut',
   reason:
     'A firewall keeps app-1 from the database, and app-2 still reaches the database, so the path does not harm app-2.',
+  mends: 'Seeds: the search found a broken path blamed for a client that still reached the port (8cd94aa4).',
   applies: ({ link: { cause }, need }) =>
     cause.subject.type === 'path' &&
     need.state === 'working' &&
@@ -48,6 +49,8 @@ const failingEdgeDelaysHarm: Exception<Crossing> = {
   name: 'failing-edge-delays-harm',
   reason:
     'DNS died at 09:00, a cache lasted until 09:10, and the shop failed together with its edge to DNS, so DNS is still the cause.',
+  mends:
+    'Unconfirmed: a cache or an open connection delays the harm, so that the cause would count as outlived (f397aca9).',
   // A pool is built to try servers that are away, and the start of a wait is the start of one request only.
   applies: ({ link, need }) =>
     link.doubt === doubts.certain &&

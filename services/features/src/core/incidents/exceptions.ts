@@ -19,18 +19,22 @@ interface RecoveringVictim {
 export const silenceOutlastsCause: Exception<RecoveringVictim> = {
   name: 'silence-outlasts-cause',
   reason: 'The silenced db-1 is back at 09:10, and the shop needs until 09:11, so the shop stays silenced meanwhile.',
+  mends: 'Unconfirmed: silenced maintenance would send a message while the victims still recover (8106319d).',
   applies: ({ before, cause }) => cause.silence !== undefined && before.silence !== undefined,
 };
 
 export const muteOutlastsReboot: Exception<RecoveringVictim> = {
   name: 'mute-outlasts-reboot',
   reason: 'web-1 is back from a reboot at 09:01, and its services start until 09:02, so they stay muted meanwhile.',
+  mends: 'Seeds: 19 of the 589 seeds from 300001 get a wrong answer without it.',
   applies: ({ before, cause }) => cause.suspicion === 'planned' && before.isQuiet === true,
 };
 
 export const latenessExplainsNothing: Exception<Problem> = {
   name: 'lateness-explains-nothing',
   reason: 'db-1 was late for five seconds and is back, so its victims are at once the incidents that they were before.',
+  mends:
+    'Seeds: the search found a node that was late for a moment, and kept older incidents as its victims (0f5772ea).',
   applies: ({ state, cause, finding, hasVictims }) =>
     state === 'ended' && cause === null && hasVictims && isLateness(finding),
 };
@@ -46,6 +50,7 @@ export const idExceptions: readonly Exception<Takeover>[] = [
   {
     name: 'lateness-passes-no-id',
     reason: 'db-1 was late and is now missing, and not every node has logged the lateness, so "missing" keeps its id.',
+    mends: 'Observed: an incident got the id of a lateness, which a node that starts later rejects (4293e760).',
     applies: ({ former }) =>
       isLateness(former.finding) && former.incidentId.startsWith(incidentLabelOf(former.finding.key)),
   },
@@ -53,6 +58,7 @@ export const idExceptions: readonly Exception<Takeover>[] = [
     name: 'announced-cause-keeps-id',
     reason:
       'A failed unit was announced a minute ago and now explains an older outage, so people keep the id of the unit.',
+    mends: 'Observed: nodes that saw the same changes in different orders gave one id different outcomes (cb001050).',
     applies: ({ causeAgeMs }) => causeAgeMs !== null && causeAgeMs >= announcedMs,
   },
 ];
@@ -61,6 +67,8 @@ export const pausedVictimStaysQuiet: Exception<{ readonly finding: Finding; read
   name: 'paused-victim-stays-quiet',
   reason:
     'A leak made a node stall and has ended, and the overload stays open for 15 minutes without a stall, so the overload has not outlasted its cause.',
+  mends:
+    'Observed: an overload outlasted its cause and sent a message, although no stall had occurred since (de48fc4b).',
   applies: ({ finding, wasVictim }) =>
     wasVictim && finding.causeKey === undefined && factsOf(finding).course === 'paused',
 };
@@ -69,6 +77,7 @@ export const restartContinuesIncident: Exception<{ readonly former: Finding; rea
   name: 'restart-continues-incident',
   reason:
     'A killed application runs again at 09:01 and needs 50 s to start, so the errors that its clients log meanwhile are no new incident.',
+  mends: 'Observed: a slow restart sent Resolved, and then a new Critical about the errors of the proxy (449babe9).',
   applies: ({ former, next }) =>
     kindOf(former.cause).isSeenAtOnce === true &&
     kindOf(former.cause).serviceState !== undefined &&
