@@ -7,7 +7,7 @@
  */
 import type { Blames, Dismissal } from './blame.js';
 import { doubts, harmDeadlineOf } from './evidence.js';
-import { type Fault, type GroupingContext, isSuspicion } from './fault.js';
+import { type Fault, type GroupingContext } from './fault.js';
 import type { Graph } from './graph.js';
 import { type Objection, objectionTo } from './objections.js';
 import { type Need, parseSubject, type SubjectId, subjectId } from './subject.js';
@@ -37,7 +37,7 @@ export function withFellowClients(faults: readonly Fault[], blames: Blames, cont
   // An incident with a failing check of its own is the outage of another site.
   const others = faults.filter((fault) => {
     const root = rootOf(fault);
-    return fault.kind.effect === 'stops' && !checks.has(root) && !isSuspicion(root) && root.finding.isQuiet !== true;
+    return fault.kind.effect === 'stops' && !checks.has(root) && root.finding.isQuiet !== true;
   });
   if (others.length === 0) return blames;
   const watched = new Set(graph.watchedSubjects());
@@ -61,7 +61,7 @@ export function withFellowClients(faults: readonly Fault[], blames: Blames, cont
       const fits = sharesServer.applies(candidate) && objectionTo(candidate)?.leavesDoubt === true;
       return fits && !below.has(cause.subject.id) ? { ...candidate, objection: sharesServer } : [];
     });
-    if (fellows.length > 0) dismissed.set(lead, [...(dismissed.get(lead) ?? []), ...fellows]);
+    dismissed.set(lead, [...(dismissed.get(lead) ?? []), ...fellows]);
   }
   return { ...blames, dismissed };
 }

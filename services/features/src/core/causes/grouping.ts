@@ -213,12 +213,7 @@ function blameWithSuspicions(faults: readonly Fault[], context: GroupingContext)
 function inhibit(faults: readonly Fault[], graph: Graph): { kept: readonly Fault[]; inhibited: Finding[] } {
   const diagnoses = new Map<SubjectId, Fault>();
   for (const fault of faults)
-    if (
-      fault.kind.isDiagnosis === true &&
-      !isSuspicion(fault) &&
-      (diagnoses.get(fault.subject.id)?.finding.isQuiet ?? true)
-    )
-      diagnoses.set(fault.subject.id, fault);
+    if (fault.kind.isDiagnosis === true && !isSuspicion(fault)) diagnoses.set(fault.subject.id, fault);
   const inhibited: Finding[] = [];
   if (diagnoses.size === 0) return { kept: faults, inhibited };
   const kept = faults.filter(({ kind, subject: { id, type }, finding }) => {

@@ -38,7 +38,7 @@ export function withFaultsOfMostMachines(
   });
   const commonByKey = new Map<string | undefined, Finding>();
   for (const alike of groupBy(candidates, ({ id }) => id).values()) {
-    const members = alike.length < 2 ? [] : startedTogether(alike);
+    const members = startedTogether(alike);
     const [first] = members;
     if (first === undefined || members.length < 2) continue;
     const common = commonFindingOf(first, members, machines);
