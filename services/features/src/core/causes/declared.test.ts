@@ -29,6 +29,23 @@ jobs:
   expect(needsOf('job//import')).toEqual(['job/id1/import']);
   expect(needsOf('job/id2/orders')).toEqual(['check/id2/app']);
   expect(needsOf('job/id0/orders')).toEqual(['check//app']);
+  for (const other of ['unit/id0/orders', 'check//import', 'job/id1/import', 'job//export'])
+    expect(needsOf(other)).toEqual([]);
+});
+
+it('a need leads to a central check and to the successor of a retired machine, and never to an unknown check', async () => {
+  const policy = await policyOf(`
+checks:
+  shop: { url: "http://lb-1" }
+jobs:
+  orders: { needs: [shop, unknown, "machine:nas"] }`);
+  const nodes = [
+    { id: 'old', name: 'nas', labels: {}, stopReason: 'retired' },
+    { id: 'new', name: 'nas', labels: {} },
+  ] as NodeStatus[];
+  const part = declaredPart(policy, finderViewOf({ asOf: { node: '', name: '', time: '' }, nodes }));
+  const needs = part.needsOf?.(parseSubject('job/new/orders'));
+  expect(needs?.map(({ subject }) => subject)).toEqual(['check//shop', 'machine/new/']);
 });
 
 it.each(['"a, b"', '"db-1:70000"', '"tcp://db-1:5432"', '{ a: b }', 'null'])('needs: %s is an error', async (value) => {

@@ -1,11 +1,12 @@
 import type { Finding } from '@starling/contract';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { kindOf } from '../finding-kinds.js';
+import { group, learned, quiet } from './cases.fixture.js';
 import { findingAbout, graphOf } from './graph.fixture.js';
+import { Graph } from './graph.js';
 import { groupFindings } from './grouping.js';
-import type { Need } from './subject.js';
+import type { Need, Subject } from './subject.js';
 
-const learned = (subject: string): Need => ({ subject, origin: 'learned' });
 const edges = {
   'check//shop': ['port/web/80'],
   'port/web/80': [learned('port/queue/4222')],
@@ -40,4 +41,62 @@ it.each([
   ['serves another site', [failed('blog/blog'), findingAbout('check//blog', 'check-down')], -0.5],
 ])('a client that %s is not mentioned', (_title, faults, workedAtMinute) => {
   expect(shopBeside(faults, workedAtMinute)).not.toHaveProperty('possiblyRelated');
+});
+
+describe('the failed worker', () => {
+  const queue = 'port/queue/4222';
+  const worker = failed('jobs/worker');
+  const outage = findingAbout('check//shop', 'check-down', 0.5);
+  const isMentioned = (findings: Finding[], more: Record<string, (string | Need)[]> = {}): boolean =>
+    group(findings, graphOf({ ...edges, ...more })).some(({ possiblyRelated }) => possiblyRelated !== undefined);
+  const sharing = (need: Need) => ({ 'port/web/80': [need], 'unit/jobs/worker': [need] });
+
+  it('is mentioned beside a symptom or a broken route, but not beside a firm cause', () => {
+    expect(isMentioned([outage, findingAbout('port/web/80', 'service-errors'), worker])).toBe(true);
+    expect(isMentioned([findingAbout('check//shop', 'route-broken'), worker])).toBe(true);
+    expect(isMentioned([outage, findingAbout('port/web/80', 'port-closed'), worker])).toBe(false);
+  });
+
+  it('is not mentioned if it is only slow, suspected or a note', () => {
+    const faults = [
+      findingAbout('unit/jobs/worker', 'memory-limit'),
+      { ...worker, suspicion: 'early' as const },
+      quiet(worker),
+    ];
+    expect(faults.map((fault) => isMentioned([outage, fault]))).toEqual([false, false, false]);
+  });
+
+  it('is mentioned if the shared server is a container with ports', () => {
+    expect(isMentioned([outage, worker], sharing(learned('unit/queue/nats', { ports: [4_222] })))).toBe(true);
+  });
+
+  it.each<[string, Record<string, Need[]>]>([
+    ['the way to the application is only assumed', { 'check//shop': [{ subject: 'port/web/80', isAssumed: true }] }],
+    ['the application does not use the queue now', { 'port/web/80': [learned(queue, { state: 'idle' })] }],
+    ['its own edge is a guess', { 'unit/jobs/worker': [learned(queue, { isGuess: true })] }],
+    ['its own edge was never seen', { 'unit/jobs/worker': [{ subject: queue, origin: 'declared' }] }],
+    ['the shared subject is no server', sharing(learned('mount/nas//srv'))],
+    [
+      'it is itself one of the servers of the shop',
+      {
+        'port/web/80': [
+          learned(queue),
+          ...['worker', 'spare'].map((name) => ({ subject: `unit/jobs/${name}`, pool: 'jobs' })),
+        ],
+      },
+    ],
+  ])('is not mentioned if %s', (_title, more) => {
+    expect(isMentioned([outage, worker], more)).toBe(false);
+  });
+
+  it.each([true, false])('is found by its failing call only if it is a watched workload: %s', (isWatched) => {
+    const call = findingAbout('path//jobs to db', 'service-unreachable', 0, { evidence: { workload: 'jobs' } });
+    const known = graphOf({ ...edges, 'workload//jobs': [learned(queue)] });
+    const part = {
+      needsOf: ({ id }: Subject) => known.needsOf(id),
+      watchedSubjects: () => (isWatched ? ['workload//jobs'] : []),
+    };
+    const [shop] = group([outage, call], new Graph({ nodes: [] }, [part]));
+    expect(shop?.possiblyRelated).toEqual(isWatched ? [call.sentence] : undefined);
+  });
 });

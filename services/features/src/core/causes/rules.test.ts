@@ -2,37 +2,24 @@
 import type { Finding } from '@starling/contract';
 import { describe, expect, it, vi } from 'vitest';
 import { kindOf } from '../finding-kinds.js';
-import { noHistory } from './fault.js';
+import {
+  balanced,
+  causeOfFirst,
+  closed,
+  database,
+  down,
+  failing,
+  group,
+  learned,
+  recovering,
+  shopWith,
+} from './cases.fixture.js';
 import type { Graph } from './graph.js';
 import { findingAbout, graphOf, startMs } from './graph.fixture.js';
 import { groupFindings } from './grouping.js';
 import { HarmSearch, type TestTimeOf } from './harm-search.js';
 import { withFaultsOfMostMachines } from './most-machines.js';
 import type { Need } from './subject.js';
-
-const minutes = (count: number) => startMs + count * 60_000;
-const learned = (subject: string, more: Partial<Need> = {}): Need => ({ subject, origin: 'learned', ...more });
-const failing = (minute: number) => ({ state: 'failing', failingSinceMs: minutes(minute) }) as const;
-const down = (minute = 0) => findingAbout('check//shop', 'check-down', minute);
-const closed = (about: string, minute = 0, more = {}) => findingAbout(about, 'port-closed', minute, more);
-const group = (findings: Finding[], graph: Graph, nowMinute = 100) =>
-  groupFindings(findings, graph, { kindOf, nowMs: minutes(nowMinute) }).findings;
-const causeOfFirst = (findings: Finding[], graph: Graph) => group(findings, graph)[0]?.causeKey;
-
-const recovering = { ...noHistory, wasExpected: () => true };
-
-const database = 'port/db/5432';
-const shopWith = (need: Partial<Need>, workedAtMinute?: number) =>
-  graphOf(
-    { 'check//shop': ['port/app/80'], 'port/app/80': [learned(database, need)] },
-    workedAtMinute === undefined ? {} : { 'check//shop': workedAtMinute },
-  );
-const balanced = (more: Partial<Need> = {}) =>
-  graphOf({
-    'check//shop': ['unit/lb/haproxy'],
-    'unit/lb/haproxy': ['a', 'b'].map((node) => learned(`port/${node}/80`, { pool: 'app', state: 'working', ...more })),
-    'port/a/80': ['unit/a/app'],
-  });
 
 describe('a cause needs evidence', () => {
   it('so a fault that the victim has outlived is only mentioned', () => {

@@ -1,0 +1,43 @@
+import type { Finding } from '@starling/contract';
+import { expect, it } from 'vitest';
+import { closed, database, down, failing, group, learned } from './cases.fixture.js';
+import { findingAbout, graphOf } from './graph.fixture.js';
+
+const sites = graphOf({ 'check//shop': [database], 'check//blog': [database], 'port/app/80': [database] });
+const riskOfFirst = (findings: Finding[], nowMinute = 0.2, graph = sites) =>
+  group(findings, graph, nowMinute).find(({ key }) => key === findings[0]?.key)?.atRisk;
+
+it('a fault that has taken one check down puts the other checks at risk for longer', () => {
+  expect(riskOfFirst([closed(database), down()], 1)).toEqual(['blog']);
+  expect(riskOfFirst([closed(database), closed('port/app/80')], 1)).toBeUndefined();
+});
+
+it('a suspicion puts checks at risk only if it has done harm', () => {
+  const suspicion = closed(database, 0, { suspicion: 'early' });
+  expect(riskOfFirst([suspicion, down()])).toEqual(['blog']);
+  expect(riskOfFirst([suspicion, closed('port/app/80')])).toBeUndefined();
+});
+
+it('a check that is only suspected to fail is at risk, unless its failure began before the fault', () => {
+  const suspected = (minute: number) => findingAbout('check//blog', 'check-down', minute, { suspicion: 'early' });
+  expect(riskOfFirst([closed(database), suspected(0)])).toEqual(['blog', 'shop']);
+  expect(riskOfFirst([closed(database), suspected(-10)])).toEqual(['shop']);
+});
+
+it('an old fault puts nothing at risk when another fault begins', () => {
+  expect(riskOfFirst([closed(database, -10), closed('port/mail/25')])).toBeUndefined();
+});
+
+it('a slow service, a guessed edge and the failed probe of another check put nothing at risk', () => {
+  const slow = findingAbout('check//api', 'check-slow');
+  expect(riskOfFirst([slow], 0.2, graphOf({ 'check//shop': ['check//api'] }))).toBeUndefined();
+  const guessed = graphOf({ 'check//shop': [learned(database, { isGuess: true, ...failing(0) })] });
+  expect(riskOfFirst([closed(database)], 0.2, guessed)).toBeUndefined();
+  const probed = graphOf({ 'check//shop': [{ subject: 'check//api', isTarget: true }], 'check//api': [] });
+  expect(riskOfFirst([down()], 0.2, probed)).toBeUndefined();
+});
+
+it('a message names at most eight checks at risk', () => {
+  const graph = graphOf(Object.fromEntries(Array.from({ length: 10 }, (_, i) => [`check//${i}`, [database]])));
+  expect(riskOfFirst([closed(database)], 0.2, graph)).toHaveLength(8);
+});
