@@ -71,6 +71,8 @@ export default tseslint.config(
       'import-x/no-cycle': ['error', { maxDepth: 12, ignoreExternal: true }],
       'no-console': 'error',
       'max-lines': ['error', 500],
+      // eslint-suppressions.json counts the older functions above this limit. Remove entries there, and add none.
+      complexity: ['error', 20],
       eqeqeq: 'error',
       'prefer-const': 'error',
       '@typescript-eslint/no-explicit-any': 'error',

@@ -60,7 +60,7 @@ const checks = {
   },
   style: {
     format: [tool('prettier', 'bin', 'prettier.cjs'), '--check', '--log-level', 'warn', '.'],
-    lint: [tool('eslint', 'bin', 'eslint.js'), '.', '--max-warnings', '0'],
+    lint: [tool('eslint', 'bin', 'eslint.js'), '.', '--max-warnings', '0', '--pass-on-unpruned-suppressions'],
   },
 };
 
