@@ -31,8 +31,12 @@ it.each([
   ['a failed unit', findingAbout('unit/a/app', 'unit-failed'), true],
   ['a broken route', findingAbout('check//shop', 'route-broken'), true],
   ['a stalled port', findingAbout(database, 'port-stalled'), false],
-  ['a port that has moved', findingAbout(database, 'port-stalled', 0, { text: portFaults.rebound }), true],
-  ['a port that keeps reopening', findingAbout(database, 'port-stalled', 0, { text: portFaults.restarting }), true],
+  ['a port that has moved', findingAbout(database, 'port-stalled', 0, { text: portFaults.rebound ?? '' }), true],
+  [
+    'a port that keeps reopening',
+    findingAbout(database, 'port-stalled', 0, { text: portFaults.restarting ?? '' }),
+    true,
+  ],
   ['a failed job', failedJob, false],
   ['a failed connection of a check', findingAbout('check//shop', 'service-unreachable'), false],
 ])('%s is a witnessed cause, or not', (_title, finding, isWitnessed) => {
