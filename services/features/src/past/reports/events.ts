@@ -1,10 +1,10 @@
 /** The moments on the time axis of a report: the changes, the leads, the messages, and what people did. */
 import { type Change, describePerson, listOf, printable, type ReportEvent, withSigner } from '@starling/contract';
 import { type IncidentEntries, leadsOf } from './entries.js';
-import { type KeptEvidence, type Note, noteIdOf } from './kept.js';
+import type { KeptEvidence, Note } from './kept.js';
 
-/** A note with the name of the node that has signed it. */
-export type ShownNote = Note & { readonly signedBy?: string };
+/** A note with its id, and with the name of the node that has signed it. */
+export type ShownNote = Note & { readonly noteId?: string; readonly signedBy?: string };
 
 type TimedText = Pick<ReportEvent, 'time' | 'text'>;
 
@@ -64,13 +64,13 @@ export function describeDelivery({ cause, victims }: IncidentEntries): string | 
 }
 
 export function eventOfNote(note: ShownNote): ReportEvent {
-  const { atMs, text, by, person, signedBy, withdraws } = note;
+  const { atMs, text, by, person, noteId, signedBy, withdraws } = note;
   return {
     time: new Date(atMs).toISOString(),
     type: 'note',
     // A withdrawal cannot be withdrawn, so its signer must not be able to choose its words.
     text: `${withSigner(person ? describePerson(person) : by, signedBy)}: ${withdraws === undefined ? text : withdrawalText}`,
-    ...(withdraws === undefined && { noteId: noteIdOf(note) }),
+    ...(withdraws === undefined && noteId !== undefined && { noteId }),
   };
 }
 

@@ -1,5 +1,4 @@
 /** What a node keeps beside its incident log for the reports, in the files `reports.json` and `report-notes.json`. */
-import { createHash } from 'node:crypto';
 import { type ExaminedService, groupBy, type Person, type ReportChart, type ReportEvent } from '@starling/contract';
 import { type StateDeclaration, stored } from '../../core/state.js';
 
@@ -55,16 +54,6 @@ export interface Note {
   readonly signer?: string;
   /** The id of the note that this note erases. */
   readonly withdraws?: string;
-}
-
-export function noteIdOf({ incident, atMs, text }: Note): string {
-  return createHash('sha256').update(`${incident} ${atMs} ${text}`).digest('hex').slice(0, 12);
-}
-
-/** Drops the withdrawn notes. A withdrawal always stays, so that nobody can erase a note without a trace. */
-export function withoutWithdrawn(notes: readonly Note[]): readonly Note[] {
-  const withdrawn = new Set(notes.flatMap(({ withdraws }) => withdraws ?? []));
-  return notes.filter((note) => withdrawn.size === 0 || note.withdraws !== undefined || !withdrawn.has(noteIdOf(note)));
 }
 
 /** Drops the oldest notes of the signer with the most notes, so that one member cannot push out the notes of the others. */

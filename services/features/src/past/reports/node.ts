@@ -18,7 +18,8 @@ import { finderViewOf } from '../../core/finder.js';
 import { EvidenceCollector, type EvidenceSources } from './collector.js';
 import { type IncidentEntries, incidentsIn } from './entries.js';
 import { eventOfNote, type ShownNote, withdrawalText } from './events.js';
-import { evidenceFile, type Note, noteIdOf } from './kept.js';
+import { evidenceFile, type Note } from './kept.js';
+import { noteIdOf } from './note-ids.js';
 import { openNotes } from './notes.js';
 import { answerOf } from './report.js';
 
@@ -41,7 +42,7 @@ export const reportsFeatureWith = (
             ...incident,
             others,
             kept,
-            notes: withSignerNames(context, notesOn(incident, notes.all(), entries)),
+            notes: withSignerNames(context, notesOn(incident, notes.all(), entries)).map(withId),
           });
         },
         addIncidentNote: async ({ params: { id }, query: { text = '' }, client, person }) => {
@@ -49,7 +50,7 @@ export const reportsFeatureWith = (
           const by = client?.name ?? self.name;
           const note = await notes.add({ incident: incident.cause.id, text, by, ...(person && { person }) });
           log.info({ incident: id, client: client?.name, person }, 'Note added');
-          return { asOf: network.asOf(), note: eventOfNote({ ...note, signedBy: self.name }) };
+          return { asOf: network.asOf(), note: eventOfNote(withId({ ...note, signedBy: self.name })) };
         },
         withdrawIncidentNote: async ({ params: { id }, query: { note: withdraws = '' }, client, person }) => {
           const { incident, entries } = await lookUp(context, id);
@@ -71,6 +72,10 @@ export const reportsFeatureWith = (
     };
   },
 });
+
+function withId(note: ShownNote): ShownNote {
+  return { ...note, noteId: noteIdOf(note) };
+}
 
 /** A signer that the network has forgotten is shown by the beginning of its id. */
 function withSignerNames({ network }: FeatureContext, notes: readonly Note[]): ShownNote[] {

@@ -7,7 +7,8 @@ import { printable, ProblemError } from '@starling/contract';
 import type { FeatureContext } from '../../core/feature.js';
 import type { ReplicatedEntry } from '../../core/replicated/entries.js';
 import { majorityClockOf, replicateMemberEntries } from '../../core/replicated/member-entries.js';
-import { fittingNotes, type Note, noteIdOf, notesFile, withoutWithdrawn } from './kept.js';
+import { fittingNotes, type Note, notesFile } from './kept.js';
+import { noteIdOf, withoutWithdrawn } from './note-ids.js';
 import { encodeNote, incidentNotesKind, maxNoteBytes, noteLifetimeMs, noteOfEntry } from './record.js';
 
 /** All running nodes have copied a note after this time, so a new note may take its place in a full list. */
