@@ -24,13 +24,18 @@ RUN npx tsc -b services/* && npm run build -w ui
 # name, and the entry points run it as main.js.
 RUN rm -r services/node/dist services/gateway/dist services/cli/dist && node services/cli/bundle.mjs node gateway cli && \
     for service in node gateway; do cp services/$service/dist/bundle.js services/$service/dist/main.js; done
+# COPY keeps the modes of the checkout, which only its owner may be able to read. So the images take all files from this stage.
+RUN chmod -R u=rwX,go=rX package.json services/*/package.json services/cli/setup.mjs services/cli/bin && \
+    chmod 755 services/cli/packaging/starling-in-image
 
 # The binary of the QUIC library, the only package outside the bundles. On arm64 the folder stays empty.
+# npm installs other packages beside the binary, so only the binary's folder is kept.
 FROM packages AS node-packages
 ARG TARGETARCH
 RUN cpu=$(echo "${TARGETARCH:-$(node -p process.arch)}" | sed s/amd64/x64/) && \
     npm ci --ignore-scripts --no-audit --no-fund --omit=dev --workspaces=false --cpu="$cpu" && \
-    mkdir -p node_modules
+    mkdir -p node_modules && mv node_modules installed && mkdir -p node_modules/@matrixai && \
+    if [ "$cpu" = x64 ]; then mv installed/@matrixai/quic-linux-x64 node_modules/@matrixai/; fi && rm -r installed
 
 FROM node:24-bookworm-slim AS runtime
 # A running container installs nothing.
@@ -39,17 +44,18 @@ ENV NODE_ENV=production
 # Otherwise glibc keeps what each thread has freed in an arena of its own: about 9 MiB in the gateway.
 ENV MALLOC_ARENA_MAX=1
 WORKDIR /app
-COPY package.json ./
+COPY --from=build /app/package.json ./
 # The command `starling`, so that `kubectl exec` into any pod answers.
-COPY services/cli/package.json services/cli/setup.mjs services/cli/
-COPY services/cli/bin services/cli/bin
-COPY services/cli/packaging/starling-in-image /usr/local/bin/starling
+COPY --from=build /app/services/cli/package.json services/cli/
+COPY --from=build /app/services/cli/setup.mjs services/cli/
+COPY --from=build /app/services/cli/bin services/cli/bin
+COPY --from=build /app/services/cli/packaging/starling-in-image /usr/local/bin/starling
 COPY --from=build /app/services/cli/dist services/cli/dist
 COPY --from=build /app/services/runtime/dist/open-files.js services/runtime/dist/
 
 FROM runtime AS node
 COPY --from=node-packages /app/node_modules node_modules
-COPY services/node/package.json services/node/
+COPY --from=build /app/services/node/package.json services/node/
 COPY --from=build /app/services/node/dist services/node/dist
 # `runAsNonRoot` needs a number.
 USER 1000:1000
@@ -59,7 +65,7 @@ EXPOSE 9740/udp 9740 9741 9742
 ENTRYPOINT ["node", "--max-semi-space-size=4", "--disable-warning=DEP0169", "services/node/dist/main.js"]
 
 FROM runtime AS ui
-COPY services/gateway/package.json services/gateway/
+COPY --from=build /app/services/gateway/package.json services/gateway/
 COPY --from=build /app/services/gateway/dist services/gateway/dist
 COPY --from=build /app/ui/dist ui/dist
 USER 1000:1000

@@ -24,11 +24,12 @@ deploy:
         wait: true
         setValues:
           image.registry: ""
+        # Helm would take the tag 1234567 for a number, so a pushed image's digest is appended. A local image has a long id as its tag.
         setValueTemplates:
           image.node.repository: "{{.IMAGE_REPO_starling_node}}"
-          image.node.tag: "{{.IMAGE_TAG_starling_node}}"
+          image.node.tag: "{{.IMAGE_TAG_starling_node}}{{with .IMAGE_DIGEST_starling_node}}@{{.}}{{end}}"
           image.ui.repository: "{{.IMAGE_REPO_starling_ui}}"
-          image.ui.tag: "{{.IMAGE_TAG_starling_ui}}"
+          image.ui.tag: "{{.IMAGE_TAG_starling_ui}}{{with .IMAGE_DIGEST_starling_ui}}@{{.}}{{end}}"
 portForward:
   - resourceType: service
     resourceName: starling-ui

@@ -1,10 +1,11 @@
+import { fileURLToPath } from 'node:url';
 import vue from '@vitejs/plugin-vue';
 import { defineConfig } from 'vite';
 
 /** The gateway that `npm run dev` uses. */
 const gateway = 'http://127.0.0.1:8080';
 
-const source = (path: string) => new URL(`../services/${path}/index.ts`, import.meta.url).pathname;
+const source = (path: string) => fileURLToPath(new URL(`../services/${path}/index.ts`, import.meta.url));
 
 export default defineConfig({
   plugins: [vue()],
@@ -20,6 +21,7 @@ export default defineConfig({
   },
   build: {
     target: 'es2022',
+    license: { fileName: 'bundle-licenses.md' },
     // Inlined assets would need `data:` in the content security policy.
     assetsInlineLimit: 0,
     // For vis-network, which is loaded only with the graph.
