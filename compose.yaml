@@ -137,13 +137,16 @@ services:
     cap_add: [CHOWN, SETGID]
     security_opt: ["no-new-privileges:true"]
     # The engine creates its socket again at each start, so a mount of the socket itself would go stale.
-    volumes: ["/var/run:/engine:ro", "/run/starling-docker:/shared", "host:/starling:ro"]
+    # The variable names the folder of docker.sock, or the socket itself where a mount of the folder misses the socket.
+    volumes: ["${STARLING_DOCKER_SOCKET:-/var/run}:/engine:ro", "/run/starling-docker:/shared", "host:/starling:ro"]
     stop_signal: SIGTERM
     entrypoint:
       - sh
       - -ec
       - |
         chgrp ${NODE_GID:-64740} /shared; chmod 750 /shared; rm -f /shared/docker.sock
+        if [ -S /engine ]; then ln -sfn /engine /engine.sock; else ln -sfn /engine/docker.sock /engine.sock; fi
+        [ -S /engine.sock ] || echo 'The socket of Docker is missing. Set STARLING_DOCKER_SOCKET (docs/start/docker.md).' >&2
         printf %s "$$CONFIG" >/proxy.conf; exec nginx -c /proxy.conf
     environment:
       CONFIG: |
@@ -152,7 +155,7 @@ services:
         events {}
         http {
           access_log off;
-          upstream docker { server unix:/engine/docker.sock; }
+          upstream docker { server unix:/engine.sock; }
           map $$arg_since $$since { "~^[0-9.]+\z" $$arg_since; default 0; }
           server {
             listen unix:/shared/docker.sock;

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { readSinks } from './addresses.js';
 import { startWelcome } from './welcome.js';
 
-it('the first message counts the sites, and names none of them', async () => {
+async function sendWelcome(engineError: string | null): Promise<string> {
   const sinks = readSinks('ntfy:https://ntfy.example/topic');
   const attempts: (() => Promise<void>)[] = [];
   const sent: unknown[] = [];
@@ -12,12 +12,21 @@ it('the first message counts the sites, and names none of them', async () => {
     clock: { now: () => ({ wallMs: 0 }) },
     scheduler: { after: (_: number, attempt: () => Promise<void>) => attempts.push(attempt) },
     state: async () => ({ loaded: null, track: () => undefined, save: async () => undefined }),
-    machine: { engine: { containers: [], error: null } },
+    machine: { engine: { containers: [], error: engineError } },
     network: { record: () => ({ entrances: [{ name: 'payroll.example' }, { name: 'nas:8080' }] }) },
   };
   const transport = { send: async (_: unknown, request: unknown) => void sent.push(request) };
   await startWelcome(context as never, transport as never, () => null);
   await attempts[0]?.();
-  expect(JSON.stringify(sent)).toContain('watching the machine and 2 sites');
-  expect(JSON.stringify(sent)).not.toMatch(/payroll|8080/);
+  return JSON.stringify(sent);
+}
+
+it('the first message counts the sites, and names none of them', async () => {
+  const sent = await sendWelcome(null);
+  expect(sent).toContain('watching the machine and 2 sites');
+  expect(sent).not.toMatch(/payroll|8080|engine/);
+});
+
+it('the first message names the variable for the socket if the engine does not answer', async () => {
+  expect(await sendWelcome('HTTP 502')).toContain('set STARLING_DOCKER_SOCKET');
 });

@@ -104,6 +104,7 @@ function describeWatched({ machine: { engine }, network, self }: FeatureContext)
     ...(containers.length === 0 ? [] : [`${countOf(containers.length, 'container')} (${listOf(projects)})`]),
     ...(siteCount === 0 ? [] : [countOf(siteCount, 'site')]),
   ];
-  const gap = engine.error === null ? '' : ', but no containers, because the engine does not answer';
+  const remedy = 'if its socket is not /var/run/docker.sock, set STARLING_DOCKER_SOCKET for Compose';
+  const gap = engine.error === null ? '' : `, but no containers, because the engine does not answer (${remedy})`;
   return `watching ${listOf(parts)}${gap}`;
 }
