@@ -14,7 +14,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildPackages } from './services/cli/packaging/build.mjs';
-import { fail, requirePackages, root, step } from './services/cli/setup.mjs';
+import { describeImage } from './services/cli/packaging/components.mjs';
+import { fail, requireBuild, requirePackages, root, step } from './services/cli/setup.mjs';
 
 const { values } = parseArgs({
   options: {
@@ -24,21 +25,21 @@ const { values } = parseArgs({
   },
 });
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-/** Target in the Dockerfile, and the workspace with its packages. */
-const images = { node: 'services/node', ui: 'services/gateway' };
+/** The targets of the Dockerfile. */
+const images = ['node', 'ui'];
 const folder = join(root, 'release');
 const chart = readFileSync(join(root, 'charts', 'starling', 'Chart.yaml'), 'utf8');
 
 requireRelease();
 requirePackages();
+requireBuild();
 rmSync(folder, { recursive: true, force: true });
 mkdirSync(folder);
 const build = canRun('docker', 'info') ? buildWithDocker : buildWithBuildah;
-for (const [target, workspace] of Object.entries(images)) {
+for (const target of images) {
   const name = `starling-${target}`;
   build(target, `${values.registry}/${name}:${version}`, join(folder, `${name}-${version}.oci.tar`));
-  const { stdout } = run('npm', ['sbom', '--sbom-format=cyclonedx', '--omit=dev', `--workspace=${workspace}`]);
-  writeFileSync(join(folder, `${name}-${version}.cdx.json`), stdout);
+  writeFileSync(join(folder, `${name}-${version}.cdx.json`), `${JSON.stringify(describeImage(target), null, 2)}\n`);
 }
 packageChart();
 step('Packing the npm package', 'npm', ['pack', '--silent', `--pack-destination=${folder}`]);
@@ -57,7 +58,7 @@ process.stdout.write(`
 release/ has version ${version}:
 ${sums.join('')}
 To publish it:
-${Object.keys(images)
+${images
   .map(
     (target) =>
       `  skopeo copy --all oci-archive:release/starling-${target}-${version}.oci.tar docker://${values.registry}/starling-${target}:${version}\n`,
@@ -110,7 +111,7 @@ function buildWithBuildah(target, name, file) {
 function packageChart() {
   const copy = mkdtempSync(join(tmpdir(), 'starling-chart-'));
   cpSync(join(root, 'charts', 'starling'), copy, { recursive: true });
-  const list = Object.keys(images).map(
+  const list = images.map(
     (target) => `    - name: starling-${target}\n      image: ${values.registry}/starling-${target}:${version}\n`,
   );
   writeFileSync(join(copy, 'Chart.yaml'), `${chart.trimEnd()}\n  artifacthub.io/images: |\n${list.join('')}`);
