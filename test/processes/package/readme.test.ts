@@ -1,15 +1,15 @@
 /**
- * Plays the tour of the demo (docs/start/demo.md) in a shell in the checkout, as a new user does. Only the port, the
- * paths and the address of ntfy are replaced, so that the commands leave the checkout and the internet alone.
+ * Plays the tour of the demo (docs/start/demo.md) in a fresh clone, as a new user does. test/support/unusual-clone.sh
+ * says what is unusual about that clone and its user. Only the port and the address of ntfy are replaced.
  */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { freePorts } from '../../../services/cli/src/cluster/free-ports.js';
 import { eventually } from '../../support/eventually.js';
 import {
@@ -20,11 +20,15 @@ import {
   type ReadmeStep,
 } from '../../support/readme-commands.js';
 import { runOnExit } from '../../support/run-on-exit.js';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../ui/browser.js';
 
-const root = join(import.meta.dirname, '..', '..', '..');
+const cloneScript = join(import.meta.dirname, '..', '..', 'support', 'unusual-clone.sh');
 const deadlineMs = 180_000;
-const scratch = mkdtempSync(join(tmpdir(), 'starling-readme-'));
-const backupFile = join(scratch, '.starling', 'metrics', 'node-3', 'backup.prom');
+/** The first `npm start` installs the packages and builds everything, while other tests use the CPUs. */
+const startDeadlineMs = 600_000;
+// The folder of TMPDIR may be closed to the user of the clone.
+const scratch = mkdtempSync('/tmp/starling-clone-');
+let clone = '';
 
 const ntfyMessages: string[] = [];
 const ntfy = createServer((request, response) => {
@@ -36,6 +40,7 @@ const ntfy = createServer((request, response) => {
 let pagePort = 0;
 
 beforeAll(async () => {
+  clone = (await promisify(execFile)(cloneScript, ['make', scratch])).stdout.trim();
   await new Promise<void>((resolve) => ntfy.listen(0, '127.0.0.1', resolve));
   [pagePort = 0] = await freePorts(1);
 });
@@ -44,11 +49,9 @@ afterAll(() => {
   rmSync(scratch, { recursive: true, force: true });
 });
 
-/** Returns the command with a free port, temporary paths, and the test's own server instead of ntfy.sh. */
+/** Returns the command with a free port, and with the test's own server instead of ntfy.sh. */
 function localize(command: string): string {
-  const local = command
-    .replace('https://ntfy.sh', `http://127.0.0.1:${(ntfy.address() as AddressInfo).port}`)
-    .replace(/ (rules\.json|\.starling\/)/, ` ${scratch}/$1`);
+  const local = command.replace('https://ntfy.sh', `http://127.0.0.1:${(ntfy.address() as AddressInfo).port}`);
   expect(local, 'A test must not contact another machine').not.toMatch(/:\/\/(?!127\.0\.0\.1:)/);
   if (!command.startsWith('npm start')) return local;
   if (command.includes('--port')) return local.replace(/--port \d+/, `--port ${pagePort}`);
@@ -57,15 +60,10 @@ function localize(command: string): string {
 
 /** Starts a command in a process group of its own, which gets Ctrl+C when the test ends, as in a terminal. */
 function startShell(command: string): { output: () => string; exitCode: Promise<unknown> } {
-  const env = {
-    ...process.env,
-    PATH: `${join(root, 'node_modules', '.bin')}${delimiter}${process.env['PATH']}`,
-    STARLING_TEST_FOLDER: scratch,
-    XDG_CONFIG_HOME: scratch,
-    // On npm, the name `starling` belongs to another project, which npx must never download.
-    ...(command.startsWith('npx') && { npm_config_offline: 'true', npm_config_cache: join(scratch, 'npm-cache') }),
-  };
-  const shell = spawn('sh', ['-c', localize(command)], { cwd: root, env, detached: true });
+  // On npm, the name `starling` belongs to another project, which npx must never download.
+  const settings = command.startsWith('npx') ? ['npm_config_offline=true'] : [];
+  const script = `PATH=$PWD/node_modules/.bin:$PATH; ${localize(command)}`;
+  const shell = spawn(cloneScript, ['run', scratch, 'env', ...settings, 'sh', '-c', script], { detached: true });
   let output = '';
   let isRunning = true;
   for (const stream of [shell.stdout, shell.stderr]) stream.on('data', (part: Buffer) => (output += part.toString()));
@@ -102,6 +100,29 @@ function repeatUntilShown({ command, output }: ReadmeStep): Promise<ReturnType<t
   return eventually(() => `${command} shows ${output}, but shows ${shown}`, runOnce, deadlineMs, 500);
 }
 
+/** Waits until `npm start` prints the expected text, or has ended without it. */
+async function waitForStart(shell: ReturnType<typeof startShell>, expected: RegExp): Promise<void> {
+  let hasEnded = false;
+  void shell.exitCode.then(() => (hasEnded = true));
+  await eventually(shell.output, () => hasEnded || expected.test(shell.output()), startDeadlineMs);
+}
+
+async function expectTextInBrowser(expected: RegExp): Promise<void> {
+  const browser = await launchBrowser();
+  onTestFinished(() => closeBrowser(browser));
+  // Chromium aborts its requests whenever another test adds a network interface, so the page may need another load.
+  const load = async (): Promise<void> => {
+    const { page } = await openPage(browser, `http://127.0.0.1:${pagePort}`);
+    await page
+      .getByText(expected)
+      .filter({ visible: true })
+      .first()
+      .waitFor({ timeout: 30_000 })
+      .finally(() => page.close());
+  };
+  await vi.waitFor(load, { timeout: deadlineMs, interval: 1_000 });
+}
+
 /** Returns what each command has printed until the end of the last one. */
 async function runSteps(steps: readonly ReadmeStep[]): Promise<string[]> {
   const outputs: (() => string)[] = [];
@@ -109,7 +130,7 @@ async function runSteps(steps: readonly ReadmeStep[]): Promise<string[]> {
     const { command, output, exitCode = 0, waitsFor, isRepeated = false } = step;
     if (waitsFor !== undefined) await waitForAnswer(waitsFor.path, waitsFor.answer);
     const shell = isRepeated ? await repeatUntilShown(step) : startShell(command);
-    if (command.startsWith('npm start')) await eventually(shell.output, () => output.test(shell.output()), deadlineMs);
+    if (command.startsWith('npm start')) await waitForStart(shell, output);
     else expect(await shell.exitCode, `${command}\n${shell.output()}`).toBe(exitCode);
     expect(shell.output(), command).toMatch(output);
     outputs.push(shell.output);
@@ -117,12 +138,20 @@ async function runSteps(steps: readonly ReadmeStep[]): Promise<string[]> {
   return outputs.map((read) => read());
 }
 
-it('`npm start` runs a demo, whose faults the commands of the second terminal stage and show', async () => {
-  const [terminal] = await runSteps(demoWalkthrough);
-  expect(terminal).not.toContain('unknown state');
-  await waitForAnswer('/', /<script/);
-  await waitForAnswer('/v1/nodes', /^(?![^]*"name":"node-7")[^]*"name":"node-11"/);
-});
+it(
+  '`npm start` builds without a warning, and runs a demo whose faults the commands and the web UI show',
+  { timeout: startDeadlineMs + deadlineMs },
+  async () => {
+    const [terminal = ''] = await runSteps(demoWalkthrough);
+    const [build] = terminal.split('Starting 10 nodes');
+    expect(build).toContain('Building the page: done');
+    expect(build).not.toMatch(/warn|deprecat|\(!\)|\[[A-Z_]{6,}\]/i);
+    expect(terminal).not.toContain('unknown state');
+    await waitForAnswer('/', /<script/);
+    if (browserSkipReason === '') await expectTextInBrowser(/database on node-5 is down/);
+    await waitForAnswer('/v1/nodes', /^(?![^]*"name":"node-7")[^]*"name":"node-11"/);
+  },
+);
 
 it('`npm start` takes options, and one line of shell publishes a metric', async () => {
   await runSteps(optionsWalkthrough);
@@ -130,6 +159,7 @@ it('`npm start` takes options, and one line of shell publishes a metric', async 
 });
 
 it('the rule of the tour sends a message to ntfy when the metric of the previous test is two days old', async () => {
+  const backupFile = join(clone, '.starling', 'metrics', 'node-3', 'backup.prom');
   const makeOlder = (seconds: string): string => String(Number(seconds) - 2 * 86_400);
   writeFileSync(backupFile, readFileSync(backupFile, 'utf8').replace(/\d{10}/, makeOlder));
   await runSteps(notificationWalkthrough);
