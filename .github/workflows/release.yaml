@@ -27,8 +27,6 @@ jobs:
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
           node-version: 24
-          # `npm sbom` of npm 11.13 rejects the overrides in package.json.
-          check-latest: true
       # Only one `rm` in the image for arm64 runs under QEMU.
       - uses: docker/setup-qemu-action@96fe6ef7f33517b61c61be40b68a1882f3264fb8 # v4.2.0
       - uses: docker/setup-buildx-action@37fe631027851001ddb9b187196cc803df7f5f0e # v4.3.0
@@ -48,9 +46,45 @@ jobs:
           if-no-files-found: error
           retention-days: 7
 
+  # Starts the very files that the next job publishes, on both CPUs.
+  start:
+    needs: build
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    env:
+      REGISTRY: ${{ needs.build.outputs.registry }}
+      STARLING_TEST_KUBECONFIG: /tmp/starling-test.kubeconfig
+    steps:
+      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: 24
+      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
+        with:
+          name: release
+          path: release/
+      - name: Install skopeo, which the runner for arm64 lacks
+        run: sudo apt-get update && sudo apt-get install --yes skopeo
+      - uses: helm/kind-action@a1b0e391336a6ee6713a0583f8c6240d70863de3 # v1.12.0
+        with:
+          install_only: true
+          version: v0.30.0
+          kubectl_version: v1.34.0
+      - name: Create a cluster
+        run: test/hosts/kubernetes/kind.sh
+      - name: Start the archive, the images and the chart
+        run: .github/start-release.sh "$REGISTRY"
+      - name: Install from the sources
+        run: KUBECONFIG=$STARLING_TEST_KUBECONFIG k8s/install.sh
+
   publish:
     if: github.event_name == 'push'
-    needs: [test, build]
+    needs: [test, build, start]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -96,6 +96,25 @@ describe('without helm', () => {
     expect(privileged.map((job) => job.if)).toEqual(["github.event_name == 'push'"]);
   });
 
+  it('the release workflow publishes only after the tests on a cluster, and after it has started the release', () => {
+    type Workflow = { jobs: Record<string, { if?: string; needs?: string[]; steps?: { run?: string }[] }> };
+    const release = parse(read('.github/workflows/release.yaml')) as Workflow;
+    const tests = parse(read('.github/workflows/ci.yaml')) as Workflow;
+    expect(release.jobs['publish']?.needs).toEqual(expect.arrayContaining(['test', 'start']));
+    for (const [job, script] of [
+      [tests.jobs['cluster'], 'test/hosts/kubernetes/ci.sh'],
+      [release.jobs['start'], '.github/start-release.sh'],
+    ] as const) {
+      expect(job).not.toHaveProperty('if');
+      expect(job?.steps?.map(({ run: command }) => command?.split(' ')[0])).toContain(script);
+    }
+  });
+
+  it("the images take no file directly from the checkout, whose modes depend on the user's umask", () => {
+    const [, lastStages = ''] = read('Dockerfile').split(' AS runtime\n');
+    expect(lastStages.match(/^COPY .*/gm)?.filter((line) => !line.startsWith('COPY --from='))).toEqual([]);
+  });
+
   it('all images use the same base image', () => {
     const stages = [...read('Dockerfile').matchAll(/^FROM (?:--\S+ )?(\S+) AS (\S+)$/gm)];
     const names = new Set(stages.map(([, , name]) => name));

@@ -1,9 +1,23 @@
 #!/usr/bin/env bash
-# Builds the images of the node and the web UI with the tool STARLING_TEST_CLUSTER, which loads them if a cluster is up.
+# Builds the images of the node and the web UI from a clone as other people make it, and gets them to the test cluster.
+# The tool STARLING_TEST_CLUSTER builds them, and loads them if its cluster is up. Without the tool, Docker builds them,
+# and pushes them to STARLING_TEST_REGISTRY or loads them into kind.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 
+tool=${STARLING_TEST_CLUSTER:-} registry=${STARLING_TEST_REGISTRY:-localhost}
+if [ -z "$tool" ] && [ "$registry" = localhost ]; then
+  context=$(kubectl config current-context)
+  [[ $context == kind-* ]] || { echo "The cluster $context must pull the images. Set STARLING_TEST_REGISTRY." >&2; exit 1; }
+fi
+
+folder=$(mktemp -d /tmp/starling-clone-XXXXXX)
+trap 'rm -rf "$folder"' EXIT
+clone=$(test/support/unusual-clone.sh make "$folder")
 version=$(sed -n 's/^appVersion: "\(.*\)"/\1/p' charts/starling/Chart.yaml)
 for target in node ui; do
-  "${STARLING_TEST_CLUSTER:?is the path of the cluster tool}" build -t "localhost/starling-$target:$version" --target "$target" .
+  image=$registry/starling-$target:$version
+  "${tool:-docker}" build -t "$image" --target "$target" "$clone"
+  [ -z "$tool" ] || continue
+  if [ "$registry" = localhost ]; then kind load docker-image --name "${context#kind-}" "$image"; else docker push "$image"; fi
 done

@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# The tests of this folder on a cluster that is brought up for them, and brought down whatever happens. STARLING_TEST_CLUSTER is the
-# tool that does it. The last line sums up: "12 passed, 0 failed, 1 skipped".
+# Builds the images, and runs the tests of this folder on a disposable cluster. STARLING_TEST_KUBECONFIG names any cluster with
+# cert-manager. Or STARLING_TEST_CLUSTER names a tool that brings a cluster up and down, and can break its machines.
+# The last line sums up: "12 passed, 0 failed, 1 skipped". The script fails if no test has passed.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
 
-cluster=${STARLING_TEST_CLUSTER:?is the path of the tool that brings a cluster up}
+cluster=${STARLING_TEST_CLUSTER:-}
+[ -n "$cluster" ] || export KUBECONFIG=${STARLING_TEST_KUBECONFIG:?is the absolute path of the kubeconfig of a disposable cluster}
 results=$(mktemp -d)
 passed=0 failed=0 skipped=0
 finish() {
-  "$cluster" down 2>&1
+  [ -z "$cluster" ] || "$cluster" down 2>&1
   rm -rf "$results"
   echo "$passed passed, $failed failed, $skipped skipped"
 }
@@ -19,14 +21,20 @@ broken() { echo "$1"; failed=$((failed + 1)); exit 1; }
 
 step() { echo "cluster stage, after $SECONDS s: $1"; }
 
-"$cluster" up --machines 3 --with-monitoring || broken "no cluster"
+if [ -n "$cluster" ]; then
+  "$cluster" up --machines 3 --with-monitoring || broken "no cluster"
+  export STARLING_TEST_VALUES=$PWD/test/hosts/kubernetes/first-machine.yaml
+  in_cluster() { "$cluster" run -- "$@"; }
+else
+  kubectl get crd certificates.cert-manager.io >/dev/null || broken "$KUBECONFIG names no running cluster with cert-manager"
+  in_cluster() { "$@"; }
+fi
 step "the cluster is up"
 test/hosts/kubernetes/build-images.sh >"$results/build.log" 2>&1 || { tail -n 40 "$results/build.log"; broken "the images cannot be built"; }
 step "the images are loaded"
-export STARLING_TEST_VALUES=$PWD/test/hosts/kubernetes/first-machine.yaml
 run_tests() { # name, then arguments of vitest; writes the report NAME.json
   local name=$1; shift
-  "$cluster" run -- npx vitest run --project kubernetes "$@" --reporter=verbose --reporter=json --outputFile.json="$results/$name.json"
+  in_cluster npx vitest run --project kubernetes "$@" --reporter=verbose --reporter=json --outputFile.json="$results/$name.json"
 }
 add_results() { # name of a report; adds its results to the sums
   local counts

@@ -8,8 +8,7 @@ import { currentVersion } from '../../processes/compatibility/releases.js';
 import { clusterLines, commandsIn } from '../../support/readme-commands.js';
 import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.js';
 import { kubectl, root, run } from './support/kubectl.js';
-import { machinesSkipReason } from './support/machines.js';
-import { release, removeNamespace, waitForRollout } from './support/release.js';
+import { registry, release, removeNamespace, waitForRollout } from './support/release.js';
 
 const commands = commandsIn(readFileSync(join(root, 'README.md'), 'utf8'));
 const lineOf = (pattern: RegExp): string => commands.find((command) => pattern.test(command)) ?? 'false';
@@ -21,17 +20,20 @@ async function answersToStranger(urls: readonly string[]): Promise<string> {
     fetch(url).then(({ status }) => status, ({ cause }) => cause.code))).then((all) => console.log('answers', ...all))`;
   const inDefault = (...args: string[]) => kubectl(['--namespace', 'default', ...args]);
   onTestFinished(async () => void (await inDefault('delete', 'pod', 'stranger', '--ignore-not-found', '--wait=false')));
-  const image = `--image=localhost/starling-node:${currentVersion}`;
+  const image = `--image=${registry}/starling-node:${currentVersion}`;
   await inDefault('run', 'stranger', image, '--restart=Never', '--command', '--', 'node', '--eval', script);
   await expect.poll(() => inDefault('logs', 'stranger'), poll).toContain('answers');
   return (await inDefault('logs', 'stranger')).trim();
 }
 
-// The README's namespace may hold a real installation, so this test runs only on the disposable cluster.
-it.skipIf(machinesSkipReason !== '')(
-  `helm install and port-forward lead to a web UI that shows every machine, and that no other pod reaches${machinesSkipReason}`,
+// The README's namespace may hold a real installation, so this test runs only on a disposable cluster.
+const isDisposable = ['STARLING_TEST_CLUSTER', 'STARLING_TEST_KUBECONFIG'].some((name) => name in process.env);
+const skipReason = isDisposable ? '' : ' (skipped: STARLING_TEST_KUBECONFIG is not set)';
+
+it.runIf(isDisposable)(
+  `helm install and port-forward lead to a web UI that shows every machine, and that no other pod reaches${skipReason}`,
   async () => {
-    const install = lineOf(clusterLines.install).replace(/(image\.registry=)\S+/, '$1localhost');
+    const install = lineOf(clusterLines.install).replace(/(image\.registry=)\S+/, `$1${registry}`);
     const namespace = /--namespace (\S+)/.exec(install)?.[1] ?? 'default';
     onTestFinished(() => removeNamespace(namespace, true));
     const installed = await run('sh', ['-c', install]);
@@ -60,6 +62,13 @@ it.skipIf(machinesSkipReason !== '')(
       `http://${release}-api.${namespace}.svc:9742/metrics`,
     ];
     expect(await answersToStranger(urls)).toBe('answers ECONNREFUSED ECONNREFUSED 200 200');
+
+    // The node's image has one package outside its bundles, and none on a CPU without a QUIC binary.
+    const inNode = (...command: string[]) => inRelease('exec', `daemonset/${release}`, '--', ...command);
+    expect(await inNode('find', 'node_modules', '-name', 'package.json')).toMatch(
+      /^(node_modules\/@matrixai\/quic-linux-x64\/package\.json\n)?$/,
+    );
+    expect(await inNode('starling', '--version')).toBe(`${currentVersion}\n`);
 
     for (const [program, workload] of [
       ['Node', `daemonset/${release}`],

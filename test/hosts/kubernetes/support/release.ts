@@ -12,7 +12,13 @@ const valueFiles = [
   ...(process.env['STARLING_TEST_VALUES'] ?? '').split(',').filter((file) => file !== ''),
 ];
 
-export const standardValues = valueFiles.flatMap((file) => ['--values', file]);
+/** The registry under which build-images.sh has given the images to the cluster. */
+export const registry = process.env['STARLING_TEST_REGISTRY'] ?? 'localhost';
+
+export const standardValues = [
+  ...valueFiles.flatMap((file) => ['--values', file]),
+  ...(registry === 'localhost' ? [] : ['--set', `image.registry=${registry}`]),
+];
 
 /** `set` are assignments as `helm --set` takes them. */
 export function assignments(set: readonly string[]): string[] {
