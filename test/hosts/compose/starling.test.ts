@@ -10,7 +10,7 @@ import { Engine } from './engine.js';
 import { makeShopImage, Shop } from './shop.js';
 
 const root = join(import.meta.dirname, '..', '..', '..');
-const starling = `${process.execPath} ${root}/services/cli/bin/starling.mjs`;
+const starling = `"${process.execPath}" "${root}/services/cli/bin/starling.mjs"`;
 
 /** The nodes also report the faults of the real machine, so the status alone would not always have the scope. */
 const askGateway = 'curl -s 127.0.0.1:8080/v1/scope || true; docker compose exec -T ui starling status 2>&1 || true';
@@ -31,7 +31,7 @@ async function buildImages(engine: Engine): Promise<void> {
   writeFileSync(join(engine.folder, 'Dockerfile'), stages);
   await engine.run(`
     mkdir context; cp Dockerfile context
-    (cd ${root}; tar -c package.json services/*/package.json services/*/dist/bundle* services/*/dist/code-cache \\
+    (cd "${root}"; tar -c package.json services/*/package.json services/*/dist/bundle* services/*/dist/code-cache \\
       services/runtime/dist/open-files.js services/cli/setup.mjs services/cli/bin services/cli/packaging ui/dist ${quic}) | tar -x -C context
     for target in node ui; do docker build -q --target $target -t starling-$target context; done`);
 }
@@ -52,7 +52,7 @@ it('a new host listens only where SECURITY.md says, and opens its gossip ports a
   const site = await Site.open(2);
   const engine = await Engine.start(site, 2);
   await buildImages(engine);
-  const readPorts = async () => openedPorts(await engine.run(`${process.execPath} --print '${socketsScript}'`));
+  const readPorts = async () => openedPorts(await engine.run(`"${process.execPath}" --print '${socketsScript}'`));
   const ofOthers = await readPorts();
   const ports = async () => (await readPorts()).filter((port) => !ofOthers.includes(port));
   const poll = { timeout: 90_000, interval: 1_000 };

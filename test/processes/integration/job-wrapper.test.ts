@@ -1,6 +1,6 @@
 /** The shell wrapper of `starling job`: a command must behave as it does without the wrapper. */
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -14,6 +14,8 @@ const prelude = 'exec 2>&1; started() { until rm ready 2>/dev/null; do sleep 0.0
 async function run(script: string, job: string): Promise<{ output: string; file: () => string }> {
   const cwd = mkdtempSync(join(tmpdir(), 'starling-wrapper-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
+  // The shell splits `$JOB` at spaces, which the path of the checkout may have.
+  symlinkSync(starling, join(cwd, 'starling'));
   const env = { PATH: process.env['PATH'], STARLING_TEXTFILES: cwd, JOB: job };
   // In its own session, the script cannot signal the tests.
   const child = spawn('bash', ['-c', prelude + script], {
@@ -25,12 +27,12 @@ async function run(script: string, job: string): Promise<{ output: string; file:
   return { output: await text(child.stdout), file: () => readFileSync(join(cwd, 'starling-job-backup.prom'), 'utf8') };
 }
 
-const wrapper = `${starling} job backup --`;
+const wrapper = './starling job backup --';
 /**
  * Prints each signal, and ends at SIGALRM. The wrapper passes signals on in order, so a duplicate would come before the end.
  * The listener is no shell, because a shell misses a signal that arrives just before it blocks.
  */
-const listener = `${process.execPath} -e '
+const listener = `"${process.execPath}" -e '
   const ready = () => fs.writeFileSync("ready", "");
   for (const name of ["INT", "QUIT", "TERM", "USR1"]) process.on("SIG" + name, () => { console.log(name); ready(); });
   process.on("SIGALRM", () => process.exit(3));
@@ -78,7 +80,7 @@ describe.skipIf(process.platform !== 'linux')('a command under starling job', ()
   });
 
   it('runs although the options are wrong and Node.js does not start', async () => {
-    const script = `${starling} job backup --every daily -- echo first; printf 'exit 1' > node; chmod +x node; PATH=.:$PATH $JOB echo second`;
+    const script = `./starling job backup --every daily -- echo first; printf 'exit 1' > node; chmod +x node; PATH=.:$PATH $JOB echo second`;
     expect((await run(script, wrapper)).output).toMatch(
       /^Warning.*--every.*\nfirst\nStarling cannot record.*\nsecond\n/,
     );

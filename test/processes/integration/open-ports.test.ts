@@ -29,7 +29,7 @@ async function openMachine() {
     operator: new OperatorFolder(join(folder, 'operator')),
     start: (args: readonly string[], env: Record<string, string> = {}) =>
       namespace.spawn([process.execPath, command, ...args], env, 'ignore'),
-    ports: async () => openedPorts(await namespace.run(`${process.execPath} --print '${socketsScript}'`)),
+    ports: async () => openedPorts(await namespace.run(`"${process.execPath}" --print '${socketsScript}'`)),
   };
 }
 
