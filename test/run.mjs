@@ -1,5 +1,6 @@
 /**
- * `npm test`: installs what is missing, builds, and runs the default projects. The last line sums up.
+ * `npm test`: installs what is missing, builds, and runs the default projects without their slow files. The last line sums up.
+ * `STARLING_TEST_SLOW=1 npm test` also runs the slow files, as the gate and the options `--all` and `--only` do.
  * `npm test -- --all` runs every check and every project of the gate that needs no cluster.
  * `npm test -- --only unit,property` runs some of the checks and of the projects of vitest.config.ts.
  * `npm test -- --thorough` lets the random tests try four times as many cases, and starts larger networks of real nodes.
@@ -11,6 +12,7 @@ import { availableParallelism, setPriority } from 'node:os';
 import { join, relative } from 'node:path';
 import { parseArgs, stripVTControlCharacters } from 'node:util';
 import { fail, requireBuild, requirePackages, requireNode, root, step } from '../services/cli/setup.mjs';
+import { slowFiles } from './support/slow-files.mjs';
 import { describeMissingTool, missingTools } from './support/tools.mjs';
 
 /**
@@ -72,6 +74,8 @@ if (values.all && values.only !== undefined) fail('--all and --only exclude each
 const chosen = values.all ? known : (values.only?.split(',') ?? byDefault);
 if (!chosen.every((name) => known.includes(name))) fail(`--only takes some of ${known.join(', ')}.`);
 if (values.thorough) process.env.STARLING_TEST_THOROUGH = '1';
+const runsSlowFiles = values.all || values.only !== undefined || process.env.STARLING_TEST_SLOW === '1';
+const leftOutFiles = runsSlowFiles ? [] : slowFiles;
 
 requireNode();
 // The installation of the tools mostly waits for the network, so it runs beside the build.
@@ -127,6 +131,8 @@ for (const { title, code, report } of reports) {
   }
 }
 printDurations(reports);
+if (!runsSlowFiles)
+  process.stdout.write(`left to the gate: ${slowFiles.length} slow files (STARLING_TEST_SLOW=1 runs them)\n`);
 for (const [reason, count] of skipCounts) process.stdout.write(`skipped: ${count} (${reason})\n`);
 for (const name of missingTools(chosen)) process.stdout.write(`${describeMissingTool(name)}\n`);
 process.stdout.write(`${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped\n`);
@@ -199,6 +205,7 @@ async function runGroup(group, { projects: all, workers, priority, hasOwnNetwork
     join(root, 'node_modules', 'vitest', 'vitest.mjs'),
     'run',
     ...projects.flatMap((name) => ['--project', name]),
+    ...leftOutFiles.map((path) => `--exclude=${path}`),
     `--maxWorkers=${workers}`,
     '--reporter=default',
     '--reporter=json',

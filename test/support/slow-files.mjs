@@ -1,0 +1,35 @@
+/**
+ * A plain `npm test` leaves out these files, each of which takes 4 s of CPU time or more. They stay in their projects, so
+ * the gate, `--all` and `--only` run them.
+ */
+export const slowFiles = [
+  'services/cli/src/hosts/host-change.test.ts',
+  'services/features/src/alerting/notifications/http-client.test.ts',
+  'services/features/src/alerting/notifications/incidents.test.ts',
+  'services/features/src/alerting/notifications/notification-plan.test.ts',
+  'services/features/src/alerting/notifications/notifier.test.ts',
+  'services/features/src/alerting/notifications/spacing.test.ts',
+  'services/features/src/core/rules/condition-monitor.test.ts',
+  'services/features/src/core/rules/watched-rule.test.ts',
+  'services/features/src/host/expectations/ports.test.ts',
+  'services/features/src/host/forecasts/time-left.test.ts',
+  'services/features/src/host/metrics/user-metrics.test.ts',
+  'services/features/src/kubernetes/cluster-health/cluster-health.test.ts',
+  'services/features/src/past/history/history.test.ts',
+  'services/features/src/traffic/dependencies/dependencies.test.ts',
+  'services/features/src/traffic/examination/examiner.test.ts',
+  'services/gateway/src/gateway-streams.test.ts',
+  'services/gateway/src/gateway.test.ts',
+  'services/node/src/api/api-connections.test.ts',
+  'services/node/src/api/api.test.ts',
+  'services/node/src/view/network-state.long-history.test.ts',
+  'services/verification/src/record-check.test.ts',
+  'test/documents/wording.test.ts',
+  'test/protocol/fuzz/engine.test.ts',
+  'test/protocol/scenarios/scenarios.test.ts',
+  'test/protocol/simulation/check-verdicts.test.ts',
+  'test/protocol/simulation/network-faults.test.ts',
+  'test/protocol/simulation/regression.test.ts',
+  'test/protocol/simulation/service-checks.test.ts',
+  'test/protocol/vectors/current.test.ts',
+];
