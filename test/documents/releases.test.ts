@@ -41,3 +41,29 @@ it('the manual lists every file of the data directory', () => {
   const listed = tableBelow('Stored files').flatMap(([names = '']) => names.split(', '));
   expect(listed.sort()).toEqual(declaredDataFiles());
 });
+
+const changelogHeadings = [
+  'Required actions',
+  'Detection',
+  'Messages and incidents',
+  'Web UI, commands and API',
+  'Installation and operation',
+  'Cost',
+  'Security',
+];
+
+it('the changelog gives each release a date', () => {
+  const titles = read('CHANGELOG.md').match(/^## .*/gm)?.join('\n') ?? '';
+  const dated = [...titles.matchAll(/(\S+) \(\d{4}-\d\d-\d\d\)/g)].map(([, version]) => version);
+  expect(dated).toEqual(expect.arrayContaining(Object.keys(commits)));
+});
+
+it('each release of the changelog begins with its required actions, and has the usual headings in their order', () => {
+  for (const release of read('CHANGELOG.md').split(/^## /m).slice(1)) {
+    const [title = '', ...lines] = release.trim().split('\n');
+    if (lines.length === 0 && title.endsWith('(unreleased)')) continue;
+    const headings = lines.filter((line) => line.startsWith('### ')).map((line) => line.slice(4));
+    expect(headings[0], title).toBe(changelogHeadings[0]);
+    expect(headings, title).toEqual(changelogHeadings.filter((heading) => headings.includes(heading)));
+  }
+});
