@@ -3,12 +3,12 @@ import { type QuietReason, quietReasons } from '@starling/contract';
 import { code, page, table } from './markdown.js';
 
 const sections: Readonly<Record<QuietReason['class'], readonly [title: string, introduction: string]>> = {
-  unwatched: ['Switched off or not watched', 'Harm stays untold for as long as one of these reasons holds.'],
+  unwatched: ['Switched off or not watched', 'Harm sends no message for as long as one of these reasons holds.'],
   waiting: [
     'Waiting',
     'If the fault outlasts the wait and no other reason holds, a message follows. The times hold for the default settings.',
   ],
-  told: ['Told in another way', 'Another finding or an earlier message tells of the fault.'],
+  told: ['Reported in another way', 'Another finding or an earlier message tells of the fault.'],
   harmless: ['Harmless', 'Starling sees no harm, or a healthy system looks the same.'],
 };
 

@@ -10,7 +10,7 @@ export const ackCommand = defineCommand({
   name: 'ack',
   group: 'Every day',
   summary: 'acknowledge an incident, which stops its reminders',
-  details: 'Its receivers are told once. They still get its end, a new cause, new harm and a relapse.',
+  details: 'Its receivers get one message. They still get its end, a new cause, new harm and a relapse.',
   examples: ['ack db-1 --comment "Kim is restoring the backup"', 'ack 3fa2c41d-1798272000'],
   arguments: { name: { help: 'the id of an open incident, or the name of its machine or check', required: true } },
   flags: {

@@ -15,7 +15,7 @@ export const pageCommand = defineCommand({
   group: 'Messages',
   summary: 'change the address of the web UI in the messages of all senders',
   details:
-    'The operator key signs the address, and all nodes learn it. Hosts with --page are told through ssh to accept it, and restart. The exit code is 3 if a host lacks the change.',
+    'The operator key signs the address, and all nodes learn it. Through ssh, hosts with --page are set to accept it, and restart. The exit code is 3 if a host lacks the change.',
   examples: ['page https://monitor.example.org/', 'page http://192.168.1.10:8080'],
   arguments: { address: { help: 'the address at which people open the web UI', required: true } },
   flags: { ...sshUserFlag, ...gatewayFlags, ...operatorFlags, ...jsonFlag },

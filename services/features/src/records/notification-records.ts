@@ -45,7 +45,7 @@ export const notificationsKind: RecordKind<readonly Notified[]> = {
   name: 'notifications',
   number: kinds.notifications,
   priority: 'essential',
-  summary: 'What people have been told, so that several senders notify them once.',
+  summary: 'The notifications that were sent, so that several senders send each only once.',
   maxBytes: 2 + limits.maxNotified * (keyBytes + 8),
   examples: [
     [],
