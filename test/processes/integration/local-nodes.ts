@@ -32,17 +32,18 @@ export class LocalNodes {
     };
   }
 
-  /** Starts the nodes and a gateway. `prepare` may write files of the nodes before. */
+  /** Starts the nodes and a gateway. `prepare` may write files of the nodes before. `rules` is the path of a rules file. */
   static async start(
     nodes: number,
     ratio: number,
     prepare: (places: ClusterPaths) => Promise<void> = () => Promise.resolve(),
+    rules: string | null = null,
   ): Promise<LocalNodes> {
     const folder = mkdtempSync(join(tmpdir(), 'starling-nodes-'));
     const places = clusterPaths(folder);
     const [port = 0] = await freePorts(1);
     const opened = await LocalCluster.open(
-      { nodes, ratio, port, seed: 7, sampleInterval: '1s', rules: null, notify: '' },
+      { nodes, ratio, port, seed: 7, sampleInterval: '1s', rules, notify: '' },
       places,
       () => undefined,
     );
