@@ -53,7 +53,10 @@ const changelogHeadings = [
 ];
 
 it('the changelog gives each release a date', () => {
-  const titles = read('CHANGELOG.md').match(/^## .*/gm)?.join('\n') ?? '';
+  const titles =
+    read('CHANGELOG.md')
+      .match(/^## .*/gm)
+      ?.join('\n') ?? '';
   const dated = [...titles.matchAll(/(\S+) \(\d{4}-\d\d-\d\d\)/g)].map(([, version]) => version);
   expect(dated).toEqual(expect.arrayContaining(Object.keys(commits)));
 });

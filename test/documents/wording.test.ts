@@ -138,7 +138,11 @@ describe('the pages for users', () => {
     markdown.replaceAll(/`[\w-]+`/g, '').match(/\b(?:(?:un)?told|bystanders?|ordinary\s+acts?)\b/gi) ?? [];
 
   it('are searched across line ends, but not within names', () => {
-    expect(privateWordsIn('Told: a bystander, ordinary\nacts and `told-by-check`')).toEqual(['Told', 'bystander', 'ordinary\nacts']);
+    expect(privateWordsIn('Told: a bystander, ordinary\nacts and `told-by-check`')).toEqual([
+      'Told',
+      'bystander',
+      'ordinary\nacts',
+    ]);
   });
 
   it('have none of our private words', () => {
