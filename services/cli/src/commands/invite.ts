@@ -8,12 +8,13 @@ import { formatInvitation, isHostName, typedLabelsError } from '../hosts/invitat
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
 import { type InvitationOrder, OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import { adoptPage, proposePageUrl } from '../hosts/page-entry.js';
-import { defaultReceivers, invitedSenders, readNotifyFlag, receiverNames } from '../hosts/receivers.js';
+import { invitedSenders, readNotifyFlag, receiverNames, savedReceivers } from '../hosts/receivers.js';
 import { findStandInSeeds, hostOfDestination } from '../hosts/seeds.js';
+import { defaultReceivers } from '../hosts/senders.js';
 import { joinRemotely, requestKeys, UnfinishedJoinError } from '../hosts/ssh.js';
 import { commandName } from '../installation.js';
 import { jsonFlag, linePrinter, printResult } from '../terminal.js';
-import { commandExitCodes, UsageError } from '../usage.js';
+import { CommandError, commandExitCodes, UsageError } from '../usage.js';
 
 type Order = Pick<InvitationOrder, 'name' | 'labels' | 'days' | 'notify' | 'readsLogs' | 'standInSeeds'>;
 
@@ -34,14 +35,15 @@ export const invite = defineCommand({
     notify: {
       value: 'addresses',
       list: true,
-      help: 'receivers that this host sends notifications to, or "none"; by default three hosts get those of init',
+      help: 'receivers that this host sends notifications to, or "none"; by default those of init, while fewer than three senders run',
     },
+    sender: { help: 'give this host the receivers of init even if three senders run, as when it replaces one of them' },
     logs: { help: 'let this host quote new error lines of its services, masked, to all members and receivers' },
     days: { value: 'number', help: 'the lifetime of the certificates; by default that of the root' },
     ...operatorFlags,
     ...jsonFlag,
   },
-  async run({ name, ssh, page, labels = '', notify, logs, days, dir, json }): Promise<number> {
+  async run({ name, ssh, page, labels = '', notify, sender, logs, days, dir, json }): Promise<number> {
     if (!isHostName(name))
       throw new UsageError(
         `"${name}" cannot be the name of a host: use 1 to 63 letters, digits, dots, hyphens and underscores.`,
@@ -53,7 +55,7 @@ export const invite = defineCommand({
     const folder = new OperatorFolder(dir);
     // A wrong folder is reported before the host is contacted.
     folder.network();
-    const receivers = notify === undefined ? defaultReceivers(folder, name, Date.now()) : readNotifyFlag(notify);
+    const receivers = await chooseReceivers(folder, name, notify, sender);
     if (receivers) process.stderr.write(`${name} will send notifications to ${receiverNames(receivers).join(', ')}.\n`);
     const standInSeeds = await findStandInSeeds(folder, name);
     const order = {
@@ -92,6 +94,21 @@ export const invite = defineCommand({
     return exitCode;
   },
 });
+
+/** Returns the receivers of the invitation; undefined lets the host keep its receivers. */
+async function chooseReceivers(
+  folder: OperatorFolder,
+  name: string,
+  notify: string | undefined,
+  isSender: boolean,
+): Promise<string | undefined> {
+  if (!isSender) return notify === undefined ? defaultReceivers(folder, name, Date.now()) : readNotifyFlag(notify);
+  if (notify !== undefined) throw new UsageError('Use either --sender or --notify.');
+  const receivers = savedReceivers(folder);
+  if (receivers === '')
+    throw new CommandError(`${folder.path} has no receivers. Name them with --notify in place of --sender.`);
+  return receivers;
+}
 
 async function makeInvitation(folder: OperatorFolder, order: Order, hasPage: boolean): Promise<string> {
   const [nodeKey, pageKey] = [makeLeafKey(), makeLeafKey()];

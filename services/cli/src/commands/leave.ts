@@ -1,10 +1,13 @@
 /** `starling leave`: retires this host, and removes its certificates and its identity. */
-import { existsSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
+import { confirm } from '../confirm.js';
+import { isFileError } from '../files.js';
 import { HostFolder, systemDataFolder } from '../hosts/host-folder.js';
+import { describeCostOfLeaving, fetchSenders } from '../hosts/senders.js';
 import { removeUnit, requireSystemd } from '../hosts/systemd.js';
 import { jsonFlag, printResult } from '../terminal.js';
 import { CommandError, commandExitCodes } from '../usage.js';
@@ -17,7 +20,7 @@ export const leave = defineCommand({
   group: 'Machines',
   summary: 'take this host out of the network for good',
   details:
-    'It says farewell to the other nodes, stops node and gateway, and deletes their certificates, the identity and the history. It revokes nothing. For a host that is already dead, use "forget".',
+    'It says farewell to the other nodes, stops node and gateway, and deletes their certificates, the identity and the history. It revokes nothing. If the network needs the host as a sender of notifications, the command says so, and asks for confirmation at a terminal. For a host that is already dead, use "forget".',
   flags: { dir: { value: 'folder', help: 'the folder of "join --dir"' }, ...jsonFlag },
   async run({ dir, json }): Promise<number> {
     const host = new HostFolder(dir);
@@ -26,6 +29,11 @@ export const leave = defineCommand({
     if (!host.has('node'))
       throw new CommandError(`This host has not joined: ${host.settingsFile('node')} does not exist.`);
     const answer = await new ApiClient(host.path).ask('listPeers').catch(() => null);
+    const cost = await findCost(host, name, (answer?.peers.length ?? 1) > 0);
+    if (cost !== null) {
+      process.stderr.write(`${cost}\n`);
+      await confirm('Leave now?', process.stdin, process.stderr);
+    }
     const isRetired = await requestRetirement(dataDir);
     if (dir === undefined) for (const program of ['gateway', 'node'] as const) removeUnit(program);
     // The node writes its files once more while it stops.
@@ -43,6 +51,15 @@ export const leave = defineCommand({
     return commandExitCodes.done;
   },
 });
+
+/** Says what the other hosts lose with this host as a sender of notifications. Returns null if they lose nothing. */
+async function findCost(host: HostFolder, name: string, mayHavePeers: boolean): Promise<string | null> {
+  if (!mayHavePeers || !host.runningSettings()['STARLING_NOTIFY']) return null;
+  return fetchSenders((id) => new ApiClient(host.path).ask(id)).then(
+    describeCostOfLeaving,
+    () => `${name} sends notifications, and its node does not say whether another sender runs.`,
+  );
+}
 
 /** Returns whether a running node has confirmed it, by removing the file. */
 async function requestRetirement(dataDir: string): Promise<boolean> {
@@ -75,7 +92,18 @@ function removeFiles(host: HostFolder, dataDir: string): void {
     host.file('trust'),
     host.overridesFile,
   ])
-    rmSync(path, { recursive: true, force: true });
+    removeTree(path);
   for (const program of ['gateway', 'node'] as const)
     if (host.has(program)) renameSync(host.settingsFile(program), `${host.settingsFile(program)}.left`);
+}
+
+/** A mount point cannot be removed, so it is only emptied. The folder lost+found belongs to its file system. */
+function removeTree(path: string): void {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return rmSync(path, { force: true });
+  for (const name of readdirSync(path)) if (name !== 'lost+found') removeTree(join(path, name));
+  try {
+    rmdirSync(path);
+  } catch (error) {
+    if (!isFileError(error) || !['EBUSY', 'ENOTEMPTY'].includes(error.code ?? '')) throw error;
+  }
 }

@@ -216,6 +216,8 @@ describe('the receivers of init', () => {
 
   it('reach the first three hosts, also when one is invited again, and appear in no message', async () => {
     const { scratch, operator } = await setUp();
+    // No command asks a seed on the loopback address, so the folder's own count decides.
+    await operator('init', '--seeds', '127.0.0.1');
     const outputs = [(await operator('init', '--notify', mail, '--notify', 'https://ntfy.sh/secret')).stdout];
     const received: (string | undefined)[] = [];
     for (const [index, name] of ['a', 'b', 'c', 'd', 'b'].entries()) {

@@ -42,14 +42,6 @@ export function savedReceivers(folder: OperatorFolder): string {
   return asSettingValue(text);
 }
 
-/** Returns the saved receivers if the host is a sender already or the network lacks senders, and otherwise undefined. */
-export function defaultReceivers(folder: OperatorFolder, name: string, nowMs: number): string | undefined {
-  const receivers = savedReceivers(folder);
-  if (receivers === '') return undefined;
-  const senders = invitedSenders(folder, nowMs);
-  return senders.length < wantedSenders || senders.includes(name) ? receivers : undefined;
-}
-
 /** Returns the names of the hosts whose newest invitation contains receivers, except revoked and expired hosts. */
 export function invitedSenders(folder: OperatorFolder, nowMs: number): string[] {
   return folder.admittedHosts(nowMs).flatMap(({ name, isSender }) => (isSender === true ? name : []));

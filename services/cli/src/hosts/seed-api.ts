@@ -1,0 +1,46 @@
+/** Asks the API of a seed from the operator's computer, where no gateway is connected. */
+import { request } from 'node:https';
+import { text as readAll } from 'node:stream/consumers';
+import { type Answers, apiRoutes, compileValidator } from '@starling/contract';
+import { formatSpiffeId } from '@starling/gossip/format';
+import { readRoots } from '@starling/runtime/certificates';
+import { makeLeaf, readRoot } from '../authority/authority.js';
+import { seedsAsTargets } from './addresses.js';
+import { makeLeafKey, publicKeyInfoOf } from './keys.js';
+import type { OperatorFolder } from './operator-folder.js';
+
+/** Requests a route that has no parameters. */
+export type Ask = <Id extends 'listNodes' | 'listReceivers'>(operationId: Id) => Promise<Answers[Id]>;
+
+/** A firewall may drop the request, and the command then waits this long. */
+const timeoutMs = 5_000;
+/** The certificate lasts an hour, which allows for a seed whose clock is a little ahead. */
+const certificateDays = 1 / 24;
+
+/** Returns the addresses of the seeds' APIs, as a gateway uses them. */
+export function seedApiUrls(folder: OperatorFolder): string[] {
+  return seedsAsTargets(folder.network().seeds.join(','), '', []).map((target) => target.replace(/^[^=]*=/, ''));
+}
+
+/** Returns a client for each address. The clients share the certificate of a gateway, whose key exists only in memory. */
+export async function openSeedApis(folder: OperatorFolder, urls: readonly string[]): Promise<Ask[]> {
+  const key = makeLeafKey();
+  const uri = formatSpiffeId({ form: 'gateway', cluster: folder.network().cluster, name: 'operator' });
+  const root = await readRoot(folder.path, null);
+  const leaf = await makeLeaf(root, Uint8Array.from(publicKeyInfoOf(key)), uri, certificateDays);
+  const { certificates } = await readRoots(folder.file('trust'), '--dir');
+  const ca = [root.certificate.toString('pem'), ...certificates.map(({ x509 }) => x509.toString())];
+  // Certificates name no hosts. Only a member of the network has a certificate under these roots.
+  const tls = { key, cert: leaf.toString('pem'), ca, checkServerIdentity: (): undefined => undefined, agent: false };
+  return urls.map((url): Ask => async (operationId) => {
+    const { path, response } = apiRoutes[operationId];
+    const body = await new Promise<string>((resolve, reject) =>
+      request(`${url}${path}`, { ...tls, signal: AbortSignal.timeout(timeoutMs) }, (answer) => resolve(readAll(answer)))
+        .on('error', reject)
+        .end(),
+    );
+    const answer: unknown = JSON.parse(body);
+    if (!compileValidator(response)(answer)) throw new Error(`${url}${path} has not given the expected answer.`);
+    return answer as never;
+  });
+}
