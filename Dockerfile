@@ -25,7 +25,8 @@ RUN npx tsc -b services/* && npm run build -w ui
 RUN rm -r services/node/dist services/gateway/dist services/cli/dist && node services/cli/bundle.mjs node gateway cli && \
     for service in node gateway; do cp services/$service/dist/bundle.js services/$service/dist/main.js; done
 # COPY keeps the modes of the checkout, which only its owner may be able to read. So the images take all files from this stage.
-RUN chmod -R u=rwX,go=rX package.json services/*/package.json services/cli/setup.mjs services/cli/bin && \
+# The build keeps these modes too where it copies a file into a folder `dist`, such as the loader of the bundles.
+RUN chmod -R u=rwX,go=rX package.json services ui/dist && \
     chmod 755 services/cli/packaging/starling-in-image
 
 # The binary of the QUIC library, the only package outside the bundles. On arm64 the folder stays empty.

@@ -115,6 +115,14 @@ describe('without helm', () => {
     expect(lastStages.match(/^COPY .*/gm)?.filter((line) => !line.startsWith('COPY --from='))).toEqual([]);
   });
 
+  it('the build makes every file readable that the images take from it', () => {
+    const dockerfile = read('Dockerfile');
+    const readable = /^RUN chmod -R u=rwX,go=rX (.*) &&/m.exec(dockerfile)?.[1]?.split(' ') ?? [];
+    const copied = [...dockerfile.matchAll(/^COPY --from=build \/app\/(\S+)/gm)].map(([, path = '']) => path);
+    expect(copied).toContain('ui/dist');
+    expect(copied.filter((path) => !readable.some((folder) => `${path}/`.startsWith(`${folder}/`)))).toEqual([]);
+  });
+
   it('all images use the same base image', () => {
     const stages = [...read('Dockerfile').matchAll(/^FROM (?:--\S+ )?(\S+) AS (\S+)$/gm)];
     const names = new Set(stages.map(([, , name]) => name));
