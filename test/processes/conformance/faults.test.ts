@@ -98,6 +98,7 @@ describe('over a network that', () => {
     const closed = () => [...a.listener.closed, ...b.listener.closed].map(({ reason }) => reason);
     await eventually('both ends closed the connection', () => closed().length === 2, 7_000);
     expect(closed()).toEqual(['no answer', 'no answer']);
+    expect(a.listener.closed).toMatchObject([{ cause: 'lost' }]);
     a.transport.dial(relay.address);
     await eventually('a new connection is open', () => b.listener.opened.length === 2);
   });

@@ -171,7 +171,14 @@ describe('a TCP client', () => {
     const honest = await openHonestEndpoint('TCP');
     await openAdmittedClient(honest);
     const closed = await eventually('dropped', () => honest.listener.closed[0], 2 * transportLimits.unansweredMs);
-    expect(closed.reason).toBe('no answer');
+    expect(closed).toMatchObject({ reason: 'no answer', cause: 'lost' });
+  });
+
+  it('that vanishes without a close is lost', async () => {
+    const honest = await openHonestEndpoint('TCP');
+    (await openAdmittedClient(honest)).destroy();
+    const closed = await eventually('the connection has ended', () => honest.listener.closed[0]);
+    expect(closed).toMatchObject({ reason: 'closed by the other side', cause: 'lost' });
   });
 });
 

@@ -4,7 +4,7 @@ import type { Address, Channel, ConnectionEndCause, ConnectionId } from '@starli
 import type { HostPort } from '@starling/runtime';
 import { ipPrefixesOf } from '@starling/runtime/http';
 import type { HalfOpenConnection } from './half-open.js';
-import { closedWithoutReason, type IncrementCounter, type Rejection, unanswered } from './transport.js';
+import type { IncrementCounter, Rejection } from './transport.js';
 import { transportLimits } from './transport-limits.js';
 import type { OwnLeaf } from './verify-peer-certificate.js';
 
@@ -28,6 +28,8 @@ export abstract class BaseConnection<
   phase: 'handshaking' | 'authenticated' | 'open' | 'closing' | 'closed' = 'handshaking';
   /** This end closes it because the peer violated the protocol. */
   isViolation = false;
+  /** Set if the peer has stopped answering, or if the connection has broken without a close. */
+  isLost = false;
   /** Set if this end has rejected the peer after the TLS handshake. */
   ownRejection: Rejection | undefined;
   /** DER, leaf first; empty until it is verified. */
@@ -50,7 +52,7 @@ export abstract class BaseConnection<
   /** Null when either end closed it as it should. */
   get endCause(): ConnectionEndCause | null {
     if (this.isViolation) return 'violation';
-    return this.endReason.startsWith(unanswered) || this.endReason === closedWithoutReason ? 'lost' : null;
+    return this.isLost ? 'lost' : null;
   }
 
   /** True if the peer or the TLS library has rejected the handshake. */

@@ -310,6 +310,7 @@ export class ConnectionLoop {
         else this.#options.expire(connection);
       } else if (connection.phase === 'open' && connection.unansweredAtMs <= nowMs) {
         this.#options.count('connections_closed_unanswered');
+        connection.isLost = true;
         this.close(connection, transportCloseCodes.expired, unanswered);
       } else if (connection.phase === 'open' && connection.keepAliveAtMs <= nowMs + timerSlackMs) {
         connection.keepAlive();

@@ -16,7 +16,6 @@ import {
   type TransportGauges,
   type TransportListener,
   type TransportOptions,
-  unanswered,
 } from './transport.js';
 import { transportLimits } from './transport-limits.js';
 
@@ -191,7 +190,7 @@ class DualTransport implements Transport {
     this.#returns.delete(connection);
     // This connection lost the race, and the owner never knew it.
     if (this.#attempts.delete(connection)) return;
-    if (address !== undefined && reason === unanswered) this.#unanswered.set(address, true);
+    if (address !== undefined && cause === 'lost') this.#unanswered.set(address, true);
     this.#listener.onClosed(connection, reason, cause);
   }
 

@@ -3,7 +3,7 @@
  * connection-loop.ts processes it once per turn of the event loop, never while a packet is being received.
  */
 import type { LinkReading, PacketCount } from '@starling/features/node';
-import { limits, type Channel, untilTickMs } from '@starling/gossip';
+import { limits, type Channel, type ConnectionEndCause, untilTickMs } from '@starling/gossip';
 import type { HostPort } from '@starling/runtime';
 import { BaseConnection, type ConnectionOptions } from './base-connection.js';
 import { Echo, increaseOf, isEcho, RecentLoss } from './echo.js';
@@ -320,6 +320,10 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
     const local = this.native.localError();
     if (local !== null && !local.isApp) return `refused here: ${describeTransportError(local.errorCode)}`;
     return this.native.isTimedOut() ? unanswered : 'closed';
+  }
+
+  override get endCause(): ConnectionEndCause | null {
+    return super.endCause ?? (this.#closeReason === '' && this.native.isTimedOut() ? 'lost' : null);
   }
 
   get isRejected(): boolean {

@@ -46,7 +46,7 @@ export class TcpConnection extends BaseConnection<TcpConnectionOptions> {
 
   override get isProbe(): boolean {
     const { direction, socket } = this.options;
-    return direction === 'accepted' && socket.bytesRead === 0 && this.endReason === closedWithoutReason;
+    return direction === 'accepted' && socket.bytesRead === 0 && this.isLost;
   }
 
   readLink(): LinkReading {
@@ -150,6 +150,13 @@ export class TcpConnection extends BaseConnection<TcpConnectionOptions> {
     this.tls.end();
     // Without a reader the end of the peer would go unnoticed.
     this.tls.resume();
+  }
+
+  /** Notes that the socket has failed or has ended, unless a close has already given the connection its reason. */
+  onSocketEnded(error?: NodeJS.ErrnoException): void {
+    if (this.endReason !== '') return;
+    this.endReason = error === undefined ? closedWithoutReason : describeSocketError(error);
+    this.isLost = error?.code?.startsWith('ERR_SSL_') !== true;
   }
 
   destroy(): void {

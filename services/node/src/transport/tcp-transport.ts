@@ -22,11 +22,10 @@ import { authenticatePeer } from './peer-authentication.js';
 import { applicationProtocol, signatureAlgorithms } from './tls-parameters.js';
 import { systemClock } from '../clock.js';
 import { SourceRateLimiter } from './source-rate-limiter.js';
-import { describeSocketError, TcpConnection } from './tcp-connection.js';
+import { TcpConnection } from './tcp-connection.js';
 import { decodeSetup, frameTypes, type QuicObstacle, setupFrame } from './tcp-frames.js';
 import {
   closeReasons,
-  closedWithoutReason,
   type ConnectionStatistics,
   isRejectionCode,
   readPeerReason,
@@ -371,11 +370,12 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
     if (phase !== 'open') return;
     if (connection.unansweredAtMs > nowMs) return connection.pingIfDue(nowMs);
     this.count('connections_closed_unanswered');
+    connection.isLost = true;
     this.end(connection, transportCloseCodes.expired, unanswered);
   }
 
   #onSocketError(connection: TcpConnection, error: Error): void {
-    connection.endReason ||= describeSocketError(error);
+    connection.onSocketEnded(error);
     connection.destroy();
   }
 
@@ -391,7 +391,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
     const { phase } = connection;
     if (phase === 'closed') return;
     connection.phase = 'closed';
-    connection.endReason ||= closedWithoutReason;
+    connection.onSocketEnded();
     if (phase !== 'closing') this.reportEnd(connection, phase);
     super.remove(connection);
     if (this.connections.size === 0) clearInterval(this.#timer);

@@ -120,7 +120,7 @@ export function isRejectionCode(code: number | undefined): boolean {
   return code === transportCloseCodes.refused || code === transportCloseCodes.untrusted;
 }
 
-/** The reason of a dial or a connection that ended because nothing arrived begins with this text, and no other does. */
+/** The reason of a dial or a connection that ended because nothing arrived begins with this text. */
 export const unanswered = 'no answer';
 /** Over TCP: the process of the peer ended, or somebody between cut the connection. */
 export const closedWithoutReason = 'closed by the other side';
