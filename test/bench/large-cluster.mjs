@@ -9,7 +9,7 @@ import { KubeConfig } from '@kubernetes/client-node';
 import { TaskGroup, TimerScheduler } from '../../services/features/dist/platform/scheduler.js';
 import { agreeOnReports, membersByScope } from '../../services/features/dist/records/kubernetes/agreement.js';
 import { applicationMapOf } from '../../services/features/dist/records/kubernetes/pod-edges.js';
-import { countFitting } from '../../services/features/dist/records/kubernetes/reports.js';
+import { encodeWithin } from '../../services/features/dist/records/shrinking.js';
 import { ClusterWatcher } from '../../services/features/dist/core/cluster-watcher.js';
 import { workloadsKind } from '../../services/features/dist/records/kubernetes/workloads-record.js';
 import { WorkloadReporter } from '../../services/features/dist/kubernetes/workloads/reporter.js';
@@ -68,18 +68,15 @@ function startNodes(api, count, applicationMap) {
     notifiesAboutApplications: true,
   };
   const watchers = statuses.map(({ id }) => {
-    const publish = (_kind, record) => records.set(id, workloadsKind.decode(workloadsKind.encode(record)));
+    const publish = (_kind, record) =>
+      records.set(id, workloadsKind.decode(encodeWithin(workloadsKind, record, workloadsKind.maxBytes)));
     const context = { self: { id }, network, publish, clock, random: Math.random, scheduler, isIdle: () => true, log };
     return new ClusterWatcher(context, cluster, {
       subject: 'workloads',
       kind: workloadsKind,
       idleIntervalMs: 5_000,
       startReporter: (opened) => new WorkloadReporter(opened.watchWorkloads(), options),
-      recordOf: (common, reports) => ({
-        ...common,
-        isNotifying: true,
-        reports: reports.slice(0, countFitting(reports)),
-      }),
+      recordOf: (common, reports) => ({ ...common, isNotifying: true, reports }),
     });
   });
   const agreed = () =>

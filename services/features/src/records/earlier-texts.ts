@@ -13,6 +13,7 @@ import {
   obstacleTexts,
   onlyPodIsNotReady,
   scaledToZero,
+  unreachablePods,
 } from './kubernetes/report-texts.js';
 import type { Report } from './kubernetes/reports.js';
 
@@ -32,6 +33,11 @@ export function factsOfReport(report: Report): Omit<ReportFacts, 'change'> {
     ...(count !== undefined && { desiredPods: Number(count.replaceAll(/\D/g, '')) }),
     ...(reason.startsWith(keepsFailing) && { isRecurring: true }),
   };
+}
+
+/** Returns true if the kubelet of a silent machine still works. The record `machines` says so only in its `reason`. */
+export function hasUnreachablePods({ reason }: Pick<Report, 'reason'>): boolean {
+  return reason === unreachablePods;
 }
 
 /** Separates the mark `(last known)` from a reason. The mark has the same form in all releases. */

@@ -16,7 +16,7 @@ export interface LocalService {
   readonly wasStopped: boolean;
 }
 
-export const maxLocalServices = 16;
+const maxLocalServices = 16;
 
 export const localServicesKind: RecordKind<readonly LocalService[]> = {
   name: 'local-services',

@@ -6,7 +6,7 @@ import { type GraphPart, subjectId } from '../../core/causes/subject.js';
 import { isAbsence } from '../../core/finding-kinds.js';
 import { type FinderView, type FindingDraft, withClause, withText } from '../../core/finder.js';
 import { nodeConditionFindings } from './condition-findings.js';
-import { unreachablePods } from './report.js';
+import { hasUnreachablePods } from '../../records/earlier-texts.js';
 import { type ReportedMachine, reportedMachines } from '../../records/kubernetes/reported-machines.js';
 import { withQuietIf } from '../../core/quiet.js';
 
@@ -91,14 +91,15 @@ export function reviewAbsences(findings: readonly Finding[], view: FinderView, g
     if (isOfLink || (isOfRemoved && !finding.isCondition)) return [];
     const report = isAbsence(finding) ? reports.get(node) : undefined;
     if (report === undefined) return finding;
-    if (report.reason !== '') return withReason(finding, report.reason);
+    if (report.reason !== '') return withReason(finding, report);
     const isBeingDiagnosed = finding.cause === 'missing' && Math.abs(nowMs - report.sinceMs) < diagnosisMs;
     return withQuietIf(finding, { 'awaits-kubelet': isBeingDiagnosed });
   });
 }
 
-function withReason(finding: Finding, reason: string): Finding {
-  if (finding.cause !== 'missing' || reason !== unreachablePods) return withClause(finding, printable(reason));
+function withReason(finding: Finding, report: ReportedMachine): Finding {
+  const { reason } = report;
+  if (finding.cause !== 'missing' || !hasUnreachablePods(report)) return withClause(finding, printable(reason));
   const pluralPhrase = 'are up according to Kubernetes, but their pods are unreachable';
   const statement = {
     subject: finding.name,

@@ -7,6 +7,7 @@ import type { ClusterEviction, ClusterMachine, ClusterPod } from '../../platform
 import { machineFindings, reviewAbsences } from './findings.js';
 import { kubeletDiskReadings } from './kubelet-disk.js';
 import { type MachineReport, type MachinesRecord, machinesKind } from '../../records/kubernetes/machines-record.js';
+import { encodeWithin } from '../../records/shrinking.js';
 import { VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { watchMachines } from './watcher.js';
 
@@ -65,7 +66,7 @@ function addNodes(names: readonly string[], { scope = 'a', isIsolated = false } 
         statuses: () => [...nodes.values()].filter((node) => !isIsolated || node.id === id),
       },
       publish: (_kind: unknown, value: unknown) => {
-        const payload = machinesKind.encode(value as MachinesRecord);
+        const payload = encodeWithin(machinesKind, value as MachinesRecord, machinesKind.maxBytes);
         expect(payload.length).toBeLessThanOrEqual(machinesKind.maxBytes);
         records.set(id, machinesKind.decode(payload));
       },

@@ -5,7 +5,8 @@ import type { ClusterMachine, ClusterPod, ClusterSnapshot } from '../../platform
 import type { Diagnosis } from './inquiries.js';
 import { badConditionsOf } from './node-conditions.js';
 import type { MachineReport } from '../../records/kubernetes/machines-record.js';
-import { countFitting, keyOf } from '../../records/kubernetes/reports.js';
+import { unreachablePods } from '../../records/kubernetes/report-texts.js';
+import { keyOf } from '../../records/kubernetes/reports.js';
 import type { LabelledNode } from '../../core/cluster-watcher.js';
 
 export interface ReportInput {
@@ -38,7 +39,6 @@ const runningShare = 0.2;
 const evictionMs = 3_600_000;
 /** How long the end of a cordon is listed as a change. */
 const uncordonMs = 86_400_000;
-export const unreachablePods = 'up according to Kubernetes, but its pods are unreachable';
 const noCertificate = 'its pod gets no certificate from cert-manager';
 const readyPod = 'Kubernetes reports its pod as ready';
 const noPod = 'the DaemonSet has created no pod; its events say why';
@@ -79,18 +79,6 @@ export function reportMachines(input: ReportInput): MachineReport[] {
     return state === 'condition' ? 3 : 1;
   };
   return reports.sort((a, b) => rankOf(a) - rankOf(b) || (a.name < b.name ? -1 : 1));
-}
-
-/**
- * Truncates the list of machine reports to fit in one gossip record. If that cuts off machines whose problem has
- * outlasted its grace period, appends an entry "N more machines".
- */
-export function selectReports(reports: readonly MachineReport[]): MachineReport[] {
-  const count = countFitting(reports);
-  const omitted = reports.slice(count).filter(({ state, isOverdue }) => isOverdue && state !== 'condition');
-  const reason = 'not listed, and some may only be NotReady';
-  const rest = omitted.slice(0, 1).map((first) => ({ ...first, name: `${omitted.length} more machines`, reason }));
-  return [...reports.slice(0, count), ...rest.map((report): MachineReport => ({ ...report, state: 'no-node' }))];
 }
 
 /**

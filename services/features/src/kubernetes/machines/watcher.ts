@@ -10,7 +10,7 @@ import {
   type WatchRound,
 } from '../../core/cluster-watcher.js';
 import { Inquiries } from './inquiries.js';
-import { reportMachines, selectReports, silentPods } from './report.js';
+import { reportMachines, silentPods } from './report.js';
 
 type Context = WatcherContext & Pick<FeatureContext, 'retire'>;
 
@@ -31,7 +31,7 @@ export function watchMachines(
     kind: machinesKind,
     idleIntervalMs: 15_000,
     startReporter: (opened) => new MachineReporter(context, cluster, opened.watch({ evictions }), graceMs),
-    recordOf: (common, reports) => ({ ...common, machines: selectReports(reports) }),
+    recordOf: (common, reports) => ({ ...common, machines: reports }),
   });
 }
 

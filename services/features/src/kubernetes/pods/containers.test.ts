@@ -17,9 +17,12 @@ async function startMachine(version: 1 | 2, containers: 'show' | 'notify' = 'sho
   onTestFinished(() => tree.remove());
   const time = new VirtualTime(0);
   let record: ContainersRecord | null = null;
-  const setRestarts = (count: number): void => {
+  const setRestarts = (count: number, container = 'main'): void => {
     mkdirSync(`${tree.root}/var/log/containers`, { recursive: true });
-    symlinkSync(`/var/log/pods/shop_web_${uid}/main/${count}.log`, `${tree.root}/var/log/containers/web-${count}.log`);
+    symlinkSync(
+      `/var/log/pods/shop_web_${uid}/${container}/${count}.log`,
+      `${tree.root}/var/log/containers/${container}-${count}.log`,
+    );
   };
   const setThrottledPeriods = (count: number): void =>
     tree.write(
@@ -49,6 +52,19 @@ async function startMachine(version: 1 | 2, containers: 'show' | 'notify' = 'sho
   expect(scanAfter(0)).toEqual([]);
   return { setRestarts, setThrottledPeriods, scanAfter };
 }
+
+it('crashing containers fill the record, but leave room for a throttled container', async () => {
+  const { setRestarts, setThrottledPeriods, scanAfter } = await startMachine(2);
+  for (let round = 0; round <= 30; round++) {
+    for (let index = 0; index < 20; index++) setRestarts(round, `job${index}`);
+    setThrottledPeriods(300 * round);
+    scanAfter(30);
+  }
+  expect(scanAfter(0).sort()).toEqual([
+    expect.stringMatching(/and 1[23] more crash in a loop/),
+    expect.stringContaining('is throttled'),
+  ]);
+});
 
 it('a crash loop is shown from the third restart, through the longest back-off, and until the container stays up', async () => {
   const { setRestarts, scanAfter } = await startMachine(2);

@@ -10,9 +10,10 @@
  * By default these findings send no notification, because they usually concern the application's owner and not the
  * cluster's operator.
  */
+import { groupBy } from '@starling/contract';
 import type { Feature } from '../../core/feature.js';
 import { containerFindings, reviewLimitKills } from './findings.js';
-import { type ContainerProblem, containersKind, maxContainerProblems } from './record.js';
+import { type ContainerProblem, containersKind } from './record.js';
 import { RestartTracker } from './restarts.js';
 import { containerSettings } from '../../platform/kubernetes/settings.js';
 import { ThrottlingTracker } from './throttling.js';
@@ -30,16 +31,12 @@ export const containersFeature: Feature<typeof containerSettings> = {
     const scan = (): void => {
       const { monotonicMs, wallMs } = clock.now();
       const problemsOf = (fault: ContainerProblem['fault'], names: readonly string[]): ContainerProblem[] =>
-        machine.reads.limit(
-          `further containers that ${fault === 'throttled' ? 'are throttled' : 'crash'}`,
-          [...new Set(names)]
-            .map((name) => {
-              const known = previous.find((problem) => problem.fault === fault && problem.name === name);
-              return known ?? { fault, name, sinceMs: Math.round(wallMs) };
-            })
-            .sort((a, b) => a.sinceMs - b.sinceMs || (a.name < b.name ? -1 : 1)),
-          maxContainerProblems / 2,
-        );
+        [...new Set(names)]
+          .map((name) => {
+            const known = previous.find((problem) => problem.fault === fault && problem.name === name);
+            return known ?? { fault, name, sinceMs: Math.round(wallMs) };
+          })
+          .sort((a, b) => a.sinceMs - b.sinceMs || (a.name < b.name ? -1 : 1));
       const workloads = machine.inventory().workloads();
       if (workloads === null) return;
       const problems = machine.reads.attempt('crashing and throttled containers', () => [
@@ -48,10 +45,17 @@ export const containersFeature: Feature<typeof containerSettings> = {
       ]);
       if (problems === null) return;
       previous = problems;
-      publish(containersKind, { isNotifying: containers === 'notify', problems });
+      publish(containersKind, { isNotifying: containers === 'notify', problems: alternating(problems) });
     };
     scheduler.after(0, scan);
     scheduler.every(scanIntervalMs, scan);
     return presenting;
   },
 };
+
+/** Lists the oldest problem of each fault first, then the second oldest, so that a cut record keeps both findings. */
+function alternating(problems: readonly ContainerProblem[]): ContainerProblem[] {
+  const byFault = groupBy(problems, ({ fault }) => fault);
+  const ranked = [...byFault.values()].flatMap((ofFault) => ofFault.map((problem, rank) => ({ problem, rank })));
+  return ranked.sort((a, b) => a.rank - b.rank).map(({ problem }) => problem);
+}

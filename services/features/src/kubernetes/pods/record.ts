@@ -16,14 +16,11 @@ export interface ContainerProblem {
 export interface ContainersRecord {
   /** Whether the findings about the containers of this machine cause notifications. */
   readonly isNotifying: boolean;
-  /**
-   * The containers that crash or are CPU-throttled. Each of the two groups is sorted by the start of the problem,
-   * oldest first.
-   */
+  /** The containers that crash or are CPU-throttled. The problems with the same fault are listed oldest first. */
   readonly problems: readonly ContainerProblem[];
 }
 
-export const maxContainerProblems = 16;
+const maxContainerProblems = 16;
 
 const problemField = field.object<ContainerProblem>({
   fault: field.oneOf(containerFaults),

@@ -4,6 +4,7 @@
 import { Reader, Writer } from '@starling/gossip/format';
 import {
   maxRecordBytes,
+  maxReports,
   type Report,
   reportField,
   scopeField,
@@ -52,11 +53,28 @@ function decode(payload: Uint8Array): MachinesRecord | null {
   return reader.failed ? null : { scope, machines, ...(isStarting && { isStarting }) };
 }
 
+/** Keeps the first reports. If that cuts off machines whose problem is overdue, the last report is "N more machines". */
+function keepReports(record: MachinesRecord, count: number): MachinesRecord {
+  const kept = record.machines.slice(0, Math.min(count, maxReports));
+  const overdueFrom = (index: number): MachineReport[] =>
+    record.machines.slice(index).filter(({ state, isOverdue }) => isOverdue && state !== 'condition');
+  const [first] = overdueFrom(kept.length);
+  if (first === undefined || kept.length === 0) return { ...record, machines: kept };
+  const name = `${overdueFrom(kept.length - 1).length} more machines`;
+  const reason = 'not listed, and some may only be NotReady';
+  return { ...record, machines: [...kept.slice(0, -1), { ...first, name, state: 'no-node', reason }] };
+}
+
 export const machinesKind: WatcherKind<MachinesRecord, MachineState> = {
   name: 'machines',
   number: 30,
   priority: 'essential',
   isPublishedAtStart: true,
+  shrinks: {
+    what: 'the states of some Kubernetes machines',
+    count: ({ machines }) => machines.length,
+    keep: keepReports,
+  },
   summary: 'The DaemonSet of the node and, from a few nodes, the machines that are being removed or are not well.',
   maxBytes: maxRecordBytes,
   examples: [

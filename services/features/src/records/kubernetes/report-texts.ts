@@ -16,6 +16,7 @@ export const lastKnownMark = ' (last known)';
 export const keepsFailing = 'its pods keep failing';
 export const onlyPodIsNotReady = 'its only pod is not ready';
 export const scaledToZero = 'was scaled to zero';
+export const unreachablePods = 'up according to Kubernetes, but its pods are unreachable';
 export const deletedText = 'it was deleted';
 
 export const obstacleTexts: Readonly<Record<ReportedObstacle, string>> = {

@@ -1,8 +1,7 @@
 /** The form of the records in which the few watchers of the Kubernetes API tell all nodes what they see (PROTOCOL 4.17). */
-import { Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../record-kind.js';
 import { type Field, field } from '../fields.js';
-import { type ReportFacts, reportFactsField } from './report-facts.js';
+import type { ReportFacts } from './report-facts.js';
 import { maxReasonBytes } from './report-texts.js';
 
 export interface Report<State extends string = string> {
@@ -61,20 +60,4 @@ export function reportField<State extends string>(states: readonly State[]): Fie
     sinceMs: field.time,
     reason: field.text(maxReasonBytes),
   });
-}
-
-/**
- * Returns how many reports, from the start of the list, fit in a record. Room is left for an "and N more" entry.
- */
-export function countFitting(reports: readonly Report[]): number {
-  let freeBytes = maxRecordBytes - 200;
-  const first = reports.slice(0, maxReports - 1);
-  const excess = first.findIndex((report) => {
-    const writer = new Writer();
-    reportField([report.state]).write(writer, report);
-    // The facts follow the index of their report, which takes at most two bytes.
-    if (report.facts !== undefined) reportFactsField.write(writer.varint(maxReports), report.facts);
-    return (freeBytes -= writer.finish().length) < 0;
-  });
-  return excess < 0 ? first.length : excess;
 }

@@ -4,7 +4,7 @@
  */
 import type { FeatureContext } from '../../core/feature.js';
 import { noteBlindSpot } from '../../core/blind-spots.js';
-import { type LocalService, localServicesKind, maxLocalServices } from '../../records/local-services.js';
+import { type LocalService, localServicesKind } from '../../records/local-services.js';
 import { endingOfUnit } from '../../platform/machine/endings.js';
 import { ifUnread, scanIntervalMs } from '../../platform/machine/index.js';
 import { publicUnitName } from '../../platform/machine/unit-names.js';
@@ -64,8 +64,7 @@ export class LocalServices {
     }
     for (const [unit, { seenAtMs }] of this.#known)
       if (nowMs - seenAtMs > edgeLimits.maxKeptMs) this.#known.delete(unit);
-    const overflow = this.#known.size > maxLocalServices ? `more than ${maxLocalServices} services have one` : null;
-    noteBlindSpot(context, 'Unix sockets', sockets.ok ? overflow : sockets.reason);
+    noteBlindSpot(context, 'Unix sockets', sockets.ok ? null : sockets.reason);
     this.#services = await this.#withEndings(nowMs);
     context.publish(localServicesKind, this.#services, { isUrgent: true });
   }
@@ -78,7 +77,7 @@ export class LocalServices {
   /** systemd is asked once for each service that has lost its socket. The finding `unit-failed` reports a failure. */
   async #withEndings(nowMs: number): Promise<LocalService[]> {
     const { machine, clock } = this.#context;
-    const listed = [...this.#known].sort(([, a], [, b]) => b.seenAtMs - a.seenAtMs).slice(0, maxLocalServices);
+    const listed = [...this.#known].sort(([, a], [, b]) => b.seenAtMs - a.seenAtMs);
     const running = listed.some(([, { seenAtMs }]) => seenAtMs < nowMs) ? machine.systemd.invocations() : undefined;
     const isGone = (unit: string): boolean => this.#known.get(unit)?.seenAtMs !== nowMs && running?.has(unit) === false;
     const gone = listed.flatMap(([unit, { ports }]) => (ports.length === 0 && isGone(unit) ? unit : []));
