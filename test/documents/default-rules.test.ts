@@ -54,7 +54,7 @@ beforeAll(async () => {
 
   const kills = new KillLog();
   kills.add([{ victim: null, count: 1, isAtLimit: true, isCertain: false }], 1);
-  const units = new FailedUnits({ error: '', lacksBus: false });
+  const units = new FailedUnits({ error: '', isTimeout: false, lacksBus: false });
   units.update(new Map(['backup.service', 'apt-daily.service'].map((unit) => [unit, { ActiveState: 'failed' }])));
   measured.push(
     ...kills.readings(0, () => false),

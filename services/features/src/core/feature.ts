@@ -255,6 +255,8 @@ export interface Reading {
   readonly value: number | undefined;
   /** The error text if this series' source has failed. The condition `source-failed` shows the text. */
   readonly reason?: string | undefined;
+  /** True if the source or the measured object has not answered in time. Such a fault can be the effect of an overload. */
+  readonly isTimeout?: boolean | undefined;
   /** What the statement of a default rule needs beyond the placeholders of the rule's text (`says` in finding-kind.ts). */
   readonly facts?: NamedFacts | undefined;
   /** The sources of this series, such as `file backup.prom`, written as the source's kind followed by its name. */

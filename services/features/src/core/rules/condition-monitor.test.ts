@@ -51,6 +51,19 @@ class Rig {
   #count = 0;
 }
 
+it.each([true, false])('a condition is a timeout if its reading says so (%s), whatever its words are', (isTimeout) => {
+  const rig = new Rig();
+  const metric = gauge('starling.source.failed', { kind: 'exporter', source: 'db' });
+  const reading = { metric, value: 1, reason: isTimeout ? 'it is late' : 'it does not answer in English', isTimeout };
+  const changes = Array.from({ length: 300 }, () => {
+    rig.nowMs += 1_000;
+    return rig.monitor.update([reading], false, rig.now);
+  });
+  expect(changes.flatMap((change) => change?.begun ?? []).map((begun) => begun.isTimeout === true)).toEqual([
+    isTimeout,
+  ]);
+});
+
 it('judges the slow readings of a large network, which are up to 100 s apart', () => {
   const rig = new Rig();
   const metric = gauge('hw.temperature', { 'hw.name': 'coretemp' });

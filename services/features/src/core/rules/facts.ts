@@ -45,8 +45,3 @@ export function factsOf(conditions: readonly Condition[]): ConditionFacts[] {
     return { id: publishedId(id), isTimeout, culprit, ...(named.length > 0 && { named }) };
   });
 }
-
-/** Returns true for the reasons with which collectors, mounts, exporters and programs time out. */
-export function isTimeout(reason: string): boolean {
-  return /no answer within|does not answer|took more than/.test(reason);
-}

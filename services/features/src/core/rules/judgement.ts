@@ -3,12 +3,14 @@ import { formatMetric, formatSpan, formatTimestamp, unixSecondsOf } from '@starl
 import { metricId, type MetricDefinition, type Now } from '@starling/gossip';
 import { ClockSteps } from '../../platform/clock-steps.js';
 import { kindOf } from '../finding-kinds.js';
-import { isTimeout } from './facts.js';
+import type { Reading } from '../feature.js';
 import { Latch } from './latch.js';
 import type { Condition, NamedFacts } from './record.js';
 import type { Measure, Rule } from './rules.js';
 import { attributeOf } from './selection.js';
 import { TimeWindow } from './time-window.js';
+
+type ReadingDetails = Pick<Reading, 'reason' | 'facts' | 'isTimeout'>;
 
 /** The state that a rule evaluation needs in order to continue after a restart, or after the rule was edited. */
 export interface JudgementState {
@@ -94,7 +96,7 @@ export class Judgement {
     this.#measured = null;
   }
 
-  add(value: number, reason: string | undefined, now: Now, facts?: NamedFacts): void {
+  add(value: number, details: ReadingDetails, now: Now): void {
     // When this machine's clock jumps, shift the condition's start time by the same amount, so that the condition's age stays
     // correct.
     if (this.#condition !== null && this.#clockSteps !== null) {
@@ -107,7 +109,7 @@ export class Judgement {
     // The result is NaN if one sum overflows to +Infinity and another to -Infinity. Treat NaN as a missing value, so
     // that it cannot resolve a condition.
     this.#measured = Number.isNaN(measured) ? null : measured;
-    if (this.#measured !== null) this.#judge(this.#measured, reason, now, facts);
+    if (this.#measured !== null) this.#judge(this.#measured, details, now);
   }
 
   get #measure(): Measure {
@@ -147,7 +149,7 @@ export class Judgement {
     return rounded(measure === 'rate' ? window.rate : window.newest + window.trend * daySeconds);
   }
 
-  #judge(value: number, reason: string | undefined, { monotonicMs, wallMs }: Now, facts?: NamedFacts): void {
+  #judge(value: number, { reason, facts, isTimeout }: ReadingDetails, { monotonicMs, wallMs }: Now): void {
     const { above, below, critical, keepSeconds } = this.#rule;
     const threshold = above ?? below ?? 0;
     const excessOver = (limit: number): number => (above === undefined ? limit - value : value - limit);
@@ -176,7 +178,7 @@ export class Judgement {
       threshold: isCritical ? critical : threshold,
       text: text || metricId(this.metric),
       ...(hasDefaultText && values !== null && { facts: { ...values, ...facts } }),
-      ...(isTimeout(reason ?? '') && { isTimeout: true }),
+      ...(isTimeout === true && { isTimeout }),
     };
   }
 

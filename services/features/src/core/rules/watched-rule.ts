@@ -190,7 +190,7 @@ export class WatchedRule {
     { now, failedSources }: UpdateContext,
   ): void {
     for (const reading of readingsOf(rule.metric)) {
-      const { metric, value, reason, facts, sources, identity } = reading;
+      const { metric, value, sources, identity } = reading;
       if (!selects(rule, metric)) continue;
       const id = metricId(metric);
       if (seen.has(id) || this.#awaitsOtherSource(id, reading, failedSources)) continue;
@@ -201,7 +201,7 @@ export class WatchedRule {
       const isSame = known?.metric.type === metric.type && known.metric.unit === metric.unit;
       const judgement = isSame ? known : new Judgement(this.name, rule, metric, known?.state);
       const hasValue = value !== undefined && Number.isFinite(value);
-      if (hasValue) judgement.add(value, reason, now, facts);
+      if (hasValue) judgement.add(value, reading, now);
       if (hasValue || known === undefined)
         this.#series.set(id, {
           judgement,

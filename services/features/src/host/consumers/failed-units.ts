@@ -20,14 +20,14 @@ export const failedUnitMetric = 'starling.systemd.unit_failed';
 const sources = ['collector systemd'];
 
 export class FailedUnits {
-  readonly #systemd: Pick<Systemd, 'error' | 'lacksBus'>;
+  readonly #systemd: Pick<Systemd, 'error' | 'isTimeout' | 'lacksBus'>;
   /** The failed units by their public names. */
   #units: ReadonlyMap<string, UnitProperties> = new Map();
   #minorUnits: readonly string[] = [];
   #failures = 0;
   #hasAnswered = false;
 
-  constructor(systemd: Pick<Systemd, 'error' | 'lacksBus'>) {
+  constructor(systemd: Pick<Systemd, 'error' | 'isTimeout' | 'lacksBus'>) {
     this.#systemd = systemd;
   }
 
@@ -75,7 +75,8 @@ export class FailedUnits {
     // once: an empty list of failed units would wrongly resolve their alerts.
     if (this.#failures <= (this.#hasAnswered ? toleratedFailures : 0)) return failed;
     const source = gauge('starling.source.failed', { kind: 'collector', source: 'systemd' });
-    return [...failed, { metric: source, value: 1, reason: this.#systemd.error }];
+    const { error: reason, isTimeout } = this.#systemd;
+    return [...failed, { metric: source, value: 1, reason, ...(isTimeout && { isTimeout }) }];
   }
 }
 

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { refusedReason } from '../../platform/probes/dns.js';
 import { parseState } from '../../core/state.js';
 import { choose } from './handlers.js';
 import { defaultRoute, MadeUpMachine } from './machine.fixture.js';
@@ -140,7 +139,7 @@ describe('the network of a machine', () => {
     expect(machine.monitor.list().filter(({ kind }) => kind === 'dns')).toMatchObject([{ state: 'missing' }]);
   });
 
-  const refused = { ok: false, isAnswered: false, reason: refusedReason } as const;
+  const refused = { ok: false, isAnswered: false, isRefused: true, reason: 'query refused (REFUSED)' } as const;
 
   it('loses the resolver of a closed network, which has always refused public names', async () => {
     const machine = await start((first) => (first.dns = refused));
@@ -161,7 +160,7 @@ describe('the network of a machine', () => {
     await machine.run(7_200);
     expect(machine.monitor.list().filter(({ kind }) => kind === 'dns')).toMatchObject([{ name: 'resolvers' }]);
     machine.dns = refused;
-    expect(await machine.run(160)).toEqual([`DNS has stopped working: ${refusedReason}`]);
+    expect(await machine.run(160)).toEqual([`DNS has stopped working: ${refused.reason}`]);
   });
 
   it('loses its resolver, which was asked once a minute', async () => {

@@ -262,7 +262,14 @@ export class ExpectationMonitor {
     const reason = owner === '' ? problem : `(${owner}) ${problem}`;
     const reading = { metric, value: 1, reason };
     if (kind !== 'port') return reading;
-    if (state === 'failing') return { ...reading, facts: { fault, ...factsOfPortFault(fault) } };
+    if (state === 'failing') {
+      const facts = factsOfPortFault(fault);
+      return {
+        ...reading,
+        facts: { fault, ...facts },
+        ...(facts['portFault'] === 'unanswered' && { isTimeout: true }),
+      };
+    }
     return observer?.isEndingUnknown?.(name) === true ? { ...reading, facts: { ending: 'unknown' } } : reading;
   }
 }

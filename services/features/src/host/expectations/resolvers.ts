@@ -5,7 +5,7 @@
 import type { FeatureContext } from '../../core/feature.js';
 import { scanJitterMs } from '../../platform/machine/machine.js';
 import { ifUnread } from '../../platform/machine/errors.js';
-import { type DnsResult, dnsRetryMs, refusedReason } from '../../platform/probes/dns.js';
+import { type DnsResult, dnsRetryMs } from '../../platform/probes/dns.js';
 import { parseResolvConf } from '../../platform/probes/resolv-conf.js';
 import type { Task } from '../../platform/scheduler.js';
 import { Sustained } from '../../platform/sustained.js';
@@ -41,6 +41,8 @@ interface Answer {
   readonly reach: 'public' | 'internal' | 'none';
   /** Why the first name failed; empty if the name was resolved. */
   readonly reason: string;
+  /** True if a name server has refused the first name. */
+  readonly isRefused?: boolean;
   /** True if the name server that answered needed the repetition of the query. */
   readonly isLate?: boolean;
 }
@@ -69,10 +71,9 @@ export class ResolverObserver implements Observer {
     if (nowMs + scanJitterMs < this.#nextProbeMs) return null;
     this.#expectsPublicNames = known.some(({ name, state }) => name === 'resolvers' && state === 'working');
     const isResolvingExpected = known.some(({ name, state }) => name === 'resolvers' && state !== 'new');
-    const { reach, reason } = await this.#probe();
+    const { reach, isRefused = false } = await this.#probe();
     const sighting = (name: string, neededMs: number): Sighting => ({ name, earnMs: neededMs, fault: null });
-    const isInternal =
-      !isResolvingExpected && (reach === 'internal' || (reach === 'none' && reason.includes(refusedReason)));
+    const isInternal = !isResolvingExpected && (reach === 'internal' || (reach === 'none' && isRefused));
     const isRetry = reach !== 'public' && !isInternal && known.length > 0;
     this.#nextProbeMs = nowMs + (isRetry ? retryIntervalMs : probeIntervalMs);
     if (isInternal) return [sighting(internalResolvers, earnMs.managed)];
@@ -146,16 +147,20 @@ export class ResolverObserver implements Observer {
     const isSwapped = clock.now().monotonicMs < this.#prefersSecondNameUntilMs;
     const [name = '', otherName = ''] = isSwapped ? [...publicNames].reverse() : publicNames;
     const reasons = new Set<string>();
+    let refusals = 0;
     for (const server of servers) {
       const startMs = clock.now().monotonicMs;
       const result = await probes.queryDns({ name, servers: [server] });
       if (result.ok || result.isAnswered)
         return { reach: 'public', reason: '', isLate: clock.now().monotonicMs - startMs >= dnsRetryMs };
       reasons.add(result.reason);
+      refusals += Number(result.isRefused === true);
     }
     // Do not name the servers in the error, because addresses must not be revealed to other nodes.
     const reason = reasons.size === 0 ? '/etc/resolv.conf lists no name server' : [...reasons].join(', ');
-    if (reason === refusedReason && !this.#expectsPublicNames) return { reach: 'none', reason };
+    const isRefused = refusals > 0;
+    if (isRefused && refusals === servers.length && !this.#expectsPublicNames)
+      return { reach: 'none', reason, isRefused };
     const isResolved = async (wanted: string | undefined): Promise<boolean> => {
       const queries =
         wanted === undefined ? [] : servers.map((server) => probes.queryDns({ name: wanted, servers: [server] }));
@@ -163,6 +168,6 @@ export class ResolverObserver implements Observer {
     };
     const [isPublic, isInternal] = await Promise.all([isResolved(otherName), isResolved(searchDomains[0])]);
     if (isPublic) this.#prefersSecondNameUntilMs = isSwapped ? 0 : clock.now().monotonicMs + secondNameMs;
-    return { reach: isPublic ? 'public' : isInternal ? 'internal' : 'none', reason };
+    return { reach: isPublic ? 'public' : isInternal ? 'internal' : 'none', reason, isRefused };
   }
 }

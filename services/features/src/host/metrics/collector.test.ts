@@ -83,8 +83,11 @@ it('a collector that hangs delays one reading, is not started again, and fails a
   expect(valuesOf(await first)).toMatchObject({ b: 1 });
   await vi.advanceTimersByTimeAsync(7_800);
   expect(valuesOf(await telemetry.readSlow())).toMatchObject({ b: 1 });
-  expect(telemetry.sources()[0]).toMatchObject({ state: 'failed', reason: 'no answer within 10 s' });
+  expect(telemetry.sources()[0]).toMatchObject({ state: 'failed', reason: 'no answer within 10 s', isTimeout: true });
   expect(hang).toHaveBeenCalledOnce();
+  await telemetry.readSlow();
+  const timeouts = (await telemetry.readSlow()).filter(({ isTimeout }) => isTimeout);
+  expect(valuesOf(timeouts)).toEqual({ [failed('a')]: 1 });
 });
 
 it('a collector that answers late has its values in the next reading', async () => {

@@ -90,6 +90,7 @@ export class CollectorRunner {
     this.#accept({
       state: 'failed',
       reason: `it took more than ${fastLimits.deadlineMs / 1_000} s, ${fastLimits.overruns} times in a row`,
+      isTimeout: true,
       durationMs,
     });
   }
@@ -118,10 +119,10 @@ export class CollectorRunner {
   }
 
   reports(): readonly SourceReport[] {
-    const { state, reason, durationMs } = this.#outcome;
+    const { state, reason, isTimeout, durationMs } = this.#outcome;
     const parts = this.#collected.flatMap((one) => (isMeasurement(one) ? [] : [one]));
     return [
-      { kind: 'collector', name: this.collector.name, state, reason, durationMs },
+      { kind: 'collector', name: this.collector.name, state, reason, isTimeout, durationMs },
       ...(state === 'ok' ? parts : parts.map((part) => ({ ...part, state: 'pending' as const }))),
     ];
   }

@@ -7,7 +7,7 @@ import { type Outcome, outcomeOfError, Poller, type TimeLimits } from './source.
 const mountLimits: TimeLimits = { waitMs: 1_000, deadlineMs: 10_000 };
 /** Bounds the processes that wait for single mounts. */
 const maxWaiting = 64;
-const noAnswer = { state: 'failed', reason: 'it does not answer' } as const;
+const noAnswer = { state: 'failed', reason: 'it does not answer', isTimeout: true } as const;
 
 /** Asks all mounts with one request. If that takes long, it asks each alone, until the mount answers in time again. */
 export class MountProber {
@@ -78,7 +78,7 @@ export class MountProber {
     const outcome = await poller.poll(this.#closing);
     const { state, durationMs = Number.POSITIVE_INFINITY } = outcome;
     if (!poller.isRunning && durationMs < this.#limits.waitMs) this.#suspects.delete(mountpoint);
-    const isSilent = state === 'pending' || outcome.reason?.startsWith('no answer') === true;
+    const isSilent = state === 'pending' || outcome.isTimeout === true;
     return isSilent ? noAnswer : outcome;
   }
 }

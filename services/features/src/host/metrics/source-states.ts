@@ -59,9 +59,9 @@ export class SourceStates {
       return { metric, rank } as const;
     };
     return [...this.#tracked.values()].flatMap((tracked): readonly RankedReading[] => {
-      const { kind, state, reason = '' } = tracked.report;
+      const { kind, state, reason = '', isTimeout } = tracked.report;
       const { failed, metrics } = tracked;
-      const cause = state === 'failed' ? { reason: shorten(reason, maxReasonBytes) } : {};
+      const cause = state === 'failed' ? { reason: shorten(reason, maxReasonBytes), isTimeout } : {};
       const isAgePublished = failed === 1 || kind === 'file';
       return [
         { ...reading(metrics.failed, failed === 1), value: failed, ...cause },

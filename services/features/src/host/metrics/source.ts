@@ -1,5 +1,5 @@
 /** A source is whatever yields values and can fail by itself: a collector, a mount, a sensor, a text file, an exporter. */
-import { type Machine, reasonOf, Unmeasurable } from '../../platform/machine/index.js';
+import { type Machine, NoAnswerError, reasonOf, Unmeasurable } from '../../platform/machine/index.js';
 import { withDeadline } from '../../platform/scheduler.js';
 
 export type SourceKind = 'collector' | 'mount' | 'sensor' | 'directory' | 'file' | 'exporter' | 'selection';
@@ -12,20 +12,29 @@ export interface SourceReport {
   readonly state: 'ok' | 'failed' | 'unmeasured' | 'pending';
   /** For people, with `failed` and `unmeasured`: a clause such as `it is empty`. */
   readonly reason?: string | undefined;
+  /** True if the source has failed because it has not answered in time. */
+  readonly isTimeout?: boolean | undefined;
   readonly durationMs?: number | undefined;
   /** When a file was written, by the wall clock. */
   readonly modifiedAtMs?: number | undefined;
 }
 
 export type Outcome<T> =
-  | { readonly state: 'ok'; readonly value: T; readonly reason?: undefined; readonly durationMs: number }
-  | (Pick<SourceReport, 'reason' | 'durationMs'> & {
+  | {
+      readonly state: 'ok';
+      readonly value: T;
+      readonly reason?: undefined;
+      readonly isTimeout?: undefined;
+      readonly durationMs: number;
+    }
+  | (Pick<SourceReport, 'reason' | 'isTimeout' | 'durationMs'> & {
       readonly state: 'failed' | 'unmeasured' | 'pending';
       readonly value?: undefined;
     });
 
 export function outcomeOfError(error: unknown, durationMs: number): Outcome<never> {
-  return { state: error instanceof Unmeasurable ? 'unmeasured' : 'failed', reason: reasonOf(error), durationMs };
+  const state = error instanceof Unmeasurable ? 'unmeasured' : 'failed';
+  return { state, reason: reasonOf(error), ...(error instanceof NoAnswerError && { isTimeout: true }), durationMs };
 }
 
 export type Timing = Pick<Machine, 'clock' | 'scheduler'>;
@@ -72,7 +81,7 @@ export class Poller<T> {
     const attempt = new AbortController();
     const deadline = scheduler.after(deadlineMs, () => {
       const reason = `no answer within ${deadlineMs / 1_000} s`;
-      this.#outcome = { state: 'failed', reason, durationMs: clock.now().monotonicMs - startMs };
+      this.#outcome = { state: 'failed', reason, isTimeout: true, durationMs: clock.now().monotonicMs - startMs };
       attempt.abort();
     });
     const running = runningUntil(closing).add(attempt);

@@ -177,7 +177,8 @@ function addSource(
   }
   const report = { kind, name, durationMs: outcome.durationMs, modifiedAtMs: outcome.value?.modifiedAtMs };
   if (outcome.state === 'pending') return { series, report: { ...report, state: 'pending' } };
-  if (reason !== undefined) return { series, report: { ...report, state: 'failed', reason } };
+  if (reason !== undefined)
+    return { series, report: { ...report, state: 'failed', reason, isTimeout: outcome.isTimeout } };
   // A program may create a metric only with its first event, so this is no failure.
   if (kind === 'exporter' && series.size === 0)
     return { series, report: { ...report, state: 'unmeasured', reason: 'it has none of the selected metrics' } };

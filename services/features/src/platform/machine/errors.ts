@@ -4,6 +4,9 @@ import { getSystemErrorMap } from 'node:util';
 /** Thrown for what this machine does not have or does not allow. The message is the reason. */
 export class Unmeasurable extends Error {}
 
+/** A program or a file system has not answered in time. */
+export class NoAnswerError extends Error {}
+
 /** The kernel has no such interface, the device or process is gone, or this user has no permission. */
 const codesOfAbsence = new Set(['ENOENT', 'ENOTDIR', 'ENODEV', 'ENOTSUP', 'EINVAL', 'ESRCH', 'EACCES', 'EPERM']);
 

@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync, type StatsFs, statfsSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
-import { reasonOf, Unmeasurable } from './errors.js';
+import { NoAnswerError, reasonOf, Unmeasurable } from './errors.js';
 import type { SpaceAnswer } from './host.js';
 import { type Mount, parseMounts } from './mount-table.js';
 
@@ -140,7 +140,7 @@ function askOne(path: string): Promise<SpaceAnswer> {
 
 /** Asks in this process for the space of the file system of a directory or a file. */
 export async function askPath(path: string): Promise<SpaceAnswer> {
-  if (waitingPaths.has(path)) return new Error('it does not answer');
+  if (waitingPaths.has(path)) return new NoAnswerError('it does not answer');
   if (waitingPaths.size >= 2) return new Error('other mounts do not answer, and the program stat cannot be started');
   waitingPaths.add(path);
   try {

@@ -8,6 +8,7 @@ import * as os from 'node:os';
 import { join, relative } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { loadTextFile } from '@starling/runtime';
+import { NoAnswerError } from './errors.js';
 import type { Host, PathStatus, ReadOptions } from './host.js';
 import { askMounts, programEnvironment } from './statfs.js';
 
@@ -90,7 +91,7 @@ async function openFile(path: string, trustedFolder?: string): Promise<fs.promis
 
 function run(program: string, args: readonly string[], keptBytes?: number): Promise<string> {
   return new Promise((resolve, reject) => {
-    const timeout = new Error(`${program} gave no answer within ${programTimeoutMs / 1_000} s`);
+    const timeout = new NoAnswerError(`${program} gave no answer within ${programTimeoutMs / 1_000} s`);
     const deadline = setTimeout(() => reject(timeout), programDeadlineMs).unref();
     const options = { env: programEnvironment(), timeout: programTimeoutMs, maxBuffer: keptBytes ?? maxBytes };
     execFile(program, args, options, (error, output, errors) => {

@@ -1,5 +1,5 @@
 /** Asks systemd about its units. `systemctl` needs no privileges for that. */
-import { isAbsence, orUnknown, reasonOf } from './errors.js';
+import { isAbsence, NoAnswerError, orUnknown, reasonOf } from './errors.js';
 import type { Files } from './files.js';
 
 const properties = [
@@ -45,6 +45,7 @@ export class Systemd {
   readonly #listeners: ((units: Units | null) => void)[] = [];
   #hasAnswered = false;
   #error = '';
+  #isTimeout = false;
   #hasJustFailed = false;
   #endedCount = 0;
   #ended: { readonly units: Units; readonly changedAtMs: number | null; readonly atMs: number } | null = null;
@@ -61,6 +62,11 @@ export class Systemd {
   /** Why systemd gave no answer the last time that it gave none. */
   get error(): string {
     return this.#error;
+  }
+
+  /** True if `error` is a timeout. */
+  get isTimeout(): boolean {
+    return this.#isTimeout;
   }
 
   /** True if the machine has no D-Bus, which `systemctl` needs unless it runs as root. All answers are then empty. */
@@ -185,6 +191,7 @@ export class Systemd {
       return output;
     } catch (error) {
       this.#error = reasonOf(error);
+      this.#isTimeout = error instanceof NoAnswerError;
       this.#hasJustFailed = true;
       return isAbsence(error) || this.lacksBus ? '' : null;
     }

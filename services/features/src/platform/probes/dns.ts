@@ -12,18 +12,14 @@ export interface DnsQuery {
 
 /**
  * The result of a DNS query. `isAnswered` is true if the server replied "no such name", which shows that the server
- * works.
+ * works. `isRefused` is true for the reply REFUSED, which a working server gives if it resolves only internal names.
  */
 export type DnsResult =
-  { readonly ok: true } | { readonly ok: false; readonly isAnswered: boolean; readonly reason: string };
+  | { readonly ok: true }
+  | { readonly ok: false; readonly isAnswered: boolean; readonly isRefused?: boolean; readonly reason: string };
 
 /** A query is repeated once, after this time. */
 export const dnsRetryMs = 2_000;
-
-/**
- * The error text for the DNS reply REFUSED. A working DNS server gives this reply if it resolves only internal names.
- */
-export const refusedReason = 'query refused (REFUSED)';
 
 const reasons: Readonly<Record<string, string>> = {
   ENOTFOUND: 'the name does not exist',
@@ -31,7 +27,7 @@ const reasons: Readonly<Record<string, string>> = {
   ETIMEOUT: 'no answer',
   ECONNREFUSED: 'connection refused or no route',
   ESERVFAIL: 'server failure (SERVFAIL)',
-  EREFUSED: refusedReason,
+  EREFUSED: 'query refused (REFUSED)',
 };
 
 /**
@@ -50,7 +46,8 @@ export async function queryDns({ name, servers }: DnsQuery): Promise<DnsResult> 
     return { ok: true };
   } catch (error) {
     const code = codeOf(error);
-    return { ok: false, isAnswered: code === 'ENOTFOUND' || code === 'ENODATA', reason: reasons[code] ?? code };
+    const isAnswered = code === 'ENOTFOUND' || code === 'ENODATA';
+    return { ok: false, isAnswered, ...(code === 'EREFUSED' && { isRefused: true }), reason: reasons[code] ?? code };
   }
 }
 

@@ -39,7 +39,8 @@ export function adaptToEntrance(
     const { declaredBy } = own ?? entrance.facts;
     const evidence = { ...draft.evidence, declaredBy, ...(formerNames !== '' && { formerNames }) };
     // A message begins with the machine, whose name is often part of the entrance's name too.
-    const text = own !== undefined && draft.text.startsWith(entrance.name) ? `the site ${draft.text}` : draft.text;
+    const beginsWithName = draft.cause !== 'check-unknown' && draft.cause !== 'check-certificate-expiring';
+    const text = own !== undefined && beginsWithName ? `the site ${draft.text}` : draft.text;
     const adapted = withQuietIf(
       { ...draft, text, evidence },
       {

@@ -145,7 +145,7 @@ it('any number of mounts that hang stop no other, and each is asked once at a ti
     void prober.probe(fileSystems).then((result) => (outcomes = result));
     while (outcomes === undefined) await vi.advanceTimersByTimeAsync(100);
     expect(outcomes.get('/data')).toMatchObject({ state: 'ok', value: space });
-    expect(outcomes.get('/share0')).toEqual({ state: 'failed', reason: 'it does not answer' });
+    expect(outcomes.get('/share0')).toEqual({ state: 'failed', reason: 'it does not answer', isTimeout: true });
     expect(outcomes.get('/share99')?.reason).toContain('64 other mounts do not answer');
   }
   expect(waiting).toBe(1 + 64);

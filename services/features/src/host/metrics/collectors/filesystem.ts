@@ -100,8 +100,8 @@ function withIdentity(measurements: Measurement[], { volume }: Answer): Measurem
 }
 
 function reportOf({ kind, mount, name, outcome }: Answer, canFillUp: boolean): SourceReport[] {
-  const { state, reason, durationMs } = outcome;
-  const report = { kind: 'mount', name, state, reason, durationMs } as const;
+  const { state, reason, isTimeout, durationMs } = outcome;
+  const report = { kind: 'mount', name, state, reason, isTimeout, durationMs } as const;
   if (state === 'unmeasured') return [{ ...report, name: collapse(mount.mountpoint) }];
   if (state !== 'ok' || (kind !== 'remote' && canFillUp)) return [report];
   const why =
