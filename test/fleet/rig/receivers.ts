@@ -21,7 +21,7 @@ export interface WebhookBody {
   readonly title: string;
   readonly status: string;
   readonly sender: string;
-  readonly findings: readonly (Finding & { readonly note?: string })[];
+  readonly findings: readonly (Finding & { readonly note?: string; readonly durationSeconds?: number })[];
   /** The findings that have the other status. */
   readonly missed: WebhookBody['findings'];
 }
@@ -32,12 +32,19 @@ export class Receivers {
   readonly failing = new Set<string>();
   /** The senders that reach no receiver. */
   readonly blockedSenders = new Set<string>();
+  /** The senders that do not reach one host, such as `host-1>chat.example`. */
+  readonly blockedPaths = new Set<string>();
   responseMs = 50;
   onDelivery: ((delivery: Delivery) => unknown) | undefined;
 
+  /** Whether the receiver on this host would accept a request of the sender now. */
+  accepts(sender: string, host: string): boolean {
+    return !this.failing.has(host) && !this.blockedSenders.has(sender) && !this.blockedPaths.has(`${sender}>${host}`);
+  }
+
   transportOf({ name, timeline }: Machine, process: VirtualProcess): ReceiverTransport {
     const deliver = async (type: string, { hostname: host }: URL, body: string): Promise<void> => {
-      const isFailing = this.failing.has(host) || this.blockedSenders.has(name);
+      const isFailing = !this.accepts(name, host);
       const delivery = { atMs: timeline.nowMs, sender: name, type, host, body };
       if (!isFailing) this.deliveries.push(delivery);
       if (!isFailing) this.onDelivery?.(delivery);
@@ -49,7 +56,8 @@ export class Receivers {
         for (let next: typeof request | undefined = request; next !== undefined; next = next.next)
           await deliver(sink.receiver.type, sink.url(), textOf(next));
       },
-      reaches: async () => !this.blockedSenders.has(name),
+      reaches: async (sink) =>
+        !this.blockedSenders.has(name) && !this.blockedPaths.has(`${name}>${sink.url().hostname}`),
       call: (address) => deliver('heartbeat', address.url(), ''),
     };
   }
