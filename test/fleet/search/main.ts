@@ -7,6 +7,7 @@ import { clusterScenarioOf } from './cluster/generator.js';
 import { withEntrances } from './entrances.js';
 import { scenarioOf, scenarioWithChangesOf, scenarioWithErrorsOf, scenarioWithMishapsOf } from './generator.js';
 import { judge, properties, type Property, type Verdict } from './judge.js';
+import { replayMonitorSeed, searchMonitorSeeds } from './monitor/command.js';
 import { play, type PlayOptions, type Scenario } from './scenario.js';
 import { describeRun, shrink, testOf } from './shrink.js';
 import { namedExceptions, SearchSwitch } from './values/switch.js';
@@ -19,6 +20,7 @@ const usage = `Usage: npm run search -- [OPTIONS]
   --seeds N     the number of seeds (default: 100)
   --only N,N    these seeds, in place of a range
   --mishaps     also kill senders, fill their disks, and add and break receivers
+  --monitor     disturb Starling itself, and judge the history of each receiver
   --errors      hosts with logs, on which a running service answers with errors
   --changes     hosts with releases, edited files, harmless changes and configuration management
   --clusters    Kubernetes clusters in place of hosts
@@ -57,6 +59,7 @@ function readOptions() {
         stories: text,
         shrink: flag,
         mishaps: flag,
+        monitor: flag,
         errors: flag,
         changes: flag,
         clusters: flag,
@@ -205,6 +208,18 @@ function scoresOf(verdicts: readonly Verdict[]) {
   ];
 }
 
+/** Seeds of this kind have their own stories and judges, so most other options do not apply to them. */
+function disturbMonitor(): Promise<boolean> {
+  const allowed = ['monitor', 'from', 'seeds', 'only', 'seed', 'shrink', 'stories', 'json'];
+  const other = Object.keys(options).find((name) => !allowed.includes(name));
+  if (other !== undefined) exitWithUsage(`--monitor and --${other} exclude each other.`);
+  if (options.seed !== undefined) return replayMonitorSeed(countOf('seed', options.seed), options.shrink === true);
+  const { stories, json } = options;
+  return searchMonitorSeeds(seedsOf(options), json, (seed, story) => {
+    if (stories !== undefined) writeStory(stories, seed, story);
+  });
+}
+
 const options = readOptions();
 const generators = {
   mishaps: scenarioWithMishapsOf,
@@ -225,6 +240,7 @@ else if (options.list === true)
   for (const { name, reason, mends } of namedExceptions) console.log(`${name}: ${reason}\n  ${mends}`);
 else if (secondKind !== undefined) exitWithUsage(`--${kind} and --${secondKind} exclude each other.`);
 else if (options.shrink === true && options.seed === undefined) exitWithUsage('--shrink needs --seed.');
+else if (options.monitor === true) process.exitCode = (await disturbMonitor()) ? 0 : 1;
 else if (options.values === true) await printValues();
 else {
   const hasPassed =
