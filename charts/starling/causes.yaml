@@ -250,7 +250,13 @@ notifications-failing:
   advice: The finding gives the reason. Correct the address or the network path, then run `starling notify`.
 no-sender:
   alert: StarlingNoSender
-  advice: Start one of those nodes, or set `STARLING_NOTIFY` on another node.
+  advice: Start one of those nodes, invite a host with `--sender`, or set `STARLING_NOTIFY` on another node. If you want no notifications, run `starling mute --rule no-sender`.
+too-few-senders:
+  alert: StarlingTooFewSenders
+  advice: Invite another host with `--sender`, or set `STARLING_NOTIFY` on it. If one sender is enough, run `starling mute --rule too-few-senders`.
+receiver-lost:
+  alert: StarlingReceiverLost
+  advice: Add the address to `STARLING_NOTIFY` on a running machine. If the receiver is no longer needed, run `starling mute --rule receiver-lost:NAME`.
 running-out:
   alert: StarlingRunningOut
   advice: Find what grows. Restart a service that leaks, delete or rotate files, or raise the limit.

@@ -12,7 +12,7 @@ groups:
       - alert: StarlingFinding
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|disk-stalled|mount-unusable|raid-degraded|raid-inactive|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|unit-throttled|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|dependency-unreachable|service-ended|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|waiting-for-peer|no-seed|connection-flapping|overloaded|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|state-unsaved|notifications-failing|no-sender|running-out|disk-growing|kernel-refusals|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-changed|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|route-broken|controller-unreachable|uplink-down|probers-failing|job-failed|job-overdue|job-misconfigured|job-interrupted|job-hanging|policy-invalid|policy-doubtful|mute-added|silenced-everywhere|workload-down|service-unreachable|service-unserved|service-suspected|cronjob-failing|rollout-stuck|pods-cannot-start|service-waiting|service-errors|service-crowded|service-frozen|container-down|container-unhealthy"}
+            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|disk-stalled|mount-unusable|raid-degraded|raid-inactive|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|memory-limit|unit-failed|unit-throttled|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|dependency-unreachable|service-ended|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|waiting-for-peer|no-seed|connection-flapping|overloaded|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|state-unsaved|notifications-failing|no-sender|too-few-senders|receiver-lost|running-out|disk-growing|kernel-refusals|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-changed|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|route-broken|controller-unreachable|uplink-down|probers-failing|job-failed|job-overdue|job-misconfigured|job-interrupted|job-hanging|policy-invalid|policy-doubtful|mute-added|silenced-everywhere|workload-down|service-unreachable|service-unserved|service-suspected|cronjob-failing|rollout-stuck|pods-cannot-start|service-waiting|service-errors|service-crowded|service-frozen|container-down|container-unhealthy"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
               starling:target_node:timestamp{job=~"starling|starling-network"}
@@ -1288,7 +1288,35 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Start one of those nodes, or set `STARLING_NOTIFY` on another node.
+          description: Start one of those nodes, invite a host with `--sender`, or set `STARLING_NOTIFY` on another node. If you want no notifications, run `starling mute --rule no-sender`.
+      - alert: StarlingTooFewSenders
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="too-few-senders"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Invite another host with `--sender`, or set `STARLING_NOTIFY` on it. If one sender is enough, run `starling mute --rule too-few-senders`.
+      - alert: StarlingReceiverLost
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="receiver-lost"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Add the address to `STARLING_NOTIFY` on a running machine. If the receiver is no longer needed, run `starling mute --rule receiver-lost:NAME`.
       - alert: StarlingRunningOut
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (

@@ -1,6 +1,13 @@
 /** The state of the network in one sentence, for the page, the terminal and the title of the tab. */
 import { compareNames, listOf } from './finding-text.js';
-import { type FindingGroup, groupByIncident, isOwnCheck, isPartOfCause, namesOfAffected } from './incident-groups.js';
+import {
+  type FindingGroup,
+  groupByIncident,
+  isLossOfAllSenders,
+  isOwnCheck,
+  isPartOfCause,
+  namesOfAffected,
+} from './incident-groups.js';
 import { describeIncidentTitle, isOnlyLead } from './leads.js';
 import { formatCount } from './quantities.js';
 import { printable } from './printable.js';
@@ -58,7 +65,17 @@ export function headlineOf(
     const named = nodesOf(findings);
     const stopped = absent.filter(({ id, state }) => state === 'left' && !named.has(id));
     const clauses = [
-      ...worstClauses(alarms, 'problem', formatTime),
+      // The loss of all senders must not push the worst outage out of the sentence.
+      ...worstClauses(
+        alarms.filter(({ cause }) => isLossOfAllSenders(cause)),
+        'problem',
+        formatTime,
+      ),
+      ...worstClauses(
+        alarms.filter(({ cause }) => !isLossOfAllSenders(cause)),
+        'problem',
+        formatTime,
+      ),
       ...absenceClause(stopped, 'shut down', formatTime),
     ];
     return `${clauses.join('; ')}.`;

@@ -23,9 +23,14 @@ export function raisesAlert({ isQuiet = false, silence }: Pick<Finding, 'isQuiet
   return !isQuiet && silence === undefined;
 }
 
+/** Returns true for the finding that no message gets out. Nobody hears of any other finding then, so this finding is shown first. */
+export function isLossOfAllSenders({ cause }: Pick<Finding, 'cause'>): boolean {
+  return cause === 'no-sender';
+}
+
 /**
- * Returns the incidents of sorted findings, worst first: by whether they alert, by severity, and by how far they reach. A
- * victim whose cause is not among the findings stands alone.
+ * Returns the incidents of sorted findings, worst first: by whether they alert, by severity, and by how far they reach. The
+ * loss of all senders comes before them. A victim whose cause is not among the findings stands alone.
  */
 export function groupByIncident(findings: readonly Finding[]): FindingGroup[] {
   const victimsOf = new Map<string | undefined, Finding[]>();
@@ -40,7 +45,9 @@ export function groupByIncident(findings: readonly Finding[]): FindingGroup[] {
   const narrownessOf = ({ cause, affected }: FindingGroup): number =>
     affected.length > 0 ? 0 : cause.node === '' ? 1 : 2;
   const rankOf = (group: FindingGroup): number =>
-    8 * Number(group.isQuiet) + 4 * Number(group.severity === 'warning') + narrownessOf(group);
+    isLossOfAllSenders(group.cause) && !group.isQuiet
+      ? -1
+      : 8 * Number(group.isQuiet) + 4 * Number(group.severity === 'warning') + narrownessOf(group);
   return groups.sort((a, b) => rankOf(a) - rankOf(b));
 }
 

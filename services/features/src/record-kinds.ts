@@ -21,6 +21,7 @@ export { restartsKind } from './records/restarts-record.js';
 export { silencesKind } from './alerting/silences/record.js';
 export { revocationsAppliedKind, revocationsKind } from './members/revocations/record.js';
 export { incidentNotesKind } from './past/reports/record.js';
+export { lostSendersKind } from './alerting/notifications/lost-senders-record.js';
 export { pageKind } from './alerting/notifications/page-record.js';
 export { seedsKind } from './core/seed-list.js';
 export { outagesKind } from './members/presence/flapping.js';

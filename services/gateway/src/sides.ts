@@ -1,5 +1,5 @@
 /** What each side of a partition knows that another side may lack. */
-import { type Disagreement, type Finding, type NodeStatus, schemas } from '@starling/contract';
+import { type Disagreement, type Finding, isLossOfAllSenders, type NodeStatus, schemas } from '@starling/contract';
 
 export interface SideView {
   /** The name of the target. */
@@ -9,16 +9,18 @@ export interface SideView {
   readonly findings?: readonly Finding[] | undefined;
 }
 
-/** Returns, for each view, the nodes that do not report in all views but do in this view, and the findings about such nodes. */
+/**
+ * Returns, for each view, the nodes that do not report in all views but do in this view, and the findings about such nodes.
+ * The findings also say if a side has no sender of notifications.
+ */
 export function sidesOf(views: readonly SideView[]): NonNullable<Disagreement['sides']> {
   const { maxItems } = schemas.disagreement.properties.sides.items.properties.findings;
   const alive = views.map(({ nodes }) => new Set(nodes.flatMap(({ id, state }) => (state === 'alive' ? id : []))));
   const isAliveEverywhere = (id: string): boolean => alive.every((ids) => ids.has(id));
+  const isOfSide = ({ subject: { nodes } }: Finding): boolean => nodes.length > 0 && !nodes.some(isAliveEverywhere);
   return views.map(({ name, findings = [] }, i) => ({
     name,
     reporting: [...(alive[i] ?? [])].filter((id) => !isAliveEverywhere(id)),
-    findings: findings
-      .filter(({ subject: { nodes } }) => nodes.length > 0 && !nodes.some(isAliveEverywhere))
-      .slice(0, maxItems),
+    findings: [...findings.filter(isLossOfAllSenders), ...findings.filter(isOfSide)].slice(0, maxItems),
   }));
 }

@@ -22,6 +22,7 @@ import { overloadFindings, stallsKind } from '../../../services/features/src/mem
 import { rejectionFindings } from '../../../services/features/src/members/presence/rejections.js';
 import { crashLoopFindings } from '../../../services/features/src/members/restarts/findings.js';
 import { revokedFinding } from '../../../services/features/src/members/revocations/node.js';
+import { lostSendersKind } from '../../../services/features/src/alerting/notifications/lost-senders-record.js';
 import { notificationsKind } from '../../../services/features/src/records/notification-records.js';
 import { restartsKind } from '../../../services/features/src/records/restarts-record.js';
 import { type IsolationOptions, startIsolated } from '../../../services/node/src/isolated-feature.js';
@@ -80,6 +81,15 @@ export async function findingsOfMembers(names: Names): Promise<Finding[]> {
     ...find(() => [revokedFinding(machineId, names.machine)]),
     ...find((view) => meshFindings(verdictsOfLinks(names), view)),
     ...find(senderFindings, { machine: lost, records: [published(notificationsKind, [])] }),
+    ...find(senderFindings, {
+      records: [
+        published(notificationsKind, []),
+        published(lostSendersKind, {
+          senders: [{ name: names.client, sinceMs }],
+          receivers: [{ name: 'pager', sinceMs }],
+        }),
+      ],
+    }),
     ...find(policyFindings, { records: [[policyStatusKind, { error: 'unknown section x-shared' }, [machineId]]] }),
     ...find(unmatchedRuleFindings, { records: [[rulesKind, { rules: [rule] }, [machineId]]] }),
     ...find(await doubtsOfPolicy(names)),

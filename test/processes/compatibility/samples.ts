@@ -33,6 +33,7 @@ import { votesFile } from '../../../services/features/src/traffic/checks/saved-v
 import { healthFile } from '../../../services/features/src/kubernetes/cluster-health/saved-health.js';
 import { expectationsFile } from '../../../services/features/src/host/expectations/stored.js';
 import { dependenciesFile, namespaceEdgesFile } from '../../../services/features/src/traffic/dependencies/stored.js';
+import { sendersFile } from '../../../services/features/src/alerting/notifications/sender-memory.js';
 import { welcomedFile } from '../../../services/features/src/alerting/notifications/welcome.js';
 import { containerRunsFile } from '../../../services/features/src/host/docker/stored.js';
 import type { StoredFile } from '../../../services/features/src/core/feature.js';
@@ -357,6 +358,10 @@ export const samples: Readonly<Record<string, Sample>> = {
     failed: [{ part: 'dns', state: 'failed', sinceMs: timeMs, reason: 'no answer' }],
   }),
   'welcomed.json': textSample(JSON.stringify, (text) => parseState(welcomedFile, text), ['5f1c0a9e']),
+  'senders.json': textSample(JSON.stringify, (text) => parseState(sendersFile, text), {
+    senders: [{ id: '5d'.repeat(32), name: 'web-1', receivers: ['pager'], isEphemeral: false, lostSinceMs: timeMs }],
+    losses: { senders: [{ name: 'web-1', sinceMs: timeMs }], receivers: [{ name: 'pager', sinceMs: timeMs }] },
+  }),
   'container-runs.json': textSample(JSON.stringify, (text) => parseState(containerRunsFile, text), {
     bootId: '6f1c2a4e-0d3b-4c57-9a88-1b2c3d4e5f60',
     runs: [

@@ -9,3 +9,11 @@ it('a site with a lead has its own row, and the sites without a lead share a row
   );
   expect(findingRowsOf(findings).map((row) => row.findings.map(({ name }) => name))).toEqual([['b'], ['a', 'c']]);
 });
+
+it('the loss of all senders is the first row, even before a critical incident with victims', () => {
+  const cause = findingOf('check//db', { cause: 'check-down', severity: 'critical' });
+  const victim = findingOf('check//shop', { cause: 'check-down', severity: 'critical', causeKey: cause.key });
+  const noSender = findingOf('check//none', { cause: 'no-sender', severity: 'warning' });
+  const rows = findingRowsOf([cause, victim, noSender]);
+  expect(rows.map(({ findings }) => findings[0].cause)).toEqual(['no-sender', 'check-down']);
+});

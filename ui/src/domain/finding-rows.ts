@@ -2,7 +2,7 @@
  * Arranges findings in the rows of the list "Needs attention". The findings of one machine stand together, and a cause that
  * many machines share has a single row.
  */
-import { type Finding, groupByCause, groupByIncident } from '@starling/contract';
+import { type Finding, groupByCause, groupByIncident, isLossOfAllSenders } from '@starling/contract';
 
 export interface FindingRow {
   /** `machine`: the findings belong to one machine. `cause`: the findings are all the findings of their cause. */
@@ -27,7 +27,13 @@ export function findingRowsOf(findings: readonly Finding[]): FindingRow[] {
       .map(({ cause, affected }): FindingRow => ({ type: 'machine', findings: [cause], affected }));
     const lone = part.flatMap(({ cause, affected }) => (affected.length > 0 ? [] : cause));
     const withLeads = lone.filter(hasOwnLead).map((finding): FindingRow => ({ type: 'machine', findings: [finding] }));
-    return [...withVictims, ...withLeads, ...rowsOfLoneFindings(lone.filter((finding) => !hasOwnLead(finding)))];
+    const others = lone.filter((finding) => !hasOwnLead(finding) && !isLossOfAllSenders(finding));
+    return [
+      ...rowsOfLoneFindings(lone.filter(isLossOfAllSenders)),
+      ...withVictims,
+      ...withLeads,
+      ...rowsOfLoneFindings(others),
+    ];
   });
 }
 

@@ -1,11 +1,13 @@
 import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { finderViewOf, runFinders } from '../../core/finder.js';
+import { notificationsKind } from '../../records/notification-records.js';
 import { senderFindings } from './findings.js';
 
 function sentencesOf(states: Record<string, NodeStatus['state']>): string[] {
   const nodes = Object.entries(states).map(([id, state]) => ({ id, name: id, state }) as NodeStatus);
-  const record = (_: unknown, id: string) => (id.startsWith('sender') ? [] : undefined) as never;
+  const record = (kind: unknown, id: string) =>
+    (kind === notificationsKind && id.startsWith('sender') ? [] : undefined) as never;
   const view = finderViewOf({ asOf: { node: 'a', name: 'a', time: '' }, nodes, record });
   return runFinders([senderFindings], view).map(({ sentence }) => sentence);
 }

@@ -26,6 +26,7 @@ import { Notifier, type SinkStatus } from './notifier.js';
 import { type KnownPage, learnPageAddress, pageSettings } from './page-address.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { listReceivers } from './routing.js';
+import { startSenderMemory } from './sender-memory.js';
 import { emptyState, notificationState, recoverState } from './stored-state.js';
 import { startWelcome, welcomeSettings } from './welcome.js';
 
@@ -73,9 +74,18 @@ export const notificationsFeature: Feature<typeof settings> = {
     const { notify, notifyHeartbeat } = context.settings;
     const annotating = watchDeliveries(context);
     const page = await learnPageAddress(context);
-    if (notify.length > 0 || notifyHeartbeat !== null) return { ...annotating, ...(await startSender(context, page)) };
+    const rememberSenders = await startSenderMemory(context, notify.length > 0);
+    if (notify.length > 0 || notifyHeartbeat !== null) {
+      const sender = await startSender(context, page);
+      const onEvent: RunningFeature['onEvent'] = (event, now) => {
+        rememberSenders(event, now);
+        sender.onEvent?.(event, now);
+      };
+      return { ...annotating, ...sender, onEvent };
+    }
     return {
       ...annotating,
+      onEvent: rememberSenders,
       findings: senderFindings,
       handlers: {
         ...page.handlers,

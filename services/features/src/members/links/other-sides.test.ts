@@ -1,7 +1,7 @@
 import { type Finding, headlineOf, type NodeStatus, sortFindings } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { sidesOf } from '../../../../gateway/src/sides.js';
-import { finderViewOf } from '../../core/finder.js';
+import { completeFinding, finderViewOf } from '../../core/finder.js';
 import { findingsOf } from '../../status-findings.js';
 import { mergeMissingZones } from './findings.js';
 import { withOtherSides } from './other-sides.js';
@@ -74,4 +74,21 @@ it('a far host without any peer does not make the other far hosts look merely si
     'host-6: cut off from all 5 other machines',
     'zone-b is cut off: host-6 is running, but out of reach of host-1; no side reaches host-4 and host-5',
   ]);
+});
+
+it.each([
+  [[1], 0],
+  [[4], 0],
+  [[1, 4], 1],
+])('the loss of all senders on the sides of the hosts %j is shown %i times', (sidesWithout, count) => {
+  const draft = { cause: 'no-sender', severity: 'warning', text: 'nobody is notified' } as const;
+  const noSender = completeFinding({ ...draft, subject: { type: 'network', nodes: [], name: '' } }, { nameOf: String });
+  const sideOf = (viewer: 1 | 4) => ({
+    ...viewOf(viewer, true),
+    findings: sidesWithout.includes(viewer) ? [noSender] : [],
+  });
+  const view = sideOf(1);
+  const sides = sidesOf([view, sideOf(4)]);
+  const disagreement = { shown: 'host-1', other: 'host-4', since: splitAt, total: 5, differences: [], sides };
+  expect(withOtherSides(view.findings, view, disagreement)).toHaveLength(count);
 });

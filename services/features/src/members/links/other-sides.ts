@@ -2,7 +2,15 @@
  * Merges the findings from both sides of a network partition, for the web UI and `starling status`. A node knows
  * nothing about the other side, but a gateway that reaches both sides can pass on what each side reports.
  */
-import { type Disagreement, factsOf, type Finding, inState, listOf, type NodeStatus } from '@starling/contract';
+import {
+  type Disagreement,
+  factsOf,
+  type Finding,
+  inState,
+  isLossOfAllSenders,
+  listOf,
+  type NodeStatus,
+} from '@starling/contract';
 import { kindOf, isAbsence } from '../../core/finding-kinds.js';
 import { finderViewOf, type NetworkSnapshot, withText } from '../../core/finder.js';
 
@@ -44,7 +52,9 @@ export function withOtherSides(
     const known = byKey.get(finding.key);
     if (known === undefined || hasNewerRecord(finding, known)) byKey.set(finding.key, finding);
   }
-  return [...byKey.values()];
+  // A sender on any side still notifies people.
+  const hasSender = [findings, ...sides.map((side) => side.findings)].some((list) => !list.some(isLossOfAllSenders));
+  return [...byKey.values()].filter((finding) => !(hasSender && isLossOfAllSenders(finding)));
 }
 
 /** Returns the sides of a network partition other than the side of the node that the user is viewing. */
