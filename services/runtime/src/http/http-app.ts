@@ -1,6 +1,6 @@
 /** What the HTTP servers of node and gateway have in common: limits, error responses, and one WebSocket stream. */
 import type https from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import fastifyWebsocket, { type WebSocket } from '@fastify/websocket';
 import { ProblemError, clientErrorResponse, paths, problemFromError, problemMediaType } from '@starling/contract';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
@@ -55,6 +55,7 @@ export async function createHttpApp({ limits, tls, log, ...options }: HttpAppOpt
     serverFactory: (listener) => createLimitedServer(limits, tls, listener),
     clientErrorHandler: (error, socket) => {
       if (error.code === 'ECONNRESET' || !socket.writable) socket.destroy();
+      else if (error.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') extendHandshake(socket, limits.requestTimeoutMs);
       else socket.end(clientErrorResponse(error.code), () => socket.destroy());
     },
     frameworkErrors: (error, request, reply) => void answerError(error, request, reply),
@@ -89,6 +90,15 @@ export async function createHttpApp({ limits, tls, log, ...options }: HttpAppOpt
   );
   validateParametersLazily(app);
   return { app, connections };
+}
+
+/**
+ * Gives a late TLS handshake one more chance. After a stall of this process, the timer runs before the client's waiting bytes
+ * are read, and an error response would reach that client in place of its answer.
+ */
+function extendHandshake(socket: Socket, graceMs: number): void {
+  const timer = setTimeout(() => socket.destroy(), graceMs).unref();
+  for (const event of ['secure', 'close']) socket.once(event, () => clearTimeout(timer));
 }
 
 /**
