@@ -59,6 +59,7 @@ import {
   encodeRevocations,
   revocationsKind,
 } from '../../../services/features/src/members/revocations/record.js';
+import { stallsFile } from '../../../services/features/src/members/presence/stall-watch.js';
 import { decodeSilence, encodeSilence, silencesKind } from '../../../services/features/src/alerting/silences/record.js';
 import { keptEvidence, note } from './report-samples.js';
 
@@ -228,7 +229,7 @@ function replicaSample(
       state: (declaration) => openState(declaration, file, scheduler),
       scheduler,
       guard: (work: () => unknown) => void work(),
-      clock: { now: () => ({ wallMs: timeMs }) },
+      clock: { now: () => ({ wallMs: timeMs, monotonicMs: 0 }) },
       log: console,
     };
     return use(await replicate(context, { kind, maySign: () => true }));
@@ -462,6 +463,9 @@ export const samples: Readonly<Record<string, Sample>> = {
     ({ value }) => seedListCodec.decode(value),
     seedList,
   ),
+  'stalls.json': textSample(JSON.stringify, (text) => parseState(stallsFile, text), [
+    { atMs: timeMs, durationMs: 4_200 },
+  ]),
   'silences.json': replicaSample(
     silencesKind,
     { key: '0123abcd', expiresAtMs: timeMs + 3_600_000, value: encodeSilence(silence) },

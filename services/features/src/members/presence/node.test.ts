@@ -2,7 +2,7 @@ import type { EngineEvent, RejectionReason } from '@starling/gossip';
 import { expect, it } from 'vitest';
 import type { FeatureContext } from '../../core/feature.js';
 import { finderViewOf } from '../../core/finder.js';
-import { VirtualTime } from '../../platform/virtual-time.fixture.js';
+import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixture.js';
 import { membershipFeature } from './node.js';
 import { rejectionMemoryMs } from './rejections.js';
 
@@ -14,6 +14,7 @@ it('rejections that a healthy network never has are a finding until ten minutes 
     network: { onRecord: () => {} },
     clock: { now: () => now },
     scheduler: new VirtualTime().scheduler,
+    state: new MemoryDirectory(new VirtualTime()).state,
   } as unknown as FeatureContext<never>);
   const reject = (reason: RejectionReason) =>
     feature.onEvent?.({ type: 'bundle-rejected', reason } as EngineEvent, now);

@@ -6,9 +6,9 @@
  * follows the connections: it says why the peers reject the node, counts how often the node loses all its peers and how
  * often its process stalls, and measures whether another node has the same name.
  */
-import { limits, type RejectionReason } from '@starling/gossip';
+import type { RejectionReason } from '@starling/gossip';
 import { readBoolean, setting } from '@starling/runtime';
-import type { Feature, FeatureContext } from '../../core/feature.js';
+import type { Feature } from '../../core/feature.js';
 import { graceSettings } from '../../platform/machine/settings.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { recentStalls } from '../../records/stalls.js';
@@ -23,14 +23,13 @@ import {
   isExplainedByOverload,
   overloadFindings,
   overloadGraph,
-  type Stall,
-  stallLimits,
   stallsKind,
   withOverloadSymptoms,
 } from './overload.js';
 import { describeRefusal } from './refusals.js';
 import { rejectionFindings, rejectionMemoryMs, type RejectionSeries } from './rejections.js';
 import { sharedNameReadings } from './shared-name.js';
+import { watchStalls } from './stall-watch.js';
 import { withQuietIf } from '../../core/quiet.js';
 
 const settings = {
@@ -45,13 +44,14 @@ const settings = {
 
 export const membershipFeature: Feature<typeof settings> = {
   settings,
-  start: ({
+  start: async ({
     settings: { shutdownGraceMs, isEphemeral },
     self,
     clock,
     scheduler,
     network,
     publish,
+    state,
     policy,
     retireSelf,
     machine,
@@ -71,7 +71,7 @@ export const membershipFeature: Feature<typeof settings> = {
       });
       return new Map(steady.map(({ id, incarnation }) => [id, incarnation]));
     });
-    publishStalls({ clock, scheduler, publish }, (nowMs) => outageCounter.onStall(nowMs));
+    await watchStalls({ clock, scheduler, publish, state }, (nowMs) => outageCounter.onStall(nowMs));
     // A sender publishes its counters of messages after each delivery.
     network.onRecord(notificationsKind, (node) => (node === self.id ? outageCounter.onDelivery() : undefined));
     /** Why a peer rejected this node's last attempt to connect. Reset to null when any record arrives from a peer. */
@@ -116,21 +116,3 @@ export const membershipFeature: Feature<typeof settings> = {
     };
   },
 };
-
-/** Publishes when a periodic task ran seconds too late. The task shares the wake-ups of the keep-alives. */
-function publishStalls(
-  { clock, scheduler, publish }: Pick<FeatureContext, 'clock' | 'scheduler' | 'publish'>,
-  onStall: (nowMs: number) => void,
-): void {
-  let stalls: readonly Stall[] = [];
-  let previousRunMs: number | undefined;
-  scheduler.every(limits.tickMs, () => {
-    const { monotonicMs, wallMs } = clock.now();
-    const durationMs = monotonicMs - (previousRunMs ?? monotonicMs) - limits.tickMs;
-    previousRunMs = monotonicMs;
-    if (durationMs < stallLimits.minMs || durationMs > stallLimits.maxMs) return;
-    onStall(monotonicMs);
-    stalls = [...stalls, { atMs: wallMs, durationMs }].slice(-stallLimits.maxPublished);
-    publish(stallsKind, stalls, { isUrgent: true });
-  });
-}

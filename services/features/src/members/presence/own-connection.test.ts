@@ -13,7 +13,7 @@ import { flappingFindings, flappingGraph, noOutages, type Outages, outagesKind }
 import { membershipFeature } from './node.js';
 
 /** Starts the membership feature of a node `host` in virtual time. Its only peers are `a` and `b`. */
-function startHost() {
+async function startHost() {
   const state = { nowMs: 0, outages: noOutages, incarnation: 1, nameOfA: 'a', stateOfA: 'alive' };
   const stallsOfPeers: Stall[] = [];
   const now = () => ({ monotonicMs: state.nowMs, wallMs: state.nowMs });
@@ -23,7 +23,8 @@ function startHost() {
       { id: 'a', name: state.nameOfA, state: state.stateOfA, incarnation: state.incarnation },
       { id: 'b', name: 'b', state: 'alive', incarnation: state.incarnation },
     ].map((node) => ({ ...node, labels: {} }) as NodeStatus);
-  const feature = membershipFeature.start({
+  const feature = (await membershipFeature.start({
+    state: async () => ({ loaded: null }),
     scheduler: { every: () => {} },
     policy: () => null,
     settings: { shutdownGraceMs: 300_000, isEphemeral: false },
@@ -31,7 +32,7 @@ function startHost() {
     clock: { now },
     network: { statuses: nodes, record: () => stallsOfPeers, onRecord: () => {} },
     publish: (_kind: unknown, outages: Outages) => (state.outages = outages),
-  } as never) as Required<RunningFeature>;
+  } as never)) as Required<RunningFeature>;
   const emit = (event: object) => feature.onEvent(event as EngineEvent, now());
   const connect = () => {
     ['a', 'b'].forEach((peer, connection) => emit({ type: 'peer-up', peer, connection }));
@@ -65,8 +66,8 @@ function startHost() {
 const missingFor = (ageSeconds: number) => ({ state: 'failed', ageSeconds }) as const;
 
 describe('a connection that comes and goes', () => {
-  it('is one finding from the second outage until five minutes after the last outage', () => {
-    const { pass, outage, causesAtPeer, whileCutOff } = startHost();
+  it('is one finding from the second outage until five minutes after the last outage', async () => {
+    const { pass, outage, causesAtPeer, whileCutOff } = await startHost();
     outage(15, () => expect(causesAtPeer(missingFor(15))).toEqual(['missing']));
     expect(causesAtPeer()).toEqual([]);
     for (let i = 0; i < 20; i++) {
@@ -83,8 +84,8 @@ describe('a connection that comes and goes', () => {
     expect(causesAtPeer(missingFor(15))).toEqual(['missing']);
   });
 
-  it('does not hide a host that stays away', () => {
-    const { outage, causesAtPeer } = startHost();
+  it('does not hide a host that stays away', async () => {
+    const { outage, causesAtPeer } = await startHost();
     outage(15);
     outage(15);
     expect(causesAtPeer(missingFor(120))).toEqual(['missing']);
@@ -120,23 +121,23 @@ describe('a connection that comes and goes', () => {
     expect([findings, inhibited]).toMatchObject([[{ cause: 'connection-flapping' }], [{ cause: 'missing' }]]);
   });
 
-  it('is not reported while the peers themselves keep stalling', () => {
-    const { state, stallsOfPeers, outage } = startHost();
+  it('is not reported while the peers themselves keep stalling', async () => {
+    const { state, stallsOfPeers, outage } = await startHost();
     stallsOfPeers.push({ atMs: 0, durationMs: 15_000 });
     for (let i = 0; i < 3; i++) outage(15);
     expect(state.outages.count).toBe(0);
   });
 
-  it('is not reported when the peers restart, or when the node reconnects at once', () => {
-    const { state, outage } = startHost();
+  it('is not reported when the peers restart, or when the node reconnects at once', async () => {
+    const { state, outage } = await startHost();
     for (let i = 0; i < 3; i++) outage(15, () => (state.incarnation += 1));
     for (let i = 0; i < 3; i++) outage(1);
     expect(state.outages.count).toBe(0);
   });
 });
 
-it('a node that its peers reject says why, in its own words, until it is admitted', () => {
-  const { emit, connect, whileCutOff } = startHost();
+it('a node that its peers reject says why, in its own words, until it is admitted', async () => {
+  const { emit, connect, whileCutOff } = await startHost();
   emit({ type: 'dial-failed', reason: 'closed by the other side: its certificate belongs to another node; buy pills' });
   emit({ type: 'dial-failed', reason: 'no answer' });
   expect(whileCutOff()[0]?.text).toMatch(/^cut off: its peers reject it, because its certificate belongs .* minutes$/);
@@ -144,8 +145,8 @@ it('a node that its peers reject says why, in its own words, until it is admitte
   expect(whileCutOff()[0]?.text).toBe('a and b are unreachable from host');
 });
 
-it('a node measures whether a node that runs has its name', () => {
-  const { state, feature } = startHost();
+it('a node measures whether a node that runs has its name', async () => {
+  const { state, feature } = await startHost();
   expect(feature.readings()).toEqual([]);
   state.nameOfA = 'host';
   expect(feature.readings()).toMatchObject([{ metric: { name: 'starling.name.shared' }, value: 1 }]);
