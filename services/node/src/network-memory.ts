@@ -1,6 +1,7 @@
 /**
  * What a node remembers of the others across restarts: their last records, and the absent nodes that it dismissed. So a machine
  * that does not return after a power cut of the whole network is missed, and a dismissed one stays forgotten.
+ * The node also remembers which nodes have retired, because a restored backup brings their old records back.
  */
 import { type Scheduler, TaskGroup } from '@starling/features/node';
 import {
@@ -10,6 +11,7 @@ import {
   type EngineEvent,
   type Input,
   isNodeId,
+  isRetirement,
   kinds,
   limits,
   type MemberState,
@@ -55,6 +57,8 @@ interface SavedDismissal extends BundleReference {
 export interface SavedMemory {
   readonly bundles: readonly SavedBundle[];
   readonly dismissals: readonly SavedDismissal[];
+  /** The farewells with which nodes have retired, the oldest first. Earlier releases do not write them. */
+  readonly departures?: readonly BundleReference[] | undefined;
   /** The origins of `bundles` that had failed. Earlier releases do not write it. */
   readonly failed?: readonly NodeId[] | undefined;
   /** When the file was written, Unix time. Earlier releases do not write it. */
@@ -84,10 +88,14 @@ const restoreIntervals = 60;
 const sequenceMargin = 100;
 /** Average sample intervals between two checks for nodes to dismiss. */
 const checkIntervals = 20;
+const maxDepartures = 512;
+/** The farewell of a node that has just retired follows its other bundles within this time. */
+const farewellWaitMs = 500;
 
 export class NetworkMemory {
   readonly #options: NetworkMemoryOptions;
   #dismissals: readonly SavedDismissal[] = [];
+  readonly #departures = new Map<NodeId, BundleReference>();
   /** From the file, until the engine has them. */
   readonly #unrestored = new Map<NodeId, SavedBundle[]>();
   #failedBefore: ReadonlySet<NodeId> = new Set();
@@ -109,7 +117,8 @@ export class NetworkMemory {
   /** Call it before the engine starts, so that its first view has the nodes of the last one. Never rejects. */
   async start(): Promise<void> {
     const { file, sampleIntervalMs } = this.#options;
-    const { bundles = [], dismissals = [], failed, savedAtMs } = (await file.read(parseMemory)) ?? {};
+    const { bundles = [], dismissals = [], departures = [], failed, savedAtMs } = (await file.read(parseMemory)) ?? {};
+    for (const departure of departures) this.#departures.set(departure.nodeId, departure);
     for (const bundle of bundles) {
       const origin = originOf(bundle);
       this.#unrestored.set(origin, [...(this.#unrestored.get(origin) ?? []), bundle]);
@@ -132,6 +141,7 @@ export class NetworkMemory {
   onEvent(event: EngineEvent): void {
     switch (event.type) {
       case 'bundle-merged':
+        this.#followDeparture(event);
         if (this.#unrestored.size > 0) this.#restoreRest(event.origin, event.path === 'restored');
         return;
       case 'member-changed':
@@ -156,19 +166,19 @@ export class NetworkMemory {
 
   /** Every node forgets these absent nodes (PROTOCOL 8.10). */
   dismiss(ids: readonly NodeId[]): void {
-    const { bundlesOf, clock, log } = this.#options;
-    const atMs = clock.now().wallMs;
     const added = ids.flatMap((nodeId) => {
-      const newest = bundlesOf(nodeId)[0]?.bundle;
+      const newest = this.#options.bundlesOf(nodeId)[0]?.bundle;
       if (newest === undefined) return [];
-      return [{ nodeId, incarnation: newest.incarnation, sequence: newest.sequence + sequenceMargin, atMs }];
+      return [{ nodeId, incarnation: newest.incarnation, sequence: newest.sequence + sequenceMargin }];
     });
     if (added.length === 0) return;
-    const kept = this.#dismissals.filter(({ nodeId }) => !ids.includes(nodeId));
-    this.#dismissals = [...kept, ...added];
-    log.info({ nodes: added.map(({ nodeId }) => nodeId) }, 'Failed nodes dismissed');
-    this.#publishDismissals();
-    this.#saveSoon();
+    this.#options.log.info({ nodes: added.map(({ nodeId }) => nodeId) }, 'Failed nodes dismissed');
+    this.#addDismissals(added);
+  }
+
+  /** Returns true if the node has retired, and has not returned since. */
+  hasDeparted(id: NodeId): boolean {
+    return this.#departures.has(id);
   }
 
   /** Saves once more. Never rejects. */
@@ -187,6 +197,35 @@ export class NetworkMemory {
 
   get #maySave(): boolean {
     return !this.#isCatchingUp && this.#budgetLeft >= this.#savedLength;
+  }
+
+  #addDismissals(added: readonly BundleReference[], isUrgent = false): void {
+    const atMs = Math.round(this.#options.clock.now().wallMs);
+    const kept = this.#dismissals.filter(({ nodeId }) => !added.some((other) => other.nodeId === nodeId));
+    this.#dismissals = [...kept, ...added.map((reference) => ({ ...reference, atMs }))];
+    this.#publishDismissals(isUrgent);
+    this.#saveSoon();
+  }
+
+  /** Notes a retirement, and dismisses a retired node whose older bundles return without its farewell (PROTOCOL 8.7). */
+  #followDeparture({ origin: nodeId, bundle }: Extract<EngineEvent, { type: 'bundle-merged' }>): void {
+    const departure = this.#departures.get(nodeId);
+    if (departure !== undefined && bundle.incarnation > departure.incarnation) this.#departures.delete(nodeId);
+    if (isRetirement(bundle)) {
+      this.#departures.set(nodeId, { nodeId, incarnation: bundle.incarnation, sequence: bundle.sequence });
+      const [oldest = nodeId] = this.#departures.keys();
+      if (this.#departures.size > maxDepartures) this.#departures.delete(oldest);
+    } else if (this.#departures.has(nodeId)) this.#tasks.after(farewellWaitMs, () => this.#dismissDeparted(nodeId));
+  }
+
+  #dismissDeparted(id: NodeId): void {
+    const departure = this.#departures.get(id);
+    const newest = this.#options.bundlesOf(id)[0]?.bundle;
+    if (departure === undefined || newest === undefined || isRetirement(newest)) return;
+    if (this.#dismissals.some(({ nodeId, incarnation }) => nodeId === id && incarnation >= departure.incarnation))
+      return;
+    this.#options.log.info({ node: id }, 'Old records of a retired node have returned, and are dismissed');
+    this.#addDismissals([departure], true);
   }
 
   /** A node that was off for long cannot know which of its absent nodes have been retired. Its peers tell it the others. */
@@ -209,11 +248,11 @@ export class NetworkMemory {
     this.#tasks.after(checkIntervals * sampleIntervalMs * (0.5 + random()), () => this.#check());
   }
 
-  #publishDismissals(): void {
+  #publishDismissals(isUrgent = false): void {
     // Dismissals do not expire, since a node that was cut off for weeks still remembers the dismissed nodes.
     this.#dismissals = this.#dismissals.slice(-limits.maxDismissals);
     const payload = encodeBundleReferences(this.#dismissals);
-    this.#options.feed({ type: 'records-submitted', records: [{ kind: kinds.dismissals, payload }] });
+    this.#options.feed({ type: 'records-submitted', records: [{ kind: kinds.dismissals, payload, isUrgent }] });
   }
 
   /** The engine admits the other bundles of a node only after one with its credential. */
@@ -252,7 +291,8 @@ export class NetworkMemory {
     this.#saveIsDue = this.#haveMembersChanged = false;
     this.#savedAtMs = this.#options.clock.now().monotonicMs;
     const savedAtMs = Math.round(this.#options.clock.now().wallMs);
-    const memory: SavedMemory = { ...this.#nodesToSave(), dismissals: this.#dismissals, savedAtMs };
+    const departures = this.#departures.size === 0 ? undefined : [...this.#departures.values()];
+    const memory: SavedMemory = { ...this.#nodesToSave(), dismissals: this.#dismissals, departures, savedAtMs };
     const text = `${JSON.stringify(memory)}\n`;
     this.#savedLength = text.length;
     this.#budget.spend(text.length, this.#savedAtMs);
@@ -322,15 +362,16 @@ function originOf(bundle: SavedBundle): NodeId {
 /** @throws Error with a message for people */
 function parseMemory(text: string): SavedMemory {
   const isNumber = (value: unknown) => Number.isSafeInteger(value);
-  const { bundles, dismissals, failed, savedAtMs } = JSON.parse(text) as Partial<SavedMemory>;
+  const { bundles, dismissals, departures, failed, savedAtMs } = JSON.parse(text) as Partial<SavedMemory>;
+  const isReference = ({ nodeId, incarnation, sequence }: BundleReference): boolean =>
+    isNodeId(nodeId) && [incarnation, sequence].every(isNumber);
   const isValid =
     Array.isArray(bundles) &&
     bundles.every(({ createdAtMs, bytes }) => isNumber(createdAtMs) && typeof bytes === 'string') &&
     Array.isArray(failed ?? []) &&
     Array.isArray(dismissals) &&
-    dismissals.every(
-      ({ nodeId, incarnation, sequence, atMs }) => isNodeId(nodeId) && [incarnation, sequence, atMs].every(isNumber),
-    );
+    dismissals.every((dismissal) => isReference(dismissal) && isNumber(dismissal.atMs)) &&
+    (departures ?? []).every(isReference);
   if (!isValid) throw new Error('The file is damaged');
-  return { bundles, dismissals, failed, savedAtMs: isNumber(savedAtMs) ? savedAtMs : undefined };
+  return { bundles, dismissals, departures, failed, savedAtMs: isNumber(savedAtMs) ? savedAtMs : undefined };
 }

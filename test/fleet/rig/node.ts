@@ -132,6 +132,17 @@ export class NodeService extends Service {
     this.#keyCreatedAtMs = null;
   }
 
+  /** Copies the data directory, and returns the function that restores the copy to the stopped node. */
+  backUp(): () => void {
+    const files = new Map(this.storedFiles);
+    const incarnation = this.#incarnation;
+    return () => {
+      this.storedFiles.clear();
+      for (const [name, text] of files) this.storedFiles.set(name, text);
+      this.#incarnation = incarnation;
+    };
+  }
+
   /** Resolves to the JSON with which the node answers a request to a route. */
   async answer(id: keyof RouteHandlers, request: { readonly params: object; readonly query: object }): Promise<string> {
     if (this.api === undefined) throw new Error(`The node of ${this.machine.name} does not run.`);

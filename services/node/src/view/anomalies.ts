@@ -4,7 +4,7 @@ import type { NodeId, Now } from '@starling/gossip';
 import { ClockOffsets } from './clock-offsets.js';
 import { NetworkClock } from './network-clock.js';
 import type { NodeTable } from './node-table.js';
-import { type KeyUse, SharedKeys } from './shared-keys.js';
+import { type KeyConflict, type KeyUse, SharedKeys } from './shared-keys.js';
 
 export class Anomalies {
   readonly #table: NodeTable;
@@ -34,6 +34,8 @@ export class Anomalies {
    */
   update(now: Now): void {
     this.#compareClocks(now);
+    const incarnationOf = (id: NodeId): number => this.#table.nodes.get(id)?.incarnation ?? 0;
+    for (const id of this.#sharedKeys.confirm(now.monotonicMs, incarnationOf)) this.#reportKeyUse(id, 'shared', now);
     for (const id of this.#sharedKeys.expire(now.monotonicMs)) this.#reportKeyUse(id, 'single', now);
   }
 
@@ -43,9 +45,9 @@ export class Anomalies {
     this.#sharedKeys.forget(id);
   }
 
-  /** Notes a sign that two processes use the same node key. `isProof` is true if the sign is conclusive by itself. */
-  onKeyConflict(id: NodeId, now: Now, isProof = false): void {
-    const use = this.#sharedKeys.report(id, now.monotonicMs, isProof);
+  /** Notes a sign that two processes use the same node key. */
+  onKeyConflict(id: NodeId, now: Now, conflict: KeyConflict = {}): void {
+    const use = this.#sharedKeys.report(id, now.monotonicMs, conflict);
     // A single conflict (`unclear`) does not prove that two processes use the same node key. Report a single conflict
     // only for this node's own key. For another node's key, the cause may just be a delayed message.
     if (use === 'shared' || (use === 'unclear' && id === this.#table.options.self)) this.#reportKeyUse(id, use, now);

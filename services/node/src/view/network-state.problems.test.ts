@@ -2,7 +2,7 @@ import type { Descriptor, EngineEvent } from '@starling/gossip';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createView, other, third, type ViewFixture } from '../../../../test/support/network-view.js';
 import { isolationGraceMs } from './isolation.js';
-import { keyConflictWindowMs } from './shared-keys.js';
+import { keyConflictWindowMs, raiseTimeoutMs } from './shared-keys.js';
 
 const descriptor: Descriptor = {
   name: 'plover',
@@ -60,19 +60,33 @@ describe('the key of a node', () => {
     expect(keyUses).toEqual([]);
   });
 
-  it('is reported at once when the node signed two records with one sequence number, and not again for each', () => {
+  const proof = {
+    type: 'equivocation-proven',
+    origin: other,
+    first: new Uint8Array(1),
+    second: new Uint8Array(1),
+  } as const;
+
+  it('is reported once when the node signed two records with one number, and keeps its incarnation', () => {
     rise(1, 100);
-    const proof = {
-      type: 'equivocation-proven',
-      origin: other,
-      first: new Uint8Array(1),
-      second: new Uint8Array(1),
-    } as const;
     apply(
       proof,
       { ...proof },
       { type: 'bundle-rejected', origin: other, via: third, verdict: 'reject', reason: 'equivocation' },
     );
+    now.monotonicMs += raiseTimeoutMs;
+    apply(viewsCompared, viewsCompared);
+    expect(keyUses).toEqual(['bb shared']);
+  });
+
+  it.each([100, 1])('is not reported for an equivocation that one raise ends at an uptime of %i s', (uptimeSeconds) => {
+    rise(1, 100);
+    apply(proof);
+    rise(2, uptimeSeconds);
+    now.monotonicMs += raiseTimeoutMs;
+    apply(viewsCompared);
+    expect(keyUses).toEqual([]);
+    rise(3, 200);
     expect(keyUses).toEqual(['bb shared']);
   });
 

@@ -13,21 +13,43 @@ export const keyConflictWindowMs = 60_000;
 export type KeyUse = 'single' | 'unclear' | 'shared';
 
 /**
+ * A restored node may repeat the incarnation of an earlier run, and so sign numbers that this run has used. The node gets
+ * this time to notice that and to raise its incarnation.
+ */
+export const raiseTimeoutMs = 30_000;
+
+export interface KeyConflict {
+  /** The incarnation that ends the conflict. Absent for a conflict of this node's own key. */
+  readonly raisedTo?: number;
+  /** True if the key has signed two bundles with one number. */
+  readonly isEquivocation?: boolean;
+}
+
+/**
  * Detects that two processes use the same node key. They then keep overriding each other's records (PROTOCOL 8.5), so a
  * conflict occurs every few seconds. A restore from a backup causes only one conflict.
  */
 export class SharedKeys {
-  readonly #conflicts = new Map<NodeId, { lastAtMs: number; use: KeyUse }>();
+  readonly #conflicts = new Map<NodeId, KeyConflict & { lastAtMs: number; use: KeyUse }>();
 
-  /**
-   * Records a conflicting use of a node's key, and returns the key's new state, or null if unchanged. `isProof` is true
-   * if this conflict alone is conclusive.
-   */
-  report(id: NodeId, nowMs: number, isProof: boolean): KeyUse | null {
+  /** Records a conflicting use of a node's key, and returns the key's new state, or null if unchanged. */
+  report(id: NodeId, nowMs: number, conflict: KeyConflict): KeyUse | null {
     const before = this.#conflicts.get(id);
-    const use = isProof || before !== undefined ? 'shared' : 'unclear';
-    this.#conflicts.set(id, { lastAtMs: nowMs, use });
+    // An equivocation and the raise that answers it are two signs of one conflict.
+    const isSame = conflict.raisedTo !== undefined && conflict.raisedTo === before?.raisedTo;
+    const use = before === undefined || (isSame && before.use === 'unclear') ? 'unclear' : 'shared';
+    this.#conflicts.set(id, { ...conflict, lastAtMs: nowMs, use });
     return use === before?.use ? null : use;
+  }
+
+  /** Marks and returns the nodes that have not raised their incarnation in time after an equivocation. */
+  confirm(nowMs: number, incarnationOf: (id: NodeId) => number): NodeId[] {
+    const overdue = [...this.#conflicts].filter(
+      ([id, { isEquivocation = false, raisedTo = 0, use, lastAtMs }]) =>
+        isEquivocation && use === 'unclear' && nowMs - lastAtMs >= raiseTimeoutMs && incarnationOf(id) < raisedTo,
+    );
+    for (const [id, conflict] of overdue) this.#conflicts.set(id, { ...conflict, lastAtMs: nowMs, use: 'shared' });
+    return overdue.map(([id]) => id);
   }
 
   /**

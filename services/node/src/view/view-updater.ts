@@ -138,6 +138,8 @@ export class ViewUpdater {
     const unbrokenMs = isUnbroken ? now.monotonicMs - node.stateSinceMs : 0;
     const previous = event.kinds.map((kind) => node.records.cached(kind));
     const isDescribed = node.merge(event, now.monotonicMs);
+    // The old records of a retired node are about to be dismissed, and must not show the node as missing until then.
+    if (node.state === 'failed' && this.#table.options.hasDeparted?.(origin) === true) node.state = 'suspect';
     node.cachedStatus = null;
     for (const { kind, payload } of bundle.records) {
       if (!event.kinds.includes(kind)) continue;
@@ -149,7 +151,7 @@ export class ViewUpdater {
     }
     // Check whether two processes use this node key, but only for other nodes. For this node's own key, the gossip
     // engine does the check.
-    if (node.isTakeover() && !isSelf) this.anomalies.onKeyConflict(origin, now);
+    if (node.isTakeover() && !isSelf) this.anomalies.onKeyConflict(origin, now, { raisedTo: node.incarnation });
     // Skip the clock comparison for a message that was loaded from disk, because its age is only an estimate.
     if (event.path !== 'restored')
       this.anomalies.measureClock(origin, isSelf ? 0 : bundle.timeMs + ageMs - now.wallMs, now);
@@ -250,7 +252,7 @@ export class ViewUpdater {
     const node = this.#table.nodes.get(origin);
     if (node === undefined) return;
     node.equivocation = { first, second };
-    this.anomalies.onKeyConflict(origin, now, true);
+    this.anomalies.onKeyConflict(origin, now, { raisedTo: node.incarnation + 1, isEquivocation: true });
     this.#table.notifyChanged(origin);
   }
 

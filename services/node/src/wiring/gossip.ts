@@ -67,10 +67,11 @@ export function createGossip(base: NodeBase, options: GossipOptions): Gossip {
           `The clock of ${clockOwner} differs from the others: check its time synchronization (NTP)`,
         );
     },
+    hasDeparted: (node) => memory.hasDeparted(node),
     onKeyUseChanged: (node, use) => logKeyUse(log, { node, isSelf: node === identity.nodeId, use }),
   });
   const kubernetes = startKubernetes(base, view);
-  const memory = new NetworkMemory({
+  const memory: NetworkMemory = new NetworkMemory({
     file: base.storage(memoryFile),
     nodes: () => view.remembered(random),
     replacedOrRemoved: () => view.replacedOrRemoved(),
