@@ -7,6 +7,7 @@ import {
 } from '../../../services/features/src/alerting/silences/announcements.js';
 import { type Finder, runFinders } from '../../../services/features/src/core/finder.js';
 import { DoubtWatcher, policyFindings } from '../../../services/features/src/core/policy/findings.js';
+import { lossFindings } from '../../../services/features/src/core/policy/losses.js';
 import { readPolicy } from '../../../services/features/src/core/policy/policy.js';
 import { policyStatusKind } from '../../../services/features/src/core/policy/record.js';
 import { rulesKind } from '../../../services/features/src/core/rules/rules-record.js';
@@ -54,6 +55,11 @@ export async function findingsOfMembers(names: Names): Promise<Finding[]> {
     series: 0,
     mismatch: 'no metric is called queue_lenght',
   };
+  const losses = [
+    { type: 'lapsed', name: 'policy', sinceMs, text: 'the policy' },
+    { type: 'lapsed', name: 'revocations', sinceMs, text: `the revocation of ${names.client}` },
+    { type: 'crossed', name: '0123abcd', sinceMs, text: `lacks checks.${names.site}` },
+  ];
   return [
     ...ofMachine({ ...lost, stopReason: 'stopped-answering' }),
     ...find(membershipFindings, { machine: lost, client: lost }).slice(0, 1),
@@ -91,6 +97,7 @@ export async function findingsOfMembers(names: Names): Promise<Finding[]> {
       ],
     }),
     ...find(policyFindings, { records: [[policyStatusKind, { error: 'unknown section x-shared' }, [machineId]]] }),
+    ...find(lossFindings, { records: [[policyStatusKind, { losses }, [machineId]]] }),
     ...find(unmatchedRuleFindings, { records: [[rulesKind, { rules: [rule] }, [machineId]]] }),
     ...find(await doubtsOfPolicy(names)),
     ...find(announcements(names)),

@@ -1,5 +1,5 @@
 /** `starling policy`: prints the policy in force. */
-import { printableJson } from '@starling/contract';
+import { type PolicyResponse, printable, printableJson } from '@starling/contract';
 import { policySchema } from '@starling/features/policy';
 import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
@@ -7,7 +7,7 @@ import { queryFlags } from '../gateway-client.js';
 import { commandName } from '../installation.js';
 import { formatPolicyProgress } from '../policy/progress.js';
 import { jsonFlag } from '../terminal.js';
-import { commandExitCodes } from '../usage.js';
+import { CommandError, commandExitCodes } from '../usage.js';
 
 export const policy = defineCommand({
   name: 'policy',
@@ -18,9 +18,10 @@ export const policy = defineCommand({
   flags: {
     ...queryFlags,
     schema: { help: 'print the JSON Schema of a policy, for editors' },
+    lost: { help: 'print the last policy that a simultaneous edit has replaced on the answering node' },
     ...jsonFlag,
   },
-  async run({ schema, json, ...target }): Promise<number> {
+  async run({ schema, lost, json, ...target }): Promise<number> {
     if (schema) {
       process.stdout.write(`${JSON.stringify(policySchema(), null, 2)}\n`);
       return commandExitCodes.done;
@@ -31,10 +32,13 @@ export const policy = defineCommand({
       process.stdout.write(`${printableJson(answer)}\n`);
       return commandExitCodes.done;
     }
-    // The text stays as it was written, except for the control characters that could command a terminal.
-    process.stdout.write(answer.text?.replaceAll(/[^\P{Cc}\n\t]/gu, '\ufffd') ?? '');
-    if (answer.text?.endsWith('\n') === false) process.stderr.write('\n');
-    const origin = answer.source === 'file' ? 'from STARLING_POLICY' : 'signed by an operator';
+    if (lost) return printLost(answer);
+    printText(answer.text);
+    const signer =
+      answer.lapsedSince === undefined
+        ? 'an operator'
+        : `a removed operator key. Read the text, and sign it with "${commandName()} apply <file>"`;
+    const origin = answer.source === 'file' ? 'from STARLING_POLICY' : `signed by ${signer}`;
     process.stderr.write(
       answer.received === null && answer.error === null
         ? `There is no policy. "${commandName()} apply <file>" sets one.\n`
@@ -43,3 +47,20 @@ export const policy = defineCommand({
     return commandExitCodes.done;
   },
 });
+
+/** @throws CommandError */
+function printLost({ asOf, lost: [newest] = [] }: PolicyResponse): number {
+  if (newest === undefined)
+    throw new CommandError(
+      `${printable(asOf.name)} has no lost policy. Use --from with a machine that the finding policy-edit-lost names.`,
+    );
+  printText(newest.text);
+  process.stderr.write(`${printable(`Version ${newest.version}, replaced at ${newest.since}`)}\n`);
+  return commandExitCodes.done;
+}
+
+/** The text stays as it was written, except for the control characters that could command a terminal. */
+function printText(text: string | null): void {
+  process.stdout.write(text?.replaceAll(/[^\P{Cc}\n\t]/gu, '\ufffd') ?? '');
+  if (text?.endsWith('\n') === false) process.stderr.write('\n');
+}

@@ -6,6 +6,7 @@ import {
   findItemsAfterRelease,
   maxPackedPolicyBytes,
   packPolicy,
+  packSuccessor,
   type Policy,
   policyEntryKey,
   policyKind,
@@ -139,7 +140,9 @@ export function signPolicy(
   // The new entry gets a higher version than the previous entry, so a node must not be able to invent a version.
   const [previous] = verifiedEntries(policyKind, entryInForce ?? '', network);
   const scope = { cluster: network.cluster, kind: policyKind };
-  const draft = { key: policyEntryKey, expiresAtMs: null, value: packPolicy(policy.text) };
+  // The ancestors only decide about a warning, so they may name a policy that a removed key has signed.
+  const [replaced] = policyKind.decode(Buffer.from(entryInForce ?? '', 'base64url')) ?? [];
+  const draft = { key: policyEntryKey, expiresAtMs: null, value: packSuccessor(policy.text, replaced) };
   return formatEntry(policyKind, signEntry(scope, draft, folder.signer(), { previous, nowMs: minVersion }));
 }
 

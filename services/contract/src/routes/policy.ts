@@ -48,8 +48,23 @@ const policyResponse = object(
       items: muteSchema,
       description: 'The mutes in force. Releases before 0.5.0 omit the field',
     },
+    lapsedSince: {
+      type: 'string',
+      description:
+        'Since when the answering node lacks the operator key that signed `entry`. Absent while it has the key',
+    },
+    lost: {
+      type: 'array',
+      description:
+        'Policies that the answering node had, and that an edit replaced unseen, the newest first. Absent if none',
+      items: object({
+        version: { type: 'string' },
+        since: { type: 'string', description: 'When the policy was replaced' },
+        text: { type: 'string' },
+      }),
+    },
   },
-  ['origin', 'installation', 'mutes'],
+  ['origin', 'installation', 'mutes', 'lapsedSince', 'lost'],
 );
 
 export type PolicyResponse = FromSchema<typeof policyResponse>;

@@ -118,6 +118,11 @@ export interface FeatureContext<Settings = unknown> {
   readonly isRevoked: (nodeOrKeyId: string) => boolean;
   /** Sets the list of revoked nodes and keys, whose records, connections and API requests are then rejected. */
   readonly setRevoked: (revoked: RevokedIds) => void;
+  /**
+   * The stored settings whose operator key this node no longer has, by the name of their kind. `replicate` fills the map,
+   * and the policy feature reports its content.
+   */
+  readonly lapses: Map<string, { readonly sinceMs: number; readonly text: string }>;
   /** Adds seeds to the seeds of the settings, and retires other seeds. Replaces the effect of an earlier call. */
   readonly setSeeds: (list: SeedList) => void;
   /**

@@ -144,6 +144,7 @@ function featureContext(
     // The engine knows the keys of nodes, but never counts this node as revoked.
     isRevoked: (id) => revoked.hasNode(id) || revoked.hasKey(id) || engine.isRevoked(id),
     setRevoked: (ids) => revoked.replace(ids),
+    lapses: new Map(),
     setSeeds,
     dial: (host) => driver.feed({ type: 'dial-wanted', address: formatHostPort({ host, port: settings.listen.port }) }),
     lookForCause: (subjects) => running.forEach((feature) => feature.lookForCause?.(subjects)),

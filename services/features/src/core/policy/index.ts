@@ -1,4 +1,5 @@
 /** What the command line needs to validate, sign and print a policy. */
+export { packSuccessor } from './ancestry.js';
 export { maxPolicyBytes, packPolicy, unpackPolicy } from './packing.js';
 export { type Policy, readPolicy } from './policy.js';
 export { maxPackedPolicyBytes, policyEntryKey, policyKind, type PolicyStatus } from './record.js';

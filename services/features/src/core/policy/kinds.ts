@@ -8,6 +8,32 @@ export const policyKinds: FindingKinds = {
       'Nodes cannot read the newest policy, or some of its items. The policy file has an error, or the policy uses a field of a later release.',
     advice: 'Correct the line that the finding names, or upgrade the nodes. `starling policy` shows what is in force.',
   },
+  'policy-lapsed': {
+    class: 'monitoring',
+    phrases: ['is signed by a removed key', 'are signed by removed keys'],
+    meaning:
+      'The operator key that signed the policy was removed, as with a new authority. Nodes that have the policy keep applying it, but pass it to no other node.',
+    advice:
+      'Save the text with `starling policy`, read it, and sign it with `starling apply`. If the key was stolen, apply your own copy instead.',
+  },
+  'policy-edit-lost': {
+    class: 'monitoring',
+    phrases: ['has lost an edit', 'have lost edits'],
+    meaning:
+      'Two edits of the policy were made without knowledge of each other, as on the two sides of a partition. Only the later edit is in force.',
+    advice:
+      'Repeat the lost edit. `starling policy --lost --from NAME` prints the lost text from a machine that the finding names.',
+    isEvent: true,
+  },
+  'setting-lapsed': {
+    class: 'monitoring',
+    phrases: ['has lapsed', 'have lapsed'],
+    meaning:
+      'The operator key that signed revocations, seeds or the address of the web UI was removed in the last day, so that setting no longer counts.',
+    advice:
+      'If you still need the setting, repeat `starling revoke`, `starling seeds` or `starling page`. A revocation is needless once its root is no longer trusted.',
+    isEvent: true,
+  },
   'policy-doubtful': {
     class: 'monitoring',
     phrases: ['has an item that does nothing', 'has items that do nothing'],

@@ -52,6 +52,7 @@ async function start(path: string | null = null) {
     self: { id: 'self', name: 'self', cluster: 'starling', labels: () => labels.current },
     machine: { host: openSystemHost() },
     isIdle: () => false,
+    lapses: new Map(),
     log: { info: () => {}, warn: () => {} },
     guard: (call: () => unknown) => work.push(call()),
     nodesWithout: () => ['old'],

@@ -7,12 +7,16 @@
  * publishes which version it has applied, and any error. `starling apply` uses this to report "applied by 48 of 50; too
  * old: a, b".
  *
+ * A policy whose operator key was removed stays in force on the nodes that have stored it, until a present key signs any
+ * policy. The removed key can set nothing new. Such a lapse is a finding, and so is an edit that was lost (losses.ts).
+ *
  * Other features read the policy through `context.policy()`. This feature starts first, so that the saved policy is in
  * force before any rule is evaluated.
  */
 import { type PolicyResponse, ProblemError } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import { readOneOf, readPath, setting, type ValidSettingValues } from '@starling/runtime';
+import { hasCrossed } from './ancestry.js';
 import { checkSettings } from './check-settings.js';
 import type { Feature, FeatureContext } from '../feature.js';
 import type { ReplicatedEntry } from '../replicated/entries.js';
@@ -21,9 +25,10 @@ import { type Replica, replicate } from '../replicated/node.js';
 import { operatorKeySettings } from '../replicated/operator-keys.js';
 import { watchFile } from '../watch-file.js';
 import { DoubtWatcher, policyFindings } from './findings.js';
+import { currentLosses, lossFindings, lostEditsOf } from './losses.js';
 import { OwnPolicy } from './own-policy.js';
-import { maxPolicyBytes, unpackPolicy } from './packing.js';
-import { policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from './record.js';
+import { maxPolicyBytes, policyVersionOf, unpackPolicy } from './packing.js';
+import { type Loss, policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from './record.js';
 
 const settings = {
   ...operatorKeySettings,
@@ -63,12 +68,24 @@ export const policyFeature: Feature<typeof settings> = {
     const { policy: path, operatorKeys, checks: runsChecks } = context.settings;
     const own = new OwnPolicy(context, { watchesFile: path !== null, runsChecks });
     let applying: Promise<void> = Promise.resolve();
-    const applyEntry = (entries: readonly ReplicatedEntry[]): Promise<void> => {
-      const entry = policyEntryIn(entries);
+    let lostEdits: readonly Loss[] = [];
+    const reportLosses = (): void => {
+      const losses = currentLosses(context.lapses, lostEdits, context.clock.now().wallMs);
+      // A node with a policy file does not depend on the signed policy.
+      const usesFile = own.current()?.source === 'file';
+      own.setLosses(losses.filter(({ type, name }) => !usesFile || (type === 'lapsed' && name !== policyKind.name)));
+    };
+    const applyEntry = (source: Replica): Promise<void> => {
+      const entry = signedPolicyOf(source);
       if (entry === undefined) return applying;
       const text = unpackPolicy(entry.value);
       const reason = 'the signed policy is damaged, or has the format of a later release';
-      return (applying = own.receive('signed', text === null ? { ok: false, reason } : { ok: true, value: text }));
+      const received = own.receive('signed', text === null ? { ok: false, reason } : { ok: true, value: text });
+      return (applying = received.then(async () => {
+        const found = await lostEditsOf(source.kept(), entry);
+        if (entry === signedPolicyOf(source)) lostEdits = found;
+        reportLosses();
+      }));
     };
     if (path !== null)
       await watchFile(context, { path, maxBytes: maxPolicyBytes }, (content) =>
@@ -79,23 +96,24 @@ export const policyFeature: Feature<typeof settings> = {
             : { ok: false, reason: `the file cannot be read: ${content.message}` },
         ),
       );
-    // Without operator keys, no signed policy can be accepted, so do not spend a file and a timer on storing one.
-    const replica =
-      operatorKeys.length === 0
-        ? null
-        : await replicate(context, {
-            kind: policyKind,
-            maySign: (signer) => operatorKeys.includes(signer),
-            onChange: (entries) => guard(() => applyEntry(entries)),
-          });
-    await applyEntry(replica?.entries() ?? []);
+    const replica: Replica = await replicate(context, {
+      kind: policyKind,
+      maySign: (signer) => operatorKeys.includes(signer),
+      onChange: () => guard(() => applyEntry(replica)),
+      describeLapse: () => 'the policy',
+      hasCrossed,
+      expectsNoEntry: operatorKeys.length === 0,
+    });
+    await applyEntry(replica);
     const doubts = new DoubtWatcher();
     return {
       policy: () => own.current(),
       findings: (view) => [
         ...policyFindings(view),
+        ...lossFindings(view),
         ...doubts.findings(own.current(), view, context.clock.now().monotonicMs),
       ],
+      onReadings: reportLosses,
       handlers: {
         getPolicy: () => describePolicy(context, own, replica),
         applyPolicy: async ({ query }) => {
@@ -108,7 +126,13 @@ export const policyFeature: Feature<typeof settings> = {
   },
 };
 
-function policyEntryIn(entries: readonly ReplicatedEntry[] = []): ReplicatedEntry | undefined {
+/** Returns the signed policy, or else the stored policy whose operator key was removed. */
+function signedPolicyOf(replica: Replica): ReplicatedEntry | undefined {
+  const lapsed = replica.kept().flatMap(({ reason, entry }) => (reason === 'lapsed' ? entry : []));
+  return policyEntryIn([...replica.entries(), ...lapsed]);
+}
+
+function policyEntryIn(entries: readonly ReplicatedEntry[]): ReplicatedEntry | undefined {
   return entries.find(({ key }) => key === policyEntryKey);
 }
 
@@ -119,7 +143,7 @@ function policyEntryIn(entries: readonly ReplicatedEntry[] = []): ReplicatedEntr
 async function addEntry(
   { self }: Context,
   own: OwnPolicy,
-  replica: Replica | null,
+  replica: Replica,
   query: { readonly entry?: string; readonly replaces?: string },
 ): Promise<void> {
   const entry = policyEntryIn(policyKind.decode(Buffer.from(query.entry ?? '', 'base64url')) ?? []);
@@ -131,17 +155,17 @@ async function addEntry(
   if (source === 'file') throw reject('it takes its policy from the file in STARLING_POLICY. Change that file');
   if (query.replaces !== undefined && query.replaces !== received)
     throw reject('somebody else has just applied another policy. Run the command again to see the difference');
-  const rejection = replica === null ? 'signer-not-allowed' : await replica.add(entry);
+  const rejection = await replica.add(entry);
   if (rejection !== null) throw reject(rejectionTexts[rejection] ?? rejection);
 }
 
 function describePolicy(
-  { self, network, machine, nodesWithout, settings: { policy: path, installation } }: Context,
+  { self, network, machine, nodesWithout, settings: { policy: path, installation, operatorKeys } }: Context,
   own: OwnPolicy,
-  replica: Replica | null,
+  replica: Replica,
 ): PolicyResponse {
   const ownStatus = own.status();
-  const entry = policyEntryIn(replica?.entries());
+  const entry = signedPolicyOf(replica);
   const tooOld = new Set(nodesWithout(policyKind.number));
   const members = network.statuses().filter(({ state }) => state !== 'left');
   const statusOf = (id: NodeId): PolicyStatus | undefined =>
@@ -159,7 +183,7 @@ function describePolicy(
     return pendingFor(status?.source === 'file' ? 'other-file' : 'unconfirmed');
   });
   const { source, received, applied, error } = ownStatus;
-  const needsFile = source === 'file' || (path !== null && replica === null);
+  const needsFile = source === 'file' || (path !== null && operatorKeys.length === 0);
   return {
     asOf: network.asOf(),
     source,
@@ -173,5 +197,15 @@ function describePolicy(
     origin: needsFile ? (path === chartPolicyPath ? 'helm' : 'file') : 'operator',
     installation: machine.host.system.container === 'pod' ? 'kubernetes' : installation,
     mutes: [...(own.current()?.mutes ?? [])],
+    ...describeKept(replica),
   };
+}
+
+function describeKept(replica: Replica): Pick<PolicyResponse, 'lapsedSince' | 'lost'> {
+  const lapsed = replica.kept().find(({ reason }) => reason === 'lapsed');
+  const lost = replica.kept().flatMap(({ reason, sinceMs, entry }) => {
+    const text = reason === 'crossed' ? unpackPolicy(entry.value) : null;
+    return text === null ? [] : { version: policyVersionOf(text), since: new Date(sinceMs).toISOString(), text };
+  });
+  return { ...(lapsed && { lapsedSince: new Date(lapsed.sinceMs).toISOString() }), ...(lost.length > 0 && { lost }) };
 }

@@ -8,7 +8,7 @@ import type { FeatureContext } from '../feature.js';
 import { zoneRulesDigestOf } from '../../platform/time-zones.js';
 import { policyVersionOf } from './packing.js';
 import { hasContent, type Policy, type PolicyInForce, readPolicy, ruleSetFor } from './policy.js';
-import { type PolicyStatus, policyStatusKind } from './record.js';
+import { type Loss, type PolicyStatus, policyStatusKind } from './record.js';
 
 type Source = PolicyInForce['source'];
 
@@ -28,6 +28,7 @@ export class OwnPolicy {
   readonly #received: Record<Source, Received> = { signed: nothingReceived, file: nothingReceived };
   #inForce: { readonly policy: Policy; readonly labels: object; readonly result: PolicyInForce } | null = null;
   #published: PolicyStatus | null = null;
+  #losses: readonly Loss[] = [];
   #reading: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -61,7 +62,14 @@ export class OwnPolicy {
       received: version,
       applied: policy?.version ?? '',
       error: this.#received.file.error || error,
+      ...(this.#losses.length > 0 && { losses: this.#losses }),
     };
+  }
+
+  setLosses(losses: readonly Loss[]): void {
+    if (isDeepStrictEqual(losses, this.#losses)) return;
+    this.#losses = losses;
+    this.#publishStatus(this.#source);
   }
 
   /** Takes a new policy text, or the error from reading it. Texts are applied in the order of the calls. */
@@ -101,6 +109,10 @@ export class OwnPolicy {
       policy: isUsable ? read.value : previous,
       error,
     };
+    this.#publishStatus(source);
+  }
+
+  #publishStatus(source: Source): void {
     const status = this.status();
     if (isDeepStrictEqual(status, this.#published)) return;
     const { publish, log } = this.#context;

@@ -1,6 +1,7 @@
 /** Wire formats (PROTOCOL 4.21): the signed policy, and each node's report of which policy version it runs. */
 import { Reader, truncateText, Writer } from '@starling/gossip/format';
 import type { RecordKind } from '../../records/record-kind.js';
+import { field } from '../../records/fields.js';
 import { replicatedKind } from '../replicated/entries.js';
 
 export const policyEntryKey = 'policy';
@@ -20,6 +21,16 @@ export const policySources = ['none', 'signed', 'file'] as const;
 
 export type PolicySource = (typeof policySources)[number];
 
+/** Something that an operator has set, and that has stopped counting on a node. */
+export interface Loss {
+  readonly type: 'lapsed' | 'crossed';
+  /** The name of the lapsed kind of entries, or the version of the crossed policy. */
+  readonly name: string;
+  readonly sinceMs: number;
+  /** Names the lapsed setting, or the differences between the crossed policy and the policy in force. */
+  readonly text: string;
+}
+
 export interface PolicyStatus {
   /** Where the node's current policy comes from: a file, `starling apply` (`signed`), or nowhere. */
   readonly source: PolicySource;
@@ -35,6 +46,8 @@ export interface PolicyStatus {
   readonly error: string;
   /** A digest of the node's rules for each time zone of the windows in force (`zoneRulesDigestOf`). Absent without a window. */
   readonly zoneRules?: { readonly fromMs: number; readonly digests: readonly number[] };
+  /** Absent if the node knows of no loss. */
+  readonly losses?: readonly Loss[];
 }
 
 const maxVersionBytes = 16;
@@ -43,6 +56,15 @@ const maxZones = 32;
 /** A year after this time is still a valid date. */
 const maxZoneRulesStartMs = 8e15;
 const maxZoneRulesBytes = 8 + 1 + 5 * maxZones;
+const lossesField = field.list(
+  field.object<Loss>({
+    type: field.oneOf(['lapsed', 'crossed'] as const),
+    name: field.text(maxVersionBytes),
+    sinceMs: field.time,
+    text: field.text(200),
+  }),
+  5,
+);
 const watchesFileFlag = 1;
 const runsChecksFlag = 2;
 
@@ -51,20 +73,22 @@ export const policyStatusKind: RecordKind<PolicyStatus> = {
   number: 49,
   priority: 'essential',
   summary: 'The versions of the policy that the node has received and applied, and what it cannot read.',
-  maxBytes: 2 + 2 * (1 + maxVersionBytes) + 2 + maxErrorBytes + maxZoneRulesBytes,
+  maxBytes: 2 + 2 * (1 + maxVersionBytes) + 2 + maxErrorBytes + maxZoneRulesBytes + lossesField.maxBytes,
   examples: [
     { source: 'signed', watchesFile: false, runsChecks: true, received: '0123abcd', applied: '0123abcd', error: '' },
     { source: 'file', watchesFile: true, runsChecks: false, received: '4567abcd', applied: '', error: 'line 3: no' },
   ],
-  encode: ({ source, watchesFile, runsChecks, received, applied, error, zoneRules }) => {
+  encode: ({ source, watchesFile, runsChecks, received, applied, error, zoneRules, losses }) => {
     const writer = new Writer()
       .u8(policySources.indexOf(source))
       .u8((watchesFile ? watchesFileFlag : 0) | (runsChecks ? runsChecksFlag : 0))
       .text(received)
       .text(applied)
       .text(truncateText(error, maxErrorBytes));
-    if (zoneRules !== undefined)
-      for (const number of [zoneRules.fromMs, zoneRules.digests.length, ...zoneRules.digests]) writer.varint(number);
+    const { fromMs = 0, digests = [] } = zoneRules ?? {};
+    if (zoneRules !== undefined || losses !== undefined)
+      for (const number of [fromMs, digests.length, ...digests]) writer.varint(number);
+    if (losses !== undefined) lossesField.write(writer, losses);
     return writer.finish();
   },
   decode: (payload) => {
@@ -83,6 +107,9 @@ export const policyStatusKind: RecordKind<PolicyStatus> = {
     // Earlier releases end here, and ignore whatever follows.
     const fromMs = reader.varintUpTo(maxZoneRulesStartMs);
     const digests = Array.from({ length: reader.varintUpTo(maxZones) }, () => reader.varintUpTo(2 ** 32 - 1));
-    return reader.failed || digests.length === 0 ? status : { ...status, zoneRules: { fromMs, digests } };
+    if (reader.failed) return status;
+    const zones = digests.length > 0 && { zoneRules: { fromMs, digests } };
+    const losses = lossesField.read(reader) ?? [];
+    return { ...status, ...zones, ...(!reader.failed && losses.length > 0 && { losses }) };
   },
 };

@@ -63,12 +63,28 @@ export class EntrySet {
     return { isFull: entries.map((entry) => this.#insert(entry, nowMs, true)).includes('full') };
   }
 
-  #insert(entry: ReplicatedEntry, nowMs: number, mayDisplace: boolean): EntryRejection | null {
+  /**
+   * Adds an entry that this node has accepted earlier. The entry may be dated in the future, because this machine's clock
+   * may have fallen behind since.
+   */
+  restore(entry: ReplicatedEntry, nowMs: number): EntryRejection | null {
+    return this.#insert(entry, nowMs, true, true);
+  }
+
+  remove(entry: ReplicatedEntry): void {
+    this.#entries = this.#entries.filter((other) => other !== entry);
+  }
+
+  hasValidSignature(entry: ReplicatedEntry): boolean {
+    return this.#rules.verify(entry.signer, signingInputOfEntry(this.#rules, entry), entry.signature);
+  }
+
+  #insert(entry: ReplicatedEntry, nowMs: number, mayDisplace: boolean, isRestored = false): EntryRejection | null {
     const current = this.current(nowMs);
     const stored = current.find(({ key }) => key === entry.key);
     const order = stored === undefined ? 1 : compareEntries(entry, stored);
     if (order <= 0) return order === 0 ? null : 'superseded';
-    const rejection = this.#check(entry, nowMs);
+    const rejection = this.#check(entry, nowMs, isRestored);
     if (rejection !== null) return rejection;
     const all = [...current.filter((other) => other !== stored), entry].sort((a, b) => (a.key < b.key ? -1 : 1));
     const fitting = fittingEntries(this.#rules.kind, all);
@@ -82,8 +98,8 @@ export class EntrySet {
     return isFull && (mayDisplace || !isStored) ? 'full' : null;
   }
 
-  #check(entry: ReplicatedEntry, nowMs: number): EntryRejection | null {
-    const { kind, maySign, verify } = this.#rules;
+  #check(entry: ReplicatedEntry, nowMs: number, isRestored: boolean): EntryRejection | null {
+    const { kind, maySign } = this.#rules;
     if (!hasValidKey(entry)) return 'invalid-key';
     if (!maySign(entry.signer)) return 'signer-not-allowed';
     if (isExpired(entry, nowMs)) return 'expired';
@@ -91,12 +107,16 @@ export class EntrySet {
       // Reject an entry that is dated in the future. It would live longer than allowed, and no honest update could
       // replace it, since the later date wins.
       const lifetimeMs = (entry.expiresAtMs ?? Number.POSITIVE_INFINITY) - entry.version;
-      if (lifetimeMs > kind.maxLifetimeMs || entry.version > nowMs + clockToleranceMs) return 'lasts-too-long';
+      if (lifetimeMs > kind.maxLifetimeMs || (!isRestored && isDatedAhead(entry, nowMs))) return 'lasts-too-long';
     }
-    return verify(entry.signer, signingInputOfEntry(this.#rules, entry), entry.signature) ? null : 'bad-signature';
+    return this.hasValidSignature(entry) ? null : 'bad-signature';
   }
 }
 
-function isExpired({ expiresAtMs }: ReplicatedEntry, nowMs: number): boolean {
+export function isDatedAhead({ version }: ReplicatedEntry, nowMs: number): boolean {
+  return version > nowMs + clockToleranceMs;
+}
+
+export function isExpired({ expiresAtMs }: ReplicatedEntry, nowMs: number): boolean {
   return expiresAtMs !== null && expiresAtMs <= nowMs;
 }

@@ -37,16 +37,18 @@ export async function replicateMemberEntries(
     }
     return admitted.signers.has(signer);
   };
-  const replica = await replicate(context, {
+  const storedSigners = (): ReadonlySet<string> =>
+    new Set([...replica.entries(), ...replica.kept().map(({ entry }) => entry)].map(({ signer }) => signer));
+  const replica: Replica = await replicate(context, {
     kind,
     maySign: (signer) =>
       !context.isRevoked(signer) &&
       (signer === self.id || accepted === null || accepted.has(signer) || isAdmitted(signer)),
     onChange: (entries) => {
-      accepted = new Set(entries.map(({ signer }) => signer));
+      accepted = storedSigners();
       onChange?.(entries);
     },
   });
-  accepted = new Set(replica.entries().map(({ signer }) => signer));
+  accepted = storedSigners();
   return replica;
 }

@@ -9,7 +9,12 @@ import { createSigner, hourMs, notesKind as kind } from './replicated.fixture.js
 import { publishingTo } from '../record-publisher.fixture.js';
 
 let time: VirtualTime;
-beforeEach(() => void (time = new VirtualTime()));
+/** How far the wall clocks of all nodes are ahead. */
+let clockErrorMs: number;
+beforeEach(() => {
+  time = new VirtualTime();
+  clockErrorMs = 0;
+});
 
 type Entries = readonly ReplicatedEntry[];
 interface TestNode {
@@ -46,7 +51,7 @@ async function createNetwork(size: number, maySign = () => true) {
       guard: (work) => void work(),
       log: { warn: vi.fn() },
       self: { id: node.id, cluster: 'c' },
-      clock: time,
+      clock: { now: () => ({ ...time.now(), wallMs: time.now().wallMs + clockErrorMs }) },
       network: {
         statuses: () => [...running.keys()].map((id) => ({ id, state: 'alive' })),
         record: (_, id) => running.get(id)?.record,
@@ -144,4 +149,42 @@ it('an entry of a signer who is not allowed is neither stored nor published', as
   expect(await network.at(0).replica.put(note('a'), signer)).toBe('signer-not-allowed');
   await rounds(2);
   expect([network.keysAt(0), network.everPublished.size]).toEqual([[], 0]);
+});
+
+it.each([
+  ['ahead', 48 * hourMs, []],
+  ['behind', -48 * hourMs, ['a']],
+])('an entry outlasts a restart and another change while all clocks are %s', async (_, errorMs, meanwhile) => {
+  const network = await createNetwork(1);
+  await network.at(0).replica.put(note('a'), signer);
+  clockErrorMs = errorMs;
+  await rounds(2);
+  await network.stop(0);
+  await network.start(0);
+  expect(network.keysAt(0)).toEqual(meanwhile);
+  await network.at(0).replica.put({ ...note('b'), expiresAtMs: time.now().wallMs + errorMs + 1_000 }, signer);
+  await rounds(2);
+  clockErrorMs = 0;
+  await rounds(2);
+  expect(network.keysAt(0)).toEqual(['a']);
+});
+
+it('an entry that has run its time does not return when the clock falls behind', async () => {
+  const network = await createNetwork(1);
+  await network.at(0).replica.put({ ...note('a'), expiresAtMs: time.now().wallMs + repeatRoundMs }, signer);
+  await rounds(3);
+  clockErrorMs = -60_000;
+  await rounds(2);
+  expect([network.keysAt(0), network.at(0).replica.kept()]).toEqual([[], []]);
+});
+
+it('an entry that was signed while the clock was ahead lasts no longer than it was meant to', async () => {
+  const network = await createNetwork(1);
+  clockErrorMs = 48 * hourMs;
+  await network.at(0).replica.put({ ...note('a'), expiresAtMs: time.now().wallMs + clockErrorMs + 20_000 }, signer);
+  clockErrorMs = 0;
+  await rounds(2);
+  expect(network.keysAt(0)).toEqual(['a']);
+  await rounds(4);
+  expect(network.keysAt(0)).toEqual([]);
 });

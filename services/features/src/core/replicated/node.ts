@@ -7,14 +7,18 @@
  * (repeaters.ts).
  *
  * For example, a silence that was created on web-1 still applies after web-1 has been shut down for repair.
+ *
+ * An entry that stops counting stays in the file (entries-file.ts). So a silence returns when a wrong clock is corrected,
+ * and people can be told of a setting whose operator key was removed.
  */
 import { createPublicKey, verify } from 'node:crypto';
-import { fromHex, isSignatureWellFormed, type NodeId, toHex } from '@starling/gossip/format';
+import { fromHex, isSignatureWellFormed, type NodeId, type Now } from '@starling/gossip/format';
 import type { FeatureContext } from '../feature.js';
 import type { Scheduler } from '../../platform/scheduler.js';
-import { decodeStored, type State, type StateDeclaration, stored } from '../state.js';
+import type { State } from '../state.js';
+import { entriesFileOf, fittingKept, type KeptEntry, type SavedEntries } from './entries-file.js';
 import { type EntryDraft, type EntrySigner, type ReplicatedEntry, type ReplicatedKind, signEntry } from './entries.js';
-import { type EntryRejection, type EntryRules, EntrySet } from './entry-set.js';
+import { type EntryRejection, type EntryRules, EntrySet, isDatedAhead, isExpired } from './entry-set.js';
 import { repeatRoundMs, roundsBeforeRepeating } from './repeaters.js';
 
 export interface ReplicaOptions extends Pick<EntryRules, 'kind' | 'maySign'> {
@@ -23,6 +27,15 @@ export interface ReplicaOptions extends Pick<EntryRules, 'kind' | 'maySign'> {
    * startup.
    */
   readonly onChange?: (entries: readonly ReplicatedEntry[]) => void;
+  /**
+   * Names, for a message, the stored entries whose signer is no longer allowed. Without this option, such entries are
+   * dropped, as the silences of a revoked node are.
+   */
+  readonly describeLapse?: (entries: readonly ReplicatedEntry[]) => string;
+  /** True if nobody may sign. The node then sets no room aside for the file. */
+  readonly expectsNoEntry?: boolean;
+  /** Returns true if the author of `next` cannot have known the entry that `next` replaces. */
+  readonly hasCrossed?: (replaced: ReplicatedEntry, next: ReplicatedEntry) => boolean;
 }
 
 /** The node services that the replication of entries needs: a subset of `FeatureContext`. */
@@ -37,50 +50,48 @@ export interface ReplicaContext {
   readonly state: FeatureContext['state'];
   readonly scheduler: Scheduler;
   readonly guard: (work: () => unknown) => void;
-  readonly clock: { now(): { readonly wallMs: number } };
+  readonly lapses?: FeatureContext['lapses'];
+  readonly clock: { now(): Now };
   readonly log: { warn(fields: object, message: string): void };
-}
-
-type Entries = readonly ReplicatedEntry[];
-
-/** Declares the file of one type of entries, which are stored in their wire format. */
-export function entriesFileOf(kind: ReplicatedKind): StateDeclaration<Entries, { readonly entries: string }> {
-  return {
-    name: `${kind.name}.json`,
-    maxBytes: 65_536,
-    content: kind.name,
-    reservedBytes: 2 * kind.maxBytes + 32,
-    schema: stored.object({ entries: stored.text }),
-    fromStored: ({ entries }) => decodeStored(kind, entries),
-    toStored: (entries) => ({ entries: toHex(kind.encode(entries)) }),
-  };
 }
 
 /** Starts replicating one type of entries, and resolves once the saved entries are loaded. */
 export async function replicate(context: ReplicaContext, options: ReplicaOptions): Promise<Replica> {
-  return new Replica(context, options, await context.state(entriesFileOf(options.kind)));
+  const { reservedBytes: _, ...withoutReserve } = entriesFileOf(options.kind);
+  const file = options.expectsNoEntry === true ? withoutReserve : entriesFileOf(options.kind);
+  return new Replica(context, options, await context.state(file));
 }
 
 export class Replica {
   readonly #context: ReplicaContext;
   readonly #options: ReplicaOptions;
   readonly #set: EntrySet;
-  readonly #state: State<Entries>;
+  readonly #state: State<SavedEntries>;
+  /** When this process first had each entry, on the monotonic clock. */
+  readonly #seenAtMs = new WeakMap<ReplicatedEntry, number>();
   #saved: readonly ReplicatedEntry[];
+  #kept: readonly KeptEntry[] = [];
   #published: readonly ReplicatedEntry[] = [];
   #writing: Promise<void> = Promise.resolve();
   #roundsWaited = 0;
   #wasFull = false;
   #hasReceivedEntries = false;
 
-  constructor(context: ReplicaContext, options: ReplicaOptions, state: State<Entries>) {
+  constructor(context: ReplicaContext, options: ReplicaOptions, state: State<SavedEntries>) {
     const { kind, maySign } = options;
     this.#context = context;
     this.#options = options;
     this.#set = new EntrySet({ cluster: context.self.cluster, kind, maySign, verify: isEntrySignature });
     this.#state = state;
-    this.#set.merge(state.loaded ?? [], this.#nowMs);
+    const { entries = [], kept = [] } = state.loaded ?? {};
+    const stillKept = [
+      ...entries.flatMap((entry) => this.#load(entry)),
+      ...kept.flatMap((item) => this.#load(item.entry, item)),
+    ];
     this.#saved = this.entries();
+    this.#keep(stillKept);
+    // The time of a lapse is saved at once, so that a restart does not announce the lapse again.
+    if (this.#kept.length + kept.length > 0) this.#save();
     context.network.onRecord(kind, (_, entries) => context.guard(() => this.#merge(entries)));
     context.scheduler.every(repeatRoundMs, () => this.#round());
   }
@@ -88,6 +99,11 @@ export class Replica {
   /** Returns the valid, unexpired entries, sorted by key. */
   entries(): readonly ReplicatedEntry[] {
     return this.#set.current(this.#nowMs);
+  }
+
+  /** Returns the entries that have stopped counting, the newest first. */
+  kept(): readonly KeptEntry[] {
+    return this.#kept;
   }
 
   /** Signs and publishes a new entry, which replaces any entry with the same key. */
@@ -113,6 +129,59 @@ export class Replica {
     return this.#context.clock.now().wallMs;
   }
 
+  /** Lets a stored entry count again, or returns the entry as it is kept. */
+  #load(entry: ReplicatedEntry, before?: KeptEntry): KeptEntry[] {
+    if (before?.reason === 'crossed') return [before];
+    this.#noteSeen(entry);
+    const rejection = this.#set.restore(entry, this.#nowMs);
+    if (rejection === 'expired') return [before ?? this.#keptNow('expired', entry)];
+    const hasLapsed = rejection === 'signer-not-allowed' && this.#options.describeLapse !== undefined;
+    return hasLapsed && this.#set.hasValidSignature(entry) ? [before ?? this.#keptNow('lapsed', entry)] : [];
+  }
+
+  #keptNow(reason: KeptEntry['reason'], entry: ReplicatedEntry): KeptEntry {
+    return { reason, sinceMs: Math.max(0, Math.floor(this.#nowMs)), entry };
+  }
+
+  #keep(kept: readonly KeptEntry[]): void {
+    const { kind, describeLapse } = this.#options;
+    const isReplaced = ({ reason, entry }: KeptEntry): boolean =>
+      reason === 'lapsed' && this.#saved.some(({ key }) => key === entry.key);
+    this.#kept = fittingKept(
+      kind,
+      kept.filter((item) => !isReplaced(item)),
+    );
+    const lapsed = this.#kept.filter(({ reason }) => reason === 'lapsed');
+    const [newest] = lapsed;
+    if (newest === undefined || describeLapse === undefined) return void this.#context.lapses?.delete(kind.name);
+    const text = describeLapse(lapsed.map(({ entry }) => entry));
+    this.#context.lapses?.set(kind.name, { sinceMs: newest.sinceMs, text });
+  }
+
+  #noteSeen(entry: ReplicatedEntry): void {
+    if (!this.#seenAtMs.has(entry)) this.#seenAtMs.set(entry, this.#context.clock.now().monotonicMs);
+  }
+
+  /** Returns true if this process has had the entry for the entry's whole lifetime. No wall clock can be wrong about that. */
+  #hasRunOut(entry: ReplicatedEntry): boolean {
+    const ageMs = this.#context.clock.now().monotonicMs - (this.#seenAtMs.get(entry) ?? Number.POSITIVE_INFINITY);
+    return entry.expiresAtMs !== null && ageMs >= entry.expiresAtMs - entry.version;
+  }
+
+  /** Restores the entries that a clock had ended early, and ends the entries that a clock would keep for too long. */
+  #followClock(): void {
+    for (const entry of this.entries())
+      if (isDatedAhead(entry, this.#nowMs) && this.#hasRunOut(entry)) this.#set.remove(entry);
+    const kept = this.#kept.flatMap((item) => {
+      if (item.reason !== 'expired') return item;
+      return this.#hasRunOut(item.entry) ? [] : this.#load(item.entry, item);
+    });
+    if (kept.length === this.#kept.length) return;
+    this.#kept = kept;
+    this.#saveIfChanged();
+    this.#save();
+  }
+
   #merge(entries: readonly ReplicatedEntry[]): void {
     this.#hasReceivedEntries ||= entries.length > 0;
     const { isFull } = this.#set.merge(entries, this.#nowMs);
@@ -124,6 +193,7 @@ export class Replica {
   }
 
   #round(): void {
+    this.#followClock();
     // The code below reads the records of every node. Skip that work if no entry of this kind exists, as in most
     // networks.
     if (!this.#hasReceivedEntries && this.#saved.length + this.#published.length === 0) return;
@@ -150,11 +220,26 @@ export class Replica {
   #saveIfChanged(): void {
     const entries = this.entries();
     if (entries === this.#saved) return;
+    const lapsed = this.#kept.flatMap(({ reason, entry }) => (reason === 'lapsed' ? entry : []));
+    const gone = [...this.#saved, ...lapsed].filter((entry) => !entries.includes(entry));
+    for (const entry of entries) this.#noteSeen(entry);
     this.#saved = entries;
-    // The state is tracked only from the first change on, so that a network without entries has no file.
-    this.#state.track(() => this.#saved);
-    this.#writing = this.#writing.then(() => this.#state.save());
+    this.#keep([...gone.flatMap((entry) => this.#keptOfGone(entry)), ...this.#kept]);
+    this.#save();
     this.#options.onChange?.(entries);
+  }
+
+  #keptOfGone(entry: ReplicatedEntry): KeptEntry[] {
+    const next = this.#saved.find(({ key }) => key === entry.key);
+    if (next !== undefined)
+      return this.#options.hasCrossed?.(entry, next) === true ? [this.#keptNow('crossed', entry)] : [];
+    return isExpired(entry, this.#nowMs) && !this.#hasRunOut(entry) ? [this.#keptNow('expired', entry)] : [];
+  }
+
+  #save(): void {
+    // The state is tracked only from the first change on, so that a network without entries has no file.
+    this.#state.track(() => ({ entries: this.#saved, kept: this.#kept }));
+    this.#writing = this.#writing.then(() => this.#state.save());
   }
 }
 

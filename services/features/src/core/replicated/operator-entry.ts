@@ -25,10 +25,11 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
 export async function replicateOperatorEntry(
   context: FeatureContext<ValidSettingValues<typeof operatorKeySettings>>,
   kind: ReplicatedKind,
-  options: Pick<ReplicaOptions, 'onChange'> = {},
+  options: Pick<ReplicaOptions, 'onChange' | 'describeLapse'> = {},
 ): Promise<OperatorEntry> {
   const { network, settings } = context;
   const replica = await replicate(context, {
+    describeLapse: () => `the setting of "starling ${kind.name}"`,
     ...options,
     kind,
     maySign: (signer) => settings.operatorKeys.includes(signer),

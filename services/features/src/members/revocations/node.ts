@@ -9,7 +9,7 @@
  * nodes have not applied a revocation yet.
  */
 import { createHash } from 'node:crypto';
-import { inState, ProblemError, type RevocationsResponse } from '@starling/contract';
+import { inState, listOf, ProblemError, type RevocationsResponse } from '@starling/contract';
 import type { ValidSettingValues } from '@starling/runtime';
 import type { Feature, FeatureContext } from '../../core/feature.js';
 import type { FindingDraft } from '../../core/finder.js';
@@ -58,6 +58,7 @@ export const revocationsFeature: Feature<typeof settings> = {
       kind: revocationsKind,
       maySign: (signer) => context.settings.operatorKeys.includes(signer),
       onChange: apply,
+      describeLapse: (entries) => `the revocation of ${listOf(revocationsIn(entries).map(({ name }) => name))}`,
     });
     apply(replica.entries());
     return {

@@ -23,7 +23,10 @@ export const seedsFeature: Feature<typeof operatorKeySettings> = {
       context.setSeeds(list);
       log.info({ seeds: list.seeds }, 'Signed seeds applied');
     };
-    const replica = await replicateOperatorEntry(context, seedsKind, { onChange: apply });
+    const replica = await replicateOperatorEntry(context, seedsKind, {
+      onChange: apply,
+      describeLapse: (entries) => `the list of seeds (${seedListIn(entries)?.seeds.join(', ') ?? 'unreadable'})`,
+    });
     apply(replica.entries());
     const describe = (): SeedsResponse => ({
       ...replica.describe(),

@@ -1,0 +1,68 @@
+/**
+ * A signed policy names the policies from which it was edited (PROTOCOL 4.21). Of two edits on the two sides of a partition,
+ * only the later edit stays, and its ancestors show that its author never saw the earlier edit.
+ */
+import { brotliDecompressSync } from 'node:zlib';
+import { fromHex, Reader, toHex, Writer } from '@starling/gossip/format';
+import type { ReplicatedEntry } from '../replicated/entries.js';
+import { maxPolicyBytes, packPolicy, policyVersionOf, unpackPolicy } from './packing.js';
+import { maxPackedPolicyBytes } from './record.js';
+
+interface Ancestor {
+  /** The version of the ancestor's entry. */
+  readonly version: number;
+  /** The hash of the ancestor's text (`policyVersionOf`). */
+  readonly digest: string;
+}
+
+const maxAncestors = 32;
+const digestBytes = 4;
+/** Released nodes take this many bytes beyond the largest policy, which is enough for one ancestor. */
+const spareBytes = 13;
+/** The first policy of a network names this ancestor. */
+const noPolicy: Ancestor = { version: 0, digest: '00000000' };
+
+/** Returns the value of the entry that replaces `previous`. Released nodes ignore what follows the compressed text. */
+export function packSuccessor(text: string, previous: ReplicatedEntry | undefined): Uint8Array {
+  const packed = packPolicy(text);
+  const ancestors = previous === undefined ? [noPolicy] : [asAncestor(previous), ...ancestorsOf(previous)];
+  let count = Math.min(ancestors.length, maxAncestors);
+  const encode = (): Uint8Array => {
+    const writer = new Writer().bytes(packed).u8(count);
+    for (const { version, digest } of ancestors.slice(0, count))
+      writer.varint(version).bytes(fromHex(digest) ?? new Uint8Array(digestBytes));
+    return writer.finish();
+  };
+  while (count > 1 && encode().length > maxPackedPolicyBytes + spareBytes) count -= 1;
+  return encode();
+}
+
+/**
+ * Returns true if `next` certainly does not descend from `replaced`. The answer is false if the ancestors do not reach
+ * back to the time of `replaced`, as with a policy of an earlier release, or on a node that has missed many edits.
+ */
+export function hasCrossed(replaced: ReplicatedEntry, next: ReplicatedEntry): boolean {
+  const ancestors = ancestorsOf(next);
+  const { version, digest } = asAncestor(replaced);
+  // A later entry with the same text also counts, because a new operator key signs an unchanged text again.
+  const isKnown = [asAncestor(next), ...ancestors].some((one) => one.digest === digest && one.version >= version);
+  return !isKnown && ancestors.some((ancestor) => ancestor.version <= version);
+}
+
+function asAncestor({ version, value }: ReplicatedEntry): Ancestor {
+  return { version, digest: policyVersionOf(unpackPolicy(value) ?? value) };
+}
+
+function ancestorsOf({ value }: ReplicatedEntry): Ancestor[] {
+  if (unpackPolicy(value) === null) return [];
+  const stream = value.subarray(1);
+  const options = { maxOutputLength: maxPolicyBytes, info: true };
+  // With `info`, the result has the decoder, which has counted the bytes of the compressed text.
+  const { engine } = brotliDecompressSync(stream, options) as unknown as { engine: { bytesWritten: number } };
+  const reader = new Reader(stream.subarray(engine.bytesWritten));
+  const ancestors = Array.from({ length: reader.u8() }, () => ({
+    version: reader.varint(),
+    digest: toHex(reader.bytes(digestBytes)),
+  }));
+  return reader.failed ? [] : ancestors;
+}

@@ -1,0 +1,114 @@
+/**
+ * Tells people when something that they have set has stopped counting: a setting whose operator key was removed, or an
+ * edit of the policy that another edit has replaced unseen. Only some nodes know of such a loss, so these nodes publish it
+ * in their policy status, and every sender derives the same finding.
+ */
+import { happened, inState, listOf } from '@starling/contract';
+import type { FeatureContext } from '../feature.js';
+import type { FinderView, FindingDraft } from '../finder.js';
+import type { KeptEntry } from '../replicated/entries-file.js';
+import type { ReplicatedEntry } from '../replicated/entries.js';
+import { describeLostItems } from './lost-items.js';
+import { policyVersionOf, unpackPolicy } from './packing.js';
+import { type Loss, policyKind, policyStatusKind } from './record.js';
+
+/** A restored node gets the newer entries within this time, and an operator may be about to sign them again. */
+const lapseDelayMs = 120_000;
+/** A loss that nothing can mend is shown for this long. */
+const shownMs = 86_400_000;
+/** A policy that was signed this long after a loss is the operator's answer. The margin allows for the signer's clock. */
+const answerMs = 60_000;
+/** The losses of a node still count while the node restarts, so that a restart sends no second message. */
+const maxAbsenceSeconds = 300;
+
+/** Returns the crossed policies that no operator has answered with a new policy, each with its differences. */
+export async function lostEditsOf(kept: readonly KeptEntry[], inForce: ReplicatedEntry): Promise<Loss[]> {
+  const losses: Loss[] = [];
+  for (const { reason, sinceMs, entry } of kept) {
+    const lostText = reason === 'crossed' ? unpackPolicy(entry.value) : null;
+    if (lostText === null || inForce.version > sinceMs + answerMs) continue;
+    const text = await describeLostItems(lostText, unpackPolicy(inForce.value) ?? '');
+    if (text !== null) losses.push({ type: 'crossed', name: policyVersionOf(lostText), sinceMs, text });
+  }
+  return losses;
+}
+
+/** Returns the losses that this node reports now. */
+export function currentLosses(lapses: FeatureContext['lapses'], lostEdits: readonly Loss[], nowMs: number): Loss[] {
+  const ageOf = ({ sinceMs }: Loss): number => Math.abs(nowMs - sinceMs);
+  const lapsed = [...lapses].map(([name, lapse]): Loss => ({ type: 'lapsed', name, ...lapse }));
+  return [...lostEdits, ...lapsed.filter((loss) => ageOf(loss) >= lapseDelayMs)].filter(
+    (loss) => isLapsedPolicy(loss) || ageOf(loss) < shownMs,
+  );
+}
+
+export function lossFindings({ nodes, record, nameOf, localTime }: FinderView): FindingDraft[] {
+  const byId = new Map<string, { loss: Loss; sinceMs: number; names: string[] }>();
+  for (const { id, state, ageSeconds } of nodes) {
+    if (state !== 'alive' && ageSeconds > maxAbsenceSeconds) continue;
+    for (const loss of record(policyStatusKind, id)?.losses ?? []) {
+      const key = `${loss.type} ${loss.name}`;
+      const known = byId.get(key) ?? { loss, sinceMs: Number.POSITIVE_INFINITY, names: [] };
+      known.sinceMs = Math.min(known.sinceMs, localTime(id, loss.sinceMs));
+      known.names.push(nameOf(id));
+      byId.set(key, known);
+    }
+  }
+  return [...byId.values()].map(({ loss, sinceMs, names }) => ({
+    subject: {
+      type: 'network',
+      nodes: [],
+      name: loss.type === 'crossed' || isLapsedPolicy(loss) ? 'The policy' : 'A setting',
+    },
+    severity: 'warning',
+    since: new Date(sinceMs).toISOString(),
+    evidence: { nodes: names.length },
+    ...wordingOf(loss, listOf(names.sort())),
+  }));
+}
+
+function isLapsedPolicy({ type, name }: Loss): boolean {
+  return type === 'lapsed' && name === policyKind.name;
+}
+
+function wordingOf(loss: Loss, machines: string): Pick<FindingDraft, 'cause' | 'id' | 'text' | 'statement'> {
+  const { type, name, text } = loss;
+  if (type === 'crossed') {
+    const detail = `another edit was made without it, and the policy in force ${text}`;
+    return {
+      cause: 'policy-edit-lost',
+      id: `policy-edit-lost:${name}`,
+      text: `An edit of the policy (version ${name}) was lost: ${detail}`,
+      statement: {
+        subject: 'an edit of the policy',
+        ...happened('was lost'),
+        figures: `version ${name}`,
+        detail,
+        remark: `the lost text is kept on ${machines}`,
+        end: 'is no longer shown as lost',
+        timing: 'moment',
+      },
+    };
+  }
+  if (isLapsedPolicy(loss)) {
+    const detail = `it stays in force on ${machines}, but no new machine gets it`;
+    return {
+      cause: 'policy-lapsed',
+      text: `The policy is signed by a removed operator key: ${detail}`,
+      statement: {
+        subject: 'the policy',
+        ...inState('signed by a removed operator key'),
+        detail,
+        remark: 'apply the policy again with a present key',
+        end: 'no longer depends on a removed operator key',
+      },
+    };
+  }
+  const detail = `the operator key that signed it was removed from ${machines}`;
+  return {
+    cause: 'setting-lapsed',
+    id: `setting-lapsed:${name}`,
+    text: `A setting has lapsed, because ${detail}: ${text}`,
+    statement: { subject: text, ...happened('lapsed'), detail, end: 'is no longer shown as lapsed', timing: 'moment' },
+  };
+}

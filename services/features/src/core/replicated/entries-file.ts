@@ -1,0 +1,65 @@
+/** The file of one type of replicated entries: the entries that count, and the entries that are only kept. */
+import { toHex } from '@starling/gossip/format';
+import { decodeStored, type StateDeclaration, stored } from '../state.js';
+import { fittingEntries, type ReplicatedEntry, type ReplicatedKind } from './entries.js';
+
+const keptReasons = ['expired', 'lapsed', 'crossed'] as const;
+
+/** An entry that has stopped counting. A node keeps such an entry on its disk, and does not publish it. */
+export interface KeptEntry {
+  /**
+   * - `expired`: the entry has ended by the wall clock, which may be wrong.
+   * - `lapsed`: the signer is no longer an operator key of this node.
+   * - `crossed`: the entry was replaced by an entry whose author did not know of it.
+   */
+  readonly reason: (typeof keptReasons)[number];
+  /** When the entry stopped counting, Unix time. */
+  readonly sinceMs: number;
+  readonly entry: ReplicatedEntry;
+}
+
+export interface SavedEntries {
+  readonly entries: readonly ReplicatedEntry[];
+  /** The newest come first. */
+  readonly kept: readonly KeptEntry[];
+}
+
+interface StoredEntries {
+  readonly entries: string;
+  readonly kept?: readonly { readonly reason: string; readonly sinceMs: number; readonly entry: string }[];
+}
+
+/** Declares the file of one type of entries, which are stored in their wire format. */
+export function entriesFileOf(kind: ReplicatedKind): StateDeclaration<SavedEntries, StoredEntries> {
+  return {
+    name: `${kind.name}.json`,
+    maxBytes: 131_072,
+    content: kind.name,
+    reservedBytes: 2 * kind.maxBytes + 32,
+    schema: stored.object(
+      { entries: stored.text },
+      { kept: stored.list(stored.object({ reason: stored.text, sinceMs: stored.time, entry: stored.text })) },
+    ),
+    fromStored: (file) => {
+      const entries = decodeStored(kind, file.entries);
+      const kept = (file.kept ?? []).flatMap((item): KeptEntry[] => {
+        const reason = keptReasons.find((known) => known === item.reason);
+        const [entry] = decodeStored(kind, item.entry) ?? [];
+        return reason === undefined || entry === undefined ? [] : [{ reason, sinceMs: item.sinceMs, entry }];
+      });
+      return entries && { entries, kept };
+    },
+    toStored: ({ entries, kept }) => ({
+      entries: toHex(kind.encode(entries)),
+      ...(kept.length > 0 && { kept: kept.map((item) => ({ ...item, entry: toHex(kind.encode([item.entry])) })) }),
+    }),
+  };
+}
+
+/** Limits the kept entries of each reason to the size of one record. The entries at the end are dropped first. */
+export function fittingKept(kind: ReplicatedKind, kept: readonly KeptEntry[]): KeptEntry[] {
+  const entriesOf = (reason: KeptEntry['reason']): ReplicatedEntry[] =>
+    kept.flatMap((item) => (item.reason === reason ? item.entry : []));
+  const fitting = new Set(keptReasons.flatMap((reason) => fittingEntries(kind, entriesOf(reason))));
+  return kept.filter(({ entry }) => fitting.has(entry));
+}
