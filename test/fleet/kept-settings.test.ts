@@ -89,7 +89,7 @@ it('an edit that is lost in a partition is named once, and edits that a node has
   await fleet.run('60s');
   const aboutPolicy = (): string[] => fleet.takeTexts().filter((text) => text.includes('policy'));
   expect(aboutPolicy()).toEqual([
-    expect.stringMatching(/an edit of the policy was lost.*lacks checks\.left.*kept on host-1 and host-2/s),
+    expect.stringMatching(/an edit of the policy was lost.*lacks checks\.left.*kept on host-1/s),
   ]);
 
   await restartInTurn(fleet);

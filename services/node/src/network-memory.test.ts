@@ -60,27 +60,17 @@ async function start(): Promise<NetworkMemory> {
   return memory;
 }
 
-function decoded(bytes: Uint8Array): StoredBundle['bundle'] {
-  const result = decodeBundle(bytes);
-  if (!result.ok) throw new Error(result.reason);
-  return result.value;
-}
-
 function learn(createdAtMs: number, bundles = [firstBundleOf(failed)]): void {
   const stored = bundles.map((bytes) => {
-    const bundle = decoded(bytes);
-    return { bundle, hops: 1, createdAtMs, currentKinds: bundle.kinds };
+    const decoded = decodeBundle(bytes);
+    if (!decoded.ok) throw new Error(decoded.reason);
+    return { bundle: decoded.value, hops: 1, createdAtMs, currentKinds: decoded.value.kinds };
   });
   known.set(failed.id, stored);
 }
 
 const merge = (memory: NetworkMemory, path: string) =>
-  memory.onEvent({
-    type: 'bundle-merged',
-    origin: failed.id,
-    path,
-    bundle: decoded(firstBundleOf(failed)),
-  } as EngineEvent);
+  memory.onEvent({ type: 'bundle-merged', origin: failed.id, path, kinds: [] } as unknown as EngineEvent);
 const fail = (memory: NetworkMemory) =>
   memory.onEvent({ type: 'member-changed', origin: failed.id, state: 'failed', previous: 'suspect', incarnation: 1 });
 const restored = () => inputs.flatMap((input) => (input.type === 'records-restored' ? input.bundles : []));

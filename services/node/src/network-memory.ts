@@ -208,11 +208,12 @@ export class NetworkMemory {
   }
 
   /** Notes a retirement, and dismisses a retired node whose older bundles return without its farewell (PROTOCOL 8.7). */
-  #followDeparture({ origin: nodeId, bundle }: Extract<EngineEvent, { type: 'bundle-merged' }>): void {
+  #followDeparture({ origin: nodeId, bundle, kinds: merged }: Extract<EngineEvent, { type: 'bundle-merged' }>): void {
     const departure = this.#departures.get(nodeId);
     if (departure !== undefined && bundle.incarnation > departure.incarnation) this.#departures.delete(nodeId);
-    if (isRetirement(bundle)) {
-      this.#departures.set(nodeId, { nodeId, incarnation: bundle.incarnation, sequence: bundle.sequence });
+    const farewell = merged.includes(kinds.farewell) ? this.#options.bundlesOf(nodeId)[0]?.bundle : undefined;
+    if (farewell !== undefined && isRetirement(farewell)) {
+      this.#departures.set(nodeId, { nodeId, incarnation: farewell.incarnation, sequence: farewell.sequence });
       const [oldest = nodeId] = this.#departures.keys();
       if (this.#departures.size > maxDepartures) this.#departures.delete(oldest);
     } else if (this.#departures.has(nodeId)) this.#tasks.after(farewellWaitMs, () => this.#dismissDeparted(nodeId));

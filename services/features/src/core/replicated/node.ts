@@ -12,7 +12,7 @@
  * and people can be told of a setting whose operator key was removed.
  */
 import { createPublicKey, verify } from 'node:crypto';
-import { fromHex, isSignatureWellFormed, type NodeId, type Now } from '@starling/gossip/format';
+import { fromHex, isSignatureWellFormed, type NodeId } from '@starling/gossip/format';
 import type { FeatureContext } from '../feature.js';
 import type { Scheduler } from '../../platform/scheduler.js';
 import type { State } from '../state.js';
@@ -51,7 +51,7 @@ export interface ReplicaContext {
   readonly scheduler: Scheduler;
   readonly guard: (work: () => unknown) => void;
   readonly lapses?: FeatureContext['lapses'];
-  readonly clock: { now(): Now };
+  readonly clock: Pick<FeatureContext['clock'], 'now'>;
   readonly log: { warn(fields: object, message: string): void };
 }
 
