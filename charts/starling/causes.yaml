@@ -350,6 +350,15 @@ job-hanging:
 policy-invalid:
   alert: StarlingPolicyInvalid
   advice: Correct the line that the finding names, or upgrade the nodes. `starling policy` shows what is in force.
+policy-lapsed:
+  alert: StarlingPolicyLapsed
+  advice: Save the text with `starling policy`, read it, and sign it with `starling apply`. If the key was stolen, apply your own copy instead.
+policy-edit-lost:
+  alert: StarlingPolicyEditLost
+  advice: Repeat the lost edit. `starling policy --lost --from NAME` prints the lost text from a machine that the finding names.
+setting-lapsed:
+  alert: StarlingSettingLapsed
+  advice: If you still need the setting, repeat `starling revoke`, `starling seeds` or `starling page`. A revocation is needless once its root is no longer trusted.
 policy-doubtful:
   alert: StarlingPolicyDoubtful
   advice: Correct the item that the finding names. `starling apply <file> --dry-run` lists all doubts.
