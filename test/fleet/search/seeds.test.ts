@@ -14,6 +14,11 @@ it('no machine is called missing while all nodes begin to starve', async () => {
   expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
 });
 
+it.runIf(isThorough)('a starved machine is not called missing after its node has restarted', async () => {
+  const texts = await expectRightAnswers(scenarioOf(22));
+  expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
+});
+
 it('the old records of starved nodes neither blame a client nor call a dead port open', async () => {
   const texts = await expectRightAnswers(scenarioOf(133_254));
   expect(texts).toContainEqual(expect.stringContaining('host-2 cannot reach port 5432 (postgresql) on host-3, since'));

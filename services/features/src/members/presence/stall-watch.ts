@@ -2,14 +2,8 @@
 import { limits } from '@starling/gossip';
 import type { FeatureContext } from '../../core/feature.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
-import type { Task } from '../../platform/scheduler.js';
 import { recentStalls, type Stall, stallLimits, stallsKind } from '../../records/stalls.js';
 
-/**
- * The usual check shares the wake-ups of the keep-alives, and so can miss a stall of five seconds. After a first delay, a
- * faster check runs for a while, so that the peers learn of a starvation before they lose the node.
- */
-const closeWatch = { minDelayMs: 1_000, intervalMs: 500, durationMs: 30_000 } as const;
 const saveIntervalMs = 60_000;
 
 /** A restart does not end a starvation, so the stalls outlast it. */
@@ -22,7 +16,7 @@ export const stallsFile: StateDeclaration<readonly Stall[]> = {
   ),
 };
 
-/** Publishes when a periodic task ran seconds too late. */
+/** Publishes when a periodic task ran seconds too late. The task shares the wake-ups of the keep-alives. */
 export async function watchStalls(
   { clock, scheduler, publish, state }: Pick<FeatureContext, 'clock' | 'scheduler' | 'publish' | 'state'>,
   onStall: (nowMs: number) => void,
@@ -33,17 +27,10 @@ export async function watchStalls(
   if (isStarved) publish(stallsKind, stalls);
   let isTracked = false;
   let previousRunMs: number | undefined;
-  let delayedAtMs = Number.NEGATIVE_INFINITY;
-  let closeCheck: Task | null = null;
-  const check = (): void => {
+  scheduler.every(limits.tickMs, () => {
     const { monotonicMs, wallMs } = clock.now();
-    const intervalMs = closeCheck === null ? limits.tickMs : closeWatch.intervalMs;
-    const durationMs = Math.round(monotonicMs - (previousRunMs ?? monotonicMs) - intervalMs);
+    const durationMs = Math.round(monotonicMs - (previousRunMs ?? monotonicMs) - limits.tickMs);
     previousRunMs = monotonicMs;
-    if (durationMs >= closeWatch.minDelayMs) delayedAtMs = monotonicMs;
-    closeCheck?.cancel();
-    closeCheck =
-      monotonicMs - delayedAtMs < closeWatch.durationMs ? scheduler.after(closeWatch.intervalMs, check) : null;
     if (durationMs < stallLimits.minMs || durationMs > stallLimits.maxMs) return;
     onStall(monotonicMs);
     stalls = [...stalls, { atMs: Math.floor(wallMs), durationMs }].slice(-stallLimits.maxPublished);
@@ -51,6 +38,5 @@ export async function watchStalls(
     // A node that has never stalled has no file.
     if (!isTracked) saved.track(() => stalls, saveIntervalMs);
     isTracked = true;
-  };
-  scheduler.every(limits.tickMs, check);
+  });
 }
