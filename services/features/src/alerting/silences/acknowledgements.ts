@@ -17,7 +17,7 @@ import {
 import { incidentLabelOf } from '../../core/incidents/problem.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { finderViewOf } from '../../core/finder.js';
-import { isHarm } from '../../core/finding-kinds.js';
+import { isHarm, kindOf } from '../../core/finding-kinds.js';
 import type { EntryDraft, ReplicatedEntry } from '../../core/replicated/entries.js';
 import {
   type Acknowledgement,
@@ -33,13 +33,14 @@ export const acknowledgementCheckMs = 15_000;
 /** The clocks of two nodes may differ by this much without a finding. */
 const clockToleranceMs = 5_000;
 const minClockStepMs = 30_000;
-/** Even an idle node has measured the new offset of its clock after this time. */
-const clockSettlingMs = 180_000;
+/** After this time, even an idle node has measured the new offset of its clock, and a new process knows all findings. */
+const settlingMs = 180_000;
 
 type Context = Pick<FeatureContext, 'self' | 'clock' | 'network' | 'findings' | 'problems' | 'isRevoked' | 'log'>;
 
 export class Acknowledgements {
-  #clockStep = { errorMs: 0, atMs: Number.NEGATIVE_INFINITY };
+  /** The start of this process, or the last step of its clock. */
+  #disturbance: { readonly errorMs: number; readonly atMs: number };
   readonly #context: Context;
   readonly #entries: () => readonly ReplicatedEntry[];
   readonly #put: (draft: EntryDraft) => Promise<void>;
@@ -48,6 +49,7 @@ export class Acknowledgements {
 
   constructor(context: Context, entries: () => readonly ReplicatedEntry[], put: (draft: EntryDraft) => Promise<void>) {
     this.#context = context;
+    this.#disturbance = { errorMs: 0, atMs: context.clock.now().monotonicMs };
     this.#entries = entries;
     this.#put = put;
   }
@@ -86,11 +88,11 @@ export class Acknowledgements {
     client,
     person,
   }) => {
-    const { self, clock, network, findings, log } = this.#context;
+    const { self, network, findings, log } = this.#context;
     if (Buffer.byteLength(comment) > maxSilenceTextBytes)
       throw new ProblemError('malformed-request', `The comment is longer than ${maxSilenceTextBytes} bytes.`);
     const incidents = this.#incidentsNamed(name);
-    const atMs = Math.floor(clock.now().wallMs);
+    const atMs = this.#networkTimeMs;
     for (const { cause, severity } of incidents) {
       const value = {
         isCritical: severity === 'critical',
@@ -108,10 +110,10 @@ export class Acknowledgements {
   };
 
   readonly withdraw: RouteHandlers['withdrawAcknowledgement'] = async ({ query: { name = '' }, client, person }) => {
-    const { clock, network, log } = this.#context;
+    const { network, log } = this.#context;
     const causes = this.#incidentsNamed(name).flatMap(({ cause }) => (cause.acknowledged === undefined ? [] : cause));
     if (causes.length === 0) throw new ProblemError('unknown-incident', `Nobody has acknowledged "${name}".`);
-    const expiresAtMs = Math.floor(clock.now().wallMs) + lifetimeMs;
+    const expiresAtMs = this.#networkTimeMs + lifetimeMs;
     for (const cause of causes) {
       await this.#put({ key: entryKeyOf(cause), expiresAtMs, value: encodeSilence(null) });
       log.info({ finding: cause.key, client: client?.name, person }, 'Acknowledgement withdrawn');
@@ -121,14 +123,15 @@ export class Acknowledgements {
 
   /** Renews or cancels the acknowledgements that this node has signed. */
   async maintain(): Promise<void> {
-    const { self, clock, network, problems, findings } = this.#context;
+    const { self, network, problems, findings } = this.#context;
     const own = this.#current().filter(({ entry }) => entry.signer === self.id);
-    if (this.#hasClockStepped() || own.length === 0 || network.asOf().catchingUpSince !== undefined) return;
+    if (this.#isSettling() || own.length === 0 || network.asOf().catchingUpSince !== undefined) return;
     const open = new Set([...problems.open()].map(({ finding }) => entryKeyOf(finding)));
-    const nowMs = Math.floor(clock.now().wallMs);
-    const incidents = groupByIncident(findings());
+    const nowMs = this.#networkTimeMs;
     const warnings = new Set(
-      incidents.flatMap(({ cause, severity }) => (severity === 'warning' ? entryKeyOf(cause) : [])),
+      groupByIncident(findings())
+        .filter(isMereWarning)
+        .map(({ cause }) => entryKeyOf(cause)),
     );
     for (const { entry, value } of own) {
       const { key, expiresAtMs } = entry;
@@ -141,13 +144,22 @@ export class Acknowledgements {
     }
   }
 
-  /** After a step of this machine's clock, the records of other nodes seem outdated here until the offset is measured. */
-  #hasClockStepped(): boolean {
+  /** The Unix time by the clocks of most nodes. */
+  get #networkTimeMs(): number {
+    const { clock } = this.#context;
+    return Math.floor(clock.now().wallMs - (clock.errorMs?.() ?? 0));
+  }
+
+  /**
+   * Returns true while an incident may only seem to be over. After a start, findings need time to return. After a step of
+   * this machine's clock, the records of other nodes seem outdated here until the offset is measured.
+   */
+  #isSettling(): boolean {
     const { clock } = this.#context;
     const errorMs = clock.errorMs?.() ?? 0;
     const nowMs = clock.now().monotonicMs;
-    if (Math.abs(errorMs - this.#clockStep.errorMs) >= minClockStepMs) this.#clockStep = { errorMs, atMs: nowMs };
-    return nowMs - this.#clockStep.atMs < clockSettlingMs;
+    if (Math.abs(errorMs - this.#disturbance.errorMs) >= minClockStepMs) this.#disturbance = { errorMs, atMs: nowMs };
+    return nowMs - this.#disturbance.atMs < settlingMs;
   }
 
   /** @throws ProblemError if no open incident has the name */
@@ -170,13 +182,18 @@ export class Acknowledgements {
       if (value === null || (value.client && this.#context.isRevoked(value.client.key))) return [];
       // An acknowledgement that is dated in the future must not cover the faults that begin until then.
       const id = `${entry.key} ${value.atMs}`;
-      const firstMs = this.#seenAtMs.get(id) ?? Math.floor(this.#context.clock.now().wallMs);
+      const firstMs = this.#seenAtMs.get(id) ?? this.#networkTimeMs;
       seenAtMs.set(id, firstMs);
       return { entry, value, coversUntilMs: Math.min(value.atMs, firstMs) + clockToleranceMs };
     });
     this.#seenAtMs = seenAtMs;
     return current;
   }
+}
+
+/** A check that has no result while its probers restart is shown as a warning, but has not improved. */
+function isMereWarning({ cause, affected, severity }: FindingGroup): boolean {
+  return severity === 'warning' && [cause, ...affected].every((finding) => kindOf(finding.cause).isTransient !== true);
 }
 
 /** A later acknowledgement of the same finding replaces the earlier entry, so a recurring problem does not fill the list. */
