@@ -17,6 +17,7 @@ export { recapKind } from './records/history/recap.js';
 export { machinesKind } from './records/kubernetes/machines-record.js';
 export { linksKind } from './members/links/record.js';
 export { notificationsKind, receiversKind, senderKind } from './records/notification-records.js';
+export { receiptsKind } from './records/receipts.js';
 export { restartsKind } from './records/restarts-record.js';
 export { silencesKind } from './alerting/silences/record.js';
 export { revocationsAppliedKind, revocationsKind } from './members/revocations/record.js';

@@ -148,7 +148,9 @@ interface ListedFields {
     | 'queues.announcement.zone'
     | 'queues.isMissed'
     | 'queues.isUndelivered'
-    | 'queues.queuedAtMs';
+    | 'queues.queuedAtMs'
+    | 'receipts'
+    | `receipts.${'isTaken' | 'isUpdate' | 'key' | 'note' | 'occurrence' | 'serial' | 'status'}`;
   'a finding in notifications.json':
     | 'about'
     | 'acknowledged'

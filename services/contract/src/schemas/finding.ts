@@ -235,7 +235,8 @@ export const finding = object(
         receivers: {
           type: 'array',
           items: { type: 'string' },
-          description: 'The receivers of that node, such as `ntfy ntfy.sh`. At least one has accepted the notification',
+          description:
+            'The receivers that have taken the notification, such as `ntfy ntfy.sh`. For a sender up to release 0.6.0, all its receivers',
         },
       }),
       description: 'Who was notified; absent until the answering node has learned of a delivery',

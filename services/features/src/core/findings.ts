@@ -40,6 +40,7 @@ type FindingsView = Parameters<typeof currentViewOf>[0] & {
     onStatisticsChanged(change: { readonly refused: boolean }): void;
   }): unknown;
   now(): Now;
+  clockErrorMs?(): number;
   nodeCount(): number;
   conditionStartMs(node: string, id: string): number | undefined;
 };
@@ -57,6 +58,7 @@ export class Findings {
       this.current();
       return this.#tracker.open();
     },
+    ended: () => this.#tracker.ended(),
     interrupted: () => [...this.log.interrupted.values()],
     resume: (saved, cause) => this.#tracker.resume(saved, cause),
   };
@@ -254,6 +256,7 @@ export class Findings {
         withSilences: (hidden) => review('silence', hidden),
       },
       now,
+      this.#view.clockErrorMs?.(),
     );
     this.#lastKnown = this.#lastProblems(view, 'unknown').map((finding) => this.#tracker.annotate(finding));
     this.log.keepOpen(this.#lastKnown);

@@ -3,11 +3,15 @@ import { type Finding, printable } from '@starling/contract';
 import { type NodeId, toHex } from '@starling/gossip';
 import type { FinderView } from '../../core/finder.js';
 import type { Notified } from '../../records/notification-records.js';
+import type { ReceiptsRecord } from '../../records/receipts.js';
 import { receiverNameOf } from './addresses.js';
+import { lacksAlert, receiptKeyOf, Receipts } from './receipts.js';
+import { accepts } from './recipients.js';
 import { keyOf, leftOutKeyOf, maxProblems } from './told-counts.js';
 
 /** Maximum number of notification destinations that are listed on one finding. */
 const maxReceivers = 8;
+const maxKnownSinks = 64;
 
 export class Deliveries {
   /**
@@ -16,6 +20,9 @@ export class Deliveries {
    */
   readonly #newest = new Map<string, { readonly count: number; readonly sender: NodeId }>();
   readonly #receiversOf: (sender: NodeId) => readonly string[];
+  readonly #receipts = new Receipts();
+  /** The destinations of all senders that publish receipts. The most recently published destination comes last. */
+  #sinks: readonly string[] = [];
 
   constructor(receiversOf: (sender: NodeId) => readonly string[]) {
     this.#receiversOf = receiversOf;
@@ -31,6 +38,12 @@ export class Deliveries {
     }
   }
 
+  onReceipts({ sinks, receipts }: ReceiptsRecord): void {
+    const names = sinks.map(({ name }) => name);
+    this.#sinks = [...this.#sinks.filter((name) => !names.includes(name)), ...names].slice(-maxKnownSinks);
+    this.#receipts.learn(receipts);
+  }
+
   /** Returns true if the last notification about the finding said "firing". */
   isAnnounced(finding: Finding): boolean {
     return (this.#newest.get(keyOf(finding))?.count ?? 0) % 2 === 1;
@@ -43,24 +56,40 @@ export class Deliveries {
   annotate(findings: readonly Finding[], { nameOf }: Pick<FinderView, 'nameOf'>): readonly Finding[] {
     if (this.#newest.size === 0) return findings;
     const byKey = new Map(findings.map((finding) => [finding.key, finding]));
-    const bySender = new Map<NodeId, NonNullable<Finding['notified']>>();
+    const sinksBySender = new Map<NodeId, readonly string[]>();
     return findings.map((finding) => {
       const newest = this.#newest.get(keyOf(finding));
       if (newest === undefined || newest.count % 2 === 0) return finding;
       const { sender } = newest;
-      const notified = bySender.get(sender) ?? {
-        by: nameOf(sender),
-        receivers: this.#receiversOf(sender).slice(0, maxReceivers).map(printable),
-      };
-      bySender.set(sender, notified);
-      const isLeftOut = (sink: string): boolean => {
-        const key = leftOutKeyOf(byKey.get(finding.causeKey ?? '') ?? finding, receiverNameOf(sink));
-        return (this.#newest.get(key)?.count ?? 0) % 2 === 1;
-      };
-      const receivers = notified.receivers.filter((sink) => !isLeftOut(sink));
+      const cause = byKey.get(finding.causeKey ?? '') ?? finding;
+      const sinks = sinksBySender.get(sender) ?? this.#receiversOf(sender);
+      sinksBySender.set(sender, sinks);
+      const isLeftOut = (sink: string): boolean =>
+        (this.#newest.get(leftOutKeyOf(cause, receiverNameOf(sink)))?.count ?? 0) % 2 === 1;
+      // A sender of an earlier release publishes no receipts, and is assumed to have reached all its destinations.
+      const receivers =
+        this.#takersOf(new Set([finding, cause])) ??
+        sinks.filter((name) => !isLeftOut(name) && accepts({ name }, finding));
       // A finding that the routes send to nobody has caused no notification.
-      if (receivers.length === 0 && notified.receivers.length > 0) return finding;
-      return { ...finding, notified: { ...notified, receivers } };
+      if (receivers.length === 0 && sinks.length > 0) return finding;
+      return {
+        ...finding,
+        notified: { by: nameOf(sender), receivers: receivers.slice(0, maxReceivers).map(printable) },
+      };
     });
+  }
+
+  /** Returns the destinations that have taken an alert about one of the findings, or null if there is no receipt. */
+  #takersOf(findings: ReadonlySet<Finding>): string[] | null {
+    const results = [...findings].flatMap((finding) => {
+      const occurrence = Math.ceil((this.#newest.get(keyOf(finding))?.count ?? 0) / 2);
+      return this.#sinks.flatMap((sink) => {
+        const receipt = this.#receipts.get(receiptKeyOf(finding, sink));
+        const isPresent = receipt?.occurrence === occurrence && receipt.status === 'begun';
+        return isPresent ? { sink, hasTaken: !lacksAlert(receipt, occurrence) } : [];
+      });
+    });
+    if (results.length === 0) return null;
+    return this.#sinks.filter((name) => results.some(({ sink, hasTaken }) => sink === name && hasTaken));
   }
 }

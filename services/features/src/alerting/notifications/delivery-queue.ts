@@ -12,14 +12,25 @@ export class DeliveryError extends Error {
   /** True for a permanent error, such as a wrong token, which will repeat until somebody fixes the configuration. */
   readonly isLasting: boolean;
   readonly retryAfterMs: number | undefined;
+  readonly #answer: string;
 
   constructor(
     reason: string,
-    options: { readonly isLasting?: boolean; readonly retryAfterMs?: number | undefined } = {},
+    options: {
+      readonly isLasting?: boolean;
+      readonly retryAfterMs?: number | undefined;
+      readonly answer?: string;
+    } = {},
   ) {
     super(reason);
     this.isLasting = options.isLasting ?? false;
     this.retryAfterMs = options.retryAfterMs;
+    this.#answer = options.answer ?? '';
+  }
+
+  /** Returns the body of the answer. This is a method, so that a secret in the body is never logged with the error. */
+  answer(): string {
+    return this.#answer;
   }
 }
 
@@ -113,13 +124,14 @@ export class DeliveryQueue {
     return error.isLasting || (count > 1 && nowMs - sinceMs >= queueLimits.reportAfterMs) ? error.message : null;
   }
 
-  add(announcement: Announcement, wallMs: number): void {
+  /** @param lacksAlert true for an end whose alert is known not to have reached this destination */
+  add(announcement: Announcement, wallMs: number, lacksAlert = false): void {
     const id = problemIdOf(announcement.finding);
     const previous = this.#items.get(id);
     // A reminder or an acknowledgement must not replace news that the receiver has not got yet.
-    const isFollowUp = announcement.note === 'reminder' || announcement.note === 'acknowledged';
-    if (isFollowUp && previous !== undefined && isFirstNews(previous.announcement)) return;
-    const isMissed = announcement.status === 'ended' && previous !== undefined && isFirstNews(previous.announcement);
+    const hasNews = previous !== undefined && isFirstNews(previous.announcement);
+    if (isFollowUp(announcement) && hasNews) return;
+    const isMissed = announcement.status === 'ended' && (hasNews || lacksAlert);
     this.#items.set(id, { announcement, isMissed, queuedAtMs: previous?.queuedAtMs ?? wallMs });
     if (this.#items.size <= queueLimits.maxItems) return;
     this.#items.delete(this.#items.keys().next().value ?? '');
@@ -239,7 +251,16 @@ export class DeliveryQueue {
   }
 }
 
-function isFirstNews({ status, note }: Announcement): boolean {
+interface News {
+  readonly status: MessageItem['status'];
+  readonly note?: string | undefined;
+}
+
+export function isFollowUp({ note }: News): boolean {
+  return note === 'reminder' || note === 'acknowledged';
+}
+
+export function isFirstNews({ status, note }: News): boolean {
   return status === 'begun' && !['silence-ended', 'lasting', 'reminder', 'acknowledged'].includes(note ?? '');
 }
 

@@ -30,13 +30,12 @@ export function itemOf(
     title,
     zone,
     status,
-    note: end.withdrawal,
+    note: note === 'missed' ? note : end.withdrawal,
     ...(measuredValueOf(worst) !== measuredValueOf(finding) && { isPeak: true }),
     ...durationOf(problem),
   };
 }
 
-function durationOf({ wasSeen, startMs, end }: Problem): { readonly durationSeconds?: number } {
-  const isKnown = wasSeen && end !== null && end.atMs >= startMs;
-  return isKnown ? { durationSeconds: Math.round((end.atMs - startMs) / 1_000) } : {};
+function durationOf({ durationMs }: Problem): { readonly durationSeconds?: number } {
+  return durationMs === null ? {} : { durationSeconds: Math.round(durationMs / 1_000) };
 }

@@ -5,7 +5,7 @@
  * Every node with `STARLING_NOTIFY` can send. These nodes all see the same findings, and take turns in an agreed order
  * (turns.ts). A node that has delivered a message tells the others, so that they do not repeat it (told-counts.ts).
  * notification-plan.ts decides when the tracker's problems are announced. Each destination has its own queue with retries
- * (delivery-queue.ts).
+ * (delivery-queue.ts). What one receiver has taken and another still lacks, any sender can deliver (debts.ts).
  *
  * For example, db-1 goes missing, and the node whose turn is first is down too. The second node posts "db-1: missing" 5
  * s later. The third node learns of that and sends nothing.
@@ -25,6 +25,7 @@ import { Heartbeat } from './heartbeat.js';
 import { Notifier, type SinkStatus } from './notifier.js';
 import { type KnownPage, learnPageAddress, pageSettings } from './page-address.js';
 import { notificationsKind } from '../../records/notification-records.js';
+import { receiptsKind } from '../../records/receipts.js';
 import { listReceivers } from './routing.js';
 import { startSenderMemory } from './sender-memory.js';
 import { emptyState, notificationState, recoverState } from './stored-state.js';
@@ -103,6 +104,7 @@ function watchDeliveries({ network }: Context): Pick<RunningFeature, 'review' | 
     ),
   );
   network.onRecord(notificationsKind, (sender, notified) => deliveries.onRecord(sender, notified));
+  network.onRecord(receiptsKind, (_sender, record) => deliveries.onReceipts(record));
   return {
     review: (findings, view) => deliveries.annotate(withRecoveringSenders(findings, view), view),
     reviewStage: 'annotate',

@@ -94,6 +94,18 @@ describe('a beginning', () => {
     expect(network.told).toEqual(['begun a disk:/', 'begun a disk:/', 'ended a disk:/', 'begun a disk:/']);
   });
 
+  it.each(['before', 'after'])('is not repeated if its check has no result just %s a restart', async (moment) => {
+    const network = await SenderNetwork.start(1);
+    const down = findingOf('a', 'check:shop', { cause: 'check-down' });
+    const unknown = findingOf('a', 'check:shop', { cause: 'check-unknown', severity: 'warning', isQuiet: true });
+    await pass(network, 30, [down]);
+    await pass(network, moment === 'before' ? 2 : 0, [unknown]);
+    network.hasEarlyFindings = moment === 'after';
+    network.start('sender-0');
+    await pass(network, 60, [down]);
+    expect(network.told).toEqual(['begun a check:shop']);
+  });
+
   it('of thousands of problems is one message', async () => {
     const network = await SenderNetwork.start(1);
     await pass(

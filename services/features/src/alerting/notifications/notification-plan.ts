@@ -16,16 +16,19 @@ import { causeWaitMs } from '../../core/causes/grouping.js';
 import { type Problem, type Problems, rootOf, type SavedProblem } from '../../core/incidents/problem.js';
 import { isAbsence, isHarm, isLateness } from '../../core/finding-kinds.js';
 import { allExceptions, type ExceptionSwitch, holds } from '../../core/exceptions.js';
+import type { Receipt } from '../../records/receipts.js';
 import { receiverNameOf } from './addresses.js';
 import type { Conventions } from './conventions.js';
 import { absenceAwaitsLateNodes, victimEndsWithKnownCause, warningAwaitsConfirmation } from './exceptions.js';
 import { itemOf } from './item.js';
 import type { IncidentSummary, MessageItem } from './message.js';
+import { MissedFaults } from './missed-faults.js';
 import { ProblemNews } from './problem-news.js';
 import { followUps, type Reason } from './reason.js';
+import type { Addressee } from './recipients.js';
 import type { Routing } from './routing.js';
 import { Spacing } from './spacing.js';
-import { type CountsByKey, type KeyChange, keyOf, maxProblems, type ToldCounts } from './told-counts.js';
+import { addedKeyOf, type CountsByKey, type KeyChange, keyOf, maxProblems, type ToldCounts } from './told-counts.js';
 
 export interface Senders {
   readonly conventions: Conventions;
@@ -35,6 +38,8 @@ export interface Senders {
   readonly turnDelayMsOf: (finding: Finding) => number;
   /** By how much slow senders can lengthen the turns. */
   readonly extraTurnMs?: number;
+  /** Returns true if stalls of any sender may have delayed a message since this time of the monotonic clock. */
+  readonly hasStalledSince: (sinceMs: number) => boolean;
   /** Returns false for a finding that none of this node's receivers may get. */
   readonly accepts: (finding: Finding) => boolean;
 }
@@ -46,6 +51,12 @@ export interface Announcement extends MessageItem {
    * that this problem will have once this notification is delivered.
    */
   readonly counts: CountsByKey;
+}
+
+/** A message that a receiver is still owed, in the words of this node. */
+export interface Restatement {
+  readonly announcement: Announcement;
+  readonly receipt: Receipt;
 }
 
 /** What a sender saves about an announced problem, so that it can still send the "resolved" message after a restart. */
@@ -108,7 +119,8 @@ interface Waiting {
 
 export class NotificationPlan {
   readonly #counts: ToldCounts;
-  readonly #problems: Pick<Problems, 'open' | 'resume'>;
+  readonly #problems: Pick<Problems, 'open' | 'ended' | 'resume'>;
+  readonly #missed = new MissedFaults();
   readonly #exceptions: ExceptionSwitch;
   readonly #startedAtMs: number;
   /** What people know about each problem, by the key of its finding. */
@@ -119,7 +131,7 @@ export class NotificationPlan {
   /** `stored` lists the problems for which a "firing" notification was sent before this node restarted. */
   constructor(
     counts: ToldCounts,
-    problems: Pick<Problems, 'open' | 'resume'>,
+    problems: Pick<Problems, 'open' | 'ended' | 'resume'>,
     nowMs: number,
     stored: readonly KnownProblem[] = [],
     exceptions: ExceptionSwitch = allExceptions,
@@ -182,7 +194,7 @@ export class NotificationPlan {
         .has(receiverNameOf(sink));
       return (isSelected ? told : []).flatMap((news): Announcement | [] => {
         const { occurrence } = news;
-        const key = keyOf(news.finding, `added ${sink} ${occurrence}`);
+        const key = addedKeyOf(news, sink);
         if (this.#counts.isTold(key)) return [];
         // A pager opens an alert for a cause, so no sender may go on treating that cause as a mere victim.
         const asCause: KeyChange[] = news === cause ? [[keyOf(news.finding, 'affected'), 'even']] : [];
@@ -190,6 +202,27 @@ export class NotificationPlan {
         return { ...itemOf(news, 'begun', undefined), counts, occurrence, incident: summariesIn(incident)(news) };
       });
     });
+  }
+
+  /** Returns the messages that a destination is owed, as far as this node follows their problems. */
+  restate(sink: Addressee, owed: (key: string) => Receipt | undefined, conventions: Conventions): Restatement[] {
+    const due = new Map(
+      [...this.#news.values()].flatMap((news) => news.debtTo(sink, owed).map((one) => [news, one] as const)),
+    );
+    if (due.size === 0) return [];
+    // A receiver for people is owed only messages about causes, even if the problem has since become a victim.
+    const standsAlone = (news: ProblemNews): boolean => due.has(news) && sink.receiver.getsEveryFinding !== true;
+    return [...this.#incidents(conventions, standsAlone)].flatMap((incident) =>
+      [incident.cause, ...incident.victims].flatMap((news): Restatement | [] => {
+        const receipt = due.get(news);
+        if (receipt === undefined) return [];
+        const { status, occurrence, isUpdate } = receipt;
+        const note = (receipt.note === '' ? undefined : receipt.note) as MessageItem['note'];
+        const item = itemOf(news, status, note, this.#news.get(news.toldHarm?.key ?? '')?.problem);
+        const summary = summariesIn(incident, status === 'ended', note === 'new-harm' || note === 'new-cause')(news);
+        return { announcement: { ...item, note, counts: {}, occurrence, isUpdate, incident: summary }, receipt };
+      }),
+    );
   }
 
   isSilenced({ key }: Finding): boolean {
@@ -204,6 +237,7 @@ export class NotificationPlan {
   /** Returns the notifications that this node must send now. No notification is returned twice. */
   update(senders: Senders, nowMs: number): Announcement[] {
     const open = [...this.#problems.open()];
+    this.#followMissed(senders, nowMs);
     this.#follow(open, senders, nowMs);
     const hasLateNodes = open.some(({ state, finding }) => state === 'firing' && isLateness(finding));
     const ready: Waiting[] = [];
@@ -245,6 +279,18 @@ export class NotificationPlan {
     this.#news.set(known.finding.key, new ProblemNews(problem, this.#counts, this.#exceptions, nowMs, known));
   }
 
+  #followMissed({ accepts, hasStalledSince }: Senders, nowMs: number): void {
+    for (const problem of this.#missed.take(this.#problems.ended(), hasStalledSince, this.#counts)) {
+      const { finding } = problem;
+      const known = this.#news.get(finding.key);
+      if (known === undefined ? !accepts(finding) || this.#news.size >= maxProblems : known.problem !== problem)
+        continue;
+      const news = known ?? new ProblemNews(problem, this.#counts, this.#exceptions, nowMs);
+      news.onMissed();
+      this.#news.set(finding.key, news);
+    }
+  }
+
   /** Follows the alerting problems, and the non-alerting problems that are the cause of an alerting problem. */
   #follow(open: readonly Problem[], { accepts, zoneOf }: Senders, nowMs: number): void {
     const alerting = open.filter(({ state, finding }) => state === 'firing' && finding.isQuiet !== true);
@@ -281,7 +327,7 @@ export class NotificationPlan {
     const root = this.#news.get(rootOf(news.problem).finding.key);
     const direct = this.#news.get(news.finding.causeKey ?? '');
     if (news.problem.state === 'ended') {
-      if (news.hasOwnMessage) return news;
+      if (news.hasOwnMessage || news.isMissed) return news;
       const told = { isRootTold: root?.isTold === true, isCauseTold: direct?.isTold === true };
       return (holds(victimEndsWithKnownCause, told, this.#exceptions) ? direct : root) ?? news;
     }
@@ -337,19 +383,20 @@ function noteOf(reason: Reason, { flapping, formerCauseState }: ProblemNews): Me
 }
 
 /** Returns a function that describes the incident for one of its problems. */
-function summariesIn({ cause, victims }: Incident): (news: ProblemNews) => IncidentSummary {
+function summariesIn(
+  { cause, victims }: Incident,
+  isEnd = cause.pending?.status === 'ended',
+  namesAll = isAboutNewVictims(cause),
+): (news: ProblemNews) => IncidentSummary {
   const { key: causeKey, cause: kind } = cause.finding;
   const summary = { id: cause.problem.incidentId, causeKey, kind, severity: cause.severity };
-  const listed = victims.filter((victim) =>
-    cause.pending?.status === 'ended' ? victim.wasListed || victim.wasHeldBack : victim.isAlerting,
-  );
+  const listed = victims.filter((victim) => (isEnd ? victim.wasListed || victim.wasHeldBack : victim.isAlerting));
   const brief = victims.filter((victim) => victim.wasHeldBack && !listed.includes(victim));
   const others = listed.map(({ finding }) => finding).filter((finding) => !isPartOfCause(finding, cause.finding));
   // An update about new victims must name them, even the check of the failed service.
-  const lasting =
-    cause.pending?.status === 'ended'
-      ? describeAffected(others, cause.finding)
-      : describeAlsoAffected(others, cause.finding, isAboutNewVictims(cause));
+  const lasting = isEnd
+    ? describeAffected(others, cause.finding)
+    : describeAlsoAffected(others, cause.finding, namesAll);
   const recovered = describeAffected(brief.map(({ finding }) => finding)).replace(':', ' for a short time:');
   const affected = [lasting, recovered].filter((text) => text !== '').join('. ');
   return (news) => (news === cause && affected !== '' ? { ...summary, affected } : summary);

@@ -44,6 +44,8 @@ export class SenderNetwork {
   /** The silence that applies to findings which are no longer listed. */
   silence: Finding['silence'];
   isCatchingUp = false;
+  /** Whether a node computes its findings before its notifier starts, as it does if another feature asks for them. */
+  hasEarlyFindings = false;
   routes: readonly Route[] = [];
   policy: Observation['policy'];
   /** How long a published record takes to reach the other notifying nodes. */
@@ -63,9 +65,10 @@ export class SenderNetwork {
   readonly #records = new Map<string, unknown>();
   readonly #listeners = new Map<
     string,
-    { readonly kind: number; readonly call: (node: string, value: never) => void }
+    { readonly id: string; readonly kind: number; readonly call: (node: string, value: never) => void }
   >();
-  readonly #files = new Map<string, string>();
+  /** The saved state of each notifying node, as JSON. */
+  readonly files = new Map<string, string>();
   #events: { readonly atMs: number; readonly run: () => void }[] = [];
 
   private constructor(addresses: string) {
@@ -94,7 +97,7 @@ export class SenderNetwork {
   /** Starts a notifying node, or restarts it with its saved state. */
   start(id: string): void {
     const sinks = readSinks(this.addresses);
-    const file = this.#files.get(id);
+    const file = this.files.get(id);
     this.set(id, { state: 'alive' });
     const now = (): Now => ({ monotonicMs: this.nowMs, wallMs: Date.UTC(2026, 11, 23) + this.nowMs });
     const asOf = (): AsOf => ({ node: id, name: id, time: '', ...(this.isCatchingUp && { catchingUpSince: '' }) });
@@ -117,6 +120,7 @@ export class SenderNetwork {
       );
       return tracker.open();
     };
+    if (this.hasEarlyFindings) open();
     const notifier: Notifier = new Notifier({
       self: { id, name: id, cluster: 'starling' },
       clock: { now },
@@ -124,9 +128,9 @@ export class SenderNetwork {
         asOf,
         statuses,
         record: (kind, node) => this.recordOf(node, kind),
-        onRecord: (kind, call) => void this.#listeners.set(id, { kind: kind.number, call }),
+        onRecord: (kind, call) => void this.#listeners.set(`${kind.number} ${id}`, { id, kind: kind.number, call }),
       },
-      problems: { open, resume: (saved, cause) => tracker.resume(saved, cause) },
+      problems: { open, ended: () => tracker.ended(), resume: (saved, cause) => tracker.resume(saved, cause) },
       explainEnd: (finding) => finding,
       publish: (kind, value) =>
         this.#after(this.recordDelayMs, () => this.senders.get(id) === notifier && this.publish(id, kind, value)),
@@ -138,7 +142,7 @@ export class SenderNetwork {
       routes: () => this.routes,
       send: (sink, message) => this.#request(id, this.receivers[sink.url().host as 'chat'], message),
       stored: file === undefined ? emptyState : parseState(notificationState, file),
-      store: (state) => void this.#files.set(id, JSON.stringify(state)),
+      store: (state) => void this.files.set(id, JSON.stringify(state)),
     });
     this.senders.set(id, notifier);
   }
@@ -160,8 +164,8 @@ export class SenderNetwork {
   publish<Value>(node: string, kind: RecordKind<Value>, value: Value): void {
     const decoded = kind.decode(kind.encode(value));
     this.#records.set(`${kind.number} ${node}`, decoded);
-    for (const [id, listener] of this.#listeners)
-      if (listener.kind === kind.number && !this.deaf.has(id)) listener.call(node, decoded as never);
+    for (const listener of this.#listeners.values())
+      if (listener.kind === kind.number && !this.deaf.has(listener.id)) listener.call(node, decoded as never);
   }
 
   async run(seconds: number): Promise<void> {

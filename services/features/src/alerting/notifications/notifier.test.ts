@@ -20,7 +20,7 @@ describe('several senders', () => {
     network.findings = [findingOf('a', 'missing')];
     await network.run(300);
     expect(network.told).toEqual(['begun a missing']);
-    expect(reasonsOf(network)).toEqual(['down']);
+    expect(reasonsOf(network)).toEqual(['down', 'down', 'down']);
   });
 
   it('send one message to a receiver that takes 8 s to answer', async () => {

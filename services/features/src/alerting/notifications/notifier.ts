@@ -4,31 +4,34 @@ import { type NodeId, toHex } from '@starling/gossip';
 import type { Route } from '../../core/policy/sections/routes.js';
 import type { FeatureContext, KnownNetwork, OwnNode } from '../../core/feature.js';
 import { receiverNameOf, type Sink } from './addresses.js';
-import { Line, LostSenders, mayBeOfBrokenLine } from './broken-line.js';
+import { LostSenders, mayBeOfBrokenLine } from './broken-line.js';
 import { presentConventions } from './conventions.js';
-import { type Delivery, DeliveryError, DeliveryQueue, type QueuedItem, queueLimits } from './delivery-queue.js';
+import { type Delivery, DeliveryError, type QueuedItem, queueLimits } from './delivery-queue.js';
 import type { Heartbeat } from './heartbeat.js';
 import { linesOf, type Notification, type MessageContext } from './message.js';
 import { type Announcement, NotificationPlan, notificationTimes } from './notification-plan.js';
 import { notificationsKind, receiversKind, senderKind, type SenderState } from '../../records/notification-records.js';
+import { receiptsKind } from '../../records/receipts.js';
+import { type Outlet, type OutletOptions, Outlets } from './outlets.js';
 import { ownAbsence, testMessage } from './own-findings.js';
+import { receiptKeyOf } from './receipts.js';
 import { accepts, isFor } from './recipients.js';
 import { Reminders } from './reminders.js';
 import { Routing } from './routing.js';
 import { SenderDelay } from './sender-delay.js';
 import { type SenderView, senderViewOf } from './sender-view.js';
-import { maxStoredProblems, type StoredItem, type StoredState } from './stored-state.js';
-import { keyOf, leftOutKeyOf, ToldCounts } from './told-counts.js';
+import { maxStoredProblems, type StoredState } from './stored-state.js';
+import { keyOf, ToldCounts } from './told-counts.js';
 import { activeSenders, Turns } from './turns.js';
 import { WakeUp } from './wake-up.js';
 
-export interface NotifierOptions extends Pick<FeatureContext, 'explainEnd' | 'publish' | 'guard' | 'clock'> {
-  readonly problems: Pick<FeatureContext['problems'], 'open' | 'resume'>;
+export interface NotifierOptions
+  extends OutletOptions, Pick<FeatureContext, 'explainEnd' | 'publish' | 'guard' | 'clock'> {
+  readonly problems: Pick<FeatureContext['problems'], 'open' | 'ended' | 'resume'>;
   readonly exceptions?: FeatureContext['exceptions'];
   readonly self: Pick<OwnNode, 'id' | 'name' | 'cluster'>;
   readonly network: Pick<KnownNetwork, 'asOf' | 'statuses' | 'record' | 'onRecord'>;
   readonly log: Pick<FeatureContext['log'], 'info' | 'warn'>;
-  readonly sinks: readonly Sink[];
   readonly routes: () => readonly Route[];
   readonly heartbeat: Heartbeat | null;
   readonly pageUrl: string | null;
@@ -37,9 +40,6 @@ export interface NotifierOptions extends Pick<FeatureContext, 'explainEnd' | 'pu
    * @throws DeliveryError
    */
   readonly send: (sink: Sink, message: Notification, context: MessageContext) => Promise<void>;
-  /** Resolves to false if the line to a destination is dead. */
-  readonly reaches?: (sink: Sink) => Promise<boolean>;
-  readonly stored: StoredState;
   readonly store: (state: StoredState) => void;
 }
 
@@ -57,13 +57,6 @@ interface TestResult {
   readonly error: string | null;
 }
 
-interface Outlet {
-  readonly sink: Sink;
-  readonly queue: DeliveryQueue;
-  readonly line: Line;
-  failures: number;
-}
-
 const testIntervalMs = 10_000;
 
 export class Notifier {
@@ -72,12 +65,7 @@ export class Notifier {
   readonly #plan: NotificationPlan;
   readonly #turns: Turns;
   readonly #reminders = new Reminders();
-  readonly #outlets: readonly Outlet[];
-  /**
-   * The notifications that this node has delivered to at least one destination. Other nodes regard them as done, so
-   * only this node can deliver them to its remaining destinations.
-   */
-  readonly #delivered = new WeakSet<Announcement>();
+  readonly #outlets: Outlets;
   /** When each notification was queued, on the monotonic clock. */
   readonly #queuedAtMs = new WeakMap<Announcement, number>();
   /** The notifications that were the first alert about their problem when they were queued. */
@@ -116,18 +104,15 @@ export class Notifier {
     this.#turns = new Turns(self.id);
     this.#wakeUp = new WakeUp(options.clock.now());
     this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
-    const restored = new Map<string, Announcement>();
-    this.#outlets = sinks.map((sink) => {
-      const items = (stored.queues[sink.name] ?? []).map((item) => this.#restore(item, restored));
-      const line = new Line(async () => options.reaches?.(sink) ?? true);
-      return { sink, queue: new DeliveryQueue(sink.receiver, items), line, failures: 0 };
-    });
+    this.#outlets = new Outlets(options, this.#counts, this.#nowMs);
     this.#newOutlets =
-      stored.announced.length === 0 ? [] : this.#outlets.filter(({ sink }) => !(sink.name in stored.queues));
+      stored.announced.length === 0 ? [] : this.#outlets.all.filter(({ sink }) => !(sink.name in stored.queues));
     network.onRecord(notificationsKind, (_node, notified) => this.#counts.learn(notified, this.#nowMs));
+    network.onRecord(receiptsKind, (_node, { receipts }) => this.#outlets.receipts.learn(receipts));
     this.#publishState();
     if (sinks.length === 0) return;
     options.publish(receiversKind, this.#receiverNames);
+    options.publish(receiptsKind, this.#outlets.record);
     options.publish(notificationsKind, this.#counts.notified);
   }
 
@@ -136,7 +121,7 @@ export class Notifier {
    * measurement.
    */
   get isWaiting(): boolean {
-    return this.#plan.nextDueMs <= this.#nowMs || this.#outlets.some(({ queue }) => !queue.isEmpty);
+    return this.#plan.nextDueMs <= this.#nowMs || this.#outlets.all.some(({ queue }) => !queue.isEmpty);
   }
 
   /** True if a notification will soon be due, unless another node sends it first. */
@@ -145,7 +130,7 @@ export class Notifier {
   }
 
   get statuses(): SinkStatus[] {
-    return this.#outlets.map(({ sink: { name }, queue, failures }) => ({
+    return this.#outlets.all.map(({ sink: { name }, queue, failures }) => ({
       ...{ name, failures, dropped: queue.dropped },
       failureReason: queue.failureReason(this.#nowMs),
     }));
@@ -172,7 +157,7 @@ export class Notifier {
     const view = senderViewOf(self.id, network, this.#options.clock.now().wallMs);
     this.#hasAbsentNodes = view.hasAbsentNodes;
     // A line that was dead for an earlier message says nothing about the next message.
-    for (const { line, queue } of this.#outlets) if (!view.hasAbsentNodes || queue.isEmpty) line.onRequest(false);
+    for (const { line, queue } of this.#outlets.all) if (!view.hasAbsentNodes || queue.isEmpty) line.onRequest(false);
     this.#conventions = view.conventions;
     this.#otherSenders = view.senders;
     this.#senderDelay.keepOnly(view.senders);
@@ -182,17 +167,18 @@ export class Notifier {
     // which notifications other nodes have sent in the meantime.
     if (isStale) this.#sendsFromMs = this.#nowMs + notificationTimes.startMs;
     this.#turns.update(view.otherSenders, view.claims, this.#nowMs);
+    this.#outlets.update(view, network, this.#nowMs);
     const lostSinceMs = this.#lostSenders.update(view, this.#options.clock.now().wallMs);
     if (lostSinceMs !== null && this.#hasNoLine) this.#forgetBrokenLine(lostSinceMs);
     heartbeat?.update(view.states, this.#nowMs);
     // Send nothing while this node's knowledge of the network is incomplete: it may not know what other nodes have
     // already sent.
-    if (this.#outlets.length > 0 && !isStale && network.asOf().catchingUpSince === undefined) {
+    if (this.#outlets.all.length > 0 && !isStale && network.asOf().catchingUpSince === undefined) {
       // The sender that has reported this node as missing may be gone itself, and only that sender knew the finding.
       if (view.senders.size > 0 && view.otherSenders.length === 0) this.#plan.adopt(ownAbsence(self), this.#nowMs);
       this.#enqueue(view);
       this.#remind();
-      for (const outlet of this.#outlets) this.#sendNext(outlet);
+      for (const outlet of this.#outlets.all) this.#sendNext(outlet);
       this.#store();
     }
     this.#publishState();
@@ -208,7 +194,7 @@ export class Notifier {
     if (last !== undefined && atMs - last.atMs < testIntervalMs) return last.results;
     const message = testMessage(this.#options.self, severity);
     const results = Promise.all(
-      this.#outlets.map(async (outlet) => {
+      this.#outlets.all.map(async (outlet) => {
         const error = await this.#attempt(outlet, message);
         if (error === null) outlet.queue.onTested();
         return { name: outlet.sink.name, error: error?.message ?? null };
@@ -235,17 +221,17 @@ export class Notifier {
 
   /** True if something has failed, and no destination is known to work. An empty queue proves nothing. */
   get #hasNoLine(): boolean {
-    const tried = this.#outlets.filter(({ queue }) => !queue.isEmpty);
+    const tried = this.#outlets.all.filter(({ queue }) => !queue.isEmpty);
     return tried.length > 0 && tried.every(({ queue }) => queue.lastError !== null);
   }
 
   /** Drops what the broken line has caused. A problem that still lasts is then announced afresh. */
   #forgetBrokenLine(sinceMs: number): void {
-    for (const { queue } of this.#outlets) {
+    for (const { queue, debts } of this.#outlets.all) {
       const dropped = queue.items
         .filter(({ queuedAtMs }) => queuedAtMs >= sinceMs)
         .map(({ announcement }) => announcement)
-        .filter((item) => !this.#delivered.has(item) && mayBeOfBrokenLine(item));
+        .filter((item) => !debts.has(item) && mayBeOfBrokenLine(item));
       for (const { counts } of dropped) this.#counts.unqueue(counts);
       queue.remove((announcement) => dropped.includes(announcement), this.#options.clock.now().wallMs);
       if (dropped.length > 0) queue.onTested();
@@ -256,53 +242,53 @@ export class Notifier {
     return this.#conventions.turnOf(finding);
   }
 
-  /**
-   * Restores a queued notification from disk. The same notification may be in several queues, and must then be the same
-   * object in all of them, because delivery is tracked by object identity. `restored` holds the objects restored so
-   * far, keyed by their JSON text.
-   */
-  #restore({ isUndelivered, ...item }: StoredItem, restored: Map<string, Announcement>): QueuedItem {
-    const text = JSON.stringify(item.announcement);
-    const announcement = restored.get(text) ?? item.announcement;
-    restored.set(text, announcement);
-    if (isUndelivered === true) this.#counts.onQueued(announcement.counts, this.#nowMs);
-    else this.#delivered.add(announcement);
-    return { ...item, announcement };
-  }
-
   #enqueue({ nodeOf, zoneOf, conventions, stallMsOf }: SenderView): void {
-    const { explainEnd, clock } = this.#options;
-    const { wallMs } = clock.now();
+    const { wallMs } = this.#options.clock.now();
+    const extraTurnMs = this.#turns.longestExtraMs(stallMsOf);
     const senders = {
       zoneOf,
       conventions,
       routing: (this.#routing = new Routing(this.#receiverNames, this.#options.routes(), nodeOf)),
       turnDelayMsOf: (finding: Finding) => this.#turns.delayMs(this.#turnOf(finding), stallMsOf),
-      extraTurnMs: this.#turns.longestExtraMs(stallMsOf),
+      extraTurnMs,
+      hasStalledSince: (sinceMs: number) => extraTurnMs > 0 || this.#wakeUp.hasPausedSince(sinceMs),
       accepts: (finding: Finding) =>
-        conventions.isAnnounced(finding) && this.#outlets.some(({ sink }) => accepts(sink, finding)),
+        conventions.isAnnounced(finding) && this.#outlets.all.some(({ sink }) => accepts(sink, finding)),
     };
-    for (const { queue } of this.#outlets) {
+    for (const { queue, debts } of this.#outlets.all)
       // Take the queued counters back, so that the plan sends an update if the other sender's alert has said less.
-      const forestalled = new Set(
-        queue.items.map((item) => item.announcement).filter((item) => this.#isForestalled(item)),
-      );
-      for (const { counts } of forestalled) this.#counts.unqueue(counts);
-      queue.remove((item) => forestalled.has(item) || this.#isOvertaken(item), wallMs);
-    }
+      for (const { announcement } of queue.items)
+        if (!debts.has(announcement) && this.#isForestalled(announcement)) this.#counts.unqueue(announcement.counts);
+    // The debts follow first, so that no new notification takes an overtaken notification for news that is still owed.
+    for (const outlet of this.#outlets.all) this.#followReceipts(outlet);
     const unwanted: Announcement[] = [];
     for (const planned of this.#plan.update(senders, this.#nowMs)) {
-      const isResolved = planned.status === 'ended' && planned.note === undefined;
-      const announcement = isResolved ? { ...planned, finding: explainEnd(planned.finding) } : planned;
-      const outlets = this.#outlets.filter(({ sink }) => isFor(sink, announcement));
-      for (const { queue } of outlets) queue.add(announcement, wallMs);
+      const announcement = this.#withExplainedEnd(planned);
+      if (!this.#outlets.add(announcement, wallMs)) unwanted.push(announcement);
       this.#queuedAtMs.set(announcement, this.#nowMs);
       if (planned.status === 'begun' && this.#counts.isAhead(planned)) this.#firstAlerts.add(announcement);
-      if (outlets.length === 0) unwanted.push(announcement);
     }
     // The message about a cause speaks for its victims, so no other sender may announce these victims.
-    this.#onDelivered(unwanted);
+    this.#onDelivered(unwanted, null);
     if (this.#nowMs >= this.#sendsFromMs) this.#tellNewOutlets(senders.routing);
+  }
+
+  #withExplainedEnd(item: Announcement): Announcement {
+    const isResolved = item.status === 'ended' && item.note === undefined;
+    return isResolved ? { ...item, finding: this.#options.explainEnd(item.finding) } : item;
+  }
+
+  /** Drops what other senders have delivered to a destination, and queues what they have left to be delivered. */
+  #followReceipts({ sink, debts }: Outlet): void {
+    debts.follow(
+      (item) => this.#isForestalled(item) || this.#counts.isDelivered(item.counts),
+      (item) => this.#isOutdated(item),
+      (owed) =>
+        this.#plan
+          .restate(sink, owed, this.#conventions)
+          .map(({ announcement, receipt }) => ({ announcement: this.#withExplainedEnd(announcement), receipt })),
+      this.#options.clock.now(),
+    );
   }
 
   /** Gives a destination that was added or corrected the incidents that the other destinations already know. */
@@ -313,46 +299,37 @@ export class Notifier {
         const isSameAlert = ({ announcement: { finding, note } }: QueuedItem): boolean =>
           finding.key === announcement.finding.key && note !== 'acknowledged';
         if (!isFor(sink, announcement) || queue.items.some(isSameAlert)) continue;
+        // Another sender may have had the destination all along.
+        const receipt = this.#outlets.receipts.get(receiptKeyOf(announcement.finding, sink.name));
+        if (receipt?.isTaken === true && receipt.occurrence === announcement.occurrence) continue;
         queue.add(announcement, this.#options.clock.now().wallMs);
         this.#queuedAtMs.set(announcement, this.#nowMs);
       }
     this.#newOutlets = [];
   }
 
-  #onDelivered(announcements: readonly Announcement[]): void {
-    const fresh = announcements.filter((announcement) => !this.#delivered.has(announcement));
-    for (const announcement of fresh) {
-      this.#delivered.add(announcement);
-      this.#counts.onDelivered(announcement.counts, this.#nowMs);
-    }
-    if (fresh.length > 0) this.#options.publish(notificationsKind, this.#counts.notified, { isUrgent: true });
+  #onDelivered(announcements: readonly Announcement[], taker: Outlet | null): void {
+    if (announcements.length === 0) return;
+    const { version } = this.#counts;
+    for (const announcement of announcements) this.#outlets.onDelivered(announcement, taker, this.#nowMs);
+    // Both records share one bundle, so that no sender learns of a message without learning who still lacks it.
+    const hasCounted = this.#counts.version !== version;
+    this.#options.publish(receiptsKind, this.#outlets.record, { isUrgent: !hasCounted });
+    if (hasCounted) this.#options.publish(notificationsKind, this.#counts.notified, { isUrgent: true });
   }
 
-  /** Returns true for a first alert whose problem another node has announced meanwhile. */
+  /** Returns true for a first alert whose problem has been announced meanwhile. */
   #isForestalled(item: Announcement): boolean {
-    return this.#firstAlerts.has(item) && !this.#delivered.has(item) && !this.#counts.isAhead(item);
+    return this.#firstAlerts.has(item) && !this.#counts.isAhead(item);
   }
 
-  /**
-   * Returns true if a queued notification is no longer needed, because another node has sent it or a newer notification
-   * about the same problem. Once this node has delivered the notification to one destination, only a newer notification
-   * cancels delivery to the other destinations.
-   */
-  #isOvertaken(announcement: Announcement): boolean {
-    const { finding, counts, status, note, occurrence = Number.POSITIVE_INFINITY, except = [] } = announcement;
-    // The end of a problem does not change the counters of its reminders and updates, but must cancel these messages.
-    const isFiring = status === 'begun' && note !== 'superseded';
-    if (isFiring && this.#counts.deliveredCount(keyOf(finding)) >= 2 * occurrence) return true;
-    // A later message to a receiver that was left out is no news for the other receivers.
-    const leftOutKeys = this.#delivered.has(announcement) ? except.map((name) => leftOutKeyOf(finding, name)) : [];
-    const leads = Object.entries(counts)
-      .filter(([key]) => !leftOutKeys.includes(key))
-      .map(([key, count]) => this.#counts.deliveredCount(key) - count);
-    return this.#delivered.has(announcement) ? leads.some((lead) => lead > 0) : leads.every((lead) => lead >= 0);
+  /** Returns true for an alert, an update or a reminder about a problem whose end has been announced. */
+  #isOutdated({ finding, status, note, occurrence = Number.POSITIVE_INFINITY }: Announcement): boolean {
+    return status === 'begun' && note !== 'superseded' && this.#counts.deliveredCount(keyOf(finding)) >= 2 * occurrence;
   }
 
   #remind(): void {
-    const reminded = this.#outlets.filter(({ sink }) => sink.receiver.needsReminders === true);
+    const reminded = this.#outlets.all.filter(({ sink }) => sink.receiver.needsReminders === true);
     if (reminded.length === 0) return;
     if (
       !this.#reminders.update(
@@ -370,47 +347,49 @@ export class Notifier {
       );
   }
 
-  #isReady(announcement: Announcement): boolean {
+  #isReady({ debts }: Outlet, announcement: Announcement): boolean {
     const { finding, status } = announcement;
     if (status === 'begun' && this.#plan.isSilenced(finding)) return false;
     // An alert that has waited for a retry is no longer true if its problem is over. The end will take its place.
     const waitedMs = this.#nowMs - (this.#queuedAtMs.get(announcement) ?? Number.NEGATIVE_INFINITY);
     if (status === 'begun' && waitedMs >= queueLimits.retryMs[0] && this.#plan.isEnding(finding)) return false;
+    if (debts.has(announcement)) {
+      // A late end must not call a problem resolved that has been announced again since.
+      const hasReturned = status === 'ended' && this.#counts.deliveredCount(keyOf(finding)) % 2 === 1;
+      return !hasReturned && debts.isReady(announcement, this.#nowMs);
+    }
+    const turn = this.#turnOf(finding);
     return (
-      this.#isOwn(announcement) ||
-      !this.#turns.isWaiting(this.#turnOf(finding), this.#nowMs, this.#queuedAtMs.get(announcement))
+      this.#turns.holdsClaim(turn) || !this.#turns.isWaiting(turn, this.#nowMs, this.#queuedAtMs.get(announcement))
     );
   }
 
-  /**
-   * Returns true if this node is responsible for sending the notification. That is the case if this node has already
-   * delivered it to one destination, or has told the other nodes that it will send it.
-   */
-  #isOwn(announcement: Announcement): boolean {
-    return this.#delivered.has(announcement) || this.#turns.holdsClaim(this.#turnOf(announcement.finding));
+  /** All senders take turns for a new message, and the senders that have the destination take turns for a debt. */
+  #claimOf({ debts }: Outlet, announcement: Announcement): { readonly turns: Turns; readonly claim: string } {
+    return debts.has(announcement) ? debts : { turns: this.#turns, claim: this.#turnOf(announcement.finding) };
   }
 
   /**
    * Before sending a notification, a node tells the other nodes, so that they do not send it too. Returns true while
    * this node is still waiting for that notice to reach them. Retries do not wait.
    */
-  #waitsForClaim({ queue }: Outlet, announcement: Announcement): boolean {
-    const needsClaim = queue.isProgressing && !this.#delivered.has(announcement);
-    const delayMs = this.#senderDelay.delayMs(this.#nowMs);
-    return needsClaim && this.#turns.isClaimPending(this.#turnOf(announcement.finding), this.#nowMs, delayMs);
+  #waitsForClaim(outlet: Outlet, announcement: Announcement): boolean {
+    const { turns, claim } = this.#claimOf(outlet, announcement);
+    const needsClaim = outlet.queue.isProgressing && !outlet.debts.isUnhindered(announcement);
+    return needsClaim && turns.isClaimPending(claim, this.#nowMs, this.#senderDelay.delayMs(this.#nowMs));
   }
 
-  #retryDelayMs(announcement: Announcement): number {
-    if (this.#isOwn(announcement)) return 0;
-    return this.#turns.retryDelayMs(this.#turnOf(announcement.finding), this.#options.clock.now().wallMs);
+  #retryDelayMs(outlet: Outlet, announcement: Announcement): number {
+    const { turns, claim } = this.#claimOf(outlet, announcement);
+    return turns.holdsClaim(claim) ? 0 : turns.retryDelayMs(claim, this.#options.clock.now().wallMs);
   }
 
   #sendNext(outlet: Outlet): void {
     if (this.#nowMs < this.#sendsFromMs || (this.#hasAbsentNodes && outlet.line.isSettling(this.#nowMs))) return;
     const delivery = outlet.queue.next(
       this.#nowMs,
-      (announcement) => this.#isReady(announcement) && !this.#waitsForClaim(outlet, announcement),
-      (announcement) => this.#retryDelayMs(announcement),
+      (announcement) => this.#isReady(outlet, announcement) && !this.#waitsForClaim(outlet, announcement),
+      (announcement) => this.#retryDelayMs(outlet, announcement),
     );
     if (delivery !== null) this.#options.guard(() => this.#deliver(outlet, delivery));
   }
@@ -437,7 +416,7 @@ export class Notifier {
     }
     // Tell the other nodes as soon as the first destination has accepted the message. If this node waited for all
     // destinations and one of them hung, another node would send the message again.
-    if (error === null) this.#onDelivered(announcements);
+    if (error === null) this.#onDelivered(announcements, outlet);
     this.#store();
     this.#publishState();
   }
@@ -459,29 +438,26 @@ export class Notifier {
    */
   #publishState(): void {
     const { heartbeat, publish } = this.#options;
-    const causes = this.#outlets
+    const causes = this.#outlets.all
       .filter(({ queue }) => this.#turns.hasOtherSenders && queue.isProgressing)
-      .flatMap(({ queue }) => queue.items)
-      .filter(({ announcement }) => !this.#delivered.has(announcement) && this.#isReady(announcement))
-      .map(({ announcement }) => this.#turnOf(announcement.finding));
+      .flatMap((outlet) =>
+        outlet.queue.items.flatMap(({ announcement }) =>
+          this.#isReady(outlet, announcement) ? this.#claimOf(outlet, announcement).claim : [],
+        ),
+      );
     const state: SenderState = { heartbeat: heartbeat?.state ?? 'none', sending: [...new Set(causes)].sort() };
     if (JSON.stringify(state) === JSON.stringify(this.#published)) return;
     publish(senderKind, state, { isUrgent: this.#published !== null });
     this.#published = state;
-    this.#turns.claim(state.sending, this.#nowMs);
+    for (const turns of [this.#turns, ...this.#outlets.all.map(({ debts }) => debts.turns)])
+      turns.claim(state.sending, this.#nowMs);
   }
 
   #store(): void {
     const announced = this.#plan.announced.slice(0, maxStoredProblems);
     // A destination stays new, also across a restart, until the open incidents are in its queue.
-    const known = this.#outlets.filter((outlet) => !this.#newOutlets.includes(outlet));
-    const queues = known.map(({ sink, queue }) => {
-      const items = queue.items.slice(0, maxStoredProblems);
-      return [
-        sink.name,
-        items.map((item) => ({ ...item, isUndelivered: !this.#delivered.has(item.announcement) })),
-      ] as const;
-    });
+    const queues = this.#outlets.storedQueues(this.#newOutlets);
+    const { receipts } = this.#outlets;
     // Write the file only if a message count, a queue's length or a problem's state has changed. Changes of measured
     // values do not count, because they happen all the time.
     const states = announced.map(({ finding, incarnation, causeKey, end }) => [
@@ -491,10 +467,11 @@ export class Notifier {
       causeKey,
       end,
     ]);
-    const summary = JSON.stringify([this.#counts.version, states, queues.map(([, items]) => items.length)]);
+    const lengths = Object.values(queues).map((items) => items.length);
+    const summary = JSON.stringify([this.#counts.version, receipts.version, states, lengths]);
     if (summary === this.#storedSummary) return;
     this.#storedSummary = summary;
     const counts = Object.fromEntries(this.#counts.notified.map(({ key, count }) => [toHex(key), count]));
-    this.#options.store({ counts, announced, queues: Object.fromEntries(queues) });
+    this.#options.store({ counts, announced, queues, receipts: receipts.newest });
   }
 }

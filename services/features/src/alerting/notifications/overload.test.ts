@@ -1,4 +1,5 @@
 /** These tests simulate notifying nodes on machines that are overloaded or suspended, in virtual time. */
+import type { Finding } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { notificationsKind, senderKind } from '../../records/notification-records.js';
@@ -40,7 +41,7 @@ async function wakeWithStaleView(): Promise<SenderNetwork> {
 }
 
 it.each([
-  ['nothing about a fault that was repaired meanwhile', [], []],
+  ['a fault that was repaired meanwhile as past', [], ['ended a disk (missed)']],
   ['a fault that lasts', [findingOf('a', 'disk')], ['begun a disk']],
 ])('a sender that wakes from suspend reports %s', async (_name, findings, told) => {
   const network = await wakeWithStaleView();
@@ -136,6 +137,43 @@ it('a sender that keeps stalling for 12 s still sends', async () => {
     await network.run(2);
   }
   expect(network.told).toEqual(['begun a missing']);
+});
+
+/** Lets all senders see a fault for a moment, and then stall until the fault is over. */
+async function stallThrough(finding: Finding, senders: number): Promise<string[]> {
+  const network = await SenderNetwork.start(senders, 'slack:http://chat');
+  network.findings = [finding];
+  await network.run(1);
+  network.nowMs += 70_000;
+  network.findings = [];
+  await network.run(180);
+  return network.told;
+}
+
+it.each([1, 3])('a critical fault that ends while %d senders stall is told afterwards, once', async (senders) => {
+  expect(await stallThrough(findingOf('a', 'disk'), senders)).toEqual(['ended a disk (missed)']);
+});
+
+it.each([
+  ['a warning', findingOf('a', 'disk', { severity: 'warning' })],
+  ['an absence, which the stall itself can cause,', findingOf('a', 'missing')],
+  ['a silenced fault', { ...findingOf('a', 'disk'), silence: { id: '1', until: '', reason: '', by: '' } }],
+])('%s is not told afterwards', async (_, finding) => {
+  expect(await stallThrough(finding, 1)).toEqual([]);
+});
+
+it('a sender that has stalled does not repeat a fault that another sender has told meanwhile', async () => {
+  const network = await SenderNetwork.start(2);
+  network.findings = [findingOf('a', 'disk')];
+  await network.run(1);
+  const stalled = network.senders.get('sender-0')!;
+  network.senders.delete('sender-0');
+  await network.run(70);
+  network.findings = [];
+  await network.run(20);
+  network.senders.set('sender-0', stalled);
+  await network.run(120);
+  expect(network.told).toEqual(['begun a disk', 'ended a disk']);
 });
 
 it('a missing node that counts as alive again is resolved only by a new record', async () => {

@@ -3,14 +3,18 @@
  * about it. The message counters hold what people know, so every sender comes to the same result.
  */
 import { describeIncidentTitle, type Finding, muteNameOf } from '@starling/contract';
-import { type Problem, rootOf } from '../../core/incidents/problem.js';
+import { type Problem, rootOf, type SavedProblem } from '../../core/incidents/problem.js';
 import { isHarm, isOutage, kindOf } from '../../core/finding-kinds.js';
 import { type ExceptionSwitch, holds } from '../../core/exceptions.js';
+import type { Receipt } from '../../records/receipts.js';
 import type { Conventions } from './conventions.js';
 import { confirmationIsNotWorse, guessedVictimIsNews, movedHarmIsNews, predictedHarmIsNoNews } from './exceptions.js';
 import { Flapping } from './flapping.js';
+import { isUntold } from './missed-faults.js';
 import type { Present, Reason, Recipient, Told } from './reason.js';
 import { changesOf, followUps, isEnd, isUpdate, newsOf, reasonToSend } from './reason.js';
+import { receiptCounterOf } from './receipts.js';
+import type { Addressee } from './recipients.js';
 import type { Routing } from './routing.js';
 import { Spacing } from './spacing.js';
 import { type KeyChange, keyOf, problemIdOf, type ToldCounts } from './told-counts.js';
@@ -79,6 +83,8 @@ export class ProblemNews {
   /** True if this node has itself sent the alert that the next call of `observe` finds. */
   #hasJustAlerted = false;
   #hasWorsened = false;
+  /** The occurrence that has ended before stalling senders could announce it. */
+  #missed: Problem | null = null;
   /** True if the problem has ended while people knew it as a victim, and no message has said so. */
   #hasEndedUntold = false;
   /** True if the finding was a suspicion while its incident was already critical. */
@@ -104,7 +110,7 @@ export class ProblemNews {
     counts: ToldCounts,
     exceptions: ExceptionSwitch,
     nowMs: number,
-    saved?: {
+    saved?: SavedProblem & {
       readonly zone?: string | undefined;
       readonly wasSilenced?: boolean;
       readonly isFlapping?: boolean;
@@ -116,7 +122,7 @@ export class ProblemNews {
     this.zone = saved?.zone;
     this.toldTitle = saved?.title;
     this.toldHarm = saved && finding.harm;
-    this.severity = finding.severity;
+    this.severity = saved === undefined ? finding.severity : toldSeverityOf(saved);
     this.wasSilenced = saved?.wasSilenced === true;
     this.#counts = counts;
     this.#exceptions = exceptions;
@@ -167,6 +173,28 @@ export class ProblemNews {
   /** Which occurrence of the problem the last message was about, counted from 1. */
   get occurrence(): number {
     return this.#counts.occurrences(this.#keyOf('begun'));
+  }
+
+  /** True if the problem is over, and no sender has said a word about it although one should have. */
+  get isMissed(): boolean {
+    return this.#missed === this.problem && isUntold(this.problem, this.#counts);
+  }
+
+  onMissed(): void {
+    this.#missed = this.problem;
+    this.severity = 'critical';
+  }
+
+  /** Returns the receipt of a message that a destination is owed, if this node's knowledge agrees with that message. */
+  debtTo({ name, receiver }: Addressee, owed: (key: string) => Receipt | undefined): Receipt[] {
+    const receipt = owed(this.#keyOf(receiptCounterOf(name)));
+    if (receipt === undefined || receipt.occurrence !== this.occurrence) return [];
+    const { status, note } = receipt;
+    if (status === 'ended')
+      return !this.isTold && (this.problem.state !== 'firing' || note === 'harmless') ? [receipt] : [];
+    // The message about a cause now speaks for a victim that was first announced by itself.
+    const isCovered = this.isListed && receiver.getsEveryFinding !== true && note !== 'superseded';
+    return this.isTold && !isCovered ? [receipt] : [];
   }
 
   /** Returns the receivers that did not get the messages about the problem. */
@@ -241,6 +269,7 @@ export class ProblemNews {
       hasUntoldVictim: victims.some((victim) => this.#needsUpdateFor(victim, nowMs)),
       explainsEarlierMessage: victims.some((victim) => this.#explainsMessageAbout(victim)),
       hasRelapsed: this.#hasEndedUntold,
+      isMissed: this.isMissed,
       isAcknowledged: this.finding.acknowledged !== undefined,
     };
     const affected = this.isListed && this.#mayBeFormerVictim && conventions.staysWithCause(this.problem);
@@ -402,4 +431,12 @@ export class ProblemNews {
     this.#keys.set(counter, key);
     return key;
   }
+}
+
+/**
+ * Returns the severity that people knew before a restart. Around a restart, a check that is down has no result for a
+ * moment, which is shown as a warning. The return of its result must not count as a warning that has become critical.
+ */
+function toldSeverityOf({ finding, worst = finding }: SavedProblem): Finding['severity'] {
+  return (kindOf(finding.cause).isTransient === true ? worst : finding).severity;
 }

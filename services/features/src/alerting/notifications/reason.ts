@@ -29,6 +29,8 @@ export interface Present {
   readonly explainsEarlierMessage?: boolean;
   /** True if the problem has ended and begun again since the last message. */
   readonly hasRelapsed?: boolean;
+  /** True if the problem has ended before stalling senders could announce it. */
+  readonly isMissed?: boolean;
   readonly isAcknowledged?: boolean;
   /** True if the problem is a victim of a firing cause that people know, or are about to hear of. */
   readonly isExplained?: boolean;
@@ -52,7 +54,7 @@ export interface Recipient {
 /** The reasons that tell no change of the incident. One message has one reason, and the earlier reason goes first. */
 export const followUps = ['selected', 'acknowledged', 'reminder'] as const;
 
-type End = Exclude<Present['state'], 'alerting' | 'held'>;
+type End = Exclude<Present['state'], 'alerting' | 'held'> | 'missed';
 type Update =
   | 'outlasted'
   | 'silence-ended'
@@ -69,6 +71,7 @@ export type Reason = 'first' | 'new-cause' | Update | End | (typeof followUps)[n
 export function reasonToSend(present: Present, told: Told, recipient: Recipient): Reason | null {
   const { isSelected, isLeftOut, knowsVictim, isReminderDue } = recipient;
   const news = newsOf(present, told);
+  if (news === 'missed') return isSelected ? news : null;
   if (isEnd(news) || news === 'muted') return isLeftOut ? null : news;
   if (news !== null) return isSelected || (isUpdate(present, told) ? !isLeftOut : knowsVictim) ? news : null;
   if (present.state !== 'alerting') return null;
@@ -82,7 +85,7 @@ export function newsOf(present: Present, told: Told): Reason | null {
   const { role, state, isAcknowledged } = present;
   if (present.isExplained && state !== 'ended' && told.begun && !told.affected) return 'superseded';
   if (state === 'held') return present.isMuted && told.begun && !told.muted ? 'muted' : null;
-  if (state !== 'alerting') return told.begun ? state : null;
+  if (state !== 'alerting') return told.begun ? state : missedIn(present);
   if (present.isUnsilenced && !told.unsilenced && !isAcknowledged) return 'silence-ended';
   if (told.begun && !isUpdate(present, told))
     return present.explainsEarlierMessage || present.hasRelapsed ? 'first' : 'outlasted';
@@ -95,8 +98,12 @@ export function newsOf(present: Present, told: Told): Reason | null {
   return role === 'cause' && told.acknowledged && !isAcknowledged ? 'unacknowledged' : null;
 }
 
+function missedIn({ isMissed }: Present): Reason | null {
+  return isMissed === true ? 'missed' : null;
+}
+
 export function isEnd(reason: Reason | null): reason is End {
-  return reason === 'ended' || reason === 'harmless' || reason === 'replaced';
+  return reason === 'ended' || reason === 'harmless' || reason === 'replaced' || reason === 'missed';
 }
 
 /** Returns false if people have not heard of the problem, or know a present cause only as a victim. */
@@ -104,9 +111,14 @@ export function isUpdate({ role }: Present, { begun = false, affected }: Told): 
   return begun && (role === 'victim' || !affected);
 }
 
+/** "Began and ended" counts as both messages of an occurrence. */
+function changesOfEnd(reason: End): Changes {
+  return { begun: reason === 'missed' ? 'next' : 'even', critical: 'even', acknowledged: 'even', muted: 'even' };
+}
+
 /** Returns how a message changes the counters of its problem. */
 export function changesOf(reason: Reason, present: Present, told: Told): Changes {
-  if (isEnd(reason)) return { begun: 'even', critical: 'even', acknowledged: 'even', muted: 'even' };
+  if (isEnd(reason)) return changesOfEnd(reason);
   if (reason === 'muted') return { muted: 'odd' };
   if (reason === 'acknowledged') return { acknowledgement: 'odd', acknowledged: 'odd' };
   if (reason === 'selected' || reason === 'reminder') return {};

@@ -1,25 +1,32 @@
 /** Decides which destination gets which announcement. */
 import type { Finding } from '@starling/contract';
 import { kindOf } from '../../core/finding-kinds.js';
-import { receiverNameOf, type Sink } from './addresses.js';
+import { receiverNameOf } from './addresses.js';
 import { failureRule } from './broken-line.js';
 import { isVictim, type MessageItem } from './message.js';
+import type { Receiver } from './receiver.js';
+
+/** A destination of this sender or of another sender. */
+export interface Addressee {
+  readonly name: string;
+  readonly receiver: Pick<Receiver, 'getsEveryFinding' | 'hasOneProblem'>;
+}
 
 /**
  * Returns true if the finding should be sent to this destination. A finding that deliveries to a destination fail is
  * not sent to that same destination, where it could arrive only after the failure is over.
  */
-export function accepts({ name }: Sink, { id }: Finding): boolean {
+export function accepts({ name }: Pick<Addressee, 'name'>, { id }: Finding): boolean {
   return id !== `${failureRule}:${name}`;
 }
 
 /** Returns true if the receiver gets the announcement. A receiver for people hears of a victim only through its cause. */
-export function isFor(sink: Sink, announcement: MessageItem): boolean {
+export function isFor(sink: Addressee, announcement: MessageItem): boolean {
   const { getsEveryFinding = false, hasOneProblem = false } = sink.receiver;
   if (!accepts(sink, announcement.finding) || announcement.except?.includes(receiverNameOf(sink.name))) return false;
   if (announcement.note === 'superseded') return hasOneProblem;
-  // A program that has opened an alert for an event must close that alert.
-  if (announcement.status === 'ended' && kindOf(announcement.finding.cause).isEvent)
+  // A program that has opened an alert for an event must close that alert. People get only an event that they missed.
+  if (announcement.status === 'ended' && announcement.note !== 'missed' && kindOf(announcement.finding.cause).isEvent)
     return getsEveryFinding || hasOneProblem;
   return getsEveryFinding || !(isVictim(announcement) || announcement.wasOnlyListed === true);
 }

@@ -5,6 +5,7 @@
 import { type Finding, raisesAlert } from '@starling/contract';
 import { isHarm } from '../../core/finding-kinds.js';
 import { type StateDeclaration, stored } from '../../core/state.js';
+import type { Receipt } from '../../records/receipts.js';
 import type { QueuedItem } from './delivery-queue.js';
 import type { KnownProblem } from './notification-plan.js';
 import { type CountsByKey, keyOf } from './told-counts.js';
@@ -14,12 +15,14 @@ export interface StoredState {
   readonly announced: readonly KnownProblem[];
   /** The notifications that are still queued, by the name of their destination. */
   readonly queues: Readonly<Record<string, readonly StoredItem[]>>;
+  /** What each receiver has taken. Release 0.6.0 neither writes nor keeps this field. */
+  readonly receipts?: readonly Receipt[];
 }
 
 export interface StoredItem extends QueuedItem {
   /**
-   * True if the notification has not been delivered to any destination yet. In that case another node may still send
-   * it.
+   * False if this node has delivered the notification to another destination. After a rollback to release 0.6.0, only
+   * that node sends the notification, and the other nodes drop their copies.
    */
   readonly isUndelivered?: boolean;
 }
@@ -34,17 +37,29 @@ const finding = stored.object({
 });
 const end = stored.orNull(stored.object({ outcome: stored.text, atMs: stored.number }));
 const counts = stored.map(stored.integer);
+const receipt = stored.object({
+  key: { type: 'string', pattern: '^[0-9a-f]{16}$' },
+  serial: stored.integer,
+  occurrence: stored.integer,
+  status: { type: 'string', enum: ['begun', 'ended'] },
+  note: stored.text,
+  isUpdate: stored.boolean,
+  isTaken: stored.boolean,
+});
 
 export const notificationState: StateDeclaration<StoredState> = {
   name: 'notifications.json',
   maxBytes: 32 * 2 ** 20,
   content: 'state of notifications',
   reservedBytes: 131_072,
-  schema: stored.object({
-    counts,
-    announced: stored.list(stored.object({ finding }, { incidentId: stored.text, end })),
-    queues: stored.map(stored.list(stored.object({ announcement: stored.object({ finding, counts }) }))),
-  }),
+  schema: stored.object(
+    {
+      counts,
+      announced: stored.list(stored.object({ finding }, { incidentId: stored.text, end })),
+      queues: stored.map(stored.list(stored.object({ announcement: stored.object({ finding, counts }) }))),
+    },
+    { receipts: stored.list(receipt) },
+  ),
 };
 export const emptyState: StoredState = { counts: {}, announced: [], queues: {} };
 /** Maximum number of problems in each list of the saved notification state, so that the file stays small. */

@@ -60,6 +60,14 @@ export function leftOutKeyOf(finding: Finding, receiver: string): string {
   return keyOf(finding, `not ${receiver}`);
 }
 
+/** Returns the key of the counter that is odd once a new destination has got an incident that was already open. */
+export function addedKeyOf(
+  { finding, occurrence }: { readonly finding: Finding; readonly occurrence?: number | undefined },
+  sink: string,
+): string {
+  return keyOf(finding, `added ${sink} ${occurrence}`);
+}
+
 export class ToldCounts {
   /**
    * For each problem, the number of messages that any node has delivered. The most recently changed entry comes last.
@@ -84,6 +92,11 @@ export class ToldCounts {
 
   deliveredCount(key: string): number {
     return this.#delivered.get(key)?.count ?? 0;
+  }
+
+  /** Returns true if some node has delivered a message with these counters, or a newer message. */
+  isDelivered(counts: CountsByKey): boolean {
+    return Object.entries(counts).every(([key, count]) => this.deliveredCount(key) >= count);
   }
 
   /** Returns true if a message raises the counter of "firing" and "resolved" above what any node has delivered. */

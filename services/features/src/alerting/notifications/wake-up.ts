@@ -46,6 +46,10 @@ export class WakeUp {
     this.#waiting = isStarved ? null : { wokeAtMs: monotonicMs, untilMs: monotonicMs + wakeUpLimits.maxWaitMs };
   }
 
+  hasPausedSince(monotonicMs: number): boolean {
+    return this.#pausedAtMs >= monotonicMs;
+  }
+
   /** Returns true after a suspend, until fresh news has arrived from every node that is believed to be running. */
   isViewStale(self: AsOf['node'], members: () => readonly Member[], nowMs: number): boolean {
     if (this.#waiting === null) return false;

@@ -1,6 +1,7 @@
 /** A problem is the life of one finding, from its first evidence to its end. Only the tracker changes a problem. */
 import { type Finding, incidentIdOf, type IncidentInfo } from '@starling/contract';
 import type { WithdrawalReason } from '../rules/withdrawals.js';
+import type { Start } from './stopwatch.js';
 
 export interface ProblemEnd {
   readonly outcome: Exclude<IncidentInfo['outcome'], 'open' | 'replaced'>;
@@ -34,6 +35,10 @@ export interface Problem extends SavedProblem {
   readonly worst: Finding;
   /** The Unix time of the first evidence. */
   readonly startMs: number;
+  /** The first evidence on the monotonic clock. */
+  readonly start: Start;
+  /** How long the problem has lasted; null until its end, and if this node cannot know. */
+  readonly durationMs: number | null;
   readonly end: ProblemEnd | null;
   /** False if this process has never seen the finding fire. Such a problem may have ended long ago. */
   readonly wasSeen: boolean;
@@ -51,6 +56,8 @@ export interface Problem extends SavedProblem {
 export interface Problems {
   /** Returns the problems that have not ended. A caller that keeps a problem sees its later changes, including its end. */
   open(): Iterable<Problem>;
+  /** Returns the critical problems that were resolved in the last minutes, for a caller that may have missed them. */
+  ended(): Iterable<Problem>;
   /** Returns the findings that the incident log of the previous run had as open, or as just ended. */
   interrupted(): readonly Finding[];
   /** Continues a problem of the previous run. Unless it has ended, its state is unknown until this node has caught up. */

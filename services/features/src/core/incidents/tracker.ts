@@ -25,6 +25,7 @@ import {
 import { compareBadness } from './incident.js';
 import { isPortFault, type Observation, type Verdict, verdictsIn, workloadOf } from './outcome.js';
 import { type Problem, type Problems, rootOf, type SavedProblem } from './problem.js';
+import { Stopwatch } from './stopwatch.js';
 import { withQuietIf } from '../quiet.js';
 
 /** Clocks and probers date the same start a little differently after a restart. */
@@ -40,6 +41,9 @@ export const problemLimits = {
   /** Maximum number of one node's problems that are inhibited or unknown. Further problems end as `unknown`. */
   maxHiddenPerNode: 100,
   maxHiddenOfNetwork: 5_000,
+  /** How long and how many resolved critical problems are kept for a sender that has stalled. */
+  endedMs: 600_000,
+  maxEnded: 1_000,
 } as const;
 
 type Writable<Value> = { -readonly [Field in keyof Value]: Value[Field] };
@@ -61,22 +65,30 @@ interface Tracked extends Writable<Problem> {
   goodSinceMs: number | null;
 }
 
-export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
+export class ProblemTracker implements Pick<Problems, 'open' | 'ended' | 'resume'> {
   /** The problems that have not ended, by the key of their finding. */
   readonly #open = new Map<string, Tracked>();
   readonly #ruleWindowMs: (rule: string) => number;
   readonly #exceptions: ExceptionSwitch;
+  readonly #stopwatch: Stopwatch;
+  /** The resolved critical problems, oldest first, each with the time of its end on the monotonic clock. */
+  readonly #ended = new Map<Problem, number>();
   #now: Now;
 
   /** @param ruleWindowMs returns how long a rule must collect values before it can fire */
   constructor(start: Now, ruleWindowMs: (rule: string) => number, exceptions: ExceptionSwitch = allExceptions) {
     this.#now = start;
+    this.#stopwatch = new Stopwatch(start);
     this.#exceptions = exceptions;
     this.#ruleWindowMs = ruleWindowMs;
   }
 
   open(): Iterable<Problem> {
     return this.#open.values();
+  }
+
+  ended(): Iterable<Problem> {
+    return this.#ended.keys();
   }
 
   resume({ finding, worst = finding, incarnation, incidentId, end = null }: SavedProblem, cause?: Problem): Problem {
@@ -93,10 +105,17 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
     return Object.assign(problem, { finding, worst, incarnation, end, incidentId: incidentId ?? problem.incidentId });
   }
 
-  /** Applies a new list of findings. Returns the open problems, and the problems that have just ended. */
-  update(observation: Observation, now: Now): readonly Problem[] {
+  /**
+   * Applies a new list of findings. Returns the open problems, and the problems that have just ended.
+   * @param clockErrorMs how far the wall clock is ahead of the clocks of most nodes
+   */
+  update(observation: Observation, now: Now, clockErrorMs = 0): readonly Problem[] {
     const { findings, inhibited = [], ofAbsentNodes = [], nodes } = observation;
     this.#now = now;
+    this.#stopwatch.update(now, clockErrorMs);
+    for (const [problem, atMs] of this.#ended)
+      if (now.monotonicMs - atMs > problemLimits.endedMs || this.#ended.size > problemLimits.maxEnded)
+        this.#ended.delete(problem);
     let nodesById: ReadonlyMap<string, NodeStatus> | undefined;
     const nodeOf = (id: string): NodeStatus | undefined =>
       (nodesById ??= new Map(nodes.map((node) => [node.id, node]))).get(id);
@@ -139,6 +158,8 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
       finding,
       worst: finding,
       startMs,
+      start: this.#stopwatch.start(startMs),
+      durationMs: null,
       end: null,
       wasSeen: false,
       cause: null,
@@ -166,6 +187,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
       problem.worst = finding;
     }
     problem.startMs = startMs;
+    problem.start = this.#stopwatch.start(startMs, problem.wasSeen ? problem.start : undefined);
     if (problem.state !== 'firing' || finding.text !== problem.finding.text) problem.textSinceMs = nowMs;
     // If two texts are equally bad by their values, the text that stood longer describes the problem. The other
     // text is usually from the seconds in which the problem began or recovered.
@@ -206,7 +228,6 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
     observation: Observation,
     nodeOf: (id: string) => NodeStatus | undefined,
   ): void {
-    const { wallMs, monotonicMs } = this.#now;
     const verdictOf = verdictsIn(observation, nodeOf);
     const hiddenByNode = new Map<string, number>();
     const harming = new Set([...firing].flatMap(({ cause }) => (cause === null ? [] : rootOf(cause))));
@@ -216,7 +237,7 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
     // The verdict on a fault of most machines depends on the verdicts on the faults of the single machines.
     const isCommon = ({ finding }: Tracked): number => Number(isOfMostMachines(finding));
     for (const problem of vanished.sort((a, b) => isCommon(a) - isCommon(b))) {
-      const { key, node } = problem.finding;
+      const { node } = problem.finding;
       let verdict = this.#afterRestart(problem, verdictOf(problem.finding), nodeOf(node));
       if (isRecovery(verdict) && isOfMostMachines(problem.finding))
         verdict = this.#verdictOnMembers(problem) ?? verdict;
@@ -233,14 +254,21 @@ export class ProblemTracker implements Pick<Problems, 'open' | 'resume'> {
       // An inhibited problem does not become visible because its machine has gone missing.
       if (verdict.state !== 'unknown' || problem.state !== 'inhibited') problem.state = verdict.state;
       if (verdict.state === 'inhibited') this.#succeed(problem, this.#open.get(verdict.byKey ?? ''));
-      if (verdict.state !== 'ended') continue;
-      const { state: _, ...end } = verdict;
-      problem.end = { ...end, atMs: wallMs - (monotonicMs - (problem.goodSinceMs ?? monotonicMs)) };
-      this.#open.delete(key);
+      if (verdict.state === 'ended') this.#end(problem, verdict);
     }
     const hidden = vanished.filter(({ state }) => state !== 'ended');
     const silenced = observation.withSilences?.(hidden.map(({ finding: { silence: _, ...finding } }) => finding));
     for (const [i, problem] of hidden.entries()) problem.finding = silenced?.[i] ?? problem.finding;
+  }
+
+  #end(problem: Tracked, { state: _, ...end }: Extract<Verdict, { state: 'ended' }>): void {
+    const { wallMs, monotonicMs } = this.#now;
+    const endMs = problem.goodSinceMs ?? monotonicMs;
+    problem.end = { ...end, atMs: wallMs - (monotonicMs - endMs) };
+    this.#open.delete(problem.finding.key);
+    if (!problem.wasSeen) return;
+    problem.durationMs = this.#stopwatch.durationMs(problem.start, endMs);
+    if (end.outcome === 'resolved' && problem.worst.severity === 'critical') this.#ended.set(problem, monotonicMs);
   }
 
   /** After a restart of this node or of the finding's node, a missing finding is no good value yet. */

@@ -1,0 +1,175 @@
+/** These tests check that each receiver gets every alert and its end, whichever sender has begun the message. */
+import type { Finding } from '@starling/contract';
+import { describe, expect, it } from 'vitest';
+import { findingOf } from '../../../../../test/support/findings.js';
+import { readPolicy } from '../../core/policy/policy.js';
+import { receiptsKind } from '../../records/receipts.js';
+import { DeliveryError } from './delivery-queue.js';
+import { SenderNetwork } from './notifier.fixture.js';
+import type { StoredState } from './stored-state.js';
+
+const chat = 'slack:http://chat';
+const pager = 'pager=slack:http://other';
+const disk = findingOf('a', 'disk');
+const wholeStory = ['begun a disk', 'ended a disk'];
+
+async function pass(network: SenderNetwork, seconds: number, ...findings: Finding[]): Promise<void> {
+  network.findings = findings;
+  await network.run(seconds);
+}
+
+/** Starts one sender for each list of receivers. */
+async function startWith(...addresses: string[]): Promise<SenderNetwork> {
+  const network = await SenderNetwork.start(0);
+  for (const [i, own] of addresses.entries()) {
+    network.addresses = own;
+    network.start(`sender-${i}`);
+  }
+  await network.run(18);
+  return network;
+}
+
+/** Returns three senders whose chat has taken an alert, which the pager has rejected. */
+async function startWithFailingPager(): Promise<{ network: SenderNetwork; first: string }> {
+  const network = await SenderNetwork.start(3, `${chat},${pager}`);
+  network.receivers.other.fail();
+  await pass(network, 8, disk);
+  expect(network.told).toEqual(['begun a disk']);
+  return { network, first: network.receivers.chat.requests[0]?.sender ?? '' };
+}
+
+describe('a receiver that has failed while another receiver took the message', () => {
+  it.each([0, 20, 400])('gets the alert once, although the sender dies after %d s', async (seconds) => {
+    const { network, first } = await startWithFailingPager();
+    await network.run(seconds);
+    network.kill(first);
+    network.receivers.other.recover();
+    await pass(network, 150, disk);
+    await pass(network, 60);
+    expect([network.told, network.receivers.other.told]).toEqual([wholeStory, wholeStory]);
+  });
+
+  it('gets the alert once while all senders live', async () => {
+    const { network } = await startWithFailingPager();
+    await network.run(60);
+    network.receivers.other.recover();
+    await network.run(300);
+    expect(network.receivers.other.told).toEqual(['begun a disk']);
+  });
+
+  it('gets the alert from the only sender that reaches it', async () => {
+    for (const able of ['sender-0', 'sender-1', 'sender-2']) {
+      const network = await SenderNetwork.start(3, `${chat},${pager}`);
+      network.receivers.other.errorFor = (sender) => (sender === able ? null : new DeliveryError('down'));
+      await pass(network, 40, disk);
+      await pass(network, 60);
+      expect([network.told, network.receivers.other.told]).toEqual([wholeStory, wholeStory]);
+    }
+  });
+
+  it('gets the end with its duration, although the sender of the end dies', async () => {
+    const network = await SenderNetwork.start(3, `${chat},${pager}`);
+    await pass(network, 60, disk);
+    network.receivers.other.fail();
+    await pass(network, 8);
+    network.kill(network.receivers.chat.requests[1]?.sender ?? '');
+    network.receivers.other.recover();
+    await network.run(60);
+    expect(network.receivers.other.told).toEqual(wholeStory);
+    expect(network.receivers.other.messages[1]?.items[0].durationSeconds).toBe(60);
+  });
+
+  it('gets "began and ended" after a long failure, in which every sender has restarted or died', async () => {
+    const { network, first } = await startWithFailingPager();
+    await pass(network, 600);
+    network.kill(first);
+    network.loseRecords();
+    for (const id of network.senders.keys()) network.start(id);
+    network.receivers.other.recover();
+    await network.run(200);
+    expect([network.told, network.receivers.other.told]).toEqual([wholeStory, ['ended a disk (missed)']]);
+  });
+
+  it('gets the alert from a sender whose state release 0.6.0 has saved', async () => {
+    const { network } = await startWithFailingPager();
+    await network.run(20);
+    const states = [...network.files].map(([id, text]) => [id, JSON.parse(text) as StoredState] as const);
+    // Release 0.6.0 sends exactly the queued messages that are not marked as undelivered.
+    const marks = states.flatMap(([, { queues }]) => queues['pager other']?.map((item) => item.isUndelivered));
+    expect(marks.toSorted()).toEqual([false, true, true]);
+    network.loseRecords();
+    for (const [id, { receipts: _, ...released }] of states) {
+      network.files.set(id, JSON.stringify(released));
+      network.start(id);
+    }
+    network.receivers.other.recover();
+    await network.run(200);
+    expect([network.told, network.receivers.other.told]).toEqual([['begun a disk'], ['begun a disk']]);
+  });
+});
+
+describe('senders with different receivers', () => {
+  it.each([
+    [chat, pager],
+    [pager, chat],
+    [chat, `${chat},${pager}`, pager],
+  ])('tell each receiver once: %s and %s', async (...addresses) => {
+    const network = await startWith(...addresses);
+    await pass(network, 60, disk);
+    await pass(network, 60);
+    expect([network.told, network.receivers.other.told]).toEqual([wholeStory, wholeStory]);
+  });
+
+  it.each([
+    [chat, pager],
+    [pager, chat],
+  ])('obey the routes: %s and %s', async (...addresses) => {
+    const network = await startWith(...addresses);
+    const policy = await readPolicy('routes: { pager: { severity: critical } }');
+    network.routes = policy.ok ? policy.value.routes : [];
+    await pass(network, 60, findingOf('b', 'cpu', { severity: 'warning' }));
+    await pass(network, 60);
+    await pass(network, 60, disk);
+    await pass(network, 60);
+    expect(network.told).toEqual(['begun b cpu', 'ended b cpu', ...wholeStory]);
+    expect(network.receivers.other.told).toEqual(wholeStory);
+  });
+
+  it.each([
+    [chat, 'http://other'],
+    ['http://other', chat],
+  ])('give a victim only to the program: %s and %s', async (...addresses) => {
+    const network = await startWith(...addresses);
+    await pass(network, 60, disk, { ...findingOf('b', 'job'), role: 'affected', causeKey: disk.key });
+    await pass(network, 90);
+    expect(network.told).toEqual(wholeStory);
+    expect(network.receivers.chat.messages.map(({ items }) => items[0].incident?.affected)).not.toContain(undefined);
+    const items = network.receivers.other.messages.flatMap((message) => message.items);
+    expect(items.map(({ status, finding }) => `${status} ${finding.id}`).toSorted()).toEqual([
+      'begun disk',
+      'begun job',
+      'ended disk',
+      'ended job',
+    ]);
+  });
+});
+
+it('no sender repeats what a sender without receipts has delivered', async () => {
+  const network = await SenderNetwork.start(2, `${chat},${pager}`);
+  const publish = network.publish.bind(network);
+  network.publish = (node, kind, value) =>
+    node === 'sender-0' && kind.number === receiptsKind.number ? undefined : publish(node, kind, value);
+  for (const receiver of [network.receivers.chat, network.receivers.other])
+    receiver.errorFor = (sender) => (sender === 'sender-0' ? null : new DeliveryError('down'));
+  await pass(network, 20, disk);
+  for (const receiver of [network.receivers.chat, network.receivers.other]) receiver.recover();
+  await network.run(300);
+  expect([network.told, network.receivers.other.told]).toEqual([['begun a disk'], ['begun a disk']]);
+});
+
+it('a slow receiver gets each of many messages once, although its queue outlasts the claim of its sender', async () => {
+  const network = await SenderNetwork.start(3, `${chat},ntfy:http://other`);
+  await pass(network, 160, ...Array.from({ length: 24 }, (_, i) => findingOf('a', `fault-${i}`)));
+  expect(network.receivers.other.told.toSorted()).toEqual(network.told.toSorted());
+  expect(network.told).toHaveLength(24);
+});

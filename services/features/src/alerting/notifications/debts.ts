@@ -1,0 +1,139 @@
+/**
+ * The messages that one receiver still lacks, although another receiver has taken them (PROTOCOL 8.11).
+ *
+ * For example, the chat takes "shop is down" while the pager fails. The sender publishes that the pager is owed the
+ * message, and keeps trying. Every other sender with that pager queues a copy, and these senders take turns. When one of
+ * them succeeds, it publishes the receipt, and the others drop their copies.
+ */
+import { createHash } from 'node:crypto';
+import type { NodeId, Now } from '@starling/gossip';
+import type { Receipt } from '../../records/receipts.js';
+import type { DeliveryQueue } from './delivery-queue.js';
+import type { Announcement, Restatement } from './notification-plan.js';
+import { receiptKeyOf, type Receipts } from './receipts.js';
+import type { SenderView } from './sender-view.js';
+import { turnMs, Turns } from './turns.js';
+
+interface Debt {
+  readonly receipt: Receipt;
+  /** When this node has queued its copy, on the monotonic clock; null if this node has begun the message itself. */
+  readonly copiedAtMs: number | null;
+}
+
+/** Returns the present form of each message for which `owed` returns a receipt. */
+export type Restate = (owed: (key: string) => Receipt | undefined) => readonly Restatement[];
+
+export class Debts {
+  /** The order of the senders that have this receiver. */
+  readonly turns: Turns;
+  /** What a sender claims while it delivers to this receiver. */
+  readonly claim: string;
+  readonly #sink: string;
+  readonly #queue: DeliveryQueue;
+  readonly #receipts: Receipts;
+  readonly #debts = new WeakMap<Announcement, Debt>();
+  #turnDelayMs = 0;
+  /** When another sender was last seen to deliver a message that this node had queued too. */
+  #progressAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(self: NodeId, sink: string, queue: DeliveryQueue, receipts: Receipts) {
+    this.turns = new Turns(self);
+    this.claim = `to ${createHash('sha256').update(sink).digest('hex').slice(0, 8)}`;
+    this.#sink = sink;
+    this.#queue = queue;
+    this.#receipts = receipts;
+  }
+
+  has(announcement: Announcement): boolean {
+    return this.#debts.has(announcement);
+  }
+
+  isOwn(announcement: Announcement): boolean {
+    return this.#debts.get(announcement)?.copiedAtMs === null;
+  }
+
+  /** Returns true if the message waits for no other sender, because this node has begun it and the receiver works. */
+  isUnhindered(announcement: Announcement): boolean {
+    return this.isOwn(announcement) && this.#queue.lastError === null;
+  }
+
+  addOwn(announcement: Announcement, receipt: Receipt): void {
+    this.#debts.set(announcement, { receipt, copiedAtMs: null });
+  }
+
+  /** Continues a message that the previous run had begun. A file of release 0.6.0 has no receipt for that message. */
+  resume(announcement: Announcement): void {
+    const receipt = this.#receiptFor(announcement) ?? this.#receipts.owe(this.#sink, announcement);
+    if (receipt !== null) this.addOwn(announcement, receipt);
+  }
+
+  /** @param holders the other senders that take turns, and have this receiver */
+  updateTurns(holders: readonly NodeId[], { claims, stallMsOf }: SenderView, nowMs: number): void {
+    this.turns.update(holders, claims, nowMs);
+    this.#turnDelayMs = this.turns.delayMs(this.claim, stallMsOf);
+  }
+
+  isReady(announcement: Announcement, nowMs: number): boolean {
+    if (this.isUnhindered(announcement)) return true;
+    const copiedAtMs = this.#debts.get(announcement)?.copiedAtMs ?? null;
+    // A sender that works through a long queue at the receiver's pace keeps its turn, even after its claim has lapsed.
+    const firstTurnMs = Math.max((copiedAtMs ?? Number.NEGATIVE_INFINITY) + turnMs, this.#progressAtMs + 2 * turnMs);
+    if (nowMs < firstTurnMs + this.#turnDelayMs) return false;
+    return this.turns.holdsClaim(this.claim) || !this.turns.isWaiting(this.claim, nowMs, copiedAtMs ?? undefined);
+  }
+
+  /**
+   * Makes the queue follow the receipts: adds the messages that are owed, and removes the messages that are not.
+   * @param isSent returns true for a message that is no debt, and that another sender has delivered to some receiver
+   * @param isOutdated returns true for a message that no receiver needs any more
+   */
+  follow(
+    isSent: (announcement: Announcement) => boolean,
+    isOutdated: (announcement: Announcement) => boolean,
+    restate: Restate,
+    { monotonicMs, wallMs }: Now,
+  ): void {
+    const isStale = (announcement: Announcement): boolean => {
+      const receipt = this.#debts.get(announcement)?.receipt;
+      return isOutdated(announcement) || (receipt === undefined ? isSent(announcement) : this.#isSettled(receipt));
+    };
+    const copy = ({ announcement, receipt }: Restatement): void => {
+      this.#debts.set(announcement, { receipt, copiedAtMs: monotonicMs });
+      this.#queue.add(announcement, wallMs, receipt.note === 'missed');
+    };
+    const queued = this.#queue.items.map(({ announcement }) => announcement);
+    const stale = queued.filter(isStale);
+    if (stale.some((announcement) => this.has(announcement))) this.#progressAtMs = monotonicMs;
+    const inUse = new Set(
+      queued.filter((one) => !isStale(one)).map(({ finding }) => receiptKeyOf(finding, this.#sink)),
+    );
+    const restated = restate((key) => (inUse.has(key) ? undefined : this.#receipts.owed(key)));
+    for (const restatement of restated) copy(restatement);
+    // This node may no longer follow the problem, as after a restart. Its own form of the message then serves.
+    const restatedKeys = new Set(restated.map(({ receipt }) => receipt.key));
+    for (const announcement of stale) {
+      const receipt = this.has(announcement) ? undefined : this.#receiptFor(announcement);
+      if (receipt !== undefined && !restatedKeys.has(receipt.key)) copy({ announcement, receipt });
+    }
+    this.#queue.remove(isStale, wallMs);
+  }
+
+  /** Records that the receiver has taken a message. */
+  onArrived(announcement: Announcement): void {
+    const receipt = this.#debts.get(announcement)?.receipt ?? this.#receiptFor(announcement);
+    if (receipt !== undefined) this.#receipts.learn([{ ...receipt, isTaken: true }]);
+  }
+
+  /** Returns true if the message was delivered or replaced. A receipt that has been forgotten proves neither. */
+  #isSettled({ key, serial }: Receipt): boolean {
+    const known = this.#receipts.get(key);
+    return known !== undefined && (known.serial > serial || (known.serial === serial && known.isTaken));
+  }
+
+  /** Returns the receipt of an owed message that says the same as the given message. */
+  #receiptFor({ finding, status, occurrence, note }: Announcement): Receipt | undefined {
+    const receipt = this.#receipts.owed(receiptKeyOf(finding, this.#sink));
+    const isSame = receipt?.status === status && receipt.occurrence === occurrence;
+    return isSame && (receipt.note === (note ?? '') || receipt.note === 'missed') ? receipt : undefined;
+  }
+}

@@ -1,0 +1,82 @@
+/** The wire format in which senders tell each other which receiver has taken which message (PROTOCOL 4.10). */
+import { fromHex, toHex } from '@starling/gossip/format';
+import { codecOf, type Field, field } from './fields.js';
+import type { RecordKind } from './record-kind.js';
+
+/** The last message that one receiver was meant to get about one problem. */
+export interface Receipt {
+  /** A hash of the problem and the receiver, as 16 hexadecimal digits. */
+  readonly key: string;
+  /** A later message has a higher number. */
+  readonly serial: number;
+  /** Which occurrence of the problem the message is about, counted from 1. */
+  readonly occurrence: number;
+  readonly status: 'begun' | 'ended';
+  /** The remark of the message, such as `reminder`; empty if the message has none. */
+  readonly note: string;
+  /** True if the receiver knows the problem from an earlier message. */
+  readonly isUpdate: boolean;
+  /** False while the senders owe the message to the receiver. */
+  readonly isTaken: boolean;
+}
+
+export interface ReceiptsRecord {
+  /** The sender's own receivers. A name, such as `pager ntfy.sh`, contains no secret. */
+  readonly sinks: readonly { readonly name: string; readonly type: string }[];
+  /** The receipts of all senders, as far as this sender knows them. The most recently changed receipt comes last. */
+  readonly receipts: readonly Receipt[];
+}
+
+export const receiptLimits = { maxReceipts: 256, maxSinks: 16, maxSinkNameBytes: 128 } as const;
+
+const keyBytes = 8;
+const key: Field<string> = {
+  maxBytes: keyBytes,
+  write: (writer, hex) => void writer.bytes(fromHex(hex) ?? new Uint8Array(keyBytes)),
+  read: (reader) => toHex(reader.bytes(keyBytes)),
+};
+
+const sink = field.object<ReceiptsRecord['sinks'][number]>({
+  name: field.text(receiptLimits.maxSinkNameBytes),
+  type: field.text(16),
+});
+const receipt = field.object<Receipt>({
+  key,
+  serial: field.integer(),
+  occurrence: field.integer(),
+  status: field.oneOf(['begun', 'ended'] as const),
+  note: field.text(16),
+  isUpdate: field.boolean,
+  isTaken: field.boolean,
+});
+
+export const receiptsKind: RecordKind<ReceiptsRecord> = {
+  name: 'receipts',
+  number: 141,
+  priority: 'essential',
+  isPublishedAtStart: true,
+  summary: 'Which receiver has taken which notification, so that any sender can deliver what a receiver still lacks.',
+  examples: [
+    { sinks: [], receipts: [] },
+    {
+      sinks: [{ name: 'pager ntfy.sh', type: 'ntfy' }],
+      receipts: [
+        {
+          key: '0001020304050607',
+          serial: 65,
+          occurrence: 1,
+          status: 'begun',
+          note: 'reminder',
+          isUpdate: true,
+          isTaken: false,
+        },
+      ],
+    },
+  ],
+  ...codecOf(
+    field.object<ReceiptsRecord>({
+      sinks: field.list(sink, receiptLimits.maxSinks),
+      receipts: field.list(receipt, receiptLimits.maxReceipts),
+    }),
+  ),
+};
