@@ -34,6 +34,7 @@ import { healthFile } from '../../../services/features/src/kubernetes/cluster-he
 import { expectationsFile } from '../../../services/features/src/host/expectations/stored.js';
 import { dependenciesFile, namespaceEdgesFile } from '../../../services/features/src/traffic/dependencies/stored.js';
 import { sendersFile } from '../../../services/features/src/alerting/notifications/sender-memory.js';
+import { movedChatsFile } from '../../../services/features/src/alerting/notifications/moved-chats.js';
 import { welcomedFile } from '../../../services/features/src/alerting/notifications/welcome.js';
 import { containerRunsFile } from '../../../services/features/src/host/docker/stored.js';
 import type { StoredFile } from '../../../services/features/src/core/feature.js';
@@ -357,6 +358,9 @@ export const samples: Readonly<Record<string, Sample>> = {
     endpoints: [{ host: '192.0.2.1', port: 6_443 }],
     hasNameResolved: true,
     failed: [{ part: 'dns', state: 'failed', sinceMs: timeMs, reason: 'no answer' }],
+  }),
+  'moved-chats.json': textSample(JSON.stringify, (text) => parseState(movedChatsFile, text), {
+    '5f1c0a9e5f1c0a9e': '-10042',
   }),
   'welcomed.json': textSample(JSON.stringify, (text) => parseState(welcomedFile, text), ['5f1c0a9e']),
   'senders.json': textSample(JSON.stringify, (text) => parseState(sendersFile, text), {

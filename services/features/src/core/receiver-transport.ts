@@ -14,7 +14,15 @@ export interface NamedAddress {
 
 /** An address, together with what the transport must know about the service behind the address. */
 export interface Destination extends NamedAddress {
-  readonly receiver: { readonly type: string; readonly mayAnswerWithPage?: boolean };
+  readonly receiver: { readonly type: string; readonly mayAnswerWithPage?: boolean; readonly moves?: ChatMoves };
+}
+
+/** How to follow a chat that has got a new id. */
+export interface ChatMoves {
+  /** Returns the new id that the body of a rejection names, or null if the body names none. */
+  readonly newIdIn: (answer: string) => string | null;
+  /** Returns the request with the address at which it reaches the chat with this id. */
+  readonly redirect: (request: ReceiverRequest, url: URL, id: string) => ReceiverRequest & { readonly url: URL };
 }
 
 export interface ReceiverRequest {

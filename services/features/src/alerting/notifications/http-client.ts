@@ -146,7 +146,7 @@ export class HttpClient {
       if (status < 300 || status === 302 || status === 303)
         throw new DeliveryError('it redirects to another page, such as a login', { isLasting: true });
       if (status >= 400 || typeof given['location'] !== 'string')
-        throw errorOfAnswer(status, String(given['retry-after'] ?? ''), excerptOf(text, request));
+        throw errorOfAnswer(status, String(given['retry-after'] ?? ''), text, request);
       const target = new URL(given['location'], url.origin + path);
       // Do not follow a redirect to another origin, which would receive this request's secrets.
       if (target.origin !== url.origin)
@@ -224,11 +224,13 @@ async function readStart(body: AsyncIterable<Buffer>): Promise<string> {
   return start.toString('utf8', 0, maxReadBytes);
 }
 
-function errorOfAnswer(status: number, retryAfter: string, excerpt: string): DeliveryError {
+function errorOfAnswer(status: number, retryAfter: string, answer: string, request: HttpRequest): DeliveryError {
+  const excerpt = excerptOf(answer, request);
   const waitMs = /^\d+(\.\d+)?$/.test(retryAfter) ? Number(retryAfter) * 1_000 : Date.parse(retryAfter) - Date.now();
   return new DeliveryError(`it answered with status ${status}${excerpt === '' ? '' : `: ${excerpt}`}`, {
     isLasting: status < 500 && ![408, 425, 429].includes(status),
     retryAfterMs: waitMs > 0 ? waitMs : undefined,
+    answer,
   });
 }
 

@@ -1,3 +1,5 @@
+import { createServer as createHttpServer } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { type AddressInfo, createServer, type LookupFunction } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createTestAuthority } from '../../../../../test/support/authority.js';
@@ -41,6 +43,38 @@ it('a greylisted recipient gets the mail later, and the other recipients get it 
     expect(client.partialFailure?.(sink.value.name)).toBeNull();
   }, 20_000);
   expect(mails.map(({ recipients }) => recipients)).toEqual([['ops@example.org'], ['grey@example.org']]);
+});
+
+it('a message follows a Telegram group to its new id, which a restarted node still knows', async () => {
+  const chats: unknown[][] = [];
+  const server = createHttpServer((request, response) => {
+    void json(request).then((body) => {
+      const id = (body as { chat_id: string }).chat_id;
+      chats.push([id, new URL(request.url ?? '', 'http://telegram').searchParams.get('chat_id')]);
+      const refusal = { ok: false, error_code: 400, parameters: { migrate_to_chat_id: -1_004_503_599_627_370 } };
+      response.writeHead(id === '-42' ? 400 : 200).end(JSON.stringify(id === '-42' ? refusal : { ok: true }));
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  onTestFinished(() => void server.close());
+  const sink = readSink(`telegram:http://127.0.0.1:${(server.address() as AddressInfo).port}/bot1:a?chat_id=-42`);
+  if (!sink.ok) throw new Error(sink.reason);
+  const directory = new MemoryDirectory(new VirtualTime());
+  const settings = {
+    notify: [sink.value],
+    notifyHeartbeat: null,
+    notifyCaFile: null,
+    notifyHeadersFile: null,
+    probes: false,
+  };
+  const log = { info: () => undefined };
+  for (let run = 0; run < 2; run++) {
+    const client = openReceiverClient({ ...directory.context, settings, log, self: { version: '1' } } as never);
+    await client.send(sink.value, { headers: {}, body: JSON.stringify({ text: 'shop is down', chat_id: '-42' }) });
+    await client.close?.();
+  }
+  const moved = ['-1004503599627370', '-1004503599627370'];
+  expect(chats).toEqual([['-42', '-42'], moved, moved]);
 });
 
 it('a line is dead only if the machine of the receiver gives no answer at all', async () => {

@@ -8,9 +8,11 @@ import { readAuthorities } from '../../platform/probes/trusted-context.js';
 import { HttpClient } from './http-client.js';
 import { isMailUrl, type MailAddress, readMailAddress } from './mail-address.js';
 import { MailClient } from './mail-client.js';
+import { MovedChats } from './moved-chats.js';
 import { reaches } from './reach.js';
 import { keepAddressesFresh, openReceiverAddresses } from './receiver-addresses.js';
 import type {
+  ChatMoves,
   ClientSettings,
   Destination,
   NamedAddress,
@@ -33,6 +35,7 @@ class ReceiverClient implements ReceiverTransport {
   readonly #http: HttpClient;
   readonly #mail: MailClient;
   readonly #lookup: LookupFunction;
+  readonly #movedChats: MovedChats;
   readonly #partialFailures = new Map<string, string | null>();
   #headers: HeadersByName;
   #deferredMails = 0;
@@ -51,6 +54,7 @@ class ReceiverClient implements ReceiverTransport {
     const options = { environment: process.env, authorities, userAgent, lookup: memory.lookup };
     this.#http = atStart('Notifications', () => new HttpClient(options));
     this.#lookup = memory.lookup;
+    this.#movedChats = new MovedChats(context);
     this.#mail = new MailClient(options);
     const hosts = [...this.#addresses.map(({ url }) => url().hostname), ...this.#http.proxyHosts];
     if (context.settings.probes) keepAddressesFresh(memory, hosts, context.scheduler);
@@ -65,7 +69,9 @@ class ReceiverClient implements ReceiverTransport {
       const mail = { ...request, headers: { ...request.headers, ...secretHeaders } };
       return this.#sendMail(sink, address.value, mail, 0);
     }
-    await this.#http.send({ ...request, url, secretHeaders, mayAnswerWithPage: sink.receiver.mayAnswerWithPage });
+    const { moves, mayAnswerWithPage } = sink.receiver;
+    if (moves === undefined) await this.#http.send({ ...request, url, secretHeaders, mayAnswerWithPage });
+    else await this.#sendToChat(sink, request, moves, secretHeaders);
     if (request.next !== undefined) await this.send(sink, request.next);
   }
 
@@ -90,6 +96,27 @@ class ReceiverClient implements ReceiverTransport {
   async close(): Promise<void> {
     this.#mail.close();
     await this.#http.close();
+  }
+
+  /** Sends to the last known id of a chat, and once more if the answer names a new id. */
+  async #sendToChat(
+    sink: Destination,
+    request: ReceiverRequest,
+    { newIdIn, redirect }: ChatMoves,
+    secretHeaders: Readonly<Record<string, string>> | undefined,
+  ): Promise<void> {
+    const url = sink.url();
+    const sendTo = (id: string | undefined): Promise<void> =>
+      this.#http.send({ ...(id === undefined ? { ...request, url } : redirect(request, url, id)), secretHeaders });
+    try {
+      await sendTo(await this.#movedChats.idOf(url));
+    } catch (error) {
+      const id = error instanceof DeliveryError ? newIdIn(error.answer()) : null;
+      if (id === null) throw error;
+      await this.#movedChats.remember(url, id);
+      this.#context.log.info({ sink: sink.name }, 'The chat has a new id, which this node uses from now on');
+      await sendTo(id);
+    }
   }
 
   /** Sends a mail, and repeats it later for the recipients that the server has rejected only for now. */

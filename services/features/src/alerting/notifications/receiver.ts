@@ -1,5 +1,5 @@
 /** The interface for a type of notification service, such as Slack. Each type has a file in `receivers/`. */
-import type { ReceiverRequest } from '../../core/receiver-transport.js';
+import type { ChatMoves, ReceiverRequest } from '../../core/receiver-transport.js';
 import type { Notification, MessageContext } from './message.js';
 
 export interface Receiver {
@@ -21,6 +21,8 @@ export interface Receiver {
    * True if the service may confirm a message with an HTML page. Otherwise such a page is taken for a proxy's login.
    */
   readonly mayAnswerWithPage?: boolean;
+  /** Present if a chat of this service can get a new id. */
+  readonly moves?: ChatMoves;
   /** Adds the API path or parameters that the user may have left out of the service's URL. */
   readonly completeUrl?: (url: URL) => void;
   /**

@@ -18,6 +18,15 @@ export const telegram: Receiver = {
       return 'Telegram needs an address of the form api.telegram.org/botTOKEN/sendMessage?chat_id=ID';
     return searchParams.has('parse_mode') ? 'remove parse_mode: Telegram gets plain text' : null;
   },
+  // A group that becomes a supergroup gets a new id, which Telegram names when it rejects a message to the old id.
+  moves: {
+    newIdIn: (answer) => /"migrate_to_chat_id"\s*:\s*(-?\d{1,20})\s*[,}]/.exec(answer)?.[1] ?? null,
+    redirect: (request, address, id) => {
+      const url = new URL(address);
+      url.searchParams.set('chat_id', id);
+      return { ...jsonRequest({ ...(JSON.parse(request.body) as object), chat_id: id }), url };
+    },
+  },
   // Without `parse_mode`, Telegram reads no markup, and so cannot reject a message for broken markup. It
   // finds mentions in plain text too.
   request: (message, context, url) => {
