@@ -56,6 +56,8 @@ type FileReader = Pick<Files, 'read' | 'list' | 'stat' | 'readLink' | 'isClosed'
 export class ConfigurationFiles {
   /** True if a file is closed to this user, exceeds a limit, or has a part that its reader does not understand. */
   isIncomplete = false;
+  /** True if a file has an error with which its server cannot have loaded the configuration. */
+  isBroken = false;
   readonly #files: FileReader;
   /** The state of each file and folder when it was read. */
   readonly #states = new Map<string, string>();

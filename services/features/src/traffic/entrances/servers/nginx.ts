@@ -23,6 +23,9 @@ export function readNginx(mainFile: string, files: ConfigurationFiles): ServerCo
   const folder = posix.dirname(mainFile);
   const readFile = (path: string, depth: number): Directive[] => {
     const tokens = (files.read(path).match(tokenPattern) ?? []).filter((token) => !token.startsWith('#'));
+    // Each file must close the blocks that it opens.
+    const openBlocks = tokens.reduce((count, token) => count + Number(token === '{') - Number(token === '}'), 0);
+    if (openBlocks !== 0) files.isBroken = files.isIncomplete = true;
     return readBlock(tokens.reverse(), depth);
   };
   /** @param tokens the remaining tokens, with the next token last */

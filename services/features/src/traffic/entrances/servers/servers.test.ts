@@ -116,6 +116,25 @@ describe('nginx', () => {
     expect(await scan()).toEqual(['shop.example 80']);
   });
 
+  it.each([
+    ['the same workers run', '7\n8\n', '', true],
+    ['a reload has replaced the workers', '7\n9\n', '', false],
+    ['a file has lost a brace', '7\n9\n', `server { server_name blog.example; ${shop('')}`, true],
+  ])(
+    'a site that has left the files while %s, stays only until the server has loaded them',
+    async (_, pids, text, isKept) => {
+      const group = '/sys/fs/cgroup/system.slice/nginx.service/cgroup.procs';
+      const files: Record<string, string | null> = { ...filesOf(shop('')), [group]: '7\n8\n' };
+      const { scan } = openMachineEntrances({ files, ports: { 80: 'nginx' } });
+      await scan();
+      Object.assign(files, { '/etc/nginx/sites-available/a': text, [group]: pids });
+      await scan();
+      expect(await scan()).toEqual([isKept ? 'shop.example 80' : 'web-1:80 80']);
+      Object.assign(files, { '/etc/nginx/sites-available/a': '', [group]: '7\n10\n' });
+      expect(await scan()).toEqual(['web-1:80 80']);
+    },
+  );
+
   it('a site at one address is requested only there', async () => {
     const files = filesOf('server { listen 192.0.2.1:80; server_name a.example; }');
     const { scan, source } = openMachineEntrances({ files, ports: { 80: 'nginx' } });

@@ -13,6 +13,8 @@ interface ServerKind {
   readonly mainFile: string;
   /** The option with which the server's command line names another main file. */
   readonly option: string;
+  /** True if a reload that succeeds starts no new process. */
+  readonly reloadsInPlace?: true;
   readonly read: (mainFile: string, files: ConfigurationFiles) => ServerConfiguration;
 }
 
@@ -20,6 +22,17 @@ export interface WebServer extends ServerConfiguration {
   readonly name: string;
   /** True if some sites may be unknown, because a part of the configuration could not be read. */
   readonly isIncomplete: boolean;
+  readonly isBroken?: boolean;
+}
+
+interface KnownServer {
+  readonly mainFile: string;
+  readonly files: ConfigurationFiles;
+  /** What the files say. */
+  readonly declared: WebServer;
+  /** What the running server is taken to serve. */
+  readonly server: WebServer;
+  readonly pids: readonly string[];
 }
 
 /** The main file that one run of a server names, with a process of that run. */
@@ -33,14 +46,14 @@ const kinds: readonly ServerKind[] = [
   { name: 'openresty', mainFile: '/usr/local/openresty/nginx/conf/nginx.conf', option: '-c', read: readNginx },
   { name: 'apache2', mainFile: '/etc/apache2/apache2.conf', option: '-f', read: readApache },
   { name: 'httpd', mainFile: '/etc/httpd/conf/httpd.conf', option: '-f', read: readApache },
-  { name: 'caddy', mainFile: '/etc/caddy/Caddyfile', option: '--config', read: readCaddy },
+  { name: 'caddy', mainFile: '/etc/caddy/Caddyfile', option: '--config', read: readCaddy, reloadsInPlace: true },
 ];
 
 export const webServerNames: readonly string[] = kinds.map(({ name }) => name);
 
 export class WebServers {
   readonly #machine: Files;
-  readonly #known = new Map<string, { mainFile: string; files: ConfigurationFiles; server: WebServer }>();
+  readonly #known = new Map<string, KnownServer>();
   readonly #commands = new Map<string, Command>();
 
   constructor(machine: Files) {
@@ -53,28 +66,40 @@ export class WebServers {
 
   /**
    * Returns the configuration of a server. The configuration that was read before still holds after a failed read, and while
-   * the server is down, because the edit that keeps a server from starting may also hide its sites.
+   * the server is down, because the edit that keeps a server from starting may also hide its sites. A site that
+   * has left the files stays until the server has loaded them, because a server whose reload fails keeps serving the site.
    */
   async read(name: string, isListening: boolean): Promise<WebServer | undefined> {
     const kind = kinds.find((candidate) => candidate.name === name);
     const known = this.#known.get(name);
     if (kind === undefined) return undefined;
     if (known !== undefined && !isListening) return known.server;
-    const mainFile = (await this.#mainFileOf(kind).catch(ifUnread)) ?? known?.mainFile ?? kind.mainFile;
+    const pids = orUnknown(() => processesIn(this.#machine, groupOf(name)));
+    const namedFile = pids === null ? undefined : await this.#mainFileOf(kind, pids).catch(ifUnread);
+    const mainFile = namedFile ?? known?.mainFile ?? kind.mainFile;
     const server = orUnknown((): WebServer => {
-      if (known?.mainFile === mainFile && !known.files.hasChanged) return known.server;
-      const files = new ConfigurationFiles(this.#machine);
-      const read = { ...kind.read(mainFile, files), name, isIncomplete: files.isIncomplete };
-      this.#known.set(name, { mainFile, files, server: read });
-      return read;
+      const { files, declared } =
+        known?.mainFile === mainFile && !known.files.hasChanged ? known : this.#readFiles(kind, mainFile);
+      const isKept =
+        known !== undefined &&
+        lacksSite(declared, known.server) &&
+        isUnloaded(kind, declared, known, pids ?? known.pids);
+      const served = isKept ? known.server : declared;
+      this.#known.set(name, { mainFile, files, declared, server: served, pids: pids ?? known?.pids ?? [] });
+      return served;
     });
     return server ?? known?.server ?? { name, sites: [], isIncomplete: true };
   }
 
+  #readFiles({ name, read }: ServerKind, mainFile: string): Pick<KnownServer, 'files' | 'declared'> {
+    const files = new ConfigurationFiles(this.#machine);
+    const configuration = read(mainFile, files);
+    return { files, declared: { ...configuration, name, isIncomplete: files.isIncomplete, isBroken: files.isBroken } };
+  }
+
   /** Returns undefined if the server's command line names no file, or if the server does not run. */
-  async #mainFileOf({ name, option }: ServerKind): Promise<string | undefined> {
+  async #mainFileOf({ name, option }: ServerKind, pids: readonly string[]): Promise<string | undefined> {
     const pattern = new RegExp(`[\\s\\0]${option}[\\s\\0=](/[^\\s\\0]+)`);
-    const pids = processesIn(this.#machine, groupOf(name)).map(String);
     const known = this.#commands.get(name);
     if (known !== undefined && pids.includes(known.pid)) return known.file;
     // The read of a command line waits while its process hangs on a dead mount. So each run of a server is read only once,
@@ -89,6 +114,21 @@ export class WebServers {
     }
     return command.file;
   }
+}
+
+function lacksSite(declared: WebServer, served: WebServer): boolean {
+  if (declared === served) return false;
+  const names = new Set(declared.sites.flatMap((site) => site.names));
+  return served.sites.some((site) => site.names.some((name) => !names.has(name)));
+}
+
+/**
+ * Returns true if the server cannot have loaded its files: they have just got an error, or the workers that a reload replaces
+ * still run. A configuration that has always seemed broken has code of another language, such as Lua.
+ */
+function isUnloaded(kind: ServerKind, declared: WebServer, known: KnownServer, pids: readonly string[]): boolean {
+  if (declared.isBroken === true && known.server.isBroken !== true) return true;
+  return kind.reloadsInPlace !== true && pids.length > 1 && pids.join() === known.pids.join();
 }
 
 function groupOf(name: string): string {
