@@ -95,6 +95,9 @@ network-errors:
 temperature:
   alert: StarlingTemperature
   advice: Check the fans, the air flow and the temperature of the room.
+no-longer-watched:
+  alert: StarlingNoLongerWatched
+  advice: "`starling doctor` lists each loss with its remedy."
 memory-limit:
   alert: StarlingMemoryLimit
   advice: Raise the memory limit of the workload, or find out why the workload grows.

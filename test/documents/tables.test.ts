@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { reportedLimits } from '../../services/gossip/src/limits.js';
 import { findingsPage } from './findings.js';
+import { gapsPage } from './gaps.js';
 import { httpApiPage } from './http-api.js';
 import { machineMetricsPage } from './machine-metrics.js';
 import { messagesText } from './messages.js';
@@ -21,6 +22,7 @@ it.each<[string, () => string | Promise<string>]>([
   ['reference/rules.md', rulesPage],
   ['reference/findings.md', findingsPage],
   ['reference/no-message.md', noMessagePage],
+  ['reference/gaps.md', gapsPage],
   ['reference/messages.txt', messagesText],
   ['reference/alerts.md', alertsPage],
   ['reference/http-api.md', httpApiPage],

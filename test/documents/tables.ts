@@ -19,6 +19,7 @@ import {
   type GatewayMetricsSources as GatewaySources,
 } from '../../services/gateway/src/metrics.js';
 import { ignoredOptionMetric, jobMetrics } from '../../services/features/src/records/job-runs.js';
+import { addGapMetrics } from '../../services/features/src/alerting/coverage/node.js';
 import { addCheckMetrics } from '../../services/features/src/traffic/checks/report.js';
 import { addNotificationMetrics } from '../../services/features/src/alerting/notifications/node.js';
 import { gatewaySettingDefinitions } from '../../services/gateway/src/settings.js';
@@ -97,6 +98,7 @@ const runtimeMetric = /^(?:process|nodejs)_/;
 const nodeRegistry = createNodeMetrics({} as NodeSources).registry;
 addNotificationMetrics(nodeRegistry, () => []);
 addCheckMetrics(nodeRegistry, () => []);
+addGapMetrics(nodeRegistry, () => []);
 
 /** Only the declarations are read, so the registries need no sources. */
 const registries: Readonly<Record<'node' | 'gateway', Registry>> = {

@@ -3,6 +3,7 @@
  * It exports only types and routes, and the name of a route is its operation id.
  */
 export * from './routes/expectations.js';
+export * from './routes/coverage.js';
 export * from './routes/incidents.js';
 export * from './routes/peers.js';
 export * from './routes/changes.js';

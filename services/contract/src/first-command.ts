@@ -67,6 +67,8 @@ export function firstCommandOf(
   const minute = Number.isNaN(logStart.getTime()) ? null : logStart.toISOString().slice(0, 16);
   const span = minute === null ? '-n 50' : `--since "${minute.replace('T', ' ')} UTC"`;
   const logOf = (unit: string): FirstCommand | null => {
+    // A machine counts the failed units that it does not name in the series `others`.
+    if (unit === 'others') return on(machine, 'systemctl --failed');
     const [, container, service] = /^container ([^\s/]+)(?:\/(\S+))?/.exec(unit) ?? [];
     if (container === undefined) return on(machine, `journalctl -u ${unit} ${span}`, unit);
     const options = minute === null ? '-n 50' : `--since ${minute}:00Z`;

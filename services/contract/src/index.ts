@@ -9,6 +9,7 @@ export * from './statement.js';
 export * from './change-text.js';
 export * from './leads.js';
 export * from './first-command.js';
+export * from './gap-reasons.js';
 export { groupBy } from './group-by.js';
 export * from './headers.js';
 export { mainMetrics } from './main-metrics.js';

@@ -4,6 +4,8 @@ import { checksFeatureWith } from './traffic/checks/node.js';
 import { checkReadings } from './traffic/checks/readings.js';
 import { clusterCheckRows } from './kubernetes/cluster-health/rows.js';
 import { openEntranceSource, sourceSettings } from './traffic/entrances/node.js';
+import { countExpected } from './host/expectations/scope.js';
+import { coverageFeatureWith } from './alerting/coverage/node.js';
 import { findExpectedPort } from './host/expectations/expected-ports.js';
 import { longHistoryFeatureWith } from './past/history/long/node.js';
 import { watchSentMessages } from './alerting/notifications/sent-messages.js';
@@ -16,6 +18,7 @@ export const checksFeature = checksFeatureWith(clusterCheckRows, {
   settings: sourceSettings,
   open: (context) => openEntranceSource(context, (port) => findExpectedPort(context, port)),
 });
+export const coverageFeature = coverageFeatureWith(countExpected);
 export const longHistoryFeature = longHistoryFeatureWith(checkReadings);
 export const reportsFeature = reportsFeatureWith(changesDuring, watchSentMessages);
 export const workloadsFeature = workloadsFeatureWith(silencedLabelKeys);

@@ -8,6 +8,7 @@ import { entrancesKind } from './records/entrances/record.js';
 import { encodeWithin } from './records/shrinking.js';
 
 const extendedKinds = [
+  'blind-spots',
   'condition-facts',
   'journal',
   'workloads',

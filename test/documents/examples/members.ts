@@ -5,6 +5,8 @@ import {
   MuteAnnouncements,
   SilenceAnnouncements,
 } from '../../../services/features/src/alerting/silences/announcements.js';
+import { sightFindings } from '../../../services/features/src/alerting/coverage/findings.js';
+import { blindSpotsKind } from '../../../services/features/src/core/blind-spots.js';
 import { type Finder, runFinders } from '../../../services/features/src/core/finder.js';
 import { DoubtWatcher, policyFindings } from '../../../services/features/src/core/policy/findings.js';
 import { lossFindings } from '../../../services/features/src/core/policy/losses.js';
@@ -42,6 +44,7 @@ import {
 } from './scene.js';
 
 const lost = { state: 'failed', missingSince: since, ageSeconds: 600 } as const;
+const lostPorts = { what: 'ports', reason: '/proc/net/tcp: EACCES', reasonName: 'unreadable', sinceMs, isLost: true };
 const threeTimes = [sinceMs, sinceMs + 120_000, sinceMs + 240_000, nowMs - 10_000];
 
 export async function findingsOfMembers(names: Names): Promise<Finding[]> {
@@ -96,6 +99,7 @@ export async function findingsOfMembers(names: Names): Promise<Finding[]> {
         }),
       ],
     }),
+    ...find(sightFindings, { records: [published(blindSpotsKind, [lostPorts])] }),
     ...find(policyFindings, { records: [[policyStatusKind, { error: 'unknown section x-shared' }, [machineId]]] }),
     ...find(lossFindings, { records: [[policyStatusKind, { losses }, [machineId]]] }),
     ...find(unmatchedRuleFindings, { records: [[rulesKind, { rules: [rule] }, [machineId]]] }),

@@ -35,6 +35,7 @@ import { expectationsFile } from '../../../services/features/src/host/expectatio
 import { dependenciesFile, namespaceEdgesFile } from '../../../services/features/src/traffic/dependencies/stored.js';
 import { sendersFile } from '../../../services/features/src/alerting/notifications/sender-memory.js';
 import { movedChatsFile } from '../../../services/features/src/alerting/notifications/moved-chats.js';
+import { sightFile } from '../../../services/features/src/alerting/coverage/node.js';
 import { welcomedFile } from '../../../services/features/src/alerting/notifications/welcome.js';
 import { containerRunsFile } from '../../../services/features/src/host/docker/stored.js';
 import type { StoredFile } from '../../../services/features/src/core/feature.js';
@@ -361,6 +362,12 @@ export const samples: Readonly<Record<string, Sample>> = {
   }),
   'moved-chats.json': textSample(JSON.stringify, (text) => parseState(movedChatsFile, text), {
     '5f1c0a9e5f1c0a9e': '-10042',
+  }),
+  'sight.json': textSample(JSON.stringify, (text) => parseState(sightFile, text), {
+    watched: ['ports', 'mounts'],
+    spots: [
+      { what: 'ports', reason: '/proc/net/tcp: EACCES', reasonName: 'unreadable', sinceMs: timeMs, isLost: true },
+    ],
   }),
   'welcomed.json': textSample(JSON.stringify, (text) => parseState(welcomedFile, text), ['5f1c0a9e']),
   'senders.json': textSample(JSON.stringify, (text) => parseState(sendersFile, text), {

@@ -96,6 +96,11 @@ describe.skipIf(browserSkipReason !== '')(`A person${browserSkipReason}`, () => 
     await page.getByTestId('expectations').getByText('retired').waitFor();
     expect(await page.getByTestId('expectations').innerText()).toContain('port 80 user <b>www</b>');
     expect(await node.get('/v1/scope')).toMatchObject({ ports: 1 });
+
+    const { page: overview } = await openSignedIn('');
+    await overview.getByTestId('gaps').getByRole('button').click();
+    await overview.getByTestId('gaps').getByText('no machine sends notifications').waitFor();
+    expect(await overview.getByTestId('gaps').innerText()).toMatch(/Needs attention: messages.*Add a receiver/s);
   });
 
   it('sees what changed before a finding, the year of its machine, and its incident after the end', async () => {

@@ -20,6 +20,8 @@ import { type CheckVerdict, verdictsOf } from '../../../services/features/src/tr
 import { clusterHealthFindings } from '../../../services/features/src/kubernetes/cluster-health/findings.js';
 import { clusterCheckRows } from '../../../services/features/src/kubernetes/cluster-health/rows.js';
 import { expectationHandlers } from '../../../services/features/src/host/expectations/handlers.js';
+import { countExpected } from '../../../services/features/src/host/expectations/scope.js';
+import { coverageHandlers } from '../../../services/features/src/alerting/coverage/coverage.js';
 import type { RetireRequests } from '../../../services/features/src/host/expectations/retire-requests.js';
 import type { FeatureContext } from '../../../services/features/src/core/feature.js';
 import { Deliveries } from '../../../services/features/src/alerting/notifications/deliveries.js';
@@ -109,14 +111,15 @@ export function featuresOf(
   const policy = (): unknown => ({ checks: [...(shop?.assignment.keys() ?? [])] });
   // The routes that only read need no other part of the context.
   const context = { network: state, self, clock: state, policy } as unknown as FeatureContext;
-  const { listExpectations, getScope } = expectationHandlers(context, {} as RetireRequests);
+  const { listExpectations } = expectationHandlers(context, {} as RetireRequests);
   const listChecks = (): ChecksResponse => {
     const view = finderViewOf({ asOf: state.asOf(), nodes: state.statuses(), record: state.record.bind(state) });
     const own = verdicts(view).map((verdict) => withHistory(reportCheck(verdict, view)));
     return { asOf: view.asOf, slotSeconds: slotMs / 1_000, checks: [...own, ...clusterCheckRows(view)] };
   };
   const handlers: Partial<RouteHandlers> = {
-    ...(listExpectations && getScope && { listExpectations, getScope }),
+    ...(listExpectations && { listExpectations }),
+    ...coverageHandlers({ ...context, findings: () => findings.current(), countExpected }),
     listChanges: changeHandlers(context, () => Promise.resolve()).listChanges,
     listChecks,
     getCheck: ({ params }) => {

@@ -17,12 +17,12 @@ import { useServices } from '../stores/services.js';
 import { steadyComputed } from '../stores/steady.js';
 import ChoiceMenu from './ChoiceMenu.vue';
 import LiveGossip from './gossip/LiveGossip.vue';
+import GapsPanel from './GapsPanel.vue';
 import Headline from './Headline.vue';
 import IncidentCards from './IncidentCards.vue';
 import MachinesPanel from './MachinesPanel.vue';
 import DependencyPicture from './service/DependencyPicture.vue';
 import ServiceList from './service/ServiceList.vue';
-import UnwatchedSites from './service/UnwatchedSites.vue';
 import MessagesPanel from './settings/MessagesPanel.vue';
 
 const Outlook = defineAsyncComponent(() => import('./Outlook.vue'));
@@ -80,8 +80,7 @@ const rows = computed(() =>
 const workloadCount = computed(() =>
   services.workloads.answer.value?.state === 'listed' ? chosenRows.value.filter(({ check }) => !check).length : null,
 );
-const unwatched = computed(() => (page.search === '' ? services.checks.answer.value?.unwatched : undefined));
-const hasList = computed(() => rows.value.length + services.caveats.value.length > 0 || unwatched.value !== undefined);
+const hasList = computed(() => rows.value.length + services.caveats.value.length > 0);
 
 const machinesForm = computed(() => page.view ?? (isSmall.value ? 'brief' : 'map'));
 /** The machines stand beside the services. Without services, or with many machines, they need the wide column. */
@@ -124,9 +123,7 @@ defineExpose({
           :rows="rows"
           :caveats="services.caveats.value"
           :is-stale="services.checks.error.value !== null"
-        >
-          <UnwatchedSites v-if="unwatched" :unwatched="unwatched" />
-        </ServiceList>
+        />
         <SearchResults v-if="page.search !== ''" />
       </template>
     </div>
@@ -135,6 +132,7 @@ defineExpose({
       <MachinesPanel v-if="!areMachinesWide" ref="machinesPanel" :form="machinesForm" />
       <template v-if="page.pastMs === null && page.search === '' && page.namespace === null">
         <MessagesPanel />
+        <GapsPanel />
         <Outlook :checks="checks" />
       </template>
     </div>

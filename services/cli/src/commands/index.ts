@@ -8,6 +8,7 @@ export { composeSetup } from './compose-setup.js';
 export { connect } from './connect.js';
 export { checks } from './checks.js';
 export { add, cluster, demo, kill, pause, resume, start, stop } from './demo.js';
+export { doctor } from './doctor.js';
 export { expected, retire } from './expected.js';
 export { forget } from './forget.js';
 export { gateway } from './gateway.js';

@@ -5,7 +5,7 @@
  * remembers it. When the values together exceed the room, the records of the lowest priority shrink, and they grow
  * again when the room returns. Whatever is left out becomes a blind spot:
  *
- *     Not watched: some dependencies on 1 node (their record is full)
+ *     some dependencies on web-1: their record is full
  */
 import { type SubmittedRecord, submissionLimits } from '@starling/gossip';
 import { isVolatileKind } from '@starling/gossip/format';
@@ -120,7 +120,7 @@ export class RecordPublisher {
 
   #noteGap({ name, shrinks }: RecordKind, reason: string | null): void {
     const what = shrinks?.what ?? `the record "${name}"`;
-    noteBlindSpot({ network: this.#options.network, publish: this.publish }, what, reason);
+    noteBlindSpot({ network: this.#options.network, publish: this.publish }, what, reason, 'record-full');
   }
 }
 

@@ -98,7 +98,6 @@ const measured = computed(() =>
       </button>
     </p>
     <p v-for="caveat in caveats" :key="caveat" role="status" class="panel-text secondary">{{ caveat }}</p>
-    <slot />
   </section>
 </template>
 

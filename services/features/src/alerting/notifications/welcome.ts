@@ -4,8 +4,9 @@
  *     Starling has started: nas: watching the machine, 3 containers (blog) and 1 site. Web UI: http://nas:9743/
  */
 import { createHash } from 'node:crypto';
-import { listOf } from '@starling/contract';
+import { gapReasonOf, listOf } from '@starling/contract';
 import { readText, setting } from '@starling/runtime';
+import { blindSpotsKind } from '../../core/blind-spots.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { completeFinding } from '../../core/finder.js';
 import { entrancesKind } from '../../records/entrances/record.js';
@@ -83,7 +84,7 @@ function welcomeMessage(context: FeatureContext<Settings>, pageUrl: string | nul
     cause: 'test',
     id: 'welcome',
     severity: 'warning',
-    text: `${describeWatched(context)}. ${[...page, settings.notifyWelcome].join(' - ')}`,
+    text: `${describeWatched(context)}.${describeGaps(context)} ${[...page, settings.notifyWelcome].join(' - ')}`,
     phrases: ['is now watched', 'are now watched'],
   } as const;
   const finding = completeFinding(draft, { nameOf: () => self.name });
@@ -92,6 +93,16 @@ function welcomeMessage(context: FeatureContext<Settings>, pageUrl: string | nul
 
 function countOf(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** What was never watched sends no message of its own, so the first message counts the gaps that can be closed. */
+function describeGaps({ network, self }: FeatureContext): string {
+  const reasons = [
+    ...(network.record(entrancesKind, self.id)?.notes?.unwatched ?? []).map(({ reason }) => `site-${reason}`),
+    ...(network.record(blindSpotsKind, self.id) ?? []).map(({ reasonName = 'unavailable' }) => reasonName),
+  ];
+  const count = reasons.filter((reason) => gapReasonOf(reason).class !== 'accepted').length;
+  return count === 0 ? '' : ` "starling doctor" lists ${countOf(count, 'gap')} in what is watched.`;
 }
 
 function describeWatched({ machine: { engine }, network, self }: FeatureContext): string {

@@ -3,11 +3,11 @@ import { MemoryHost } from '../../platform/machine/memory-host.fixture.js';
 import { FailedUnits } from './failed-units.js';
 
 /** Returns a function that scans while the given units have failed, or while `systemctl` fails with the given error. */
-function startScanning(): (answer: readonly string[] | Error) => Promise<unknown[]> {
+function startScanning(hidesNames = false): (answer: readonly string[] | Error) => Promise<unknown[]> {
   const host = new MemoryHost();
   host.statuses.set('/run/systemd/system', {});
   const machine = host.open();
-  const units = new FailedUnits(machine.systemd);
+  const units = new FailedUnits(machine.systemd, hidesNames);
   return async (answer) => {
     host.programs.set('systemctl', ([command]) => {
       if (answer instanceof Error) throw answer;
@@ -28,6 +28,10 @@ it('reports each failed unit, and counts those beyond the first few', async () =
   expect(await scan(['backup.service', 'data.mount'])).toEqual(['backup.service', 'data.mount']);
   expect(await scan([...'abcdefghij'])).toEqual([...'abcdefgh', 2]);
   expect(await scan([])).toEqual([]);
+});
+
+it('only counts the failed units if names are hidden', async () => {
+  expect(await startScanning(true)(['payroll.service', 'data.mount', 'apt-daily.service'])).toEqual([2]);
 });
 
 it('keeps naming the same units when another one fails', async () => {

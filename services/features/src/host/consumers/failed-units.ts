@@ -21,13 +21,15 @@ const sources = ['collector systemd'];
 
 export class FailedUnits {
   readonly #systemd: Pick<Systemd, 'error' | 'isTimeout' | 'lacksBus'>;
+  readonly #hidesNames: boolean;
   /** The failed units by their public names. */
   #units: ReadonlyMap<string, UnitProperties> = new Map();
   #minorUnits: readonly string[] = [];
   #failures = 0;
   #hasAnswered = false;
 
-  constructor(systemd: Pick<Systemd, 'error' | 'isTimeout' | 'lacksBus'>) {
+  constructor(systemd: Pick<Systemd, 'error' | 'isTimeout' | 'lacksBus'>, hidesNames = false) {
+    this.#hidesNames = hidesNames;
     this.#systemd = systemd;
   }
 
@@ -44,7 +46,7 @@ export class FailedUnits {
       if (purpose === undefined) failed.set(publicUnitName(unit), properties);
       else minor.add(publicUnitName(unit));
     }
-    this.#minorUnits = [...minor].sort().slice(0, maxMinorUnits);
+    this.#minorUnits = this.#hidesNames ? [] : [...minor].sort().slice(0, maxMinorUnits);
     // Put the failed units that already have an alert first. The list is truncated later, and dropping such a unit
     // would wrongly resolve its alert.
     this.#units = new Map([...[...this.#units].filter(([unit]) => failed.has(unit)), ...failed]);
@@ -65,10 +67,12 @@ export class FailedUnits {
       value,
       sources,
     });
-    const excess = this.#units.size - maxUnits;
+    const namedCount = this.#hidesNames ? 0 : maxUnits;
+    const excess = this.#units.size - namedCount;
+    const facts = this.#hidesNames ? { names: 'hidden' } : undefined;
     const failed = [
-      ...[...this.#units.keys()].slice(0, maxUnits).map((unit) => readingOf(failedUnitMetric, unit)),
-      ...(excess > 0 ? [readingOf(failedUnitMetric, 'others', excess)] : []),
+      ...[...this.#units.keys()].slice(0, namedCount).map((unit) => readingOf(failedUnitMetric, unit)),
+      ...(excess > 0 ? [{ ...readingOf(failedUnitMetric, 'others', excess), facts }] : []),
       ...this.#minorUnits.map((unit) => readingOf('starling.systemd.unit_failed_minor', unit)),
     ];
     // If systemctl fails, keep using its last answer for a few attempts. If it has never answered, report the error at

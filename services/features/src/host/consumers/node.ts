@@ -10,6 +10,7 @@
  * save traffic, a node publishes its top consumers and its list of services (services.ts) only while a user is
  * looking at that node.
  */
+import { noteBlindSpot } from '../../core/blind-spots.js';
 import type { Feature } from '../../core/feature.js';
 import { scanIntervalMs } from '../../platform/machine/machine.js';
 import { failedUnitMetric, FailedUnits, unmeasuredReading } from './failed-units.js';
@@ -37,14 +38,19 @@ export const consumersFeature: Feature<typeof settings> = {
     const { machine, clock, scheduler, guard, publish, isWatched, rule } = context;
     const { consumers } = context.settings;
     const isEnabled = publishesNames(consumers, machine);
-    const units = isEnabled ? new FailedUnits(machine.systemd) : null;
+    const hidesNames = consumers === 'false';
+    // A node that hides names still says that a unit has failed.
+    const watchesUnits = isEnabled || (hidesNames && publishesNames('auto', machine));
+    const units = watchesUnits ? new FailedUnits(machine.systemd, hidesNames) : null;
+    if (hidesNames)
+      noteBlindSpot(context, 'containers, memory limits and named sites', 'STARLING_CONSUMERS=false', 'names-hidden');
     machine.systemd.onEndedUnits((ended) => units?.update(ended));
     const monitor = new ConsumerMonitor(machine, isEnabled, () => rule('unit-failed') !== undefined);
     // Look for a kill as soon as a unit ends, because an automatic restart soon clears the unit's result.
     if (isEnabled) machine.systemd.onRunChange(() => guard(() => monitor.countKills(clock.now())));
     const scan = async (): Promise<void> => {
       monitor.scan(clock.now());
-      if (isEnabled) await machine.inventory().units();
+      if (watchesUnits) await machine.inventory().units();
     };
     // The second scan follows soon after the first, because CPU and I/O rates need two scans.
     guard(scan);
@@ -53,7 +59,7 @@ export const consumersFeature: Feature<typeof settings> = {
       () => machine.pace(scanIntervalMs),
       () => monitor.scanInTurns(),
     );
-    if (isEnabled) scheduler.every(scanIntervalMs, () => machine.inventory().units());
+    if (watchesUnits) scheduler.every(scanIntervalMs, () => machine.inventory().units());
     const notices = isEnabled
       ? []
       : [unmeasuredReading('consumers', offReasons[consumers === 'auto' ? 'auto' : 'false'])];

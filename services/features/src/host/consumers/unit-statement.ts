@@ -17,7 +17,16 @@ const unitResults: ReadonlyMap<string, string> = new Map(
   }),
 );
 
-export function statementOfFailedUnit({ machine, value, unit = '', result, figure }: RuleFacts): Statement {
+export function statementOfFailedUnit({ machine, value, unit = '', result, figure, names }: RuleFacts): Statement {
+  if (names === 'hidden')
+    return {
+      subject: machine,
+      present: 'has a failed systemd unit',
+      past: 'had a failed systemd unit',
+      figures: value === '1' ? '' : `${value} units`,
+      remark: 'STARLING_CONSUMERS hides the name, which systemctl --failed shows',
+      end: 'has no failed systemd unit any more',
+    };
   // A machine names only a few failed units, and counts the rest in the series `others`.
   if (unit === 'others')
     return {

@@ -1,6 +1,6 @@
 /**
- * HTTP handlers that list the ports, mounts and other things that machines are expected to have, that stop expecting
- * such a thing ("retire" it), and that summarize what is monitored.
+ * HTTP handlers that list the ports, mounts and other things that machines are expected to have, and that stop
+ * expecting such a thing ("retire" it).
  */
 import {
   type ExpectationsResponse,
@@ -11,18 +11,9 @@ import {
 } from '@starling/contract';
 import { flatMapInSlices } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
-import { blindSpotsKind } from '../../core/blind-spots.js';
-import { containerStatesKind } from '../../records/container-states.js';
-import { agreedEntrances } from '../../records/entrances/agreed.js';
-import { unwatchedSites } from '../../records/entrances/unwatched.js';
 import { findNode } from '../../core/find-node.js';
-import { notificationsKind } from '../../records/notification-records.js';
 import { type Expectation, expectationId, expectationKinds, expectationsKind, retireRequestLimits } from './record.js';
 import { type RetireRequests, retireSubject } from './retire-requests.js';
-import type { FinderView } from '../../core/finder.js';
-import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
-import { workloadCoverage } from '../../records/kubernetes/workloads-record.js';
-import { describeScope } from './scope.js';
 
 export function expectationHandlers(context: FeatureContext, requests: RetireRequests): Partial<RouteHandlers> {
   const { network, clock, log } = context;
@@ -50,26 +41,6 @@ export function expectationHandlers(context: FeatureContext, requests: RetireReq
       log.info({ node: node.id, expectations: ids }, 'Asked a node to retire expectations');
       const retired = chosen.map((expectation): Expectation => ({ ...expectation, state: 'retired' }));
       return { asOf: network.asOf(), nodes: [describeNode(node, retired, 0)] };
-    },
-    getScope: () => {
-      const alive = network.statuses().filter(({ state }) => state === 'alive');
-      const record: FinderView['record'] = (kind, id) => network.record(kind, id);
-      const podEdges = alive.flatMap(({ id }) =>
-        [network.record(podEdgesKind, id)].filter((edges) => edges !== undefined),
-      );
-      const unwatched = unwatchedSites({ nodes: network.statuses(), record });
-      const scope = describeScope({
-        unwatchedSites: unwatched.sites.length + unwatched.omitted,
-        workloadEdges: podEdges.length === 0 ? null : podEdges.flat().flatMap(({ uses }) => uses).length,
-        workloads: workloadCoverage({ asOf: network.asOf(), nodes: alive, record }),
-        lists: alive.map(({ id }) => network.record(expectationsKind, id)),
-        engines: alive.map(({ id }) => network.record(containerStatesKind, id)?.access),
-        blindSpots: alive.flatMap(({ id }) => network.record(blindSpotsKind, id) ?? []),
-        checks: context.policy()?.checks.length ?? 0,
-        entrances: agreedEntrances({ asOf: network.asOf(), nodes: network.statuses(), record }).watchedCount,
-        senders: alive.filter(({ id }) => network.record(notificationsKind, id) !== undefined).length,
-      });
-      return { asOf: network.asOf(), ...scope };
     },
   };
 }

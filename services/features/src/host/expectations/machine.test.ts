@@ -4,7 +4,7 @@ import { choose } from './handlers.js';
 import { defaultRoute, MadeUpMachine } from './machine.fixture.js';
 import { type Expectation, expectationKinds, expectationsKind } from './record.js';
 import { RetireRequests, retireSubject } from './retire-requests.js';
-import { describeScope } from './scope.js';
+import { countExpected } from './scope.js';
 import { expectationsFile } from './stored.js';
 
 const noAnswer = { ok: false, isAnswered: false, reason: 'no answer' } as const;
@@ -247,15 +247,17 @@ it('a request for an absent node outlasts the others, and a full record rejects 
   expect(published.map(({ subject }) => subject)).toEqual(subjects.slice(0, 1));
 });
 
-it('the scope names what is watched, what is not, and that nobody is notified', () => {
-  const list = { kinds: expectationKinds, expectations, omitted: 0 };
-  expect(describeScope({ lists: [list, list, undefined], checks: 0, senders: 0 }).text).toBe(
-    'Watched: CPU, memory, disks, 4 ports, 2 mounts, DNS on 2 machines. ' +
-      'Not watched: ports on 1 machine, mounts on 1 machine, what services answer (no checks). No machine sends notifications.',
-  );
-  expect(describeScope({ lists: [list], checks: 1, senders: 1 }).text).toBe(
-    'Watched: CPU, memory, disks, 2 ports, 1 mount, DNS, 1 check. Not watched: the answers of services without a check.',
-  );
+it('the ports and mounts of all machines are counted, and a machine that expects none is named', () => {
+  const list = { kinds: expectationKinds, expectations, omitted: 1 };
+  const record = (_kind: unknown, id: string): never => (id === 'c' ? undefined : list) as never;
+  expect(countExpected(['a', 'b', 'c'], record)).toEqual({
+    ports: 4,
+    mounts: 2,
+    resolvers: 2,
+    omitted: 2,
+    nodesWithoutPorts: ['c'],
+    nodesWithoutMounts: ['c'],
+  });
 });
 
 it('a record counts the expectations that do not fit', () => {

@@ -145,7 +145,11 @@ export class ExpectationMonitor {
     const verdicts = (absent.length > 0 ? await observer.explain?.(absent) : undefined) ?? new Map<string, never>();
     ledger.update({ kind, sightings, verdicts, nowMs });
     const isFull = ledger.entries(kind).length >= maxEntriesOfKind;
-    this.#options.machine.reads.note(`further ${pluralOf(kind)}`, isFull ? `the limit is ${maxEntriesOfKind}` : null);
+    this.#options.machine.reads.note(
+      `further ${pluralOf(kind)}`,
+      isFull ? `the limit is ${maxEntriesOfKind}` : null,
+      'limit',
+    );
   }
 
   /**

@@ -21,7 +21,7 @@ import type { State } from '../../core/state.js';
 import { clientFaultOf, servedPortsKind } from '../../records/served-ports.js';
 import { isOverloaded } from '../../core/verdicts/overload.js';
 import { containerStops } from './endings.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
 import { coreObstacles } from './core-collectors.js';
 import { portUnitGraph, suspicionFindings } from './evidence.js';
 import { EvidencePublisher } from './evidence-publisher.js';
@@ -59,7 +59,9 @@ const maxJoiningNodes = 50;
 export const expectationsFeature: Feature<typeof settings> = {
   settings,
   start: async (context): Promise<RunningFeature> => {
-    context.machine.reads.onResult((what, reason) => noteBlindSpot(context, what, reason));
+    context.machine.reads.onResult((what, reason, name) =>
+      (name === 'unreadable' ? noteRead : noteBlindSpot)(context, what, reason, name),
+    );
     const kinds = observedKinds(context);
     const own = kinds.length === 0 ? null : new OwnExpectations(context, kinds, await context.state(expectationsFile));
     const requests = new RetireRequests((current, isUrgent) => {
@@ -84,7 +86,7 @@ export const expectationsFeature: Feature<typeof settings> = {
         if (own !== null) own.resolvers.ownDelay.isOverloaded = isOverloaded(readings);
         if (!isComplete) return;
         requests.dropExpired(context.clock.now().monotonicMs);
-        for (const [subject, reason] of coreObstacles(readings)) noteBlindSpot(context, subject, reason);
+        for (const obstacle of coreObstacles(readings)) noteBlindSpot(context, ...obstacle);
       },
       readings: () => own?.monitor.readings(context.clock.now().monotonicMs) ?? [],
       stop: () => own?.stop(),

@@ -22,7 +22,7 @@ import { daemonSetSettings, workloadSettings } from '../../platform/kubernetes/s
 import { ClusterWatcher } from '../../core/cluster-watcher.js';
 import { clusterViewOf, workloadsKind } from '../../records/kubernetes/workloads-record.js';
 import { selectionReports } from '../../records/kubernetes/watched-workloads.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
 import { maxReportedCronJobs } from './cron-jobs.js';
 import { workloadFindings, workloadGraph } from './findings.js';
 import { noPods, WorkloadListing } from './listing.js';
@@ -115,15 +115,16 @@ export const workloadsFeatureWith = (
         const forbidden = found.length === 0 ? [] : (reporter?.forbiddenNamespaces ?? []);
         const selection = [workloadNamespaces, ...forbidden.map((namespace) => `!${namespace}`)].join();
         const reports = found.length === 0 ? found : [...selectionReports(selection), ...found];
-        noteBlindSpot(context, 'some namespaces', forbidden.length === 0 ? null : `no role in ${forbidden.join(', ')}`);
+        noteRights(context, found, forbidden);
         const { lacksPods = false, lacksLabels = false } = found.length > 1 ? (reporter?.gaps ?? {}) : {};
         noteBlindSpot(context, 'the pods of operators', lacksPods ? 'the pods cannot be listed' : null);
-        noteBlindSpot(context, 'the labels of some workloads', lacksLabels ? 'too many have a fault' : null);
+        noteBlindSpot(context, 'the labels of some workloads', lacksLabels ? 'too many have a fault' : null, 'limit');
         const hasRoomForJobs = reports.filter(({ state }) => state === 'run-failed').length < maxReportedCronJobs;
         noteBlindSpot(
           context,
           'further failing CronJobs',
           hasRoomForJobs ? null : `the limit is ${maxReportedCronJobs}`,
+          'limit',
         );
         return { ...common, isNotifying: workloads === 'notify', reports };
       },
@@ -148,3 +149,18 @@ export const workloadsFeatureWith = (
     };
   },
 });
+
+/** A node without reports is no watcher, or has no answer of the API server, and so knows nothing about the rights. */
+function noteRights(
+  context: Parameters<typeof noteRead>[0],
+  reports: readonly { readonly state: string }[],
+  forbiddenNamespaces: readonly string[],
+): void {
+  const isWatched = reports.some(({ state }) => state === 'watched');
+  if (isWatched || reports.some(({ state }) => state === 'forbidden'))
+    noteRead(context, 'Kubernetes workloads', isWatched ? null : 'no right to list them', 'no-right');
+  else noteBlindSpot(context, 'Kubernetes workloads', null);
+  const error = forbiddenNamespaces.length === 0 ? null : `no role in ${forbiddenNamespaces.join(', ')}`;
+  if (isWatched) noteRead(context, 'some namespaces', error, 'no-right');
+  else noteBlindSpot(context, 'some namespaces', null);
+}

@@ -81,7 +81,7 @@ export function openMachine(options: MachineOptions): Machine {
       if (latest !== null && atMs - latest.atMs < maxAgeMs) return latest;
       const scanWorkloads = once(() => {
         const found = reads.attempt('services and containers', () => workloads.scan(), 'no control groups are visible');
-        reads.note('some services and containers', workloads.overflow);
+        reads.note('some services and containers', workloads.overflow, 'limit');
         return found;
       });
       latest = {

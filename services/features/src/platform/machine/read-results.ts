@@ -2,11 +2,12 @@
  * Passes on how the readers of a machine have fared. A reader keeps what it knew when a read fails, which would pass for
  * health. So each reader also reports here, and the feature `expectations` makes blind spots of the reports.
  */
+import type { GapReasonName } from '@starling/contract';
 import { withoutAddresses } from '../foreign-text/addresses.js';
 import { ReadError } from './errors.js';
 
 /** @param reason null if `what` has been read whole */
-type Listener = (what: string, reason: string | null) => void;
+type Listener = (what: string, reason: string | null, name: GapReasonName) => void;
 
 export class ReadResults {
   readonly #listeners: Listener[] = [];
@@ -15,8 +16,9 @@ export class ReadResults {
     this.#listeners.push(listener);
   }
 
-  note(what: string, reason: string | null): void {
-    for (const listener of this.#listeners) listener(what, reason === null ? null : withoutAddresses(reason));
+  /** @param name `unreadable` if each read is noted, and if the loss of the source must send a warning */
+  note(what: string, reason: string | null, name: GapReasonName = 'unavailable'): void {
+    for (const listener of this.#listeners) listener(what, reason === null ? null : withoutAddresses(reason), name);
   }
 
   /**
@@ -46,18 +48,18 @@ export class ReadResults {
   }
 
   noteLimit(what: string, hasCutOff: boolean, max: number): void {
-    this.note(what, hasCutOff ? `the limit is ${max}` : null);
+    this.note(what, hasCutOff ? `the limit is ${max}` : null, 'limit');
   }
 
   #noted<Value>(what: string, value: Value, whyEmpty: string): Value {
-    this.note(what, value === null ? whyEmpty : null);
+    this.note(what, value === null ? whyEmpty : null, 'unreadable');
     return value;
   }
 
   #failed(what: string, error: unknown): null {
     if (!(error instanceof ReadError)) throw error;
     // The id of a process would change the reason with each scan.
-    this.note(what, error.message.replace(/^\/proc\/\d+/, '/proc/PID'));
+    this.note(what, error.message.replace(/^\/proc\/\d+/, '/proc/PID'), 'unreadable');
     return null;
   }
 }

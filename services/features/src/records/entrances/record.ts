@@ -62,6 +62,10 @@ export interface Entrance {
 
 export interface UnwatchedSite extends Pick<Entrance, 'name' | 'declaredBy'> {
   readonly reason: UnwatchedReason;
+  /** A Unix time by the node's clock. Releases up to 0.6.0 publish neither this field nor `loss`. */
+  readonly sinceMs?: number;
+  /** Present if the site was watched before. Only a loss that has lasted is `confirmed`, and sends a warning. */
+  readonly loss?: 'pending' | 'confirmed';
 }
 
 /** What a node knows beside its entrances. */
@@ -113,7 +117,7 @@ const listField = field.object<Omit<EntranceList, 'notes'>>({
 const notesField = field.object<EntranceNotes>({
   controllers: field.list(field.text(140), maxListedControllers),
   unwatched: field.list(
-    field.object<UnwatchedSite>({
+    field.object<Omit<UnwatchedSite, 'sinceMs' | 'loss'>>({
       name: field.text(maxEntranceNameBytes),
       declaredBy: field.text(140),
       reason: field.oneOf(unwatchedReasons, 'other'),
@@ -123,18 +127,48 @@ const notesField = field.object<EntranceNotes>({
   omitted: field.integer(1_000_000),
 });
 
+/** One item for each site that is not watched. The list follows the notes, where release 0.6.0 ignores it. */
+const pastsField = field.list(
+  field.object<{ sinceMs: number; loss: NonNullable<UnwatchedSite['loss']> | 'none' }>({
+    sinceMs: field.time,
+    loss: field.oneOf(['none', 'pending', 'confirmed'] as const, 'none'),
+  }),
+  maxListedUnwatched,
+);
+
+const pastsTag = 1;
+
+const notesWithPastsField: Field<EntranceNotes> = {
+  maxBytes: notesField.maxBytes + 1 + pastsField.maxBytes,
+  write: (writer, notes) => {
+    notesField.write(writer, notes);
+    const pasts = notes.unwatched.map(({ sinceMs = 0, loss }) => ({ sinceMs, loss: loss ?? ('none' as const) }));
+    if (pasts.some(({ sinceMs }) => sinceMs > 0)) pastsField.write(writer.u8(pastsTag), pasts);
+  },
+  read: (reader) => {
+    const notes = notesField.read(reader);
+    if (notes === undefined || reader.remaining === 0 || reader.u8() !== pastsTag) return notes;
+    const pasts = pastsField.read(reader) ?? [];
+    const unwatched = notes.unwatched.map((site, index): UnwatchedSite => {
+      const { sinceMs = 0, loss = 'none' } = pasts[index] ?? {};
+      return { ...site, ...(sinceMs > 0 && { sinceMs }), ...(loss !== 'none' && { loss }) };
+    });
+    return { ...notes, unwatched };
+  },
+};
+
 const notesTag = 1;
 
 /** The notes follow the released list, where earlier releases ignore them. A list without notes keeps its released bytes. */
 const listWithNotesField: Field<EntranceList> = {
-  maxBytes: listField.maxBytes + 1 + notesField.maxBytes,
+  maxBytes: listField.maxBytes + 1 + notesWithPastsField.maxBytes,
   write: (writer, list) => {
     listField.write(writer, list);
-    if (list.notes !== undefined) notesField.write(writer.u8(notesTag), list.notes);
+    if (list.notes !== undefined) notesWithPastsField.write(writer.u8(notesTag), list.notes);
   },
   read: (reader) => {
     const list = listField.read(reader);
-    const notes = reader.remaining > 0 && reader.u8() === notesTag ? notesField.read(reader) : undefined;
+    const notes = reader.remaining > 0 && reader.u8() === notesTag ? notesWithPastsField.read(reader) : undefined;
     return list && (notes === undefined ? list : { ...list, notes });
   },
 };
@@ -145,6 +179,7 @@ function countListed({ entrances, notes }: EntranceList): number {
 
 /**
  * Keeps the first entrances, and then as many of the sites that are not watched as `count` allows. The rest is counted.
+ * One lost site always stays, so that a full record cannot end the warning about the losses.
  * The record lists its entrances by name, so that a change of their importance alone changes no byte.
  */
 function keepListed(list: EntranceList, count: number): EntranceList {
@@ -152,7 +187,10 @@ function keepListed(list: EntranceList, count: number): EntranceList {
   const kept = { ...list, entrances, omitted: entranceCountOf(list) - entrances.length };
   const { notes } = list;
   if (notes === undefined) return kept;
-  const unwatched = notes.unwatched.slice(0, count - entrances.length);
+  const unwatched = notes.unwatched.slice(
+    0,
+    Math.max(count - entrances.length, Number(count > 0 && notes.unwatched[0]?.loss !== undefined)),
+  );
   const omitted = notes.omitted + notes.unwatched.length - unwatched.length;
   return { ...kept, notes: { ...notes, unwatched, omitted } };
 }
@@ -195,6 +233,25 @@ export const entrancesKind: RecordKind<EntranceList> = {
         controllers: ['ingress/traefik'],
         unwatched: [{ name: 'pdf.example', declaredBy: 'Ingress tools/pdf', reason: 'sleeping' }],
         omitted: 3,
+      },
+    },
+    {
+      scope: '',
+      isNotifying: true,
+      omitted: 0,
+      entrances: [],
+      notes: {
+        controllers: [],
+        unwatched: [
+          {
+            name: 'shop.example',
+            declaredBy: 'nginx',
+            reason: 'unreadable',
+            sinceMs: 1_800_000_000_000,
+            loss: 'confirmed',
+          },
+        ],
+        omitted: 0,
       },
     },
   ],

@@ -7,8 +7,8 @@ import { type EntranceList, entrancesKind, type UnwatchedSite } from './record.j
 type View = Pick<FinderView, 'nodes' | 'record'>;
 
 export interface UnwatchedSites {
-  /** In the order of their names. `node` is null for a site of a cluster. */
-  readonly sites: readonly (UnwatchedSite & { readonly node: NodeId | null })[];
+  /** In the order of their names. `node` is null for a site of a cluster, and `reporter` has dated the site. */
+  readonly sites: readonly (UnwatchedSite & { readonly node: NodeId | null; readonly reporter: NodeId })[];
   /** The number of further sites, for which the records had no room. */
   readonly omitted: number;
 }
@@ -23,10 +23,12 @@ export function unwatchedSites(view: View): UnwatchedSites {
   let omitted = 0;
   for (const { isOfCluster, publishers } of sourcesIn(view)) {
     const listed = publishers.flatMap(({ id, list }) =>
-      (list.notes?.unwatched ?? []).map((site) => ({ ...site, node: isOfCluster ? null : id })),
+      (list.notes?.unwatched ?? []).map((site) => ({ ...site, node: isOfCluster ? null : id, reporter: id })),
     );
-    const agreed = confirmed(listed, ({ name, declaredBy }) => `${name} ${declaredBy}`, publishers);
-    sites.push(...agreed);
+    const keyOf = ({ name, declaredBy }: UnwatchedSite): string => `${name} ${declaredBy}`;
+    const losses = listed.filter(({ loss }) => loss === 'confirmed');
+    const lost = new Map(confirmed(losses, keyOf, publishers).map((site) => [keyOf(site), site]));
+    for (const { loss: _, ...site } of confirmed(listed, keyOf, publishers)) sites.push(lost.get(keyOf(site)) ?? site);
     omitted += Math.max(0, ...publishers.map(({ list }) => list.notes?.omitted ?? 0));
   }
   return { sites: sites.sort((a, b) => (a.name < b.name ? -1 : 1)), omitted };

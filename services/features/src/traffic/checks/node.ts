@@ -46,6 +46,7 @@ import { withProxyWarnings } from './proxy-warnings.js';
 import { RecentResults } from './recent-results.js';
 import { addCheckMetrics, type OwnVerdict, reportCheck, reportHistory, reportUnlisted } from './report.js';
 import { entrancesFile } from '../entrances/saved-entrances.js';
+import { noteBlindSpot } from '../../core/blind-spots.js';
 import { reportUnwatched } from '../entrances/unwatched-report.js';
 import { votesFile } from './saved-votes.js';
 import { maxSecretsBytes, Secrets } from './secrets.js';
@@ -78,6 +79,13 @@ const settings = {
 
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 
+function noteSwitchedOff(context: Context): void {
+  const { probes, checks } = context.settings;
+  if (!checks) noteBlindSpot(context, 'sites', 'STARLING_CHECKS=false', 'switched-off');
+  else if (!probes) noteBlindSpot(context, 'sites and DNS resolvers', 'STARLING_PROBES=false', 'switched-off');
+  else noteBlindSpot(context, 'sites', 'STARLING_ENTRANCES=off', 'switched-off');
+}
+
 /** The way to this node's entrances, with the settings that it reads. */
 interface EntranceFinder<Table extends SettingTable> {
   readonly settings: Table;
@@ -96,6 +104,7 @@ export const checksFeatureWith = <Table extends SettingTable>(
     const secrets = await watchSecrets(context);
     const { entrances: mode, probes: mayProbe, checks: runsChecks } = context.settings;
     const isOn = mode !== 'off' && mayProbe && runsChecks;
+    if (!isOn) noteSwitchedOff(context);
     // The source gets the saved entrances before its first scan.
     const saved = isOn ? await context.state(entrancesFile) : undefined;
     // The node hands the settings of all features to each feature.

@@ -13,6 +13,7 @@
  * A server also judges its own ports by what their clients need (ports.ts), and the ledger of ports reports the result.
  */
 import { readOneOf, setting } from '@starling/runtime';
+import { noteBlindSpot } from '../../core/blind-spots.js';
 import type { Feature, RunningFeature } from '../../core/feature.js';
 import { namespaceFilter } from '../../platform/kubernetes/selection.js';
 import { workloadSettings } from '../../platform/kubernetes/settings.js';
@@ -53,6 +54,8 @@ export const dependenciesFeature: Feature<typeof settings> = {
       findings: (view) => [...dependencyFindings(view), ...endedLocalServices(view)],
       graph: dependencyGraph,
     };
+    if (dependencies === 'false')
+      noteBlindSpot(context, 'failing calls between services', 'STARLING_DEPENDENCIES=false', 'switched-off');
     if (type !== 'Linux' || dependencies === 'false') return reading;
     const { workloads, workloadNamespaces } = context.settings;
     if (dependencies === 'auto' && workloads !== 'off' && publishesNames('auto', machine))

@@ -1,7 +1,7 @@
 /** Runs the learner for the host, follows the listening ports, and publishes what the scans have found. */
 import { formatHostPort } from '@starling/runtime';
 import type { FeatureContext } from '../../core/feature.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteRead } from '../../core/blind-spots.js';
 import { ownNamespace } from '../../platform/machine/connections.js';
 import { scanIntervalMs } from '../../platform/machine/index.js';
 import { servedPortsKind } from '../../records/served-ports.js';
@@ -39,7 +39,7 @@ export class Watcher {
     // Before the listeners are scanned, a restored edge without a name must not count as the edge of every service.
     this.#hasUnitPorts = context.machine.systemd.isPresent;
     this.#learner = new Learner(context, ends, hostPace, (scan) => {
-      noteBlindSpot(context, 'dependencies', scan.ok ? null : scan.reason);
+      noteRead(context, 'dependencies', scan.ok ? null : scan.reason);
       this.#logFailures();
       this.#publish();
     });

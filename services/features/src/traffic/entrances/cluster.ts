@@ -1,7 +1,7 @@
 /** Watches the routes of a Kubernetes cluster on three nodes, and on further nodes if there are many routes. */
 import type { NodeId } from '@starling/gossip/format';
 import type { FeatureContext } from '../../core/feature.js';
-import { noteBlindSpot } from '../../core/blind-spots.js';
+import { noteBlindSpot, noteRead } from '../../core/blind-spots.js';
 import type { DeclaredSites, EntranceSource } from '../../records/entrances/declaration.js';
 import { entranceCountOf, entrancesKind, proberCountFor } from '../../records/entrances/record.js';
 import { watcherCount } from '../../records/kubernetes/agreement.js';
@@ -75,7 +75,8 @@ export class ClusterEntrances implements EntranceSource {
     }
     const snapshot = this.#watch?.snapshot() ?? null;
     const isForbidden = this.#watch?.isForbidden() === true;
-    noteBlindSpot(this.#context, 'Ingresses or HTTPRoutes', isForbidden ? 'no right to list them' : null);
+    if (isForbidden || snapshot !== null)
+      noteRead(this.#context, 'Ingresses or HTTPRoutes', isForbidden ? 'no right to list them' : null, 'no-right');
     // Without the right, a list from before the restart must not pass for watched entrances.
     if (isForbidden) this.#sites ??= { ...none };
     if (snapshot === null || snapshot === this.#snapshot) return;

@@ -91,6 +91,11 @@ export class MachineEntrances implements EntranceSource {
     const all = [
       ...groupBy([...bare, ...parts.flatMap(({ declarations }) => declarations)], ({ name }) => name).values(),
     ].map(([declaration]) => ({ addresses, ...declaration }));
+    // New sites must not push a watched site beyond the limit.
+    if (all.length > maxMachineEntrances) {
+      const known = new Set(this.#sites?.declarations.map(({ name }) => name));
+      all.sort((a, b) => Number(known.has(b.name)) - Number(known.has(a.name)));
+    }
     const declarations = withFrontPages(all.slice(0, maxMachineEntrances));
     const beyondLimit = all
       .slice(maxMachineEntrances)

@@ -7,7 +7,7 @@
  *
  * An entrance is a name and a path at a router. A node requests it as a visitor would (entrance-request.ts), judges the answer
  * against its past (entrance-past.ts), and treats it as a check that nobody has typed (own-entrances.ts). A declared site
- * that gets no entrance is listed with its reason (unwatched-report.ts).
+ * that gets no entrance is listed with its reason, and is a loss if it was watched before (site-losses.ts).
  *
  *     shop.example/api: down from 3 of 3 machines: HTTP status 502
  *

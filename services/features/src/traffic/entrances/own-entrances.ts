@@ -10,7 +10,7 @@ import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { isSelected } from '../../core/policy/selector.js';
 import type { FeatureContext } from '../../core/feature.js';
 import { currentViewOf } from '../../core/finder.js';
-import type { Declaration, EntranceSource } from '../../records/entrances/declaration.js';
+import type { Declaration, DeclaredSites, EntranceSource } from '../../records/entrances/declaration.js';
 import {
   type Entrance,
   type EntranceList,
@@ -34,6 +34,7 @@ import { EntranceShare, type Turn } from './entrance-share.js';
 import { hostingNodeOf } from '../checks/findings.js';
 import { hostedChecksKind } from '../checks/record.js';
 import type { SavedEntrances } from './saved-entrances.js';
+import { SiteLosses } from './site-losses.js';
 
 export interface OwnEntrancesOptions extends Pick<
   FeatureContext,
@@ -89,6 +90,7 @@ export class OwnEntrances {
   readonly #removed = new Map<string, { readonly learned: Learned; readonly atMs: number }>();
   /** The lists of the other nodes that request the entrances of this cluster. */
   readonly #otherLists = new Map<NodeId, ReadonlyMap<string, Entrance>>();
+  readonly #losses: SiteLosses;
   #inputs: readonly unknown[] = [];
   /** The list that this node has stated, with the most important entrances first. */
   #list: EntranceList;
@@ -104,11 +106,12 @@ export class OwnEntrances {
     this.#options = options;
     this.#isNewInstallation = saved.loaded?.isNewInstallation;
     this.#list = { scope: source.scope, isNotifying: false, omitted: 0, entrances: [] };
+    this.#losses = new SiteLosses(options, saved.loaded?.list.notes?.unwatched ?? [], () => this.#publishSoon());
     source.restore?.(saved.loaded?.list.entrances ?? []);
     // An installer may restart a new node before its first measurement, and the next run must not look like an upgrade.
     if (self.isFirstRun === true && saved.loaded === null) this.#remember(true);
     // Until the source answers, the saved list keeps the open findings from being withdrawn.
-    if (saved.loaded?.list.scope === source.scope && saved.loaded.list.entrances.length > 0)
+    if (saved.loaded?.list.scope === source.scope && needsRestoring(saved.loaded.list))
       publish(entrancesKind, (this.#list = { ...saved.loaded.list, isNotifying: this.#isNotifying() }));
   }
 
@@ -161,7 +164,7 @@ export class OwnEntrances {
     const inputs = [sites, policy()?.checks, network.record(hostedChecksKind, self.id)];
     if (this.#inputs.length > 0 && inputs.every((input, index) => input === this.#inputs[index])) return;
     this.#inputs = inputs;
-    if (sites !== null) this.#declare(sites.declarations);
+    if (sites !== null) this.#declare(sites);
   }
 
   async probe(name: string): Promise<ProbeResult> {
@@ -246,7 +249,9 @@ export class OwnEntrances {
     return mode === 'auto' ? this.#isNewInstallation === true : mode === 'notify';
   }
 
-  #declare(declarations: readonly Declaration[]): void {
+  #declare(sites: DeclaredSites): void {
+    const { declarations } = sites;
+    this.#losses.update(this.#watchedEntrances(), sites);
     const { clock, source, self } = this.#options;
     const { monotonicMs, wallMs } = clock.now();
     const previous = this.#entrances;
@@ -291,6 +296,12 @@ export class OwnEntrances {
     const hasOtherChecks =
       previous.size !== this.#entrances.size || [...previous.keys()].some((name) => !this.#entrances.has(name));
     this.#publish(hasOtherChecks);
+  }
+
+  /** Returns the entrances whose outage would send a message. Before the first declaration, the saved list has them. */
+  #watchedEntrances(): readonly Entrance[] {
+    const entrances = this.#share === undefined ? this.#list.entrances : [...this.#entrances.values()].map(describe);
+    return this.#isNotifying() ? entrances.filter(({ usual, state }) => usual !== 'none' && state !== 'removed') : [];
   }
 
   /** Without a controller, no request confirms a defect, and an owner may delete a Service just before its Ingress. */
@@ -343,7 +354,7 @@ export class OwnEntrances {
     const delayMs = Math.max(batchMs, this.#publishedAtMs + pauseMs - this.#options.clock.now().monotonicMs);
     this.#publication ??= this.#options.scheduler.after(delayMs, () => {
       const sites = this.#options.source.sites();
-      if (sites !== null && idsOf(this.#readyNodes()) !== this.#sharedAmong) this.#declare(sites.declarations);
+      if (sites !== null && idsOf(this.#readyNodes()) !== this.#sharedAmong) this.#declare(sites);
       else this.#publish(false);
     });
   }
@@ -377,12 +388,17 @@ export class OwnEntrances {
       .sort((a, b) => (a.id < b.id ? -1 : 1));
   }
 
-  /** Lists the entrances with trouble first, so that only healthy entrances are left out of a full record. */
+  /**
+   * Lists the entrances with trouble first, so that only healthy entrances are left out of a full record. A listed outage keeps
+   * its place when further entrances fail, because an entrance that leaves the list would count as removed.
+   */
   #rankedList(): EntranceList {
     const others = [...this.#otherLists.values()];
+    const outages = this.#list.entrances.filter(isFailing);
+    const outageRanks = new Map(outages.map(({ name }, index) => [name, index - outages.length]));
     const rankOf = (entrance: Entrance): number => {
       const statements = [entrance, ...others.flatMap((list) => list.get(entrance.name) ?? [])];
-      if (statements.some(isFailing)) return 0;
+      if (statements.some(isFailing)) return outageRanks.get(entrance.name) ?? 0;
       return statements.some(({ state }) => state !== 'well') ? 1 : entrance.defect === '' ? healthyRank : 2;
     };
     const ranked = [...this.#entrances.values()]
@@ -392,16 +408,20 @@ export class OwnEntrances {
     const all = ranked.sort((a, b) => a.rank - b.rank).map(({ entrance }) => entrance);
     const entrances = all.slice(0, this.#share?.listLength ?? 0);
     const omitted = this.#declaredNames.size - entrances.length;
-    return this.#withNotes({ scope: this.#list.scope, isNotifying: this.#isNotifying(), omitted, entrances });
+    const list = { scope: this.#list.scope, isNotifying: this.#isNotifying(), omitted, entrances };
+    return this.#withNotes(list, all.slice(entrances.length).some(isFailing));
   }
 
   /** Adds the controllers, and the first of the sites that are not watched. The rest is counted. */
-  #withNotes(list: EntranceList): EntranceList {
+  #withNotes(list: EntranceList, lacksOutages: boolean): EntranceList {
     const { unwatched: skipped = [], controllers = [] } = this.#options.source.sites() ?? {};
     const unproven = [...this.#entrances.values()].flatMap(({ declaration: { name, declaredBy }, past }) =>
       past.hasNeverWorked ? { name, declaredBy, reason: 'never-worked' as const } : [],
     );
-    const all = [...unproven, ...skipped];
+    const crowded = lacksOutages
+      ? [{ name: 'further failing sites', declaredBy: 'several', reason: 'limit' as const }]
+      : [];
+    const all = this.#losses.annotate([...crowded, ...unproven, ...skipped]);
     if (all.length + controllers.length === 0) return list;
     const unwatched = all.slice(0, maxListedUnwatched);
     const notes: EntranceNotes = {
@@ -419,6 +439,10 @@ export class OwnEntrances {
  */
 function needsNewPast(earlier: Entrance | undefined, { skipsController }: Declaration): boolean {
   return skipsController === true && earlier !== undefined && earlier.controller !== '' && !isFailing(earlier);
+}
+
+function needsRestoring({ entrances, notes }: EntranceList): boolean {
+  return entrances.length > 0 || notes?.unwatched[0]?.loss !== undefined;
 }
 
 function byName(entrances: readonly Entrance[]): Entrance[] {

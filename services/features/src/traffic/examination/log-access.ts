@@ -18,7 +18,8 @@ export function startLogJudge(context: FeatureContext, showsNames: boolean): Log
   scheduler.every(intervalMs, async () => {
     // The logs of pods have a feature of their own.
     if (machine.host.system.container === 'pod') return;
-    noteBlindSpot(context, 'logs', showsNames ? judge.obstacle : 'STARLING_CONSUMERS hides the names of units');
+    if (showsNames) noteBlindSpot(context, 'logs', judge.obstacle);
+    else noteBlindSpot(context, 'logs', 'STARLING_CONSUMERS hides the names of units', 'names-hidden');
     if (isJournalOpen || !machine.systemd.isPresent) return;
     const answer = await askJournal(machine, ['--system', '--lines=1'], probeBytes);
     isJournalOpen = typeof answer === 'string';

@@ -1,0 +1,205 @@
+/**
+ * The reasons why Starling does not watch something. `starling doctor`, the web UI, the warning about a loss and the manual
+ * take their words from this table. Never rename a reason, because records and programs use the names.
+ */
+import type { GapInfo } from './routes/coverage.js';
+
+export interface GapReason {
+  /**
+   * - `fault`: the gap is a loss, and sends one warning, if its subject was watched before.
+   * - `obstacle`: the gap is only listed, because it costs details, or because another finding tells of its start.
+   * - `accepted`: the owner has chosen the gap, or nothing can close it.
+   */
+  readonly class: 'fault' | 'obstacle' | 'accepted';
+  /** Why the subject is not watched, as a clause. A gap may have a more exact text of its own. */
+  readonly text: string;
+  /** What closes the gap, in full sentences. Backticks mark code. */
+  readonly remedy: string;
+}
+
+export type GapReasonName = keyof typeof table;
+
+const addCheck = 'Add a check with `starling check add`.';
+const choosePath = 'Name a path of the site in the annotation or label `starling.entrance`.';
+
+const table = {
+  unreadable: {
+    class: 'fault',
+    text: 'a source cannot be read',
+    remedy: "Remove the error, or let the node's user read the source.",
+  },
+  'no-right': {
+    class: 'fault',
+    text: 'Kubernetes denies a right',
+    remedy: "Restore the chart's roles with `helm upgrade`, or leave the namespace out of `node.workloadNamespaces`.",
+  },
+  unavailable: {
+    class: 'obstacle',
+    text: 'a source is not available',
+    remedy: 'Remove the named obstacle on the machine. The node tries again by itself.',
+  },
+  limit: {
+    class: 'obstacle',
+    text: 'a limit is reached',
+    remedy: 'Add checks or rules for what matters most. docs/operate/limits.md lists the limits.',
+  },
+  'record-full': {
+    class: 'obstacle',
+    text: 'a record is full',
+    remedy: 'The items return when the record has room. Until then, add checks for what matters most.',
+  },
+  'no-engine-access': {
+    class: 'obstacle',
+    text: 'STARLING_DOCKER is not set',
+    remedy: 'Set `STARLING_DOCKER`, as docs/detect/containers.md describes.',
+  },
+  'engine-silent': {
+    class: 'obstacle',
+    text: 'the engine does not answer',
+    remedy: 'Start the container engine and its proxy, or correct `STARLING_DOCKER`.',
+  },
+  'api-server-silent': {
+    class: 'obstacle',
+    text: 'no answer from the API server',
+    remedy: "Check that Starling's pods can reach the Kubernetes API server.",
+  },
+  'no-machine-access': {
+    class: 'obstacle',
+    text: 'no access to the machines',
+    remedy: 'Choose a wider `node.access` in the chart (docs/reference/kubernetes-access.md).',
+  },
+  'no-receiver': {
+    class: 'obstacle',
+    text: 'no machine sends notifications',
+    remedy: 'Add a receiver, as docs/alert/notifications.md describes, and try it with `starling notify`.',
+  },
+  'none-seen': {
+    class: 'accepted',
+    text: 'none seen yet',
+    remedy: 'Starling learns the calls when the workloads make them.',
+  },
+  'not-measured': {
+    class: 'accepted',
+    text: 'it cannot be measured',
+    remedy: 'If the values matter, supply them as custom metrics (docs/detect/custom-metrics.md).',
+  },
+  'not-expected': {
+    class: 'accepted',
+    text: 'the node runs in a pod, or STARLING_EXPECTATIONS is false',
+    remedy: 'On a host, remove `STARLING_EXPECTATIONS=false` to get alerts about closed ports and lost mounts.',
+  },
+  'switched-off': {
+    class: 'accepted',
+    text: 'switched off',
+    remedy: 'Remove the setting to get these alerts. docs/operate/privacy.md says what each setting costs.',
+  },
+  'names-hidden': {
+    class: 'accepted',
+    text: 'STARLING_CONSUMERS=false',
+    remedy:
+      'A failed unit still alerts, without its name. Remove the setting to get alerts about containers, memory limits and each site.',
+  },
+
+  'site-other': {
+    class: 'obstacle',
+    text: 'a later release of Starling knows the reason',
+    remedy: 'Ask a node of that release.',
+  },
+  'site-never-worked': {
+    class: 'obstacle',
+    text: 'it has not given a good answer yet',
+    remedy: 'Repair or remove the site.',
+  },
+  'site-limit': { class: 'fault', text: 'it is beyond a limit (docs/operate/limits.md)', remedy: addCheck },
+  'site-switched-off': {
+    class: 'accepted',
+    text: 'starling.entrance is off',
+    remedy: 'Remove the annotation or label `starling.entrance`.',
+  },
+  'site-bad-choice': {
+    class: 'fault',
+    text: 'starling.entrance is no plain path that leads to a backend of this object',
+    remedy: choosePath,
+  },
+  'site-other-choice': {
+    class: 'accepted',
+    text: 'starling.entrance chooses a path that leads to another backend',
+    remedy: addCheck,
+  },
+  'site-pattern': {
+    class: 'fault',
+    text: 'no path is known that its rule matches; name a path in starling.entrance',
+    remedy: choosePath,
+  },
+  'site-conditions': {
+    class: 'fault',
+    text: 'its rule is not understood, or needs more than a plain GET; add a check',
+    remedy: addCheck,
+  },
+  'site-shadowed': { class: 'obstacle', text: 'another rule gets the requests for its path', remedy: choosePath },
+  'site-bad-name': {
+    class: 'obstacle',
+    text: 'its host name is a pattern or a variable; add a check',
+    remedy: addCheck,
+  },
+  'site-not-accepted': {
+    class: 'obstacle',
+    text: 'no Gateway has accepted the route',
+    remedy: 'Read the status of the route with `kubectl describe`, and repair or delete the route.',
+  },
+  'site-sleeping': {
+    class: 'accepted',
+    text: 'a request would wake its backend',
+    remedy: 'If the backend may stay awake, add a check with `starling check add`.',
+  },
+  'site-scaled-to-zero': {
+    class: 'accepted',
+    text: 'its backend is scaled to zero',
+    remedy: 'The site is watched again when its backend runs.',
+  },
+  'site-outside': {
+    class: 'fault',
+    text: 'its backend is no Service that selects pods; add a check',
+    remedy: addCheck,
+  },
+  'site-foreign-service': {
+    class: 'fault',
+    text: 'its Service is in another namespace, and the request cannot go through a controller',
+    remedy: addCheck,
+  },
+  'site-no-router': {
+    class: 'fault',
+    text: 'no router listens at port 80 or 443 of the machine',
+    remedy: 'Start the router, or label the container with `starling.entrance: "off"`.',
+  },
+  'site-not-listening': {
+    class: 'fault',
+    text: 'its server does not listen at the declared address and port',
+    remedy: "Test the server's configuration and reload it, or remove the site.",
+  },
+  'site-default-site': {
+    class: 'accepted',
+    text: 'it is the default site, and visitors ask for the names of the other sites',
+    remedy: 'If visitors use the default site, add a check with `starling check add`.',
+  },
+  'site-unreadable': {
+    class: 'fault',
+    text: 'a part of the configuration is closed to Starling, or is not understood',
+    remedy: "Test the server's configuration, and let the node's user read its files. Otherwise add checks.",
+  },
+} as const satisfies Record<string, GapReason>;
+
+export const gapReasons: ReadonlyMap<string, GapReason> = new Map(Object.entries(table));
+
+/** A reason of a later release counts as a fault, so that its losses are told. */
+export function gapReasonOf(name: string): GapReason {
+  return gapReasons.get(name) ?? { ...table['site-other'], class: 'fault' };
+}
+
+/** Returns words such as ` on db-1 and web-1` that follow the subject of a gap. A gap of a cluster has no place. */
+export function placeOfGap({ machines, machineCount }: Pick<GapInfo, 'machines' | 'machineCount'>): string {
+  if (machineCount === 0) return '';
+  const [first = '', second = ''] = machines;
+  if (machineCount > 2) return ` on ${first}, ${second} and ${machineCount - 2} more`;
+  return machineCount === 1 ? ` on ${first}` : ` on ${first} and ${second}`;
+}
