@@ -1,6 +1,6 @@
 /** A rule whose metric nothing measures never reports anything, and nobody notices. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { certificateMetric } from '../../services/features/src/core/rules/node.js';
+import { certificateMetric, gatewayCertificateMetric } from '../../services/features/src/core/rules/certificates.js';
 import { defaultRules, type Rules } from '../../services/features/src/core/rules/rules.js';
 import { FailedUnits } from '../../services/features/src/host/consumers/failed-units.js';
 import { KillLog } from '../../services/features/src/host/consumers/kill-log.js';
@@ -61,7 +61,11 @@ beforeAll(async () => {
     ...units.readings(),
     readingOfSink({ name: 'chat', failureReason: 'timeout' }),
   );
-  measured.push({ metric: certificateMetric, value: 1 }, ...kubeletDiskReadings(measured));
+  measured.push(
+    { metric: certificateMetric, value: 1 },
+    { metric: gatewayCertificateMetric, value: 1 },
+    ...kubeletDiskReadings(measured),
+  );
   measured.push(...sharedNameReadings({ id: 'a', name: 'db' }, [{ id: 'b', name: 'db', state: 'alive' } as never]));
 });
 afterAll(() => machine.remove());

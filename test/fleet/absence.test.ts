@@ -186,8 +186,8 @@ story(
     const certificate = { notBeforeMs: epochMs - toMs('1d'), notAfterMs: epochMs + fleet.nowMs + toMs('3m') };
     fleet.add({ name: 'host-4', prepare: ({ node }) => void (node.certificate = certificate) });
     await expectMessages([/the certificate of Starling on host-4 expires soon/]);
-    await untilFindings(['host-4: missing because its certificate expired']);
-    await expectMessages([/host-4 is missing because its certificate expired, since/]);
+    await untilFindings(['host-4: its certificate has expired, so the other nodes no longer hear it']);
+    await expectMessages([/host-4 has an expired certificate/]);
   },
 );
 

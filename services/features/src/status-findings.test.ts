@@ -98,6 +98,10 @@ it('names the reason why a node is missing, under one key', () => {
   const failed = (stopReason: string) => ({ state: 'failed', stopReason, missingSince: now }) as const;
   expect(findingsOf(view([{}, failed('stopped-answering'), failed('certificate-expired')]))).toMatchObject([
     { key: '1/missing', cause: 'missing', text: 'missing because it stopped answering' },
-    { key: '2/missing', cause: 'certificate-expired', text: 'missing because its certificate expired' },
+    {
+      key: '2/missing',
+      cause: 'certificate-expired',
+      text: 'its certificate has expired, so the other nodes no longer hear it',
+    },
   ]);
 });

@@ -22,6 +22,7 @@ import { membershipFindings } from '../../../services/features/src/members/prese
 import { flappingFindings, outagesKind } from '../../../services/features/src/members/presence/flapping.js';
 import { joiningFindings } from '../../../services/features/src/members/presence/joining.js';
 import { overloadFindings, stallsKind } from '../../../services/features/src/members/presence/overload.js';
+import { ownExpiryFindings } from '../../../services/features/src/members/presence/own-expiry.js';
 import { rejectionFindings } from '../../../services/features/src/members/presence/rejections.js';
 import { crashLoopFindings } from '../../../services/features/src/members/restarts/findings.js';
 import { revokedFinding } from '../../../services/features/src/members/revocations/node.js';
@@ -72,6 +73,10 @@ export async function findingsOfMembers(names: Names): Promise<Finding[]> {
     ...ofMachine({ isKeyShared: true, clockOffsetSeconds: -45, unreadable: ['conditions'] }),
     ...find((view) => cutOffFindings(view, unexplained), { asOf: { cutOffSince: since } }),
     ...find((view) => cutOffFindings(view, unexplained), { asOf: { cutOffSince: since }, machine: lost, client: lost }),
+    ...find((view) => ownExpiryFindings(view, () => 'renew the certificate, or correct the clock'), {
+      asOf: { node: machineId },
+      machine: { certificateExpiredAt: since },
+    }),
     ...find(missingZoneFindings, { machine: inZone, client: inZone }),
     ...find(catchingUpFindings, { asOf: { catchingUpSince: since } }),
     ...find(joiningFindings, { asOf: { waitingSince: since } }),

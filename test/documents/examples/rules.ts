@@ -41,6 +41,7 @@ function measurementsOf({ service, job }: Names): Readonly<Record<string, readon
     'dns-failing': [{ reason: 'no answer' }],
     'filesystem-errors': [{ value: 3 }],
     'filesystem-full': [{ value: 0.93 }, { value: 1 }],
+    'gateway-certificate-expiring': [{ value: 0.2 }],
     'job-failed': [{ value: 2 }],
     'job-hanging': [ofJob],
     'job-interrupted': [ofJob],

@@ -235,9 +235,12 @@ export class NodeService extends Service {
     const { machine, key } = this;
     const uri = `spiffe://${cluster}/node/${key.id}`;
     const clusterTag = clusterTagOf(cluster);
-    const credential = toyCredential(key, { clusterTag, notAfterS: Math.floor(this.certificate.notAfterMs / 1_000) });
-    const roots = { fingerprints: [toyCredentialFacts(credential)?.rootFingerprint] };
-    const certificates = { ...this.certificate, credential, uri, roots } as unknown as NodeCertificates;
+    const load = (): NodeCertificates => {
+      const credential = toyCredential(key, { clusterTag, notAfterS: Math.floor(this.certificate.notAfterMs / 1_000) });
+      const roots = { fingerprints: [toyCredentialFacts(credential)?.rootFingerprint] };
+      return { ...this.certificate, credential, uri, roots } as unknown as NodeCertificates;
+    };
+    let certificates = load();
     const close = async (): Promise<void> => undefined;
     return {
       openMetricsPort: async (options) => {
@@ -246,7 +249,13 @@ export class NodeService extends Service {
       },
       openCertificates: async () => ({
         current: () => certificates,
-        refresh: async () => ({ type: 'unchanged' }),
+        refresh: async () => {
+          if (certificates.notAfterMs === this.certificate.notAfterMs) return { type: 'unchanged' };
+          certificates = load();
+          process.after(certificates.notAfterMs - machine.wallMs() + 1, () => machine.network.onChanged());
+          machine.network.onChanged();
+          return { type: 'changed', leafRenewed: true, trustChanged: false };
+        },
         renewalObstacle: () => null,
       }),
       securedParts: () => ({

@@ -202,13 +202,6 @@ describe('A node does not start', () => {
         ),
     ],
     [
-      'an expired certificate',
-      78,
-      ({ certificateDir }) => [join(certificateDir, 'tls.crt'), 'expired at', 'Renew it'],
-      (program) =>
-        leafWith(program, { notBefore: new Date(Date.now() - 2 * hourMs), notAfter: new Date(Date.now() - hourMs) }),
-    ],
-    [
       'a clock that is far off',
       78,
       ({ certificateDir }) => [join(certificateDir, 'tls.crt'), 'The clock is probably wrong'],

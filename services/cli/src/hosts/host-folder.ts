@@ -56,7 +56,7 @@ export class HostFolder {
     return {
       STARLING_CERTIFICATE_DIR: this.leafFolder(program),
       STARLING_TRUST_DIR: this.file('trust'),
-      ...(program === 'node' ? { STARLING_DATA_DIR: this.file('data') } : this.#gatewayDefaults()),
+      ...(program === 'node' ? this.#nodeDefaults() : this.#gatewayDefaults()),
       ...this.variables(program),
     };
   }
@@ -76,6 +76,12 @@ export class HostFolder {
     const { STARLING_API_LISTEN: listen, STARLING_API_PLAINTEXT: plaintext } = this.runningSettings();
     const address = (listen || '127.0.0.1:9741').replace(/^0\.0\.0\.0:/, '127.0.0.1:').replace(/^\[::\]:/, '[::1]:');
     return `${plaintext?.toLowerCase() === 'true' ? 'http' : 'https'}://${address}`;
+  }
+
+  #nodeDefaults(): Variables {
+    const pageCertificate = join(this.leafFolder('gateway'), 'tls.crt');
+    const hasPage = this.has('gateway') && existsSync(pageCertificate);
+    return { STARLING_DATA_DIR: this.file('data'), ...(hasPage && { STARLING_PAGE_CERTIFICATE: pageCertificate }) };
   }
 
   #gatewayDefaults(): Variables {

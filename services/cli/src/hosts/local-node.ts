@@ -1,7 +1,10 @@
 /** Requests to the node of a joined host, with the certificate of that host. */
-import { request as requestPlain } from 'node:http';
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { request as requestPlain, type RequestOptions } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { text as readAll } from 'node:stream/consumers';
+import { connect, type TLSSocket } from 'node:tls';
 import { isFileError } from '../files.js';
 import { CommandError } from '../usage.js';
 import type { HostFolder } from './host-folder.js';
@@ -17,20 +20,47 @@ export async function requestLocalNode(
   },
 ): Promise<Response> {
   const { url, certificate } = readAccess(host);
-  try {
-    return await new Promise<Response>((resolve, reject) => {
-      // Certificates name no hosts. Only a member of the network has one under these roots.
-      const tls = { ...certificate, checkServerIdentity: (): undefined => undefined };
-      const sent = (url.startsWith('https:') ? requestSecure : requestPlain)(`${url}${path}`, { ...options, ...tls });
+  const send = (connection: RequestOptions): Promise<Response> =>
+    new Promise<Response>((resolve, reject) => {
+      const sent = (url.startsWith('https:') ? requestSecure : requestPlain)(`${url}${path}`, {
+        ...options,
+        ...connection,
+      });
       sent.on('error', reject).on('response', (answer) => {
         readAll(answer).then((body) => resolve(new Response(body, { status: answer.statusCode ?? 500 })), reject);
       });
       sent.end();
     });
+  // Certificates name no hosts. Only a member of the network has one under these roots.
+  const tls = { ...certificate, checkServerIdentity: (): undefined => undefined };
+  try {
+    return await send(tls as RequestOptions).catch(async (error: NodeJS.ErrnoException) => {
+      if (error.code !== 'CERT_HAS_EXPIRED') throw error;
+      const socket = await connectToExpiredNode(new URL(url), certificate, options.signal);
+      return send({ createConnection: () => socket });
+    });
   } catch (error) {
     throw new CommandError(
       `The node of this host does not answer at ${url}: ${(error as Error).message}. Is it running?`,
     );
+  }
+}
+
+/** Accepts an expired certificate of the server only if it is exactly the certificate of this host. */
+async function connectToExpiredNode(
+  { hostname, port }: URL,
+  certificate: ReturnType<HostFolder['clientCertificate']>,
+  signal: AbortSignal,
+): Promise<TLSSocket> {
+  const host = hostname.replaceAll(/[[\]]/g, '');
+  const socket = connect({ ...certificate, host, port: Number(port || 443), rejectUnauthorized: false });
+  try {
+    await once(socket, 'secureConnect', { signal });
+    if (socket.getPeerX509Certificate()?.raw.equals(new X509Certificate(certificate.cert).raw) === true) return socket;
+    throw new Error('the server has an expired certificate, which is not the present certificate of this host');
+  } catch (error) {
+    socket.destroy();
+    throw error;
   }
 }
 

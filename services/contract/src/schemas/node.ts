@@ -76,6 +76,7 @@ export const optionalNodeProperties = [
   'absence',
   'stopReason',
   'missingSince',
+  'certificateExpiredAt',
   'leftSince',
   'clockOffsetSeconds',
   'conditions',
@@ -105,6 +106,12 @@ export const nodeState = {
     type: 'string',
     format: 'date-time',
     description: 'When a node that left published its farewell, by the clock of the answering node',
+  },
+  certificateExpiredAt: {
+    type: 'string',
+    format: 'date-time',
+    description:
+      'When the newest known certificate of the node expired, by the clock of the answering node. Absent while that certificate is valid',
   },
   missingSince: {
     type: 'string',

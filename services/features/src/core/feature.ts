@@ -192,8 +192,12 @@ export interface OwnNode {
    * being reused for another purpose.
    */
   readonly sign: (message: Uint8Array) => Uint8Array;
-  /** Returns the validity period of this node's current certificate, as Unix times. */
-  readonly certificate: () => { readonly notBeforeMs: number; readonly notAfterMs: number };
+  /** Returns the validity period of this node's current certificate, and the end of its root, as Unix times. */
+  readonly certificate: () => {
+    readonly notBeforeMs: number;
+    readonly notAfterMs: number;
+    readonly rootNotAfterMs?: number;
+  };
   /**
    * If the renewal of this node's certificate is stuck, returns the component that does not answer. Otherwise returns
    * null.

@@ -17,6 +17,7 @@ import { type SubjectId, subjectId } from './causes/subject.js';
 import type { FinderView, NetworkSnapshot } from '../records/finder-view.js';
 import type { Phrases } from './finding-kind.js';
 import { kindOf } from './finding-kinds.js';
+import { withExpiredCertificates } from '../records/expired-certificates.js';
 import { withPatience } from '../records/stalls.js';
 import { type Quiet, quietOf } from './quiet.js';
 
@@ -64,7 +65,7 @@ export function currentViewOf(network: {
     nodes: network.statuses(),
     record: (kind, node) => network.record(kind, node),
   });
-  return finderViewOf(withPatience(view));
+  return finderViewOf(withExpiredCertificates(withPatience(view)));
 }
 
 export function finderViewOf({ asOf, nodes, record = (): undefined => undefined }: NetworkSnapshot): FinderView {

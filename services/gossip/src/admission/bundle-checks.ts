@@ -128,6 +128,8 @@ export function findRejectionReason(
   }
   if (!isReceived || isHistorical || credentialToVerify(bundle, origin, isHistorical, context) !== null) return null;
   if (origin.isArchived) return 'credential-missing';
+  // A node keeps its own records after its credential has expired, so that it still watches. Its peers refuse them.
+  if (isOwn) return null;
   const isExpired = origin.credential.facts.notAfterMs < now.wallMs - limits.expiredCredentialGraceMs;
   return isExpired ? 'credential-expired' : null;
 }

@@ -357,8 +357,9 @@ export class FailureDetector {
     return Math.max(aliveUntilMs + limits.retentionMs, nowMs + limits.minFailedPeriods * protocolPeriodMs);
   }
 
-  /** The deadline never exceeds the expiry of the certificate: from then on no heartbeat is admitted. */
+  /** The deadline never exceeds the expiry of the certificate: from then on no heartbeat of another node is admitted. */
   #credentialDeadline(origin: Origin): number {
+    if (origin.isSelf) return Number.POSITIVE_INFINITY;
     const { nowMs, now } = this.#context;
     return nowMs + origin.credential.facts.notAfterMs + limits.expiredCredentialGraceMs - now.wallMs;
   }

@@ -10,6 +10,7 @@ import { requireTrustedClient } from './client-identity.js';
 import { maySeeConnections, withoutConnections } from './connection-privacy.js';
 import type { Api, ApiOptions } from './api-types.js';
 import { apiLimits } from './api-limits.js';
+import { isExpiredOwner, mayBeExpiredOwner } from './expired-owner.js';
 import { historyHandlers } from './history-handlers.js';
 import { incidentHandlers } from './incident-handlers.js';
 import { summaryHandlers } from './summary-handlers.js';
@@ -37,10 +38,12 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
   const { app, connections } = httpApp;
   const isRevoked = (socket: Socket): boolean =>
     socket instanceof TLSSocket && options.revoked?.hasLeaf(socket.getPeerX509Certificate()?.raw) === true;
-  const problemOf = (socket: Socket) =>
-    isRevoked(socket)
-      ? new ProblemError('certificate-refused', 'An operator has revoked the key of this certificate.')
-      : clientCertificateProblem(socket, cluster, clock.now().wallMs);
+  const problemOf = (socket: Socket): ProblemError | null => {
+    if (isRevoked(socket))
+      return new ProblemError('certificate-refused', 'An operator has revoked the key of this certificate.');
+    const { wallMs } = clock.now();
+    return isExpiredOwner(socket, options.tls(), wallMs) ? null : clientCertificateProblem(socket, cluster, wallMs);
+  };
   const clients = new Set<Socket>();
   // The request that delivered the revocation gets time for its answer.
   options.revoked?.onChange(() =>
@@ -108,6 +111,11 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
   app.server.emit('listening');
   return {
     accept(socket) {
+      // Node.js reads this option for each connection. If it lets a client through, `problemOf` still judges each request.
+      if (certificates !== null)
+        Object.assign(app.server, {
+          rejectUnauthorized: !mayBeExpiredOwner(socket, options.tls(), clock.now().wallMs),
+        });
       app.server.emit('connection', socket);
       if (certificates === null) socket.resume();
     },

@@ -19,7 +19,7 @@ export interface ApiOptions extends NodeHandlerOptions {
   readonly revoked?: { hasLeaf(leaf: Uint8Array | undefined): boolean; onChange(listener: () => void): void };
   readonly listen: HostPort;
   /** Called at the start and by `reload`. Returns null for plain HTTP, which requires a loopback address. */
-  readonly tls: () => TlsCertificates | null;
+  readonly tls: () => (TlsCertificates & { readonly notAfterMs?: number }) | null;
   readonly log: { error(fields: object, text: string): void };
 }
 

@@ -144,7 +144,6 @@ describe('openFilesSource', () => {
 
 describe('openFilesSource rejects with advice', () => {
   it.each<[string, LeafOptions, string, string]>([
-    ['expired', { notAfter: new Date(Date.now() - 2_000) }, 'expired at', 'Renew it'],
     ['from the future', { notBefore: new Date(Date.now() + 3_600_000) }, 'is valid only from', 'NTP'],
     ['without client auth', { usages: [serverAuth] }, 'both extended key usages', 'client auth'],
     ['without server auth', { usages: [clientAuth] }, 'both extended key usages', 'server auth'],
@@ -318,6 +317,18 @@ describe('refresh', () => {
       type: 'failed',
       error: { name: 'CertificateError', message: expect.stringContaining('no clock') },
     });
+  });
+
+  it('starts with an expired leaf, takes a renewed one, and does not go back', async () => {
+    const expired = { notAfter: new Date(Date.now() - 2_000) };
+    await writeGoodFiles(expired);
+    const source = await open();
+    expect(source.current().notAfterMs).toBeLessThan(wallMs);
+    await writeGoodFiles();
+    expect(await source.refresh()).toMatchObject({ type: 'changed', leafRenewed: true });
+    await writeGoodFiles(expired);
+    expect(await source.refresh()).toMatchObject({ type: 'failed' });
+    expect(source.current().notAfterMs).toBeGreaterThan(wallMs);
   });
 
   it('reports that the leaf has expired', async () => {

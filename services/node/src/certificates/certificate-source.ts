@@ -79,7 +79,9 @@ export function openFilesSource(options: SourceOptions & CertificatePaths): Prom
         throw toCertificateError(error, leaf.leafName);
       }
     }
-    last = { leaf, certificates: checkNodeCertificates(leaf, roots, options) };
+    // A node starts with an expired certificate, but an expired certificate never replaces a valid one.
+    const mayBeExpired = last === null || last.certificates.notAfterMs < options.wallMs();
+    last = { leaf, certificates: checkNodeCertificates(leaf, roots, { ...options, mayBeExpired }) };
     return last.certificates;
   });
 }
@@ -88,11 +90,17 @@ export function openFilesSource(options: SourceOptions & CertificatePaths): Prom
 export function checkNodeCertificates(
   leaf: LeafFiles,
   roots: TrustedRoots,
-  { cluster, nodeId, wallMs, checkQuicCertificates }: SourceOptions,
+  {
+    cluster,
+    nodeId,
+    wallMs,
+    checkQuicCertificates,
+    mayBeExpired = false,
+  }: SourceOptions & { readonly mayBeExpired?: boolean },
 ): NodeCertificates {
   const certificates = checkCertificates(leaf, roots, { cluster, nodeId });
   try {
-    checkPeriod(certificates, leaf.leafName, wallMs());
+    checkPeriod(certificates, leaf.leafName, mayBeExpired ? Math.min(wallMs(), certificates.notAfterMs) : wallMs());
     // OpenSSL and BoringSSL each refuse certificates that the other accepts.
     checkQuicCertificates(certificates);
     return {

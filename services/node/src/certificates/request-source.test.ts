@@ -246,6 +246,15 @@ describe('after a restart', () => {
     expect([restarted.current().chainPem, requests]).toEqual([chainPem, 1]);
   });
 
+  it('a pod starts with its expired certificate only while the issuer gives no new one', async () => {
+    const { chainPem } = (await open(saving())).current();
+    wallMs += 120 * minuteMs;
+    answer = () => new Promise(() => undefined);
+    expect((await open({ ...saving(), renewalMs: 1 })).current().chainPem).toBe(chainPem);
+    answer = (pem) => root.sign(pem, { notAfter: new Date(wallMs + 60 * minuteMs) });
+    expect((await open(saving())).current().notAfterMs).toBeGreaterThan(wallMs);
+  });
+
   it('a new pod starts with the certificate of the last one, and replaces it', async () => {
     const { chainPem } = (await open(saving())).current();
     const replaced = await open(saving(), 'uid-1');

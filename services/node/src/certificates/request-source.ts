@@ -50,8 +50,11 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
   const requestKey = JSON.stringify([podUid, issuer, durationMs, commonName]);
   const leafName = `${namespace}.${pod} of ${issuer.kind} ${issuer.name}`;
   const recentRoots = new RecentRoots(wallMs);
-  const check = ({ chainPem: leafPem, keyPem }: IssuedCertificate, roots: TrustedRoots) =>
-    checkNodeCertificates({ leafPem, keyPem, leafName, keyName: 'The key made for the request' }, roots, options);
+  const check = ({ chainPem: leafPem, keyPem }: IssuedCertificate, roots: TrustedRoots, mayBeExpired = false) =>
+    checkNodeCertificates({ leafPem, keyPem, leafName, keyName: 'The key made for the request' }, roots, {
+      ...options,
+      mayBeExpired,
+    });
   const checkAnswer: typeof check = (answer, roots) => {
     try {
       return check(answer, roots);
@@ -95,13 +98,13 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
   };
 
   let saved = file === undefined ? null : await readSavedCertificate(file);
-  /** Null if there is none, or it has expired or is no longer trusted. */
+  /** Null if there is none, or it is no longer trusted. */
   const restore = async (): Promise<NodeCertificates | null> => {
     const candidate = saved;
     saved = null;
     if (candidate === null) return null;
     try {
-      const certificates = check(candidate, await readRoots(trustDir));
+      const certificates = check(candidate, await readRoots(trustDir), true);
       issued = candidate;
       nextRequestMs = candidate.request === requestKey ? renewAtMs(certificates, random) : 0;
       return certificates;
@@ -110,9 +113,7 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
     }
   };
 
-  return createCertificateSource(async () => {
-    const restored = await restore();
-    if (restored !== null) return restored;
+  const renewIfDue = async (): Promise<NodeCertificates> => {
     const chain = issued === null ? [] : chainOf(issued);
     const present = await readRoots(trustDir);
     const trusted = recentRoots.extend(present, chain);
@@ -140,6 +141,13 @@ export async function openRequestSource(options: RequestSourceOptions): Promise<
         error instanceof RootReplacedError ? afterUpdateMs() : wallMs() + backoffMs * (0.75 + 0.5 * random());
       throw error;
     }
+  };
+
+  return createCertificateSource(async () => {
+    const restored = await restore();
+    if (restored === null) return renewIfDue();
+    // If the issuer gives no new certificate in time, the node starts with the expired one, and watches alone.
+    return restored.notAfterMs < wallMs() ? renewIfDue().catch(() => restored) : restored;
   });
 }
 

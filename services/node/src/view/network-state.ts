@@ -164,12 +164,12 @@ export class NetworkState implements NetworkReader {
   /** Returns a node's status. Several features ask every second, so a live node's status is cached until it changes. */
   #statusOf(node: NodeRecord, now: Now): NodeStatus {
     const cached = node.cachedStatus;
-    if (cached !== null) {
+    if (cached !== null && cached.certificateExpiredAt === node.certificateExpiredAt(now)) {
       node.updateAges(cached, now);
       return cached;
     }
     const status = this.#updater.anomalies.addTo(node.status(now, this.#table.absenceOf(node)));
-    if (node.state === 'alive' && node.incarnation > 0) node.cachedStatus = status;
+    node.cachedStatus = node.state === 'alive' && node.incarnation > 0 ? status : null;
     return status;
   }
 

@@ -192,6 +192,7 @@ export class NodeRecord {
   /** Returns the node's status without its metric values, which would be expensive to decode. */
   status(now: Now, absence: Absence | null): NodeStatus {
     const [newest] = this.bundles();
+    const expiredAt = this.certificateExpiredAt(now);
     return {
       id: this.id,
       name: this.name,
@@ -208,7 +209,14 @@ export class NodeRecord {
       ...(this.records.unreadable.length > 0 && { unreadable: [...this.records.unreadable] }),
       ...(absence !== null && { absence }),
       ...this.#stopOf(newest, now),
+      ...(expiredAt !== undefined && { certificateExpiredAt: expiredAt }),
     };
+  }
+
+  /** Returns when the node's certificate expired, in ISO 8601, or undefined while the certificate is valid. */
+  certificateExpiredAt({ wallMs }: Now): string | undefined {
+    const notAfterMs = this.facts?.notAfterMs ?? wallMs;
+    return notAfterMs < wallMs ? new Date(notAfterMs).toISOString() : undefined;
   }
 
   /** Brings the time-dependent fields of a cached node status up to date. */

@@ -1,6 +1,6 @@
 /** The parts of a node that open sockets or read certificates. The virtual fleet (test/fleet) replaces these parts. */
 import type { ProbeResult, ProbeType } from '@starling/features/node';
-import type { Address } from '@starling/gossip';
+import { type Address, equalBytes } from '@starling/gossip';
 import { openMetricsPort } from '@starling/runtime/http';
 import { startApi } from '../api/api.js';
 import { type CertificateSource, clusterTagOf, verifyCredential } from '../certificates/certificates.js';
@@ -65,8 +65,10 @@ function securedParts(
     sign: identity.sign,
     verifySignature: createSignatureVerifier(),
     verifyCredential: (credential, wallMs) => {
-      const { roots, isShared } = certificates.current();
-      return verifyCredential(credential, { roots, cluster, clusterTag, acceptsShared: isShared, wallMs });
+      const { roots, isShared, credential: own, notAfterMs } = certificates.current();
+      // The own credential names only this node, and never expires for this node (PROTOCOL 5.7).
+      const atMs = equalBytes(credential, own) ? Math.min(wallMs, notAfterMs) : wallMs;
+      return verifyCredential(credential, { roots, cluster, clusterTag, acceptsShared: isShared, wallMs: atMs });
     },
   };
 }

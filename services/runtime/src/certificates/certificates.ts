@@ -25,6 +25,8 @@ export interface TlsCertificates {
 /** Chain, key and roots in use. The period applies to the whole chain, its root included. */
 export interface Certificates extends TlsCertificates, ValidityPeriod {
   readonly roots: TrustedRoots;
+  /** When the root of the chain expires, Unix time. */
+  readonly rootNotAfterMs: number;
   readonly uri: string;
   /** Whether the leaf may vouch for any node (docs/PROTOCOL.md 3.1). */
   readonly isShared: boolean;
@@ -73,7 +75,16 @@ export function checkCertificates(files: LeafFiles, roots: TrustedRoots, holder:
     // OpenSSL refuses some keys only when they are put to use.
     createSecureContext({ cert: tls.chainPem, key: keyPem, ca: tls.rootsPem, minVersion: 'TLSv1.3' });
     const { uri, form } = purpose.value;
-    return { ...tls, ...verified.value.period, roots, uri, isShared: form === 'shared', fingerprint: sha256(leaf.der) };
+    const { period, root } = verified.value;
+    return {
+      ...tls,
+      ...period,
+      rootNotAfterMs: root.decoded.notAfterMs,
+      roots,
+      uri,
+      isShared: form === 'shared',
+      fingerprint: sha256(leaf.der),
+    };
   } catch (error) {
     throw toCertificateError(error, leafName);
   }

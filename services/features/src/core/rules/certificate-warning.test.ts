@@ -1,5 +1,6 @@
 import type { MetricDefinition } from '@starling/gossip';
 import { expect, it } from 'vitest';
+import { expiryRemedyOf, explainExpiry, gatewayCertificateReading, readValidity } from './certificates.js';
 import { conditionsFeature } from './node.js';
 import { conditionsKind } from './record.js';
 
@@ -38,4 +39,22 @@ it('the warning names cert-manager while the request for a new certificate waits
   expect(await conditionsWith(89, 'cert-manager')).toMatchObject([
     { text: expect.stringMatching(/; cert-manager does not answer the request for a new one; it is valid until/) },
   ]);
+});
+
+it('the warning and the remedy name the root only if the certificate ends with the root', () => {
+  const textsOf = (rootNotAfterMs: number): string[] => {
+    const self = { certificate: () => ({ notBeforeMs: 0, notAfterMs, rootNotAfterMs }) };
+    return [explainExpiry(self), expiryRemedyOf(self)];
+  };
+  for (const text of textsOf(notAfterMs)) expect(text).toMatch(/the root certificate.*starling replace-root/);
+  expect(textsOf(notAfterMs + dayMs).join()).not.toContain('root');
+});
+
+it('the certificate of a gateway causes a warning of its own only if it ends before that of the node', () => {
+  const gateway = { notBeforeMs: notAfterMs - 30 * dayMs, notAfterMs };
+  const now = { monotonicMs: 0, wallMs: notAfterMs - 3 * dayMs };
+  expect(gatewayCertificateReading(gateway, gateway, now).value).toBe(1);
+  const renewed = { ...gateway, notAfterMs: notAfterMs + 23 * dayMs };
+  expect(gatewayCertificateReading(gateway, renewed, now).value).toBeCloseTo(0.1);
+  expect(readValidity('')).toContain('no certificate');
 });

@@ -28,7 +28,8 @@ export const conditionKinds: FindingKinds = {
     class: 'monitoring',
     phrases: ['needs a new certificate', 'need new certificates'],
     meaning: 'The certificate of a node expires soon. The other nodes will then reject the node.',
-    advice: 'Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation.',
+    advice:
+      'Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root.',
     rule: {
       metric: 'starling.certificate.remaining_ratio',
       below: 0.25,
@@ -39,6 +40,26 @@ export const conditionKinds: FindingKinds = {
       subject: `the certificate of Starling on ${machine}`,
       present: 'expires soon',
       past: 'was about to expire',
+      end: 'has been renewed',
+      timing: 'outlook',
+    }),
+  },
+  'gateway-certificate-expiring': {
+    class: 'monitoring',
+    phrases: ['needs a new certificate for its web UI', 'need new certificates for their web UIs'],
+    meaning:
+      'The certificate of the gateway on a host ends more than a day before the certificate of its node, and expires soon or has expired. Nodes then reject the gateway, and the web UI shows nothing.',
+    advice: 'Invite the host again, with `--page`.',
+    rule: {
+      metric: 'starling.gateway.certificate.remaining_ratio',
+      below: 0.25,
+      text: 'The certificate of the web UI must be renewed: invite this host again, with --page',
+    },
+    says: ({ machine }) => ({
+      subject: `the certificate of the web UI on ${machine}`,
+      present: 'must be renewed',
+      past: 'had to be renewed',
+      remark: 'invite the host again, with --page',
       end: 'has been renewed',
       timing: 'outlook',
     }),

@@ -9,13 +9,23 @@
  *     db-1: /data is 97 % full
  */
 import { isDeepStrictEqual } from 'node:util';
-import { formatTimestamp, type RulesResponse } from '@starling/contract';
+import type { RulesResponse } from '@starling/contract';
 import type { MetricDefinition, Now } from '@starling/gossip';
 import { readPath, setting, type ValidSettingValues } from '@starling/runtime';
 import { type Feature, type FeatureContext, FeatureStartError, type Reading, type RunningFeature } from '../feature.js';
 import { findNode } from '../find-node.js';
 import type { State } from '../state.js';
 import { watchFile } from '../watch-file.js';
+import {
+  certificateMetric,
+  certificateReading,
+  describeValidity,
+  explainExpiry,
+  gatewayCertificateMetric,
+  gatewayCertificateReading,
+  readValidity,
+  type Validity,
+} from './certificates.js';
 import { type ConditionChanges, ConditionMonitor, type SavedConditions } from './condition-monitor.js';
 import { conditionFactsKind, factsOf } from './facts.js';
 import { conditionFindings } from './findings.js';
@@ -34,22 +44,16 @@ const settings = {
     readPath,
     'JSON file that changes the rules by which this node checks its machine (docs/alert/rules.md). Changes take effect without a restart.',
   ),
+  pageCertificate: setting(
+    'PAGE_CERTIFICATE',
+    null,
+    readPath,
+    'The file `tls.crt` of the gateway on this machine, so that the node warns before that certificate expires. `starling node --dir` sets it on a host that serves the web UI.',
+  ),
 } as const;
 
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
 
-/**
- * A node warns when a quarter of its certificate's lifetime is left. For that calculation, the lifetime is capped at
- * this value, so that the warning comes at most 90 days before the expiry.
- */
-const maxLifetimeMs = 360 * 86_400_000;
-export const certificateMetric: MetricDefinition = {
-  name: 'starling.certificate.remaining_ratio',
-  attributes: {},
-  unit: '1',
-  type: 'gauge',
-  exponent: -3,
-};
 /** Maximum number of conditions that one evaluation writes to the log. A rule may apply to thousands of series. */
 const maxLogged = 50;
 /**
@@ -62,16 +66,33 @@ export const conditionsFeature: Feature<typeof settings> = {
   start: async (context): Promise<RunningFeature> => {
     const source = await openRules(context);
     const conditions = new OwnConditions(context, source, await context.state(conditionsFile));
+    const gatewayValidity = await watchGatewayCertificate(context);
     return {
       findings: (view) => [...conditionFindings(view), ...unmatchedRuleFindings(view)],
       rule: (name) => source.ruleSet.rules[name],
-      onReadings: (readings, isComplete) => conditions.onReadings(readings, isComplete),
-      explainCondition: (_rule, { name }) =>
-        name === certificateMetric.name ? explainExpiry(context.self) : undefined,
+      onReadings: (readings, isComplete) => conditions.onReadings(readings, isComplete, gatewayValidity()),
+      explainCondition: (_rule, { name }) => {
+        if (name === certificateMetric.name) return explainExpiry(context.self);
+        const validity = name === gatewayCertificateMetric.name ? gatewayValidity() : null;
+        return validity === null ? undefined : describeValidity(validity);
+      },
       handlers: { listRules: ({ query }) => conditions.report(query.node) },
     };
   },
 };
+
+/** Resolves to a function that returns the last readable dates of the gateway's certificate, or null if there are none. */
+async function watchGatewayCertificate(context: Context): Promise<() => Validity | null> {
+  const path = context.settings.pageCertificate;
+  let validity: Validity | null = null;
+  if (typeof path === 'string')
+    await watchFile(context, { path }, (content) => {
+      const found = readValidity(content);
+      if (typeof found === 'string') context.log.warn({ path }, `STARLING_PAGE_CERTIFICATE cannot be read: ${found}`);
+      else validity = found;
+    });
+  return () => validity;
+}
 
 /**
  * Reads the rules file, and keeps the returned source up to date with that file.
@@ -130,12 +151,13 @@ class OwnConditions {
     context.publish(rulesKind, summarizeRules(this.#monitor.rules, []));
   }
 
-  onReadings(readings: readonly Reading[], isComplete: boolean): void {
+  onReadings(readings: readonly Reading[], isComplete: boolean, gateway: Validity | null): void {
     const { clock, self, publish } = this.#context;
     const now = clock.now();
     this.#source.setBase(this.#context.policy()?.ruleSet);
     if (this.#source.takeChange()) this.#applyRules();
     const all = [...readings, certificateReading(self.certificate(), now)];
+    if (gateway !== null) all.push(gatewayCertificateReading(gateway, self.certificate(), now));
     if (isComplete) {
       this.#metrics = all.map(({ metric }) => metric);
       this.#updateNotices();
@@ -225,24 +247,6 @@ class OwnConditions {
   }
 }
 
-function explainExpiry({ certificate, renewalObstacle }: Context['self']): string {
-  const validity = `it is valid until ${formatTimestamp(certificate().notAfterMs / 1_000)}`;
-  const obstacle = renewalObstacle?.() ?? null;
-  return obstacle === null ? validity : `${obstacle} does not answer the request for a new one; ${validity}`;
-}
-
 function keyOf(saved: SavedConditions): string {
   return JSON.stringify(saved, (key, value: unknown) => (['value', 'text', 'facts'].includes(key) ? undefined : value));
-}
-
-/**
- * Returns the remaining fraction of the node certificate's lifetime as a metric for the rules. The metric is not
- * published, because other nodes already know the certificate's dates.
- */
-export function certificateReading(
-  { notBeforeMs, notAfterMs }: { readonly notBeforeMs: number; readonly notAfterMs: number },
-  { wallMs }: Now,
-): Reading {
-  const lifetimeMs = Math.min(notAfterMs - notBeforeMs, maxLifetimeMs);
-  return { metric: certificateMetric, value: (notAfterMs - wallMs) / lifetimeMs };
 }

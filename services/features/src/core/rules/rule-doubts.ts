@@ -77,7 +77,7 @@ function isShare({ metric, measure }: Rule, threshold: number): boolean {
 function rangeOf(rule: Rule): Range {
   const { metric, measure, above = 0 } = rule;
   const any = { min: Number.NEGATIVE_INFINITY, max: Number.POSITIVE_INFINITY };
-  if (measure === 'age' || metric === 'starling.certificate.remaining_ratio') return any;
+  if (measure === 'age' || /^starling\.(?:gateway\.)?certificate\.remaining_ratio$/.test(metric)) return any;
   if (measure === 'forecast') return ownShare.test(metric) && isShare(rule, above) ? { ...any, max: 20 } : any;
   if (metric.endsWith('_total')) return { ...any, min: 0 };
   if (metric.includes('pressure') && ownShare.test(metric))

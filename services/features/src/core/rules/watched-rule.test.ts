@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Reading } from '../feature.js';
 import { finderViewOf, type NetworkSnapshot } from '../finder.js';
 import { ConditionMonitor, type MonitorOptions } from './condition-monitor.js';
-import { certificateReading } from './node.js';
+import { certificateReading } from './certificates.js';
 import { type Condition, decodeConditions, encodeConditions } from './record.js';
 import { reportOtherRules, reportOwnRules, summarizeRules } from './rule-report.js';
 import { readRules } from './rules-file.js';

@@ -109,8 +109,14 @@ function findingsOfNode(node: NodeStatus, ownSide: string | null, view: FinderVi
   if (node.stopReason === 'certificate-expired')
     add('certificate-expired', {
       ...missing,
-      text: 'missing because its certificate expired',
-      statement: { ...statementOfMissing(nameOf(id)), reason: 'its certificate expired' },
+      text: 'its certificate has expired, so the other nodes no longer hear it',
+      statement: {
+        subject: nameOf(id),
+        present: 'has an expired certificate',
+        past: 'had an expired certificate',
+        detail: 'the other nodes no longer hear it',
+        end: 'is back',
+      },
     });
   else if (state === 'failed') {
     const evidence = { ...lastRecord, ...(mayVanish(id, view) && { ended: 'ephemeral' }) };

@@ -30,6 +30,15 @@ export const membershipKinds: FindingKinds = {
     meaning: 'The certificate of a node has expired, so the other nodes reject its records.',
     advice: 'Give the node a new certificate, and find out why the renewal failed.',
   },
+  'own-certificate-expired': {
+    isLocal: true,
+    class: 'monitoring',
+    phrases: ['watches alone with an expired certificate', 'watch alone with expired certificates'],
+    meaning:
+      'The certificate of the answering node has expired by its own clock, so it has no peers. The node still measures its machine, runs the checks of its policy by itself, and notifies if it is a sender. It knows nothing new about other machines.',
+    advice:
+      'Check the clock. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. On Kubernetes, repair cert-manager.',
+  },
   silent: {
     class: 'absence',
     about: ['machine'],

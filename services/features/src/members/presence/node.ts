@@ -9,6 +9,7 @@
 import type { RejectionReason } from '@starling/gossip';
 import { readBoolean, setting } from '@starling/runtime';
 import type { Feature } from '../../core/feature.js';
+import { expiryRemedyOf } from '../../core/rules/certificates.js';
 import { graceSettings } from '../../platform/machine/settings.js';
 import { notificationsKind } from '../../records/notification-records.js';
 import { recentStalls } from '../../records/stalls.js';
@@ -19,6 +20,7 @@ import { membershipFindings, plannedAbsences, withDelay } from './findings.js';
 import { flappingFindings, flappingGraph, outagesKind } from './flapping.js';
 import { joiningFindings } from './joining.js';
 import { OutageCounter } from './outage-counter.js';
+import { ownExpiryFindings, reconnectMs, withoutOutdatedWarning } from './own-expiry.js';
 import {
   isExplainedByOverload,
   overloadFindings,
@@ -76,14 +78,23 @@ export const membershipFeature: Feature<typeof settings> = {
     network.onRecord(notificationsKind, (node) => (node === self.id ? outageCounter.onDelivery() : undefined));
     /** Why a peer rejected this node's last attempt to connect. Reset to null when any record arrives from a peer. */
     let refusal: string | null = null;
+    /** When this node last found its own certificate expired, on the monotonic clock. */
+    let expiredAtMs = Number.NEGATIVE_INFINITY;
     return {
       findings: (view) => {
+        const nowMs = clock.now().monotonicMs;
+        const expiry = ownExpiryFindings(view, () => expiryRemedyOf(self));
+        if (expiry.length > 0) {
+          expiredAtMs = nowMs;
+          return [...expiry, ...overloadFindings(view)];
+        }
         const overloads = overloadFindings(view);
         const flapping = flappingFindings(view).filter((finding) => !isExplainedByOverload(finding, overloads));
         // A flapping node that is cut off at this moment leaves the notification to the other nodes.
         const awaitsPeers = flapping.some((finding) => finding.isQuiet === true);
         return [
           ...membershipFindings(view, shutdownGraceMs, { refusal, isOneAddress: outageCounter.hasLostOneAddress })
+            .filter(({ cause }) => cause !== 'cut-off' || nowMs - expiredAtMs >= reconnectMs)
             .map((finding) => withQuietIf(finding, { 'awaits-peers': awaitsPeers && finding.cause === 'cut-off' }))
             .map((finding) => withDelay(finding, view, policy()?.missing.notifyAfterMs ?? 0)),
           ...plannedAbsences(view, shutdownGraceMs),
@@ -98,7 +109,8 @@ export const membershipFeature: Feature<typeof settings> = {
         const parts = [flappingGraph(view), overloadGraph(view), cutOffGraph(view)];
         return { needsOf: (subject) => parts.flatMap((part) => part.needsOf?.(subject) ?? []) };
       },
-      review: (findings, view) => withOverloadSymptoms(withoutAbsencesWhileCatchingUp(findings, view), view),
+      review: (findings, view) =>
+        withOverloadSymptoms(withoutAbsencesWhileCatchingUp(withoutOutdatedWarning(findings, view), view), view),
       reviewStage: 'filter',
       readings: () => sharedNameReadings(self, network.statuses()),
       onEvent: (event, now) => {

@@ -12,6 +12,7 @@ import { kindOf } from '../../core/finding-kinds.js';
 import type { PolicyInForce } from '../../core/policy/policy.js';
 import type { TestTimeOf } from '../../core/causes/harm-search.js';
 import { parseSubject, subjectId } from '../../core/causes/subject.js';
+import { withExpiredCertificates } from '../../records/expired-certificates.js';
 import { Assigner, type Assignment } from './assignment.js';
 import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { Availability, type Histories } from './availability.js';
@@ -266,7 +267,7 @@ export class OwnChecks {
     // checks.
     if (network.asOf().catchingUpSince !== undefined) return;
     this.#isAssignmentStale = false;
-    this.#nodes = network.statuses();
+    this.#nodes = withExpiredCertificates({ asOf: network.asOf(), nodes: network.statuses() }).nodes;
     const record: FinderView['record'] = (kind, node) => network.record(kind, node);
     this.#assignment = this.#policy ? this.#assigner.assign(this.#policy, { nodes: this.#nodes, record }) : new Map();
     // Evaluate the checks for which this node is the standby prober. A standby prober runs a check only while the

@@ -95,7 +95,11 @@ export function verdictsOf(assignment: Assignment, view: FinderView): CheckVerdi
     const hasResult = vote !== undefined && isConclusive(vote.outcome) && isFresh;
     // If this node has lost contact with all other nodes, its own network is probably down. Its failed probes then
     // prove nothing about the service.
-    const isCutOff = node.id === view.asOf.node && view.asOf.cutOffSince !== undefined && !check.isOnEachNode;
+    const isCutOff =
+      node.id === view.asOf.node &&
+      view.asOf.cutOffSince !== undefined &&
+      !check.isOnEachNode &&
+      !isAloneByExpiry(node, vote);
     // A prober that has never seen an entrance work cannot tell that the entrance has stopped working.
     const isUnproven = hasResult && isFailure(vote.outcome) && check.entrance?.probers.get(node.id)?.usual === 'none';
     const isUnknown = !hasResult || isUnproven || (isCutOff && isUnreached(vote.outcome) && vote.outcome !== 'refused');
@@ -223,9 +227,8 @@ function isOneZoneOnly(failing: readonly CheckPlace[], places: readonly CheckPla
  * private address, which says nothing about the service.
  */
 function withoutOutsiders(places: readonly CheckPlace[]): readonly CheckPlace[] {
-  const hasPassed = ({ vote }: CheckPlace): boolean => /[13]/.test(vote?.strip ?? '');
-  const isOutsider = (place: CheckPlace): boolean => hasNotReached(place) && !hasPassed(place);
-  const hasInsider = places.some((place) => place.state !== 'unknown' && hasPassed(place));
+  const isOutsider = (place: CheckPlace): boolean => hasNotReached(place) && !hasPassed(place.vote);
+  const hasInsider = places.some((place) => place.state !== 'unknown' && hasPassed(place.vote));
   return hasInsider ? places.filter((place) => !isOutsider(place)) : places;
 }
 
@@ -250,6 +253,15 @@ function withoutOverduePasses(places: readonly CheckPlace[], view: FinderView): 
     publishedAtMs(id) < failureMs + starvedRoundMs &&
     recentStalls(view.record(stallsKind, id), nowMs).length >= stallLimits.starvedCount;
   return places.filter((place) => !isOverdue(place));
+}
+
+function hasPassed(vote: Vote | undefined): boolean {
+  return /[13]/.test(vote?.strip ?? '');
+}
+
+/** A node whose certificate has expired has a working line, so it judges every target that it has reached before. */
+function isAloneByExpiry({ certificateExpiredAt }: NodeStatus, vote: Vote | undefined): boolean {
+  return certificateExpiredAt !== undefined && hasPassed(vote);
 }
 
 function hasNotReached({ vote }: CheckPlace): boolean {

@@ -1,0 +1,42 @@
+/**
+ * Says why a node whose certificate has expired is alone. Such a node reports no absence, because it cannot hear anybody:
+ *
+ *     the certificate of Starling on web-1 has expired: the node watches and notifies alone
+ */
+import type { Finding } from '@starling/contract';
+import type { FinderView, FindingDraft } from '../../core/finder.js';
+import { ownExpiryOf } from '../../records/expired-certificates.js';
+
+/** After a renewal, the node dials again within a minute. Until this time has passed, it is not called cut off. */
+export const reconnectMs = 120_000;
+
+/** @param remedyOf returns what the owner should do, in lower case */
+export function ownExpiryFindings(view: FinderView, remedyOf: () => string): FindingDraft[] {
+  const since = ownExpiryOf(view);
+  if (since === undefined) return [];
+  const remedy = remedyOf();
+  const detail = 'the node watches and notifies alone';
+  return [
+    {
+      subject: view.asOf.node,
+      cause: 'own-certificate-expired',
+      severity: 'critical',
+      text: `its certificate has expired, so ${detail}: ${remedy}`,
+      statement: {
+        subject: `the certificate of Starling on ${view.nameOf(view.asOf.node)}`,
+        present: 'has expired',
+        past: 'had expired',
+        detail,
+        remark: remedy,
+        end: 'has been renewed',
+      },
+      since,
+    },
+  ];
+}
+
+/** Sets the warning "expires soon" aside once the certificate has expired. */
+export function withoutOutdatedWarning(findings: readonly Finding[], view: FinderView): readonly Finding[] {
+  if (ownExpiryOf(view) === undefined) return findings;
+  return findings.filter(({ cause, node }) => cause !== 'certificate-expiring' || node !== view.asOf.node);
+}
