@@ -48,7 +48,7 @@ story(
     fleet.answering('host-1').service('nginx').stop();
     await expectMessages([/shop is down/]);
     fleet.answering('host-1').service('nginx').start();
-    await expectMessages([/Resolved.*shop/]);
+    await expectMessages([/Resolved[^]*shop/]);
     setCertificates(fleet, all, '365d');
     await fleet.run('5m');
     const texts = fleet.takeTexts();

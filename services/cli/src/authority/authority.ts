@@ -7,6 +7,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type * as X509 from '@peculiar/x509';
 import { writeFileAtomically } from '../files.js';
+import { commandName } from '../installation.js';
 import { CommandError } from '../usage.js';
 
 export interface CertificateAuthority {
@@ -94,6 +95,7 @@ export async function readRoot(folder: string, name: string | null): Promise<Roo
   const x509 = await loadX509();
   const [keyFile, certificateFile] = [join(folder, 'ca.key'), join(folder, 'ca.crt')];
   const advice = `Restore it, or remove ${keyFile} and ${certificateFile} to create a new authority (certificates of the old one are then refused).`;
+  const operatorAdvice = `If it has expired or is lost, run "${commandName()} replace-root", which keeps the hosts and the policy.`;
   try {
     const keyPem = readFileSync(keyFile, 'utf8');
     const certificatePem = readFileSync(certificateFile, 'utf8');
@@ -110,7 +112,7 @@ export async function readRoot(folder: string, name: string | null): Promise<Roo
     };
   } catch (error) {
     throw new CommandError(
-      `The certificate authority in ${folder} cannot be used: ${(error as Error).message}. ${advice}`,
+      `The certificate authority in ${folder} cannot be used: ${(error as Error).message}. ${name === null ? operatorAdvice : advice}`,
     );
   }
 }

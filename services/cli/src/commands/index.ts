@@ -27,6 +27,7 @@ export { notify } from './notify.js';
 export { pageCommand } from './page.js';
 export { policy } from './policy.js';
 export { receiversCommand } from './receivers.js';
+export { replaceRoot } from './replace-root.js';
 export { revoke } from './revoke.js';
 export { rules } from './rules.js';
 export { seedsCommand } from './seeds.js';

@@ -1,4 +1,5 @@
 /** `starling init`: creates the operator's folder. */
+import { readRoot } from '../authority/authority.js';
 import { defineCommand } from '../command.js';
 import { refuseExampleTopic } from '../hosts/example-topic.js';
 import { networkSettingsError, newNetworkSettings, withLogs } from '../hosts/invitation.js';
@@ -73,7 +74,11 @@ export const init = defineCommand({
     if (error !== null) throw new UsageError(`Cannot create the network: ${error}.`);
     const receivers = notify === undefined ? savedReceivers(old ?? folder) : readNotifyFlag(notify);
     if (given === null) refuseExampleTopic(receivers, '--notify');
-    if (old !== null) folder.inherit(old);
+    if (old !== null) {
+      // The first step of this replacement needs invitations from the old root.
+      await readRoot(old.path, null);
+      folder.inherit(old);
+    }
     if (existing === null) await folder.create(network.cluster, network.seeds, network.settings);
     folder.saveNetwork({ ...network, operatorKeys: folder.network().operatorKeys });
     if (notify !== undefined || (old !== null && receivers !== '')) saveReceivers(folder, receivers);

@@ -5,8 +5,8 @@ import { openPortsIfInvited } from '../compose/closed-ports.js';
 import { composeFolder } from '../hosts/container.js';
 import { HostFolder } from '../hosts/host-folder.js';
 import { formatInvitation, isHostName, typedLabelsError } from '../hosts/invitation.js';
-import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
-import { type InvitationOrder, OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
+import { makeInvitation } from '../hosts/keyed-invitation.js';
+import { OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
 import { adoptPage, proposePageUrl } from '../hosts/page-entry.js';
 import { invitedSenders, readNotifyFlag, receiverNames, savedReceivers } from '../hosts/receivers.js';
 import { findStandInSeeds, hostOfDestination } from '../hosts/seeds.js';
@@ -16,14 +16,12 @@ import { commandName } from '../installation.js';
 import { jsonFlag, linePrinter, printResult } from '../terminal.js';
 import { CommandError, commandExitCodes, UsageError } from '../usage.js';
 
-type Order = Pick<InvitationOrder, 'name' | 'labels' | 'days' | 'notify' | 'readsLogs' | 'standInSeeds'>;
-
 export const invite = defineCommand({
   name: 'invite',
   group: 'Machines',
   summary: 'admit a host: over SSH, or with an invitation on standard output',
   details:
-    'With --ssh, the keys are made on the host and never leave it. An invitation contains them, so it is a lasting secret.',
+    'With --ssh, the keys are made on the host and never leave it. An invitation contains them, so it is a lasting secret. A new invitation renews the certificates of the node and of its gateway.',
   examples: ['invite web-1 --ssh root@web-1 --page', 'invite web-3 > web-3.invitation'],
   arguments: { name: { help: 'the name of the host', required: true } },
   flags: {
@@ -58,17 +56,19 @@ export const invite = defineCommand({
     const receivers = await chooseReceivers(folder, name, notify, sender);
     if (receivers) process.stderr.write(`${name} will send notifications to ${receiverNames(receivers).join(', ')}.\n`);
     const standInSeeds = await findStandInSeeds(folder, name);
+    const hasPage = page || folder.hasInvitedPage(name);
     const order = {
       name,
       labels,
       notify: receivers,
       readsLogs: logs,
       standInSeeds,
+      onlyRenewsPage: !page,
       days: Number(days ?? Number.POSITIVE_INFINITY),
     };
     const result = { name, receivers: receiverNames(receivers ?? '') };
     if (ssh === undefined) {
-      const invitation = await makeInvitation(folder, order, page);
+      const invitation = await makeInvitation(folder, order, hasPage);
       if (process.env['STARLING_IMAGE'] !== undefined && openPortsIfInvited(new HostFolder(composeFolder), folder))
         process.stderr.write('The node of this host restarts, and opens TCP and UDP port 9740 and TCP port 9741.\n');
       protectOutputFile();
@@ -78,7 +78,7 @@ export const invite = defineCommand({
       );
       return commandExitCodes.done;
     }
-    const [nodeKey = Buffer.alloc(0), pageKey = null] = await requestKeys(ssh, page);
+    const [nodeKey = Buffer.alloc(0), pageKey = null] = await requestKeys(ssh, hasPage);
     const wasSender = invitedSenders(folder, Date.now()).includes(name);
     const ownPageUrl = page ? await proposePageUrl(folder, ssh) : undefined;
     const route = { sshHost: hostOfDestination(ssh), sshDestination: ssh };
@@ -108,20 +108,6 @@ async function chooseReceivers(
   if (receivers === '')
     throw new CommandError(`${folder.path} has no receivers. Name them with --notify in place of --sender.`);
   return receivers;
-}
-
-async function makeInvitation(folder: OperatorFolder, order: Order, hasPage: boolean): Promise<string> {
-  const [nodeKey, pageKey] = [makeLeafKey(), makeLeafKey()];
-  const { node, page, ...rest } = await folder.invite({
-    ...order,
-    nodeKey: publicKeyInfoOf(nodeKey),
-    pageKey: hasPage ? publicKeyInfoOf(pageKey) : null,
-  });
-  return formatInvitation({
-    ...rest,
-    node: { ...node, key: nodeKey },
-    ...(page && { page: { ...page, key: pageKey } }),
-  });
 }
 
 /** The shell has created the file behind standard output with the umask, which usually lets all users read it. */

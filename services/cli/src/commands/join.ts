@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { text as readAll } from 'node:stream/consumers';
 import { listOf } from '@starling/contract';
 import { decodeText, readBoolean } from '@starling/runtime';
+import { ApiClient } from '../api-client.js';
 import { defineCommand } from '../command.js';
 import { isFileError } from '../files.js';
 import { applyHostChange, parseHostChange } from '../hosts/host-change.js';
@@ -10,6 +11,7 @@ import { HostFolder, systemDataFolder, systemMetricsFolder } from '../hosts/host
 import { type CheckedInvitation, checkInvitation, installInvitation, prepareKey } from '../hosts/install.js';
 import { type Invitation, typedLabelsError, maxInvitationBytes, parseInvitation } from '../hosts/invitation.js';
 import { pageUrlOf } from '../hosts/page-address.js';
+import { applyRootStep, operatorKeysOf, parseRootStep } from '../hosts/root-steps.js';
 import { installedWords } from '../hosts/ssh.js';
 import {
   allowLogs,
@@ -29,6 +31,9 @@ type Print = (line: string) => void;
 /** The result of `--dir`, which starts no node. */
 const installed = { state: 'installed', peers: [] } as const;
 
+const oldKeysNotice =
+  'This host keeps its old operator keys, so that the policy stays in force. To remove them, apply the policy from the new folder, and invite this host again.';
+
 export const joinCommand = defineCommand({
   name: 'join',
   group: 'Machines',
@@ -42,10 +47,25 @@ export const joinCommand = defineCommand({
     dir: { value: 'folder', help: 'only write the files, into this folder; needs neither root nor systemd' },
     'make-keys': { value: 'programs', help: 'only make the keys of node or node,gateway, as "invite --ssh" requests' },
     update: { help: 'only change the settings that "receivers", "page" or "sign-out" sends on standard input' },
+    'new-root': {
+      value: 'fingerprint',
+      help: 'trust the root of the invitation in place of the present roots; "replace-root" prints its fingerprint',
+    },
+    'root-step': { help: 'only take the step that "replace-root" sends on standard input' },
     ...jsonFlag,
   },
-  async run({ file, labels, dir, 'make-keys': programs, update, json }): Promise<number> {
+  async run({
+    file,
+    labels,
+    dir,
+    'make-keys': programs,
+    update,
+    'new-root': newRoot,
+    'root-step': isRootStep,
+    json,
+  }): Promise<number> {
     const host = new HostFolder(dir);
+    if (isRootStep) return takeRootStep(host, dir === undefined);
     if (update) return updateSettings(host, dir === undefined, json);
     if (programs !== undefined && json) throw new UsageError('Choose either --json or --make-keys.');
     if (programs !== undefined) return printNewKeys(host, programs, dir === undefined);
@@ -54,8 +74,9 @@ export const joinCommand = defineCommand({
     if (error !== null) throw new UsageError(`--labels: ${error}.`);
     const given = await readInvitation(file);
     if (dir === undefined) requireSystemd('join');
-    const invitation = checkInvitation(host, { ...given, labels: labels ?? given.labels }, Date.now());
+    const invitation = checkInvitation(host, { ...given, labels: labels ?? given.labels }, Date.now(), newRoot);
     const print = linePrinter(json);
+    if (!invitation.operatorKeys.every((key) => given.operatorKeys.includes(key))) print(oldKeysNotice);
     if (dir !== undefined) joinFolder(host, invitation, dir, print);
     const { state, peers } = dir === undefined ? await joinSystem(host, invitation, print) : installed;
     const tokenFile = host.has('gateway') ? host.tokenFile : null;
@@ -113,6 +134,19 @@ async function updateSettings(host: HostFolder, isSystem: boolean, isJson: boole
   if (isSystem && changed.includes('node')) await waitForStart(host, () => checkUnit('node'), linePrinter(true));
   const advice = isSystem || changed.length === 0 ? '' : `Restart the ${listOf(changed)}.\n`;
   printResult(isJson, { name: change.name, changed }, advice);
+  return commandExitCodes.done;
+}
+
+async function takeRootStep(host: HostFolder, isSystem: boolean): Promise<number> {
+  const step = parseRootStep(await readAll(process.stdin));
+  if (isSystem) requireSystemd('join');
+  const keysBefore = operatorKeysOf(host).join();
+  const report = await applyRootStep(host, step, new ApiClient(host.path));
+  if (isSystem && report.operatorKeys.join() !== keysBefore) {
+    startUnit('node', true);
+    await waitForStart(host, () => checkUnit('node'), linePrinter(true));
+  }
+  process.stdout.write(`report ${JSON.stringify(report)}\n`);
   return commandExitCodes.done;
 }
 

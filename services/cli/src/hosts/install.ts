@@ -18,6 +18,7 @@ import { type HostFolder, type HostProgram, readIfPresent } from './host-folder.
 import type { Invitation, InvitedLeaf } from './invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from './keys.js';
 import { gatewaySettingsFor, pageUrlOf, pageUrlVariable } from './page-address.js';
+import { isFingerprintOf, operatorKeysOf, overlapFileOf } from './root-steps.js';
 import { updateSettingsFile, type Variables } from './settings-file.js';
 import { makeToken } from './token.js';
 
@@ -25,6 +26,9 @@ import { makeToken } from './token.js';
 export interface CheckedInvitation extends Invitation {
   readonly node: Required<InvitedLeaf>;
   readonly page?: Required<InvitedLeaf>;
+  readonly renewedPage?: Required<InvitedLeaf>;
+  /** True if the owner has accepted the invitation's root in place of the host's roots. */
+  readonly replacesRoot?: boolean;
 }
 
 export interface InstallOptions {
@@ -50,24 +54,31 @@ export function prepareKey(host: HostFolder, program: HostProgram): string {
   return publicKeyInfoOf(key).toString('base64');
 }
 
-/** Changes nothing. @throws CommandError */
-export function checkInvitation(host: HostFolder, invitation: Invitation, nowMs: number): CheckedInvitation {
-  const { name, cluster, roots, node, page, ...rest } = invitation;
+/**
+ * Changes nothing. `newRoot` is the fingerprint of a root that the owner accepts in place of the host's roots.
+ * @throws CommandError
+ */
+export function checkInvitation(
+  host: HostFolder,
+  invitation: Invitation,
+  nowMs: number,
+  newRoot?: string,
+): CheckedInvitation {
+  const { name, cluster, roots, node, page, renewedPage, ...rest } = invitation;
+  const replacesRoot = checkRoot(host, roots, newRoot);
   const leave = `run "${commandName()} leave" first`;
-  const trusted = parseCertificates(host.roots()) ?? [];
-  const [root] = parseCertificates(roots) ?? [];
-  if (trusted.length > 0 && !trusted.some(({ fingerprint256 }) => fingerprint256 === root?.fingerprint256))
-    throw new CommandError(`The invitation is for another network than the one in ${host.path}: to move, ${leave}.`);
   const ownCluster =
     host.variables('node')['STARLING_CLUSTER'] || (ownChain(host).length > 0 ? defaultCluster : cluster);
   if (ownCluster !== cluster)
     throw new CommandError(
-      `The invitation is for the network ${cluster}, but this host is in ${ownCluster}: invite it from a folder of that network, or to move, ${leave}.`,
+      `The invitation is for the network ${cluster}, but this host is in ${ownCluster}: invite it from a folder of that network${replacesRoot ? '' : `, or to move, ${leave}`}.`,
     );
-  checkOperatorKeys(host, invitation);
+  if (!replacesRoot) checkOperatorKeys(host, invitation);
   const { STARLING_NAME: ownName = name } = host.variables('node');
   if (ownName !== name)
-    throw new CommandError(`The invitation is for ${name}, but this host is ${ownName}: to rename it, ${leave}.`);
+    throw new CommandError(
+      `The invitation is for ${name}, but this host is ${ownName}: ${replacesRoot ? 'use the invitation of this host' : `to rename it, ${leave}`}.`,
+    );
   const check = (program: HostProgram, leaf: InvitedLeaf): Required<InvitedLeaf> => {
     const { certificate, key = findOwnKey(host, program, certificate) } = leaf;
     try {
@@ -79,17 +90,51 @@ export function checkInvitation(host: HostFolder, invitation: Invitation, nowMs:
       throw error instanceof CertificateError ? new CommandError(`The invitation is invalid: ${error.message}`) : error;
     }
   };
-  return { ...rest, name, cluster, roots, node: check('node', node), ...(page && { page: check('gateway', page) }) };
+  return {
+    ...rest,
+    name,
+    cluster,
+    roots,
+    replacesRoot,
+    // The policy stays in force only while the host has the key that signed it.
+    ...(replacesRoot && { operatorKeys: [...new Set([...rest.operatorKeys, ...operatorKeysOf(host)])] }),
+    node: check('node', node),
+    ...(page && { page: check('gateway', page) }),
+    ...(renewedPage && host.has('gateway') && { renewedPage: check('gateway', renewedPage) }),
+  };
+}
+
+/** Returns true if the owner has accepted the invitation's root as the new root of the host. @throws CommandError */
+function checkRoot(host: HostFolder, roots: string, newRoot: string | undefined): boolean {
+  const [root] = parseCertificates(roots) ?? [];
+  if (newRoot !== undefined) {
+    if (root !== undefined && isFingerprintOf(newRoot, root)) return true;
+    throw new CommandError(
+      'The root of the invitation does not have the fingerprint in --new-root. Nothing was changed.',
+    );
+  }
+  const trusted = parseCertificates(host.roots()) ?? [];
+  if (trusted.length === 0 || trusted.some(({ fingerprint256 }) => fingerprint256 === root?.fingerprint256))
+    return false;
+  throw new CommandError(
+    `The invitation is for another network than the one in ${host.path}, or the root was replaced. If you have replaced the root, add --new-root with the fingerprint that "${commandName()} replace-root" has printed. Nothing was changed.`,
+  );
 }
 
 /** Never touches the data folder, which has the identity. Returns whether a file has changed. */
 export function installInvitation(host: HostFolder, invitation: CheckedInvitation, options: InstallOptions): boolean {
-  const { cluster, roots, node, page } = invitation;
+  const { cluster, roots, node, page, renewedPage } = invitation;
   const changes: boolean[] = [];
   const secretMode = options.group === null ? 0o600 : 0o640;
   const write = (path: string, text: string, access: 'public' | 'secret'): void => {
     makeFolder(dirname(path), 0o755);
     changes.push(writeFileAtomically(path, text, access === 'public' ? 0o644 : secretMode, options.group));
+  };
+  const writeLeaf = (program: HostProgram, leaf: Required<InvitedLeaf>): void => {
+    const folder = host.settings(program)['STARLING_CERTIFICATE_DIR'] ?? '';
+    write(join(folder, 'tls.key'), leaf.key, 'secret');
+    write(join(folder, 'tls.crt'), leaf.certificate, 'public');
+    rmSync(host.nextKeyFile(program), { force: true });
   };
   const writeProgram = (
     program: HostProgram,
@@ -98,10 +143,7 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
     own: Variables,
     finish: (text: string) => string = (text): string => text,
   ): void => {
-    const folder = host.settings(program)['STARLING_CERTIFICATE_DIR'] ?? '';
-    write(join(folder, 'tls.key'), leaf.key, 'secret');
-    write(join(folder, 'tls.crt'), leaf.certificate, 'public');
-    rmSync(host.nextKeyFile(program), { force: true });
+    writeLeaf(program, leaf);
     const present = host.variables(program);
     const missing = Object.fromEntries(Object.entries(defaults).filter(([variable]) => !(variable in present)));
     const file = host.settingsFile(program);
@@ -113,6 +155,8 @@ export function installInvitation(host: HostFolder, invitation: CheckedInvitatio
   // Read first, so that a damaged file is reported before anything has changed.
   host.variables('gateway');
   write(join(host.settings('node')['STARLING_TRUST_DIR'] ?? '', rootsFile), roots, 'public');
+  if (invitation.replacesRoot === true) rmSync(overlapFileOf(host), { force: true });
+  if (renewedPage !== undefined) writeLeaf('gateway', renewedPage);
   const addresses = ownAddresses();
   const pageUrl = pageUrlOf(invitation);
   writeProgram(
@@ -195,8 +239,8 @@ function ownChain(host: HostFolder): X509Certificate[] {
 
 /** Revocations count only while their operator key is set, so the keys of an authority must stay as long as its root. */
 function checkOperatorKeys(host: HostFolder, { operatorKeys, roots }: Invitation): void {
-  const { STARLING_OPERATOR_KEYS: ownKeys = '', STARLING_TRUST_DIR: trustDir = '' } = host.settings('node');
-  if ((ownKeys.toLowerCase().match(/\w+/g) ?? []).every((key) => operatorKeys.includes(key))) return;
+  const { STARLING_TRUST_DIR: trustDir = '' } = host.settings('node');
+  if (operatorKeysOf(host).every((key) => operatorKeys.includes(key))) return;
   const parse = (pem: string): X509Certificate[] => parseCertificates(pem) ?? [];
   const isIn = (list: readonly X509Certificate[], { raw }: X509Certificate): boolean =>
     list.some((one) => one.raw.equals(raw));

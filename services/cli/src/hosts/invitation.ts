@@ -45,6 +45,8 @@ export interface Invitation extends NetworkSettings {
   readonly roots: string;
   readonly node: InvitedLeaf;
   readonly page?: InvitedLeaf;
+  /** In place of `page`: a certificate that only a host with a gateway installs. Releases before 0.7.0 ignore it. */
+  readonly renewedPage?: InvitedLeaf;
   /** Present if `defaultPageUrl` leads to this host. */
   readonly servesDefaultPage?: true;
 }
@@ -152,7 +154,7 @@ function parseFields(body: Buffer): (Partial<Invitation> & { readonly version?: 
 }
 
 function isInvitation(fields: Partial<Invitation>): fields is Invitation {
-  const { name, labels, notify = '', roots, node, page } = fields;
+  const { name, labels, notify = '', roots, node, page, renewedPage } = fields;
   const isLeaf = (leaf?: InvitedLeaf): boolean => isTextList([leaf?.certificate, leaf?.key ?? '']);
   return (
     networkSettingsError(fields) === null &&
@@ -161,7 +163,7 @@ function isInvitation(fields: Partial<Invitation>): fields is Invitation {
     isHostName(name ?? '') &&
     labelsError(labels ?? '') === null &&
     isLeaf(node) &&
-    (page === undefined || isLeaf(page))
+    [page, renewedPage].every((leaf) => leaf === undefined || isLeaf(leaf))
   );
 }
 

@@ -57,10 +57,12 @@ export interface InvitationOrder {
   /** SubjectPublicKeyInfo, DER. */
   readonly nodeKey: Uint8Array;
   readonly pageKey: Uint8Array | null;
+  /** True if the gateway's certificate only renews a gateway that the host has, and never sets one up. */
+  readonly onlyRenewsPage?: boolean;
 }
 
 /** The root that this authority replaces, in `trust`, and the operator keys that invitations carry while it is there. */
-const oldRootFile = 'old.crt';
+export const oldRootFile = 'old.crt';
 const oldKeysFile = 'old-operator-keys.json';
 
 export class OperatorFolder {
@@ -80,18 +82,23 @@ export class OperatorFolder {
 
   /** Creates the keys that are missing, and never replaces one. network.json comes last, so a failed call can be repeated. */
   async create(cluster: string, seeds: readonly string[], settings?: NetworkSettings['settings']): Promise<void> {
-    makeFolder(this.file('trust'), 0o700);
-    // Two roots in one network must differ in their names.
-    const { certificate } = ['ca.key', 'ca.crt'].some((name) => existsSync(this.file(name)))
-      ? await readRoot(this.path, null)
-      : await makeRoot(this.path, `starling authority ${randomBytes(4).toString('hex')}`);
-    writeFileAtomically(this.file('trust', 'ca.crt'), `${certificate.toString('pem')}\n`, 0o644);
+    await this.createRoot();
     const operatorKeys = ['operator.key', 'spare-operator.key'].map((name) => {
       if (!existsSync(this.file(name)))
         writeFileAtomically(this.file(name), pemOfKey(generateKeyPairSync('ed25519').privateKey), 0o600);
       return this.signer(name).id;
     });
     this.saveNetwork({ cluster, seeds, operatorKeys, settings });
+  }
+
+  /** Creates the root unless the folder has one, and makes invited hosts trust it. */
+  async createRoot(): Promise<void> {
+    makeFolder(this.file('trust'), 0o700);
+    // Two roots in one network must differ in their names.
+    const { certificate } = ['ca.key', 'ca.crt'].some((name) => existsSync(this.file(name)))
+      ? await readRoot(this.path, null)
+      : await makeRoot(this.path, `starling authority ${randomBytes(4).toString('hex')}`);
+    writeFileAtomically(this.file('trust', 'ca.crt'), `${certificate.toString('pem')}\n`, 0o644);
   }
 
   /** Takes over the roots of `old` and its public operator keys. Call it before `create`. @throws CommandError */
@@ -209,7 +216,7 @@ export class OperatorFolder {
       ...(notify !== undefined && { notify }),
       roots: [...roots].join(''),
       node: { certificate: node.x509.toString() },
-      ...(page && { page: { certificate: page.x509.toString() } }),
+      ...(page && { [order.onlyRenewsPage === true ? 'renewedPage' : 'page']: { certificate: page.x509.toString() } }),
     };
   }
 
@@ -234,6 +241,11 @@ export class OperatorFolder {
       newest.set(invitation.name, { ...kept, pageKey: invitation.pageKey ?? pageKey });
     }
     return [...newest.values()].filter(({ key, expiresAt }) => !revokedKeys.has(key) && Date.parse(expiresAt) > nowMs);
+  }
+
+  /** Returns true if an invitation of this host has had a gateway, even an expired one, unless it is revoked. */
+  hasInvitedPage(name: string): boolean {
+    return this.admittedHosts(0).some((host) => host.name === name && host.pageKey !== null);
   }
 
   /** Oldest first. */

@@ -10,8 +10,8 @@ import { HostFolder } from './host-folder.js';
 const exitCodes = { noSudo: 125, notFound: 127, sshFailed: 255 } as const;
 /** `join` prints this after the name of the host, once the host has all its files. */
 export const installedWords = 'has its files, and starts its node.';
-/** Size limit of the output that is kept to explain a failure. */
-const maxKeptCharacters = 65_536;
+/** Size limit of the output that is kept: the explanation of a failure, or a report with the policy. */
+const maxKeptCharacters = 262_144;
 
 /**
  * The shell of the host expands this script. It is a constant: all that users type travels on standard input. The script finds
@@ -75,6 +75,17 @@ export async function updateRemotely(destination: string, change: string): Promi
   if (result.stderr.includes('--update'))
     throw new CommandError(`${destination} runs release 0.4.0 or earlier. Upgrade it, or invite it again.`);
   throw failure(destination, result, 'has not taken the change');
+}
+
+/** Hands a step of `replace-root` to the host, and returns the JSON of the host's report. @throws CommandError */
+export async function sendRootStep(destination: string, step: string): Promise<string> {
+  const result = await ssh(destination, joinCommand('--root-step'), step);
+  // Login scripts may print other lines.
+  const report = /^report (.+)$/m.exec(result.stdout)?.[1];
+  if (result.status === commandExitCodes.done && report !== undefined) return report;
+  if (result.stderr.includes('--root-step'))
+    throw new CommandError(`${destination} runs release 0.6.0 or earlier. Upgrade it first.`);
+  throw failure(destination, result, 'has not taken the step');
 }
 
 /** Returns the host name that the user's ssh configuration gives a destination, since a phone knows no alias of ssh. */

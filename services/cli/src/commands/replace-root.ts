@@ -1,0 +1,145 @@
+/** `starling replace-root`: replaces a root that ends, has ended or is lost. hosts/root-replacement.ts has the method. */
+import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { listOf, printable } from '@starling/contract';
+import { defineCommand } from '../command.js';
+import { confirm } from '../confirm.js';
+import { sshUserFlag } from '../hosts/host-change.js';
+import { isHostName, networkSettingsError } from '../hosts/invitation.js';
+import { oldRootFile, OperatorFolder, operatorFlags } from '../hosts/operator-folder.js';
+import {
+  type HostAccess,
+  type KnownHost,
+  knownHostsOf,
+  renewRoot,
+  replaceOnHosts,
+  type ReplacementResult,
+  rootOf,
+} from '../hosts/root-replacement.js';
+import { shortFingerprintOf } from '../hosts/root-steps.js';
+import { readSeedsFlag } from '../hosts/seeds.js';
+import { joinRemotely, requestKeys, sendRootStep } from '../hosts/ssh.js';
+import { commandName } from '../installation.js';
+import { jsonFlag, linePrinter, printResult } from '../terminal.js';
+import { CommandError, commandExitCodes, UsageError } from '../usage.js';
+
+/** An idle node reads its trust directory every 30 s. */
+const trustDelayMs = 35_000;
+
+export const replaceRoot = defineCommand({
+  name: 'replace-root',
+  group: 'Configuration',
+  summary: 'replace a root that ends, has ended or is lost, on all hosts',
+  details:
+    'The hosts keep their identities, their history and the policy. A host that ssh does not reach gets an invitation file, and the exit code is then 3. At a terminal, the command asks first.',
+  examples: [
+    'replace-root',
+    'replace-root --hosts web-1,web-2,db-1=admin@10.0.0.7 --ssh-user root --seeds web-1,web-2',
+  ],
+  flags: {
+    hosts: {
+      value: 'names',
+      list: true,
+      help: 'hosts that the folder does not know, as NAME or NAME=SSH-DESTINATION; all hosts if the folder is lost',
+    },
+    seeds: { value: 'addresses', list: true, help: 'only if the folder is lost: the seeds of the network' },
+    cluster: { value: 'name', help: 'only if the folder is lost: the name of the network; by default starling' },
+    ...sshUserFlag,
+    ...operatorFlags,
+    ...jsonFlag,
+  },
+  async run({ hosts: typedHosts, seeds, cluster, 'ssh-user': sshUser, dir, json }): Promise<number> {
+    const folder = new OperatorFolder(dir);
+    const makeRoot = folder.exists
+      ? planRenewal(folder, seeds ?? cluster)
+      : planNewFolder(folder, typedHosts, seeds, cluster);
+    const hosts = withTypedHosts(knownHostsOf(folder, Date.now()), typedHosts ?? '').map((host) => ({
+      ...host,
+      destination: host.destination ?? (sshUser === undefined ? undefined : `${sshUser}@${host.name}`),
+    }));
+    const names = hosts.length === 0 ? 'no host' : listOf(hosts.map(({ name }) => name));
+    await confirm(`Replace the root in ${folder.path} and on ${names}?`, process.stdin, process.stderr);
+    await makeRoot();
+    const fingerprint = shortFingerprintOf(rootOf(folder));
+    linePrinter(json)(`${folder.path} has a new root, with the fingerprint ${fingerprint}. Back the folder up.`);
+    const result = await replaceOnHosts(folder, hosts, sshAccess(json));
+    printResult(json, { folder: folder.path, fingerprint, ...result }, describeResult(result, folder, fingerprint));
+    return result.invited.length + result.problems.length === 0 ? commandExitCodes.done : commandExitCodes.unhealthy;
+  },
+});
+
+/** Changes nothing, and returns the function that makes the root. @throws CommandError */
+function planRenewal(folder: OperatorFolder, flagOfLostFolder: string | undefined): () => Promise<void> {
+  folder.network();
+  if (flagOfLostFolder !== undefined)
+    throw new UsageError(`--seeds and --cluster are for a lost folder, but ${folder.path} exists.`);
+  const oldRoot = folder.file('trust', oldRootFile);
+  if (existsSync(oldRoot))
+    throw new CommandError(`${oldRoot} exists: finish the last replacement, or delete that file.`);
+  return () => renewRoot(folder, Date.now());
+}
+
+/** Changes nothing, and returns the function that makes the folder with its root. @throws UsageError */
+function planNewFolder(
+  folder: OperatorFolder,
+  hosts: string | undefined,
+  typedSeeds: string | undefined,
+  cluster: string = 'starling',
+): () => Promise<void> {
+  if (hosts === undefined || typedSeeds === undefined)
+    throw new UsageError(
+      `${folder.path} is not an operator's folder. Name the folder with --dir. If it is lost, name the hosts with --hosts and the seeds with --seeds.`,
+    );
+  const seeds = readSeedsFlag(typedSeeds);
+  const error = networkSettingsError({ cluster, seeds, operatorKeys: [] });
+  if (error !== null) throw new UsageError(`Cannot create the folder: ${error}.`);
+  return () => folder.create(cluster, seeds);
+}
+
+/** @throws UsageError */
+function withTypedHosts(known: readonly KnownHost[], typed: string): KnownHost[] {
+  const hosts = new Map(known.map((host) => [host.name, host]));
+  for (const item of typed.split(/[\s,]+/).filter((text) => text !== '')) {
+    const [name = '', destination, ...rest] = item.split('=');
+    if (!isHostName(name) || destination === '' || rest.length > 0)
+      throw new UsageError(`--hosts takes NAME or NAME=SSH-DESTINATION, not "${printable(item)}".`);
+    const unknown = { name, destination, hasPage: undefined, isSender: false, days: Number.POSITIVE_INFINITY };
+    const host = hosts.get(name) ?? unknown;
+    hosts.set(name, { ...host, destination: destination ?? host.destination });
+  }
+  return [...hosts.values()];
+}
+
+function sshAccess(isJson: boolean): HostAccess {
+  return {
+    sendStep: sendRootStep,
+    requestKeys,
+    join: (destination, invitation) => joinRemotely(destination, invitation, isJson ? process.stderr : process.stdout),
+    waitForTrust: async () => {
+      linePrinter(isJson)(`Waiting ${trustDelayMs / 1_000} s until all nodes trust the new root.`);
+      await sleep(trustDelayMs);
+    },
+  };
+}
+
+function describeResult(result: ReplacementResult, folder: OperatorFolder, fingerprint: string): string {
+  const { replaced, invited, problems, isPolicyCarried } = result;
+  const lines = replaced.length === 0 ? [] : [`Under the new root: ${listOf(replaced)}.`];
+  if (isPolicyCarried)
+    lines.push(
+      `The new operator key has signed the policy of the hosts. Read it in ${folder.file('carried-policy.yaml')}.`,
+    );
+  if (problems.length > 0)
+    lines.push(
+      'Not finished. You can repeat the command, which then makes another root:',
+      ...problems.map(({ name, reason }) => `  ${name}: ${reason}`),
+    );
+  if (invited.length > 0)
+    lines.push(
+      'These hosts still have the old root, and no host with the new root hears them. Their invitations are lasting secrets:',
+      ...invited.map(({ name, file }) => `  ${name}: ${file}`),
+      'Move each file to its host, run this command there, and delete the file:',
+      `  sudo ${commandName()} join FILE --new-root ${fingerprint}`,
+    );
+  return lines.map((line) => `${line}\n`).join('');
+}

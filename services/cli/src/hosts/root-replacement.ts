@@ -1,0 +1,194 @@
+/**
+ * Replaces the root of a network in the operator's folder and on its hosts. The operator keys stay if the folder has them,
+ * so the policy and the revocations stay too. The hosts that ssh reaches change in three rounds, and never lose each other:
+ *
+ * 1. Each host trusts the new root beside the old one.
+ * 2. Each host gets certificates under the new root.
+ * 3. Each host drops the old root. After the loss of a folder, it also gets the policy under the new operator key, and
+ *    then drops the old operator keys.
+ *
+ * Every other host gets an invitation file, which `join --new-root` installs.
+ */
+import { X509Certificate } from 'node:crypto';
+import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { policyKind, readPolicy } from '@starling/features/policy';
+import { isNodeId } from '@starling/gossip/format';
+import { parseCertificates } from '@starling/runtime/certificates';
+import { makeFolder, writeFileAtomically } from '../files.js';
+import { signPolicy } from '../policy/applying.js';
+import { verifiedEntries } from '../signed-entries.js';
+import { CommandError } from '../usage.js';
+import { readIfPresent } from './host-folder.js';
+import { formatInvitation } from './invitation.js';
+import { makeInvitation } from './keyed-invitation.js';
+import type { InvitationOrder, OperatorFolder } from './operator-folder.js';
+import type { HostReport, RootStep } from './root-steps.js';
+import { hostOfDestination } from './seeds.js';
+
+export interface KnownHost {
+  readonly name: string;
+  readonly destination: string | undefined;
+  /** Undefined if the folder has no invitation of the host, so that only the host knows. */
+  readonly hasPage: boolean | undefined;
+  readonly isSender: boolean;
+  /** The remaining life of the host's certificates; infinite if they end with the root. */
+  readonly days: number;
+}
+
+/** How the hosts are reached. Each function rejects with a CommandError. */
+export interface HostAccess {
+  readonly sendStep: (destination: string, step: string) => Promise<string>;
+  readonly requestKeys: (destination: string, hasPage: boolean) => Promise<Buffer[]>;
+  readonly join: (destination: string, invitation: string) => Promise<unknown>;
+  /** Resolves when all running nodes have read their trust directories again. */
+  readonly waitForTrust: () => Promise<void>;
+}
+
+export interface ReplacementResult {
+  /** The hosts that have certificates under the new root. */
+  readonly replaced: string[];
+  /** The hosts that wait for their owner, with the files of their invitations. */
+  readonly invited: { readonly name: string; readonly file: string }[];
+  readonly problems: { readonly name: string; readonly reason: string }[];
+  /** True if the policy was signed again, with the operator key of this folder. */
+  isPolicyCarried: boolean;
+}
+
+type ReachedHost = KnownHost & { readonly destination: string; readonly report: HostReport };
+
+const dayMs = 86_400_000;
+const archiveFolder = 'replaced';
+
+/** Returns the admitted hosts of the folder. A host whose own `--days` have run out is not admitted again. */
+export function knownHostsOf(folder: OperatorFolder, nowMs: number): KnownHost[] {
+  const archived = existsSync(folder.file(archiveFolder)) ? readdirSync(folder.file(archiveFolder)) : [];
+  const files = [['ca.crt'], ['trust', 'ca.crt'], ...archived.map((name) => [archiveFolder, name, 'ca.crt'])];
+  const roots = files.flatMap((names) => parseCertificates(readIfPresent(folder.file(...names))) ?? []);
+  const rootEndsMs = new Set(roots.map(({ validTo }) => Date.parse(validTo)));
+  return folder.admittedHosts(0).flatMap(({ name, sshDestination, pageKey, isSender, expiresAt }) => {
+    const endMs = Date.parse(expiresAt);
+    const days = rootEndsMs.has(endMs) ? Number.POSITIVE_INFINITY : (endMs - nowMs) / dayMs;
+    const host = { name, destination: sshDestination, hasPage: pageKey !== null, isSender: isSender === true, days };
+    return days > 0 ? host : [];
+  });
+}
+
+/** Moves the files of the present root into an archive, and makes a new root. The operator keys stay. */
+export async function renewRoot(folder: OperatorFolder, nowMs: number): Promise<void> {
+  const archive = [archiveFolder, new Date(nowMs).toISOString().replaceAll(':', '')];
+  makeFolder(folder.file(...archive), 0o700);
+  // The copy in `trust` keeps the end of a root whose files are lost.
+  for (const names of [['trust', 'ca.crt'], ['ca.crt'], ['ca.key']])
+    if (existsSync(folder.file(...names)))
+      renameSync(folder.file(...names), folder.file(...archive, names.at(-1) ?? ''));
+  await folder.createRoot();
+}
+
+export function rootOf(folder: OperatorFolder): X509Certificate {
+  return new X509Certificate(readIfPresent(folder.file('ca.crt')));
+}
+
+/** Brings the present root of the folder to the hosts. */
+export async function replaceOnHosts(
+  folder: OperatorFolder,
+  hosts: readonly KnownHost[],
+  access: HostAccess,
+): Promise<ReplacementResult> {
+  const { cluster, operatorKeys } = folder.network();
+  const result: ReplacementResult = { replaced: [], invited: [], problems: [], isPolicyCarried: false };
+  const attempt = <Value>(name: string, work: Promise<Value>): Promise<Value | null> =>
+    work.catch((error: unknown) => {
+      if (!(error instanceof CommandError)) throw error;
+      result.problems.push({ name, reason: error.message });
+      return null;
+    });
+  const send = (destination: string, step: RootStep): Promise<HostReport | null> =>
+    attempt(step.name, access.sendStep(destination, JSON.stringify(step)).then(parseReport));
+
+  // The invitations of an earlier replacement are of a root that no longer counts.
+  rmSync(folder.file('pending'), { recursive: true, force: true });
+  const root = rootOf(folder).toString();
+  const reached: ReachedHost[] = [];
+  for (const host of hosts) {
+    const { name, destination } = host;
+    const report = destination === undefined ? null : await send(destination, { step: 'trust', name, cluster, root });
+    if (destination !== undefined && report !== null) reached.push({ ...host, destination, report });
+    else result.invited.push({ name, file: await writeInvitation(folder, host) });
+  }
+  if (reached.length > 1) await access.waitForTrust();
+  for (const host of reached)
+    if ((await attempt(host.name, inviteAgain(folder, host, access))) !== null) result.replaced.push(host.name);
+  // A host that still has its old certificate keeps its peers as long as they trust the old root.
+  if (result.replaced.length < reached.length) return result;
+
+  const policyEntry = reached.length === hosts.length ? await signPolicyOfHosts(folder, reached) : null;
+  result.isPolicyCarried = policyEntry !== null;
+  for (const { name, destination } of reached) {
+    const report = await send(destination, { step: 'finish', name, cluster, operatorKeys, policyEntry });
+    if (report?.operatorKeys.some((key) => !operatorKeys.includes(key)) === true)
+      result.problems.push({
+        name,
+        reason:
+          'It keeps its old operator keys, because its policy may need them. Apply the policy, and invite the host again.',
+      });
+  }
+  return result;
+}
+
+function orderOf({ name, days }: KnownHost): Omit<InvitationOrder, 'nodeKey' | 'pageKey'> {
+  // The host keeps its labels and its receivers.
+  return { name, days, labels: '', onlyRenewsPage: true };
+}
+
+async function writeInvitation(folder: OperatorFolder, host: KnownHost): Promise<string> {
+  const order = { ...orderOf(host), sshDestination: host.destination };
+  const invitation = await makeInvitation(folder, order, host.hasPage === true);
+  folder.setSender(host.name, host.isSender);
+  const file = folder.file('pending', `${host.name}.invitation`);
+  makeFolder(folder.file('pending'), 0o700);
+  writeFileAtomically(file, invitation, 0o600);
+  return file;
+}
+
+async function inviteAgain(folder: OperatorFolder, host: ReachedHost, access: HostAccess): Promise<void> {
+  const { name, destination, report, isSender } = host;
+  const [nodeKey = Buffer.alloc(0), pageKey = null] = await access.requestKeys(
+    destination,
+    host.hasPage ?? report.hasPage,
+  );
+  const route = { sshHost: hostOfDestination(destination), sshDestination: destination };
+  const invitation = await folder.invite({ ...orderOf(host), ...route, nodeKey, pageKey });
+  folder.setSender(name, isSender);
+  // The host keeps its own operator keys until the last round. No other host gets them.
+  const operatorKeys = [...new Set([...invitation.operatorKeys, ...report.operatorKeys])];
+  await access.join(destination, formatInvitation({ ...invitation, operatorKeys }));
+}
+
+/**
+ * Signs the policy of the hosts, unless a key of this folder has signed it already. Without the old public keys, nothing
+ * proves the text, so all hosts must have the same one: a single host then cannot have a text of its own signed.
+ */
+async function signPolicyOfHosts(folder: OperatorFolder, hosts: readonly ReachedHost[]): Promise<string | null> {
+  const policy = hosts[0]?.report.policy ?? null;
+  if (policy === null || hosts.some(({ report }) => report.policy?.text !== policy.text)) return null;
+  const network = folder.network();
+  if (hosts.some(({ report }) => verifiedEntries(policyKind, report.policy?.entry ?? '', network).length > 0))
+    return null;
+  const read = await readPolicy(policy.text);
+  if (!read.ok) return null;
+  writeFileAtomically(folder.file('carried-policy.yaml'), policy.text, 0o600);
+  return signPolicy(read.value, null, folder, Date.now());
+}
+
+/** @throws CommandError */
+function parseReport(text: string): HostReport {
+  try {
+    const report = JSON.parse(text) as HostReport;
+    const { operatorKeys, policy } = report;
+    const isPolicy = policy === null || (typeof policy.text === 'string' && typeof policy.entry === 'string');
+    if (isPolicy && operatorKeys.every(isNodeId)) return report;
+  } catch {
+    // The error below covers a text that is no JSON object too.
+  }
+  throw new CommandError('Its answer cannot be read. Run the same release on all machines.');
+}

@@ -1,0 +1,105 @@
+/**
+ * What a host does for `starling replace-root` before and after its new invitation. The steps travel through the owner's
+ * ssh to `starling join --root-step`, which needs root. Nothing in the gossip or in the API can change a host's roots.
+ */
+import type { X509Certificate } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { PolicyResponse } from '@starling/contract';
+import { policyKind } from '@starling/features/policy';
+import { isNodeId } from '@starling/gossip/format';
+import { parseCertificates } from '@starling/runtime/certificates';
+import type { ApiClient } from '../api-client.js';
+import { editTextFile } from '../edited-file.js';
+import { writeFileAtomically } from '../files.js';
+import { CommandError } from '../usage.js';
+import { type HostFolder, readIfPresent } from './host-folder.js';
+import { updateSettingsFile } from './settings-file.js';
+
+export type RootStep = { readonly name: string; readonly cluster: string } &
+  /** The host trusts the new root (PEM) beside its present roots. */
+  (
+    | { readonly step: 'trust'; readonly root: string }
+    /** The host takes the newly signed policy, and keeps only the roots of its invitation and these operator keys. */
+    | { readonly step: 'finish'; readonly operatorKeys: readonly string[]; readonly policyEntry: string | null }
+  );
+
+/** The state of a host after a step. */
+export interface HostReport {
+  readonly operatorKeys: readonly string[];
+  readonly hasPage: boolean;
+  /** The signed policy in force; null if there is none, or if the node does not answer. */
+  readonly policy: { readonly text: string; readonly entry: string } | null;
+}
+
+const minFingerprintDigits = 32;
+
+/** Returns the beginning of the SHA-256 of a root, which the owner types on a host that ssh does not reach. */
+export function shortFingerprintOf(root: X509Certificate): string {
+  return digitsOf(root.fingerprint256).slice(0, minFingerprintDigits);
+}
+
+export function isFingerprintOf(typed: string, root: X509Certificate): boolean {
+  const digits = digitsOf(typed);
+  return digits.length >= minFingerprintDigits && digitsOf(root.fingerprint256).startsWith(digits);
+}
+
+function digitsOf(fingerprint: string): string {
+  return fingerprint.replaceAll(':', '').trim().toLowerCase();
+}
+
+/** Returns the file that has the old roots and the new root while the root is being replaced. */
+export function overlapFileOf(host: HostFolder): string {
+  return join(host.settings('node')['STARLING_TRUST_DIR'] ?? '', 'replacement.crt');
+}
+
+export function operatorKeysOf(host: HostFolder): string[] {
+  return host.variables('node')['STARLING_OPERATOR_KEYS']?.toLowerCase().match(/\w+/g) ?? [];
+}
+
+/** @throws CommandError */
+export function parseRootStep(text: string): RootStep {
+  try {
+    const step = JSON.parse(text) as RootStep;
+    if (step.step === 'trust' && parseCertificates(step.root)?.[0]?.ca === true) return step;
+    if (step.step === 'finish' && step.operatorKeys.length > 0 && step.operatorKeys.every(isNodeId)) return step;
+  } catch {
+    // The error below covers a text that is no JSON object too.
+  }
+  throw new CommandError('This release cannot read the step of "replace-root". Run the same release on all machines.');
+}
+
+/** `node` asks the node of this host. @throws CommandError */
+export async function applyRootStep(
+  host: HostFolder,
+  step: RootStep,
+  node: Pick<ApiClient, 'ask'>,
+): Promise<HostReport> {
+  if (!host.has('node')) throw new CommandError(`This host has not joined: ${host.settingsFile('node')} is missing.`);
+  const { STARLING_NAME: name = step.name, STARLING_CLUSTER: cluster = step.cluster } = host.variables('node');
+  if (name !== step.name || cluster !== step.cluster)
+    throw new CommandError(`The step is for ${step.name} in ${step.cluster}, but this host is ${name} in ${cluster}.`);
+  // A node rejects an entry that it has got from a peer already, so only the next answer tells which policy it has.
+  if (step.step === 'finish' && step.policyEntry !== null)
+    await node.ask('applyPolicy', { entry: step.policyEntry }).catch(() => null);
+  const answer = await node.ask('getPolicy').catch(() => null);
+  if (step.step === 'trust') {
+    const roots = (parseCertificates(`${host.roots()}\n${step.root}`) ?? []).map(String);
+    writeFileAtomically(overlapFileOf(host), [...new Set(roots)].join(''), 0o644);
+  } else {
+    rmSync(overlapFileOf(host), { force: true });
+    const file = host.settingsFile('node');
+    const variables = { STARLING_OPERATOR_KEYS: step.operatorKeys.join(',') };
+    if (keepsPolicy(answer, step.operatorKeys)) editTextFile(file, updateSettingsFile(readIfPresent(file), variables));
+  }
+  const { source, text = null, entry = null } = answer ?? {};
+  const policy = source === 'signed' && text !== null && entry !== null ? { text, entry } : null;
+  return { operatorKeys: operatorKeysOf(host), hasPage: host.has('gateway'), policy };
+}
+
+/** Returns true if it is known that the node needs no other operator key for its policy. */
+function keepsPolicy(answer: PolicyResponse | null, operatorKeys: readonly string[]): boolean {
+  if (answer === null) return false;
+  const entries = policyKind.decode(Buffer.from(answer.entry ?? '', 'base64url')) ?? [];
+  return entries.every(({ signer }) => operatorKeys.includes(signer));
+}
