@@ -31,7 +31,10 @@ source-failed:
   advice: The finding names the source and the reason. Repair the source, or remove it from the settings.
 certificate-expiring:
   alert: StarlingCertificateExpiring
-  advice: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation.
+  advice: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root.
+gateway-certificate-expiring:
+  alert: StarlingGatewayCertificateExpiring
+  advice: Invite the host again, with `--page`.
 no-data:
   alert: StarlingNoData
   advice: Check the job or exporter that writes the series. If the series is gone for good, add it to `except` of the rule.
@@ -191,6 +194,9 @@ shut-down:
 certificate-expired:
   alert: StarlingCertificateExpired
   advice: Give the node a new certificate, and find out why the renewal failed.
+own-certificate-expired:
+  alert: StarlingOwnCertificateExpired
+  advice: Check the clock. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. On Kubernetes, repair cert-manager.
 silent:
   alert: StarlingSilent
   advice: "Wait a few seconds: the node either returns or is reported as missing."
