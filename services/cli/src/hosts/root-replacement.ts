@@ -177,7 +177,7 @@ async function signPolicyOfHosts(folder: OperatorFolder, hosts: readonly Reached
   const read = await readPolicy(policy.text);
   if (!read.ok) return null;
   writeFileAtomically(folder.file('carried-policy.yaml'), policy.text, 0o600);
-  return signPolicy(read.value, null, folder, Date.now());
+  return signPolicy(read.value, policy.entry, folder, Date.now());
 }
 
 /** @throws CommandError */

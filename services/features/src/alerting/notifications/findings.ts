@@ -1,6 +1,7 @@
 /** Reports a network that has lost its senders of notifications, or most of them. sender-memory.ts publishes the losses. */
 import { isExpected, listOf, type NodeStatus, unableTo } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
+import { ownExpiryOf } from '../../records/expired-certificates.js';
 import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { type Loss, lostSendersKind, maxLosses } from './lost-senders-record.js';
 
@@ -13,6 +14,8 @@ export function isRunning({ state }: Pick<NodeStatus, 'state'>): boolean {
 
 /** A network that never had a sender, or never had a second sender, is not reported. */
 export function senderFindings(view: FinderView): FindingDraft[] {
+  // A node whose certificate has expired cannot know which senders run.
+  if (ownExpiryOf(view) !== undefined) return [];
   const senders = view.nodes.filter(({ id }) => view.record(notificationsKind, id) !== undefined);
   const [first, second] = senders.filter(isRunning);
   if (first === undefined) return noSender(view, senders);
