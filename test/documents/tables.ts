@@ -19,7 +19,7 @@ import {
   type GatewayMetricsSources as GatewaySources,
 } from '../../services/gateway/src/metrics.js';
 import { ignoredOptionMetric, jobMetrics } from '../../services/features/src/records/job-runs.js';
-import { addGapMetrics } from '../../services/features/src/alerting/coverage/node.js';
+import { addGapMetrics } from '../../services/features/src/alerting/gaps/node.js';
 import { addCheckMetrics } from '../../services/features/src/traffic/checks/report.js';
 import { addNotificationMetrics } from '../../services/features/src/alerting/notifications/node.js';
 import { gatewaySettingDefinitions } from '../../services/gateway/src/settings.js';

@@ -5,7 +5,7 @@ import { checkReadings } from './traffic/checks/readings.js';
 import { clusterCheckRows } from './kubernetes/cluster-health/rows.js';
 import { openEntranceSource, sourceSettings } from './traffic/entrances/node.js';
 import { countExpected } from './host/expectations/scope.js';
-import { coverageFeatureWith } from './alerting/coverage/node.js';
+import { coverageFeatureWith } from './alerting/gaps/node.js';
 import { findExpectedPort } from './host/expectations/expected-ports.js';
 import { longHistoryFeatureWith } from './past/history/long/node.js';
 import { watchSentMessages } from './alerting/notifications/sent-messages.js';

@@ -5,7 +5,7 @@ import {
   MuteAnnouncements,
   SilenceAnnouncements,
 } from '../../../services/features/src/alerting/silences/announcements.js';
-import { sightFindings } from '../../../services/features/src/alerting/coverage/findings.js';
+import { sightFindings } from '../../../services/features/src/alerting/gaps/findings.js';
 import { blindSpotsKind } from '../../../services/features/src/core/blind-spots.js';
 import { type Finder, runFinders } from '../../../services/features/src/core/finder.js';
 import { DoubtWatcher, policyFindings } from '../../../services/features/src/core/policy/findings.js';

@@ -35,7 +35,7 @@ import { expectationsFile } from '../../../services/features/src/host/expectatio
 import { dependenciesFile, namespaceEdgesFile } from '../../../services/features/src/traffic/dependencies/stored.js';
 import { sendersFile } from '../../../services/features/src/alerting/notifications/sender-memory.js';
 import { movedChatsFile } from '../../../services/features/src/alerting/notifications/moved-chats.js';
-import { sightFile } from '../../../services/features/src/alerting/coverage/node.js';
+import { sightFile } from '../../../services/features/src/alerting/gaps/node.js';
 import { welcomedFile } from '../../../services/features/src/alerting/notifications/welcome.js';
 import { containerRunsFile } from '../../../services/features/src/host/docker/stored.js';
 import type { StoredFile } from '../../../services/features/src/core/feature.js';

@@ -21,7 +21,7 @@ import { clusterHealthFindings } from '../../../services/features/src/kubernetes
 import { clusterCheckRows } from '../../../services/features/src/kubernetes/cluster-health/rows.js';
 import { expectationHandlers } from '../../../services/features/src/host/expectations/handlers.js';
 import { countExpected } from '../../../services/features/src/host/expectations/scope.js';
-import { coverageHandlers } from '../../../services/features/src/alerting/coverage/coverage.js';
+import { coverageHandlers } from '../../../services/features/src/alerting/gaps/coverage.js';
 import type { RetireRequests } from '../../../services/features/src/host/expectations/retire-requests.js';
 import type { FeatureContext } from '../../../services/features/src/core/feature.js';
 import { Deliveries } from '../../../services/features/src/alerting/notifications/deliveries.js';

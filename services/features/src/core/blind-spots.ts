@@ -1,6 +1,6 @@
 /**
  * The record in which a node lists what it is meant to watch but cannot (PROTOCOL 4.25). Any feature may add an entry, and
- * `starling doctor` shows the entries of all nodes (alerting/coverage):
+ * `starling doctor` shows the entries of all nodes (alerting/gaps):
  *
  *     waits for outside servers on web-1 and web-2: ss is not installed
  *

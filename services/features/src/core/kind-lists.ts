@@ -2,7 +2,7 @@
 export { clusterHealthKinds } from '../kubernetes/cluster-health/kinds.js';
 export { conditionKinds } from './rules/kinds.js';
 export { machineRuleKinds } from './rules/machine-rules.js';
-export { coverageKinds } from '../alerting/coverage/kinds.js';
+export { coverageKinds } from '../alerting/gaps/kinds.js';
 export { consumerKinds } from '../host/consumers/kinds.js';
 export { containerKinds } from '../kubernetes/pods/kinds.js';
 export { expectationKinds } from '../host/expectations/kinds.js';

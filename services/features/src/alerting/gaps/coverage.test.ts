@@ -1,0 +1,113 @@
+import type { Finding } from '@starling/contract';
+import { Registry } from 'prom-client';
+import { expect, it } from 'vitest';
+import {
+  allIds,
+  clientId,
+  machineId,
+  peerId,
+  published,
+  type Scene,
+  sinceMs,
+  usualNames,
+  viewOf,
+} from '../../../../../test/documents/examples/scene.js';
+import { blindSpotsKind } from '../../core/blind-spots.js';
+import { completeFinding } from '../../core/finder.js';
+import { findingKinds } from '../../core/finding-kinds.js';
+import { quietIf } from '../../core/quiet.js';
+import { entrancesKind } from '../../records/entrances/record.js';
+import { Coverage } from './coverage.js';
+import { sightFindings } from './findings.js';
+import { addGapMetrics } from './node.js';
+import { gapCauses } from './sources.js';
+
+const lost = { what: 'ports', reason: 'EACCES', reasonName: 'unreadable', sinceMs, isLost: true };
+
+function coverageOf(scene: Scene, findings: readonly Finding[] = []): Coverage {
+  const { asOf, nodes, record } = viewOf(usualNames, scene);
+  const attributes = { kind: 'mount', source: '/iso', reason: 'it is read-only' };
+  const metrics = { a: { name: 'starling.source.unmeasured', attributes } };
+  return new Coverage({
+    network: { asOf: () => asOf, statuses: () => nodes, record, metrics: () => metrics } as never,
+    policy: () => null,
+    findings: () => findings,
+    countExpected: () => ({
+      ports: 4,
+      mounts: 2,
+      resolvers: 2,
+      omitted: 0,
+      nodesWithoutPorts: [clientId],
+      nodesWithoutMounts: [],
+    }),
+  });
+}
+
+it('the list unites blind spots, unmeasured sources and untold findings, with the gravest gaps first', () => {
+  const draft = { subject: machineId, cause: 'unit-failed', severity: 'warning', text: 'redis has failed' } as const;
+  const findings = [quietIf({ muted: true }), quietIf({ 'often-harmless': true })].map((quiet) =>
+    completeFinding({ ...draft, ...quiet }, { nameOf: String }),
+  );
+  const coverage = coverageOf({ records: [published(blindSpotsKind, [lost], [machineId, peerId])] }, findings);
+  expect(coverage.describe().gaps.map((gap) => [gap.state, gap.reason, gap.subject, gap.machines.join()])).toEqual([
+    ['failing', 'no-receiver', 'messages', ''],
+    ['failing', 'unreadable', 'ports', 'db-1,web-1'],
+    ['open', 'muted', 'redis has failed', 'db-1'],
+    ['accepted', 'not-expected', 'ports', 'app-1'],
+    ['accepted', 'not-measured', 'mount /iso', 'app-1,db-1,web-1'],
+  ]);
+  expect(coverage.gaps(peerId).map(({ reason }) => reason)).toEqual(['no-receiver', 'unreadable', 'not-measured']);
+});
+
+it('the line of the scope names what is watched, what is not, and that nobody is notified', () => {
+  const records = [published(blindSpotsKind, [{ what: 'waits', reason: 'ss is not installed' }], allIds)];
+  expect(coverageOf({ records }).scope().text).toBe(
+    'Watched: CPU, memory, disks, 4 ports, 2 mounts, DNS on 2 machines. Not watched: waits (ss is not installed), ' +
+      'ports on 1 machine, what services answer (no checks). No machine sends notifications.',
+  );
+});
+
+it('losses with one reason are one finding, and a loss of an earlier day is another finding', () => {
+  const records = [
+    published(blindSpotsKind, [lost, { ...lost, what: 'mounts' }], [machineId, peerId]),
+    published(blindSpotsKind, [{ ...lost, sinceMs: sinceMs - 86_400_000 }], [clientId]),
+  ];
+  expect(sightFindings(viewOf(usualNames, { records })).map(({ text }) => text)).toEqual([
+    'no longer watches ports on db-1 and web-1 and mounts on db-1 and web-1 (EACCES)',
+    'no longer watches ports on app-1 (EACCES)',
+  ]);
+});
+
+it.each([
+  ['shut-down', 1],
+  ['retired', 0],
+] as const)('the loss of a machine that is %s gives %i findings', (stopReason, count) => {
+  const scene = { machine: { state: 'left', stopReason }, records: [published(blindSpotsKind, [lost])] } as const;
+  expect(sightFindings(viewOf(usualNames, scene))).toHaveLength(count);
+});
+
+it('one prober of a cluster cannot invent the loss of a site', () => {
+  const site = { name: 'shop.example', declaredBy: 'Ingress shop/web', reason: 'limit', sinceMs } as const;
+  const listOf = (isLost: boolean, nodes: readonly string[]) => {
+    const unwatched = [isLost ? { ...site, loss: 'confirmed' as const } : site];
+    const notes = { controllers: [], unwatched, omitted: 0 };
+    return published(entrancesKind, { scope: 'k', isNotifying: true, omitted: 0, entrances: [], notes }, nodes);
+  };
+  const countWith = (reporters: readonly string[]): number =>
+    sightFindings(viewOf(usualNames, { records: [listOf(true, reporters), listOf(false, allIds)] })).length;
+  expect([countWith([machineId]), countWith([machineId, clientId])]).toEqual([0, 1]);
+});
+
+it('each cause that the list shows is a kind of finding', () => {
+  expect([...gapCauses.keys()].filter((cause) => !findingKinds.has(cause))).toEqual([]);
+});
+
+it('Prometheus gets the number of gaps of each reason, and the failing gaps apart', async () => {
+  const registry = new Registry();
+  const records = [published(blindSpotsKind, [lost, { ...lost, what: 'mounts', isLost: false }], [peerId])];
+  addGapMetrics(registry, () => coverageOf({ records }).gaps(peerId));
+  expect((await registry.metrics()).match(/^starling.*unreadable.*/gm)).toEqual([
+    'starling_gaps{reason="unreadable"} 2',
+    'starling_gaps_failing{reason="unreadable"} 1',
+  ]);
+});

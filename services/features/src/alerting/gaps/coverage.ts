@@ -1,0 +1,191 @@
+/** Joins the gaps of all sources into one list, and words the answers of `/v1/coverage` and `/v1/scope`. */
+import {
+  type CoverageResponse,
+  type Finding,
+  formatCount,
+  type GapInfo,
+  listOf,
+  printable,
+  type RouteHandlers,
+  type ScopeResponse,
+} from '@starling/contract';
+import type { NodeId } from '@starling/gossip/format';
+import { coreSubjects } from '../../core/blind-spots.js';
+import type { FeatureContext } from '../../core/feature.js';
+import { currentViewOf, type FinderView } from '../../core/finder.js';
+import { containerStatesKind } from '../../records/container-states.js';
+import { agreedEntrances } from '../../records/entrances/agreed.js';
+import { notificationsKind, receiversKind } from '../../records/notification-records.js';
+import { describeGaps, type Gap, gapOf } from './gap.js';
+import {
+  blindSpotGaps,
+  clusterGaps,
+  containerGaps,
+  findingGaps,
+  gapCauses,
+  isPresent,
+  siteGaps,
+  unmeasuredGaps,
+} from './sources.js';
+
+/** What the given machines are expected to have. */
+export interface Expected {
+  readonly ports: number;
+  readonly mounts: number;
+  /** The number of machines whose resolvers are watched. */
+  readonly resolvers: number;
+  /** The number of further ports and mounts, which their records only count. */
+  readonly omitted: number;
+  readonly nodesWithoutPorts: readonly NodeId[];
+  readonly nodesWithoutMounts: readonly NodeId[];
+}
+
+export interface CoverageSources extends Pick<FeatureContext, 'network' | 'policy' | 'findings'> {
+  readonly countExpected: (nodes: readonly NodeId[], record: FinderView['record']) => Expected;
+}
+
+const maxListedGaps = 200;
+const maxGapsInLine = 12;
+
+/** The coverage at one moment. Nothing is kept, so a node that nobody asks computes nothing. */
+export class Coverage {
+  readonly #sources: CoverageSources;
+  readonly #view: FinderView;
+  readonly #present: readonly NodeId[];
+  readonly #expected: Expected;
+  readonly #sites: ReturnType<typeof siteGaps>;
+  readonly #clusters: ReturnType<typeof clusterGaps>;
+
+  constructor(sources: CoverageSources) {
+    this.#sources = sources;
+    this.#view = currentViewOf(sources.network);
+    this.#present = this.#view.nodes.filter(isPresent).map(({ id }) => id);
+    this.#expected = sources.countExpected(this.#present, this.#view.record);
+    this.#sites = siteGaps(this.#view);
+    this.#clusters = clusterGaps(this.#view);
+  }
+
+  /** @param only leaves out the gaps of all other machines, whose metrics are costly to read */
+  gaps(only?: NodeId): Gap[] {
+    const { network, findings } = this.#sources;
+    const all = [
+      ...this.#gapsOfMessages(),
+      ...findingGaps(findings()),
+      ...this.#sites.gaps,
+      ...this.#gapsOfSources(),
+      ...(only === undefined ? this.#present : [only]).flatMap((id) =>
+        unmeasuredGaps(id, Object.values(network.metrics([id]))),
+      ),
+    ];
+    return only === undefined ? all : all.filter(({ node }) => node === null || node === only);
+  }
+
+  describe(): CoverageResponse {
+    const gaps = describeGaps(this.gaps(), this.#view);
+    return {
+      asOf: this.#view.asOf,
+      watched: [counted(this.#present.length, 'machine'), ...this.#watched()],
+      messages: this.#messages(this.#sources.findings()),
+      gaps: gaps.slice(0, maxListedGaps),
+      omitted: this.#sites.omitted + Math.max(0, gaps.length - maxListedGaps),
+    };
+  }
+
+  /** Returns the list as the one line below a green status, which counts the sites and has no findings. */
+  scope(): ScopeResponse {
+    const { asOf, record } = this.#view;
+    const { ports, mounts } = this.#expected;
+    const checks = this.#checkCount;
+    const senders = this.#present.filter((id) => record(notificationsKind, id) !== undefined).length;
+    const gaps = describeGaps(this.#gapsOfSources(), this.#view);
+    const describe = ({ subject, machineCount, reason, text }: GapInfo): string =>
+      this.#onMachines(subject, machineCount) + (reason === 'not-expected' ? '' : ` (${text})`);
+    const hasChecks = checks + agreedEntrances(this.#view).watchedCount > 0;
+    const unwatched = [
+      ...gaps.slice(0, maxGapsInLine).map(describe),
+      ...countedIfAny(gaps.length - maxGapsInLine, 'more source'),
+      ...countedIfAny(this.#sites.gaps.length + this.#sites.omitted, 'declared site'),
+      hasChecks ? 'the answers of services without a check' : 'what services answer (no checks)',
+    ];
+    const notice = senders === 0 ? ' No machine sends notifications.' : '';
+    const text = `Watched: ${this.#watched().join(', ')}. Not watched: ${unwatched.join(', ')}.${notice}`;
+    return { asOf, ports, mounts, checks, senders, text };
+  }
+
+  get #checkCount(): number {
+    return this.#sources.policy()?.checks.length ?? 0;
+  }
+
+  /** A sender of release 0.2.0 names no receivers, and a node that only calls a heartbeat names an empty list. */
+  get #senders(): NodeId[] {
+    const { record } = this.#view;
+    return this.#present.filter(
+      (id) => record(notificationsKind, id) !== undefined && record(receiversKind, id)?.length !== 0,
+    );
+  }
+
+  #gapsOfSources(): Gap[] {
+    const { nodesWithoutPorts, nodesWithoutMounts } = this.#expected;
+    return [
+      ...nodesWithoutPorts.map((node) => gapOf('ports', node, 'not-expected')),
+      ...nodesWithoutMounts.map((node) => gapOf('mounts', node, 'not-expected')),
+      ...containerGaps(this.#view),
+      ...this.#clusters.gaps,
+      ...blindSpotGaps(this.#view),
+    ];
+  }
+
+  /** A network that has lost its senders has a finding, which replaces this gap. */
+  #gapsOfMessages(): Gap[] {
+    if (this.#senders.length > 0 || this.#sources.findings().some(({ cause }) => cause === 'no-sender')) return [];
+    return [{ ...gapOf('messages', null, 'no-receiver'), state: 'failing' }];
+  }
+
+  #messages(findings: readonly Finding[]): CoverageResponse['messages'] {
+    const senders = this.#senders;
+    if (senders.length === 0) return { senders: 0, receivers: [], text: 'no machine sends notifications' };
+    const receivers = [...new Set(senders.flatMap((id) => this.#view.record(receiversKind, id) ?? []))]
+      .map(printable)
+      .sort();
+    const troubles = findings.filter(({ cause }) => gapCauses.get(cause) === 'messages');
+    const sending = `${counted(senders.length, 'machine')} ${senders.length === 1 ? 'sends' : 'send'}`;
+    const outcome = troubles.length === 0 ? 'no delivery is failing' : listOf(troubles.map(({ sentence }) => sentence));
+    const text = `${sending} ${receivers.length === 0 ? 'notifications' : `to ${listOf(receivers)}`}; ${outcome}`;
+    return { senders: senders.length, receivers, text };
+  }
+
+  #watched(): string[] {
+    const { ports, mounts, resolvers, omitted } = this.#expected;
+    const spots = blindSpotGaps(this.#view);
+    const isSeenSomewhere = (wanted: string): boolean =>
+      spots.filter(({ subject }) => subject === wanted).length < Math.max(1, this.#present.length);
+    const engines = this.#present.filter((id) => this.#view.record(containerStatesKind, id)?.access === 'granted');
+    return [
+      ...Object.values(coreSubjects).filter(isSeenSomewhere),
+      ...countedIfAny(ports, 'port'),
+      ...countedIfAny(mounts, 'mount'),
+      ...(omitted === 0 ? [] : [`${formatCount(omitted)} more ports or mounts`]),
+      ...(resolvers === 0 ? [] : [this.#onMachines('DNS', resolvers)]),
+      ...(engines.length === 0 ? [] : [this.#onMachines('container states', engines.length)]),
+      ...countedIfAny(this.#checkCount, 'check'),
+      ...countedIfAny(agreedEntrances(this.#view).watchedCount, 'site'),
+      ...(this.#clusters.watchesWorkloads ? ['Kubernetes workloads'] : []),
+    ];
+  }
+
+  #onMachines(subject: string, count: number): string {
+    return count === 0 || count === this.#present.length ? subject : `${subject} on ${counted(count, 'machine')}`;
+  }
+}
+
+export function coverageHandlers(sources: CoverageSources): Pick<RouteHandlers, 'getCoverage' | 'getScope'> {
+  return { getCoverage: () => new Coverage(sources).describe(), getScope: () => new Coverage(sources).scope() };
+}
+
+function counted(count: number, noun: string): string {
+  return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+function countedIfAny(count: number, noun: string): string[] {
+  return count > 0 ? [counted(count, noun)] : [];
+}

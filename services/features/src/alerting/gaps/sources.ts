@@ -1,0 +1,119 @@
+/** Derives the gaps from what the nodes already publish. Each function reads one source. */
+import { type Finding, isExpected, type MetricInfo, type NodeStatus, quietReasons } from '@starling/contract';
+import type { NodeId } from '@starling/gossip/format';
+import { blindSpotsKind, coreSubjects } from '../../core/blind-spots.js';
+import type { FinderView } from '../../core/finder.js';
+import { kindOf } from '../../core/finding-kinds.js';
+import { containerStatesKind } from '../../records/container-states.js';
+import { entrancesKind } from '../../records/entrances/record.js';
+import { unwatchedSites } from '../../records/entrances/unwatched.js';
+import { podEdgesKind } from '../../records/kubernetes/pod-edges.js';
+import { workloadCoverage } from '../../records/kubernetes/workloads-record.js';
+import { type Gap, gapOf } from './gap.js';
+
+/**
+ * The findings that tell of a gap themselves, by their cause. The list shows such a finding with its advice, and sends no
+ * second message. `messages` marks a gap in the way out.
+ */
+export const gapCauses: ReadonlyMap<string, 'sight' | 'messages'> = new Map([
+  ['source-failed', 'sight'],
+  ['feature-failed', 'sight'],
+  ['policy-invalid', 'sight'],
+  ['policy-lapsed', 'sight'],
+  ['no-sender', 'messages'],
+  ['too-few-senders', 'messages'],
+  ['receiver-lost', 'messages'],
+  ['notifications-failing', 'messages'],
+]);
+
+/** A blind spot already stands for each of these collectors. */
+const collectorsWithSpots = [...Object.keys(coreSubjects), 'systemd'];
+
+const reasonsOfWorkloads = {
+  'switched off': 'switched-off',
+  'no right to list them': 'no-right',
+  'no answer from the API server': 'api-server-silent',
+} as const;
+
+export function isPresent({ state }: NodeStatus): boolean {
+  return state === 'alive' || state === 'suspect';
+}
+
+/** The losses of an absent machine stay, so that a reboot neither resolves nor repeats their warning. */
+export function blindSpotGaps({ nodes, record, localTime }: FinderView): Gap[] {
+  return nodes.flatMap((node) =>
+    (record(blindSpotsKind, node.id) ?? [])
+      .filter(({ isLost }) => isPresent(node) || (isLost === true && isExpected(node)))
+      .map(({ what, reason: text, reasonName = 'unavailable', sinceMs, isLost }) =>
+        gapOf(what, node.id, reasonName, { text, isLost, sinceMs: sinceMs ? localTime(node.id, sinceMs) : undefined }),
+      ),
+  );
+}
+
+/** Returns the declared sites that are not watched, and the number of further such sites. */
+export function siteGaps({ nodes, record, localTime }: FinderView): { gaps: Gap[]; omitted: number } {
+  const absentHosts = new Set(
+    nodes.flatMap((node) =>
+      !isPresent(node) && isExpected(node) && record(entrancesKind, node.id)?.scope === '' ? node.id : [],
+    ),
+  );
+  const asIfAlive = nodes.map((node) => (absentHosts.has(node.id) ? { ...node, state: 'alive' as const } : node));
+  const { sites, omitted } = unwatchedSites({ nodes: asIfAlive, record });
+  const gaps = sites.flatMap(({ name, node, reporter, reason, sinceMs, loss }) => {
+    const isLost = loss === 'confirmed';
+    if (absentHosts.has(reporter) && !isLost) return [];
+    return gapOf(name, node, `site-${reason}`, { isLost, sinceMs: sinceMs ? localTime(reporter, sinceMs) : undefined });
+  });
+  return { gaps, omitted };
+}
+
+export function containerGaps({ nodes, record }: FinderView): Gap[] {
+  return nodes.filter(isPresent).flatMap(({ id }) => {
+    const access = record(containerStatesKind, id)?.access;
+    if (access !== 'none' && access !== 'failing') return [];
+    return gapOf('container states', id, access === 'none' ? 'no-engine-access' : 'engine-silent');
+  });
+}
+
+export function clusterGaps({ asOf, nodes, record }: FinderView): { gaps: Gap[]; watchesWorkloads: boolean } {
+  const alive = nodes.filter(({ state }) => state === 'alive');
+  const coverages = workloadCoverage({ asOf, nodes: alive, record });
+  const gaps = coverages.flatMap((text) =>
+    text === 'watched' ? [] : gapOf('Kubernetes workloads', null, reasonsOfWorkloads[text], { text }),
+  );
+  const watchesWorkloads = coverages.includes('watched');
+  const edgeLists = alive.map(({ id }) => record(podEdgesKind, id)).filter((edges) => edges !== undefined);
+  if (watchesWorkloads && !edgeLists.flat().some(({ uses }) => uses.length > 0))
+    gaps.push(gapOf('calls between workloads', null, edgeLists.length === 0 ? 'no-machine-access' : 'none-seen'));
+  return { gaps, watchesWorkloads };
+}
+
+/** @param metrics the definitions of the metrics that the node publishes */
+export function unmeasuredGaps(node: NodeId, metrics: readonly MetricInfo[]): Gap[] {
+  return metrics.flatMap(({ name, attributes: { kind = '', source = '', reason } }) => {
+    const hasSpot = kind === 'collector' && collectorsWithSpots.includes(source);
+    if (name !== 'starling.source.unmeasured' || hasSpot) return [];
+    return gapOf(`${kind} ${source}`, node, 'not-measured', { text: reason });
+  });
+}
+
+/** Returns the findings that tell of a gap, and the findings whose harm would stay untold. */
+export function findingGaps(findings: readonly Finding[]): Gap[] {
+  return findings.flatMap((finding): Gap[] => {
+    const { cause, name, text, isQuiet } = finding;
+    const startMs = Date.parse(finding.since ?? '');
+    const common = { node: finding.node || null, sinceMs: Number.isNaN(startMs) ? undefined : startMs };
+    const topic = gapCauses.get(cause);
+    if (topic !== undefined) {
+      const subject = topic === 'messages' ? 'messages' : common.node === null ? name : 'some sources';
+      const state = isQuiet === true ? 'open' : 'failing';
+      return [{ ...common, subject, reason: cause, text, remedy: kindOf(cause).advice, state }];
+    }
+    return (finding.quietReasons ?? []).flatMap((reason): Gap | [] => {
+      const row = quietReasons.get(reason);
+      if (row?.class !== 'unwatched') return [];
+      const subject = common.node === null ? finding.sentence : text;
+      return { ...common, subject, reason, text: row.sentence, remedy: row.remedy, state: 'open' };
+    });
+  });
+}
