@@ -51,7 +51,7 @@ export const replaceRoot = defineCommand({
   async run({ hosts: typedHosts, seeds, cluster, 'ssh-user': sshUser, dir, json }): Promise<number> {
     const folder = new OperatorFolder(dir);
     const makeRoot = folder.exists
-      ? planRenewal(folder, seeds ?? cluster)
+      ? planRenewal(folder, seeds, cluster)
       : planNewFolder(folder, typedHosts, seeds, cluster);
     const hosts = withTypedHosts(knownHostsOf(folder, Date.now()), typedHosts ?? '').map((host) => ({
       ...host,
@@ -69,9 +69,15 @@ export const replaceRoot = defineCommand({
 });
 
 /** Changes nothing, and returns the function that makes the root. @throws CommandError */
-function planRenewal(folder: OperatorFolder, flagOfLostFolder: string | undefined): () => Promise<void> {
-  folder.network();
-  if (flagOfLostFolder !== undefined)
+function planRenewal(
+  folder: OperatorFolder,
+  typedSeeds: string | undefined,
+  typedCluster: string | undefined,
+): () => Promise<void> {
+  const { cluster, seeds } = folder.network();
+  // The command that has made this folder may be repeated with the same flags.
+  const hasOtherSeeds = typedSeeds !== undefined && readSeedsFlag(typedSeeds).join() !== seeds.join();
+  if (hasOtherSeeds || (typedCluster ?? cluster) !== cluster)
     throw new UsageError(`--seeds and --cluster are for a lost folder, but ${folder.path} exists.`);
   const oldRoot = folder.file('trust', oldRootFile);
   if (existsSync(oldRoot))

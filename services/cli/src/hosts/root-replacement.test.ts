@@ -23,7 +23,7 @@ const dayMs = 86_400_000;
 let scratch = '';
 let folder: OperatorFolder;
 /** The policy of each node. */
-let policies: Map<string, { text: string; entry: string }>;
+let policies: Map<string, { text: string; entry: string; lapsedSince?: string }>;
 
 const hostOf = (name: string): HostFolder => new HostFolder(join(scratch, name));
 const rootsOf = (name: string): X509Certificate[] => parseCertificates(hostOf(name).roots()) ?? [];
@@ -172,4 +172,31 @@ it('a new invitation renews the gateway of a host, but brings no removed gateway
   rmSync(hostOf('web-1').settingsFile('gateway'));
   install('web-1', (await starling('invite', 'web-1')).output);
   expect(hostOf('web-1').has('gateway')).toBe(false);
+});
+
+it('a policy whose key the owner has removed is not signed again', async () => {
+  const thief = new OperatorFolder(join(scratch, 'thief'));
+  await thief.create('starling', ['web-1:9740']);
+  const text = 'checks: {}\n';
+  const entry = signPolicy(((await readPolicy(text)) as { value: Policy }).value, null, thief, Date.now());
+  policies = new Map(names.map((name) => [name, { text, entry, lapsedSince: new Date().toISOString() }]));
+  await renewRoot(folder, Date.now());
+  expect(await replaceOnHosts(folder, hostsOverSsh(), access)).toMatchObject({ isPolicyCarried: false, problems: [] });
+  expect(policies.get('web-1')?.entry).toBe(entry);
+});
+
+it('a gateway that the folder does not know is named, because it keeps the old certificate', async () => {
+  await renewRoot(folder, Date.now());
+  const hosts = hostsOverSsh().map((host) => ({ ...host, hasPage: false }));
+  const { problems } = await replaceOnHosts(folder, hosts, access);
+  expect(problems).toEqual([{ name: 'web-1', reason: expect.stringContaining('--page') }]);
+});
+
+it('the command for a lost folder can be repeated, but changes neither the seeds nor the network', async () => {
+  rmSync(folder.path, { recursive: true });
+  const codeWith = async (...flags: string[]): Promise<number> =>
+    (await starling('replace-root', '--hosts', 'web-2', ...flags)).code;
+  expect(await codeWith('--seeds', 'web-1', '--cluster', 'shop')).toBe(3);
+  expect(await codeWith('--seeds', 'web-1', '--cluster', 'shop')).toBe(3);
+  expect([await codeWith('--seeds', 'web-9'), await codeWith('--cluster', 'blog')]).toEqual([2, 2]);
 });

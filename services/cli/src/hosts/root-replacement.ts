@@ -123,7 +123,10 @@ export async function replaceOnHosts(
 
   const policyEntry = reached.length === hosts.length ? await signPolicyOfHosts(folder, reached) : null;
   result.isPolicyCarried = policyEntry !== null;
-  for (const { name, destination } of reached) {
+  for (const { name, destination, hasPage, report: before } of reached) {
+    // A gateway has more rights than a node, so a host does not get its certificate against the folder's record.
+    if (before.hasPage && hasPage === false)
+      result.problems.push({ name, reason: 'Its web UI still has the old certificate. Invite the host with --page.' });
     const report = await send(destination, { step: 'finish', name, cluster, operatorKeys, policyEntry });
     if (report?.operatorKeys.some((key) => !operatorKeys.includes(key)) === true)
       result.problems.push({

@@ -28,7 +28,7 @@ export type RootStep = { readonly name: string; readonly cluster: string } &
 export interface HostReport {
   readonly operatorKeys: readonly string[];
   readonly hasPage: boolean;
-  /** The signed policy in force; null if there is none, or if the node does not answer. */
+  /** The signed policy in force; null if there is none, if its key was removed, or if the node does not answer. */
   readonly policy: { readonly text: string; readonly entry: string } | null;
 }
 
@@ -92,14 +92,17 @@ export async function applyRootStep(
     const variables = { STARLING_OPERATOR_KEYS: step.operatorKeys.join(',') };
     if (keepsPolicy(answer, step.operatorKeys)) editTextFile(file, updateSettingsFile(readIfPresent(file), variables));
   }
-  const { source, text = null, entry = null } = answer ?? {};
-  const policy = source === 'signed' && text !== null && entry !== null ? { text, entry } : null;
+  const { source, lapsedSince, text = null, entry = null } = answer ?? {};
+  // A policy whose key the owner has removed may be a thief's, so it must not be signed again unread.
+  const isSigned = source === 'signed' && lapsedSince === undefined;
+  const policy = isSigned && text !== null && entry !== null ? { text, entry } : null;
   return { operatorKeys: operatorKeysOf(host), hasPage: host.has('gateway'), policy };
 }
 
 /** Returns true if it is known that the node needs no other operator key for its policy. */
 function keepsPolicy(answer: PolicyResponse | null, operatorKeys: readonly string[]): boolean {
   if (answer === null) return false;
+  if (answer.lapsedSince !== undefined) return true;
   const entries = policyKind.decode(Buffer.from(answer.entry ?? '', 'base64url')) ?? [];
   return entries.every(({ signer }) => operatorKeys.includes(signer));
 }
