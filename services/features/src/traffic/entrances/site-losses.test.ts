@@ -28,3 +28,16 @@ it.each<[string, UnwatchedSite[], UnwatchedSite[], string[]]>([
   losses.update([], { declarations: [shop as never], unwatched: after });
   expect(confirmed()).toEqual([]);
 });
+
+it('a loss whose reason changes while it is pending is still confirmed', () => {
+  const timers: (() => void)[] = [];
+  const surroundings = {
+    clock: { now: () => ({ wallMs: 1_000 }) },
+    scheduler: { after: (_delayMs: number, work: () => void) => timers.push(work) },
+  };
+  const losses = new SiteLosses(surroundings as never, [], () => undefined);
+  losses.update([shop], { declarations: [], unwatched: [unread] });
+  losses.update([], { declarations: [], unwatched: [{ ...shop, reason: 'not-listening' }] });
+  for (const work of timers) work();
+  expect(losses.annotate([])).toMatchObject([{ ...shop, reason: 'not-listening', loss: 'confirmed' }]);
+});

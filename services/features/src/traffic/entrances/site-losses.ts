@@ -10,13 +10,15 @@ import type { DeclaredSites } from '../../records/entrances/declaration.js';
 import type { Entrance, UnwatchedSite } from '../../records/entrances/record.js';
 
 type Site = Pick<Entrance, 'name' | 'declaredBy'>;
+/** One object stands for one loss from its start to its end, so that its timer finds it after a change of the reason. */
+type LostSite = { -readonly [Name in keyof UnwatchedSite]: UnwatchedSite[Name] };
 type Surroundings = Pick<FeatureContext, 'clock' | 'scheduler'>;
 
 export class SiteLosses {
   readonly #surroundings: Surroundings;
   readonly #onConfirmed: () => void;
   /** The sites that were watched and no longer are, by name. */
-  readonly #lost = new Map<string, UnwatchedSite>();
+  readonly #lost = new Map<string, LostSite>();
   #startsMs: ReadonlyMap<string, number | undefined>;
   /** The servers whose configuration was not read whole at the last update. */
   #unreadServers: ReadonlySet<string>;
@@ -27,7 +29,7 @@ export class SiteLosses {
     this.#onConfirmed = onConfirmed;
     this.#startsMs = new Map(saved.map((site) => [keyOf(site), site.sinceMs]));
     this.#unreadServers = unreadServersOf(saved);
-    for (const site of saved) if (site.loss !== undefined) this.#lost.set(site.name, site);
+    for (const site of saved) if (site.loss !== undefined) this.#lost.set(site.name, { ...site });
     this.#confirmLater([...this.#lost.values()].filter(({ loss }) => loss === 'pending'));
   }
 
@@ -45,7 +47,7 @@ export class SiteLosses {
     for (const [name, site] of this.#lost) {
       const reason = lossReasonOf(site, true);
       if (reason === undefined) this.#lost.delete(name);
-      else if (reason !== site.reason) this.#lost.set(name, { ...site, reason });
+      else site.reason = reason;
     }
     const begun = watched.flatMap(({ name, declaredBy }): UnwatchedSite | [] => {
       // Many configurations are never read whole, and their owners delete sites too.
@@ -68,12 +70,11 @@ export class SiteLosses {
     return sites;
   }
 
-  #confirmLater(sites: readonly UnwatchedSite[]): void {
+  #confirmLater(sites: readonly LostSite[]): void {
     if (sites.length === 0) return;
     this.#surroundings.scheduler.after(lossDelayMs, () => {
-      // A site that has returned and was lost again has a timer of its own.
-      for (const site of sites)
-        if (this.#lost.get(site.name) === site) this.#lost.set(site.name, { ...site, loss: 'confirmed' });
+      // A site that has returned and was lost again has another object, with a timer of its own.
+      for (const site of sites) site.loss = 'confirmed';
       this.#onConfirmed();
     });
   }
