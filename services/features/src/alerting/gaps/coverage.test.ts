@@ -98,6 +98,15 @@ it('one prober of a cluster cannot invent the loss of a site', () => {
   expect([countWith([machineId]), countWith([machineId, clientId])]).toEqual([0, 1]);
 });
 
+it.each(['own-certificate-expired', 'certificate-expired', 'no-data', 'rules-invalid'])(
+  'the finding %s is a gap that needs attention',
+  (cause) => {
+    const draft = { subject: machineId, cause, severity: 'warning', text: 'it is blind' } as const;
+    const { gaps } = coverageOf({}, [completeFinding(draft, { nameOf: String })]).describe();
+    expect(gaps.filter(({ reason }) => reason === cause)).toMatchObject([{ state: 'failing', machines: ['db-1'] }]);
+  },
+);
+
 it('each cause that the list shows is a kind of finding', () => {
   expect([...gapCauses.keys()].filter((cause) => !findingKinds.has(cause))).toEqual([]);
 });

@@ -18,6 +18,10 @@ import { type Gap, gapOf } from './gap.js';
 export const gapCauses: ReadonlyMap<string, 'sight' | 'messages'> = new Map([
   ['source-failed', 'sight'],
   ['feature-failed', 'sight'],
+  ['no-data', 'sight'],
+  ['rules-invalid', 'sight'],
+  ['certificate-expired', 'sight'],
+  ['own-certificate-expired', 'sight'],
   ['policy-invalid', 'sight'],
   ['policy-lapsed', 'sight'],
   ['no-sender', 'messages'],
