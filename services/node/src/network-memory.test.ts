@@ -70,7 +70,13 @@ function learn(createdAtMs: number, bundles = [firstBundleOf(failed)]): void {
 }
 
 const merge = (memory: NetworkMemory, path: string) =>
-  memory.onEvent({ type: 'bundle-merged', origin: failed.id, path, kinds: [] } as unknown as EngineEvent);
+  memory.onEvent({
+    type: 'bundle-merged',
+    origin: failed.id,
+    path,
+    kinds: [],
+    bundle: { incarnation: 1 },
+  } as unknown as EngineEvent);
 const fail = (memory: NetworkMemory) =>
   memory.onEvent({ type: 'member-changed', origin: failed.id, state: 'failed', previous: 'suspect', incarnation: 1 });
 const restored = () => inputs.flatMap((input) => (input.type === 'records-restored' ? input.bundles : []));
@@ -210,4 +216,17 @@ it('saves a failure only after the node has caught up', async () => {
   for (const event of [{ type: 'catch-up-changed', isActive: false } as const, comparison]) memory.onEvent(event);
   vi.advanceTimersByTime(5_000);
   expect(file).toContain(failed.id);
+});
+
+it.each([
+  ['dismisses the old records of a retired node', hourMs, true],
+  ['expects a retired node again that runs with a lower incarnation', 0, false],
+])('%s', async (_, ageMs, isDismissed) => {
+  const departures = [{ nodeId: failed.id, incarnation: 5, sequence: 9 }];
+  file = JSON.stringify({ bundles: [], dismissals: [], departures });
+  const memory = await start();
+  learn(-ageMs);
+  merge(memory, 'push');
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect([published().length > 0, memory.hasDeparted(failed.id)]).toEqual([isDismissed, isDismissed]);
 });

@@ -91,6 +91,8 @@ const checkIntervals = 20;
 const maxDepartures = 512;
 /** The farewell of a node that has just retired follows its other bundles within this time. */
 const farewellWaitMs = 500;
+/** A farewell is stored for ten minutes. So without the farewell, a younger bundle than this shows that its node runs again. */
+const maxRunningAgeMs = 120_000;
 
 export class NetworkMemory {
   readonly #options: NetworkMemoryOptions;
@@ -221,8 +223,11 @@ export class NetworkMemory {
 
   #dismissDeparted(id: NodeId): void {
     const departure = this.#departures.get(id);
-    const newest = this.#options.bundlesOf(id)[0]?.bundle;
-    if (departure === undefined || newest === undefined || isRetirement(newest)) return;
+    const [newest] = this.#options.bundlesOf(id);
+    if (departure === undefined || newest === undefined || isRetirement(newest.bundle)) return;
+    // A retired host that runs again from an old backup has a low incarnation, and a dismissal would hide its next failure.
+    if (this.#options.clock.now().monotonicMs - newest.createdAtMs < maxRunningAgeMs)
+      return void this.#departures.delete(id);
     if (this.#dismissals.some(({ nodeId, incarnation }) => nodeId === id && incarnation >= departure.incarnation))
       return;
     this.#options.log.info({ node: id }, 'Old records of a retired node have returned, and are dismissed');
