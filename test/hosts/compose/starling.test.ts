@@ -96,7 +96,9 @@ it('one command gives a first message, and then a message about a stopped databa
     eventually(`the chat matches ${wanted}`, () => wanted.test(readFileSync(chatFile, 'utf8')), 420_000, 2_000);
 
   await engine.run('STARLING_NOTIFY=ntfy:http://127.0.0.1:9099/topic docker compose up -d');
-  await untilChat(/containers \(shop and starling\) and 1 site\. Web UI: http:\/\/[\d.]+:9743\//);
+  await untilChat(
+    /containers \(shop and starling\) and 1 site\. (?:[^.]*starling doctor[^.]+\. )?Web UI: http:\/\/[\d.]+:9743\//,
+  );
   // The container of the web UI has no operator key, so only the policy editor can have signed the mute.
   const inUi = 'docker compose exec -T ui starling mute';
   expect(await engine.run(`${inUi} --rule overloaded; ${inUi} list`)).toMatch(/overloaded +overloaded everywhere/);
