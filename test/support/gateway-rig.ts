@@ -201,6 +201,7 @@ export class GatewayRig {
       fingerprint: new Uint8Array(32),
       notBeforeMs: Date.now(),
       notAfterMs: Date.now() + 3_600_000,
+      rootNotAfterMs: Date.now() + 3_600_000,
     };
   }
 

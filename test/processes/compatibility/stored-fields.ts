@@ -95,6 +95,9 @@ interface ListedFields {
     | 'page'
     | 'page.certificate'
     | 'page.key'
+    | 'renewedPage'
+    | 'renewedPage.certificate'
+    | 'renewedPage.key'
     | 'roots'
     | 'seeds'
     | 'settings';
