@@ -12,7 +12,7 @@ groups:
       - alert: StarlingFinding
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
-            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|disk-stalled|mount-unusable|raid-degraded|raid-inactive|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|no-longer-watched|memory-limit|unit-failed|unit-throttled|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|dependency-unreachable|service-ended|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|silent|cut-off|waiting-for-peer|no-seed|connection-flapping|overloaded|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|state-unsaved|notifications-failing|no-sender|too-few-senders|receiver-lost|running-out|disk-growing|kernel-refusals|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-changed|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|route-broken|controller-unreachable|uplink-down|probers-failing|job-failed|job-overdue|job-misconfigured|job-interrupted|job-hanging|policy-invalid|policy-lapsed|policy-edit-lost|setting-lapsed|policy-doubtful|mute-added|silenced-everywhere|workload-down|service-unreachable|service-unserved|service-suspected|cronjob-failing|rollout-stuck|pods-cannot-start|service-waiting|service-errors|service-crowded|service-frozen|container-down|container-unhealthy"}
+            starling_finding{job=~"starling|starling-network",quiet="false",cause!~"cluster-dns|cluster-services|cluster-api-server|cluster-slow|cluster-unreliable|cluster-upstream-dns|cluster-kube-proxy|cluster-control-plane|cluster-egress|source-failed|certificate-expiring|gateway-certificate-expiring|no-data|rule-doubtful|rules-invalid|rule-unmatched|more-conditions|filesystem-full|filesystem-filling|inodes-used|filesystem-read-only|filesystem-errors|disk-stalled|mount-unusable|raid-degraded|raid-inactive|memory-used|memory-pressure|out-of-memory|cpu-busy|io-pressure|network-errors|temperature|no-longer-watched|memory-limit|unit-failed|unit-throttled|unit-failed-minor|container-crash-loop|container-throttled|pod-evicted|port-closed|port-gone|port-stalled|unit-restarting|unit-cycling|mount-missing|mount-gone|mount-failing|route-missing|dns-failing|dns-unreliable|dns-slow|dns-public-names|link-slowed|dependency-unreachable|service-ended|machine-not-ready|machine-condition|kubelet-disk|kubelet-disk-full|machine-without-node|missing|shut-down|certificate-expired|own-certificate-expired|silent|cut-off|waiting-for-peer|no-seed|connection-flapping|overloaded|name-shared|key-shared|clock|unreadable|catching-up|records-rejected|network-loss|network-delay|network-cut|network-mtu|zone-unreachable|feature-failed|state-unsaved|notifications-failing|no-sender|too-few-senders|receiver-lost|running-out|disk-growing|kernel-refusals|kernel-limit|process-limit|swap-full|swap-thrashing|cpu-steal|cpu-throttled|memory-errors|bond-degraded|zfs-pool-full|crash-loop|revoked|check-down|check-changed|check-unreliable|check-slow|check-partial|check-unknown|check-certificate-expiring|route-broken|controller-unreachable|uplink-down|probers-failing|job-failed|job-overdue|job-misconfigured|job-interrupted|job-hanging|policy-invalid|policy-lapsed|policy-edit-lost|setting-lapsed|policy-doubtful|mute-added|silenced-everywhere|workload-down|service-unreachable|service-unserved|service-suspected|cronjob-failing|rollout-stuck|pods-cannot-start|service-waiting|service-errors|service-crowded|service-frozen|container-down|container-unhealthy"}
             unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
             unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
               starling:target_node:timestamp{job=~"starling|starling-network"}
@@ -321,7 +321,21 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation.
+          description: Look for renewal errors in the log of the node. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root.
+      - alert: StarlingGatewayCertificateExpiring
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="gateway-certificate-expiring"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Invite the host again, with `--page`.
       - alert: StarlingNoData
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
@@ -1023,6 +1037,20 @@ groups:
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
           description: Give the node a new certificate, and find out why the renewal failed.
+      - alert: StarlingOwnCertificateExpired
+        expr: |-
+          max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
+            starling_finding{job=~"starling|starling-network",quiet="false",cause="own-certificate-expired"}
+            unless (starling_finding{job=~"starling|starling-network",cause="key-shared"} and on () ALERTS{job=~"starling|starling-network",alertname="StarlingIdentityMisused"})
+            unless (starling_finding{job=~"starling|starling-network",cause="certificate-expiring"} and on (id) (
+              starling:target_node:timestamp{job=~"starling|starling-network"}
+              and on (job, instance) ALERTS{job=~"starling|starling-network",alertname="StarlingCertificateExpires",alertstate="firing"})))
+        for: 1m
+        labels:
+          severity: "{{ $labels.severity }}"
+        annotations:
+          summary: "{{ $labels.summary }} ({{ $labels.problem }})"
+          description: Check the clock. On a host, renew the certificate with a new invitation, or run `starling replace-root` if the finding names the root. On Kubernetes, repair cert-manager.
       - alert: StarlingSilent
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (
