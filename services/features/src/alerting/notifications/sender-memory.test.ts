@@ -2,7 +2,7 @@ import type { NodeStatus } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { ephemeralKind } from '../../core/ephemeral.js';
 import { finderViewOf } from '../../core/finder.js';
-import { notificationsKind } from '../../records/notification-records.js';
+import { notificationsKind, receiversKind } from '../../records/notification-records.js';
 import { noLosses } from './lost-senders-record.js';
 import { SenderMemory } from './sender-memory.js';
 
@@ -51,4 +51,24 @@ it.each([
 ])('a sender that leaves, and is ephemeral: %s, makes the shortage %j', (isEphemeral, lost) => {
   const b = { state: 'left', stopReason: 'retired', isEphemeral } as const;
   expect(lostAt(memoryOfTwoSenders({ isEphemeral }), 1, b)).toEqual(lost);
+});
+
+it.each([
+  [['chat'], ['pager']],
+  [['chat', 'pager'], []],
+])('a sender that had %j and now has only another receiver calls %j lost with an absent sender', (before, lost) => {
+  const memory = new SenderMemory({ senders: [], losses: noLosses }, 0);
+  const lostReceivers = (own: string[], b: Partial<NodeStatus>): string[] => {
+    const nodes = ['a', 'b'].map((id) => ({ id, name: id, state: 'alive', ...(id === 'b' && b) }) as NodeStatus);
+    const record = (kind: unknown, id: string): never => {
+      if (kind === receiversKind) return (id === 'a' ? own : ['chat', 'pager']) as never;
+      return (kind === notificationsKind ? [] : undefined) as never;
+    };
+    const asOf = { node: 'a', name: 'a', time: new Date(1.8e12).toISOString() };
+    return memory.update(finderViewOf({ asOf, nodes, record }), 0).receivers.map(({ name }) => name);
+  };
+  const retired = { state: 'left', stopReason: 'retired' } as const;
+  lostReceivers(before, {});
+  lostReceivers(before, retired);
+  expect([lostReceivers(['mail'], retired), lostReceivers(['mail'], retired)]).toEqual([lost, lost]);
 });

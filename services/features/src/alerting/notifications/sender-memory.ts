@@ -88,7 +88,11 @@ export class SenderMemory {
     const isStarting = monotonicMs - this.#startMs < patienceMs.start;
     const running = view.nodes.filter((node) => isRunning(node) && view.record(notificationsKind, node.id));
     const present = running.map((node) => describeSender(node, view));
-    const absent = this.#absentSenders(view, present, { monotonicMs, isStarting });
+    const removed = this.#removedReceivers(present);
+    const absent = this.#absentSenders(view, present, { monotonicMs, isStarting }).map((sender): KnownSender => ({
+      ...sender,
+      receivers: sender.receivers.filter((name) => !removed.includes(name)),
+    }));
     const reached = new Set(
       [...present, ...absent.filter((sender) => !isLost(sender))].flatMap(({ receivers }) => receivers),
     );
@@ -114,6 +118,14 @@ export class SenderMemory {
     return (this.#losses = {
       senders: isShort ? lost.map(lossOf).slice(0, maxLosses) : [],
       receivers: receivers.slice(0, maxLosses),
+    });
+  }
+
+  /** Returns the receivers that the owner has just taken from a running sender. An absent sender has only missed that change. */
+  #removedReceivers(present: readonly KnownSender[]): string[] {
+    return present.flatMap(({ id, receivers }) => {
+      const before = this.#senders.find((sender) => sender.id === id)?.receivers ?? [];
+      return before.filter((name) => !receivers.includes(name));
     });
   }
 
