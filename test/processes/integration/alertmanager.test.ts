@@ -20,9 +20,10 @@ it.skipIf(withoutAlertmanager !== '')(
     await expect.poll(timeouts, poll).toBeGreaterThan(0);
     await expect.poll(counts, poll).toEqual(imitatedTypes.map(() => 1));
     await expect.poll(alertmanager.firing, poll).toContain('host-1 queue warning');
+    // Every sender tries the receiver that rejects, so one message may name several senders.
     await expect
       .poll(() => outcomes('teams').map(({ shown }) => shown), poll)
-      .toContainEqual(expect.stringMatching(/notifications to slack \S+ #2\n.*: it answered with status 404/));
+      .toContainEqual(expect.stringMatching(/notifications to slack \S+ #2(?:\n.*)?: it answered with status 404/));
     expect(counts()).toEqual(imitatedTypes.map(() => 1));
 
     const queueAlerts = async () => (await alertmanager.firing())?.filter((alert) => alert.includes('queue'));

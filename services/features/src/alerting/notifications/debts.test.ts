@@ -3,9 +3,10 @@ import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { readPolicy } from '../../core/policy/policy.js';
-import { receiptsKind } from '../../records/receipts.js';
+import { receiptLimits, receiptsKind } from '../../records/receipts.js';
 import { DeliveryError } from './delivery-queue.js';
 import { SenderNetwork } from './notifier.fixture.js';
+import { lacksAlert, receiptKeyOf } from './receipts.js';
 import type { StoredState } from './stored-state.js';
 
 const chat = 'slack:http://chat';
@@ -172,4 +173,59 @@ it('a slow receiver gets each of many messages once, although its queue outlasts
   await pass(network, 160, ...Array.from({ length: 24 }, (_, i) => findingOf('a', `fault-${i}`)));
   expect(network.receivers.other.told.toSorted()).toEqual(network.told.toSorted());
   expect(network.told).toHaveLength(24);
+});
+
+it.each([
+  [chat, pager],
+  [pager, chat],
+])("the reminders of one sender's receiver do not reach the receiver of another: %s and %s", async (...addresses) => {
+  const network = await startWith(...addresses);
+  const policy = await readPolicy('routes: { pager: { repeat: 1m } }');
+  network.routes = policy.ok ? policy.value.routes : [];
+  await pass(network, 100, disk);
+  expect(network.told).toEqual(['begun a disk']);
+  expect(network.receivers.other.told).toEqual(['begun a disk', 'begun a disk (reminder)']);
+});
+
+it('a pager that the routes have left out of a warning lacks the alert until it takes the critical update', async () => {
+  const network = await SenderNetwork.start(1, `${chat},${pager}`);
+  const policy = await readPolicy('routes: { pager: { severity: critical } }');
+  network.routes = policy.ok ? policy.value.routes : [];
+  const lacks = (): boolean => {
+    const { receipts } = network.recordOf('sender-0', receiptsKind);
+    const receipt = receipts.find(({ key }) => key === receiptKeyOf(disk, 'pager other'));
+    return lacksAlert(receipt, 1);
+  };
+  network.receivers.other.fail();
+  await pass(network, 70, { ...disk, severity: 'warning' });
+  await pass(network, 70, disk);
+  expect([network.told.length, lacks()]).toEqual([2, true]);
+  network.receivers.other.recover();
+  await network.run(130);
+  expect([network.receivers.other.told, lacks()]).toEqual([['begun a disk'], false]);
+});
+
+it('the receipts of many victims do not displace the receipt that a pager is owed about their cause', async () => {
+  const network = await SenderNetwork.start(1, `http://chat,${pager}`);
+  const victims = Array.from({ length: receiptLimits.maxReceipts }, (_, i): Finding => ({
+    ...findingOf('b', `job-${i}`),
+    role: 'affected',
+    causeKey: disk.key,
+  }));
+  network.receivers.other.fail();
+  await pass(network, 6, disk, ...victims);
+  const { receipts } = network.recordOf('sender-0', receiptsKind);
+  expect(receipts).toHaveLength(receiptLimits.maxReceipts);
+  expect(receipts.filter(({ isTaken }) => !isTaken).map(({ key }) => key)).toEqual([receiptKeyOf(disk, 'pager other')]);
+});
+
+it('an unknown note in a receipt reaches no receiver', async () => {
+  const { network, first } = await startWithFailingPager();
+  const { sinks, receipts } = network.recordOf(first, receiptsKind);
+  network.kill(first);
+  const altered = receipts.map((receipt) => ({ ...receipt, serial: receipt.serial + 1, note: 'constructor' }));
+  network.publish(first, receiptsKind, { sinks, receipts: altered });
+  network.receivers.other.recover();
+  await network.run(60);
+  expect(network.receivers.other.told).toEqual(['begun a disk']);
 });

@@ -133,6 +133,12 @@ const beginnings = {
   welcome: 'Starling has started',
 } as const;
 
+/** Returns the note that another sender has named, or undefined if no message about a problem has such a note. */
+export function readNote(text: string): MessageItem['note'] {
+  const isKnown = [...Object.keys(endings), ...Object.keys(beginnings), 'superseded', 'acknowledged'].includes(text);
+  return isKnown ? (text as MessageItem['note']) : undefined;
+}
+
 export function isVictim({ finding, incident }: MessageItem): boolean {
   return incident !== undefined && incident.causeKey !== finding.key;
 }

@@ -21,7 +21,7 @@ import { receiverNameOf } from './addresses.js';
 import type { Conventions } from './conventions.js';
 import { absenceAwaitsLateNodes, victimEndsWithKnownCause, warningAwaitsConfirmation } from './exceptions.js';
 import { itemOf } from './item.js';
-import type { IncidentSummary, MessageItem } from './message.js';
+import { type IncidentSummary, type MessageItem, readNote } from './message.js';
 import { MissedFaults } from './missed-faults.js';
 import { ProblemNews } from './problem-news.js';
 import { followUps, type Reason } from './reason.js';
@@ -217,7 +217,7 @@ export class NotificationPlan {
         const receipt = due.get(news);
         if (receipt === undefined) return [];
         const { status, occurrence, isUpdate } = receipt;
-        const note = (receipt.note === '' ? undefined : receipt.note) as MessageItem['note'];
+        const note = readNote(receipt.note);
         const item = itemOf(news, status, note, this.#news.get(news.toldHarm?.key ?? '')?.problem);
         const summary = summariesIn(incident, status === 'ended', note === 'new-harm' || note === 'new-cause')(news);
         return { announcement: { ...item, note, counts: {}, occurrence, isUpdate, incident: summary }, receipt };

@@ -248,7 +248,7 @@ export class Notifier {
     const senders = {
       zoneOf,
       conventions,
-      routing: (this.#routing = new Routing(this.#receiverNames, this.#options.routes(), nodeOf)),
+      routing: (this.#routing = new Routing(this.#outlets.receiverNames, this.#options.routes(), nodeOf)),
       turnDelayMsOf: (finding: Finding) => this.#turns.delayMs(this.#turnOf(finding), stallMsOf),
       extraTurnMs,
       hasStalledSince: (sinceMs: number) => extraTurnMs > 0 || this.#wakeUp.hasPausedSince(sinceMs),
@@ -311,7 +311,9 @@ export class Notifier {
   #onDelivered(announcements: readonly Announcement[], taker: Outlet | null): void {
     if (announcements.length === 0) return;
     const { version } = this.#counts;
-    for (const announcement of announcements) this.#outlets.onDelivered(announcement, taker, this.#nowMs);
+    // Only the newest receipts are published, so the worst problem comes last and outlasts its victims there.
+    for (const announcement of [...announcements].reverse())
+      this.#outlets.onDelivered(announcement, taker, this.#nowMs);
     // Both records share one bundle, so that no sender learns of a message without learning who still lacks it.
     const hasCounted = this.#counts.version !== version;
     this.#options.publish(receiptsKind, this.#outlets.record, { isUrgent: !hasCounted });

@@ -2,7 +2,7 @@
 import type { NodeId } from '@starling/gossip';
 import type { KnownNetwork } from '../../core/feature.js';
 import { receiptLimits, receiptsKind, type ReceiptsRecord } from '../../records/receipts.js';
-import { receivers, type Sink } from './addresses.js';
+import { receiverNameOf, receivers, type Sink } from './addresses.js';
 import { Line } from './broken-line.js';
 import { Debts } from './debts.js';
 import { DeliveryQueue } from './delivery-queue.js';
@@ -11,7 +11,7 @@ import { lacksAlert, receiptKeyOf, Receipts } from './receipts.js';
 import { type Addressee, isFor } from './recipients.js';
 import type { SenderView } from './sender-view.js';
 import { maxStoredProblems, type StoredState } from './stored-state.js';
-import { addedKeyOf, keyOf, type ToldCounts } from './told-counts.js';
+import { addedKeyOf, keyOf, leftOutKeyOf, type ToldCounts } from './told-counts.js';
 
 export interface Outlet {
   readonly sink: Sink;
@@ -64,6 +64,11 @@ export class Outlets {
   get record(): ReceiptsRecord {
     const sinks = this.all.map(({ sink }) => ({ name: sink.name, type: sink.receiver.type }));
     return { sinks, receipts: this.receipts.newest };
+  }
+
+  /** The names by which the routes address the destinations of all senders. */
+  get receiverNames(): string[] {
+    return [...this.all.map(({ sink }) => sink), ...this.#foreignSinks].map(({ name }) => receiverNameOf(name));
   }
 
   /** Learns which destinations the other senders have. A sender of an earlier release states none. */
@@ -127,10 +132,13 @@ export class Outlets {
     );
   }
 
-  /** An end becomes "began and ended" for a destination that has not got the alert. */
+  /** For a destination that has not got the alert, an update becomes the alert, and an end becomes "began and ended". */
   #asSeenBy({ name }: Addressee, announcement: Announcement): Announcement {
     const { finding, status, occurrence = 0 } = announcement;
-    if (status === 'begun') return announcement;
+    if (status === 'begun') {
+      const wasLeftOut = this.#counts.deliveredCount(leftOutKeyOf(finding, receiverNameOf(name))) % 2 === 1;
+      return wasLeftOut ? { ...announcement, isUpdate: false } : announcement;
+    }
     const isMissed =
       this.#counts.deliveredCount(keyOf(finding)) < 2 * occurrence - 1 ||
       lacksAlert(this.receipts.get(receiptKeyOf(finding, name)), occurrence);

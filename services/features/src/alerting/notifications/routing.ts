@@ -19,13 +19,13 @@ import type { MessageItem, Notification } from './message.js';
 type NodeOf = (id: string) => Pick<NodeStatus, 'name' | 'labels'> | undefined;
 
 export class Routing {
-  /** The names of this node's receivers, and of all receivers that have a route. */
+  /** The names of the senders' receivers, and of all receivers that have a route. */
   readonly receivers: readonly string[];
   readonly #routes: readonly Route[];
   readonly #nodeOf: NodeOf;
 
-  constructor(ownReceivers: readonly string[], routes: readonly Route[], nodeOf: NodeOf) {
-    this.receivers = [...new Set([...ownReceivers, ...routes.map(({ receiver }) => receiver)])];
+  constructor(receivers: readonly string[], routes: readonly Route[], nodeOf: NodeOf) {
+    this.receivers = [...new Set([...receivers, ...routes.map(({ receiver }) => receiver)])];
     this.#routes = routes;
     this.#nodeOf = nodeOf;
   }
