@@ -1,6 +1,5 @@
 /** A real node whose certificate has expired, from its start to the replacement of its root. */
 import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { get } from 'node:https';
@@ -63,7 +62,7 @@ it('a node with an expired certificate starts, tells an outage, answers only its
     env,
     stdio: 'ignore',
   });
-  const exited = once(child, 'exit').then(runOnExit(() => child.kill('SIGKILL')));
+  const exited = new Promise((resolve) => child.once('exit', resolve)).then(runOnExit(() => child.kill('SIGKILL')));
   onTestFinished(async () => {
     child.kill();
     await exited;

@@ -1,6 +1,5 @@
 /** Requests to the node of a joined host, with the certificate of that host. */
 import { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import { request as requestPlain, type RequestOptions } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { text as readAll } from 'node:stream/consumers';
@@ -55,7 +54,11 @@ async function connectToExpiredNode(
   const host = hostname.replaceAll(/[[\]]/g, '');
   const socket = connect({ ...certificate, host, port: Number(port || 443), rejectUnauthorized: false });
   try {
-    await once(socket, 'secureConnect', { signal });
+    await new Promise<void>((resolve, reject) => {
+      signal.throwIfAborted();
+      signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
+      socket.once('secureConnect', resolve).once('error', reject);
+    });
     if (socket.getPeerX509Certificate()?.raw.equals(new X509Certificate(certificate.cert).raw) === true) return socket;
     throw new Error('the server has an expired certificate, which is not the present certificate of this host');
   } catch (error) {

@@ -29,6 +29,11 @@ export interface ReceiptsRecord {
 
 export const receiptLimits = { maxReceipts: 256, maxSinks: 16, maxSinkNameBytes: 128 } as const;
 
+/** Returns the name of the counter under which the receipts of a receiver are kept. */
+export function receiptCounterOf(sink: string): string {
+  return `to ${sink.slice(0, receiptLimits.maxSinkNameBytes)}`;
+}
+
 const keyBytes = 8;
 const key: Field<string> = {
   maxBytes: keyBytes,

@@ -1,5 +1,3 @@
-import type { Shrinking } from './shrinking.js';
-
 /**
  * The order in which records get the room of their node:
  * 1. `essential`: the evidence of an outage, and whatever decides who is notified.
@@ -7,6 +5,20 @@ import type { Shrinking } from './shrinking.js';
  * 3. `history`: the distant past.
  */
 export const priorities = ['essential', 'normal', 'history'] as const;
+
+/** How the value of a record becomes smaller when its node lacks room. shrinking.ts has the usual ways. */
+export interface Shrinking<Value> {
+  /** What a cut leaves out, for the list of blind spots, such as `some dependencies`. */
+  readonly what: string;
+  /** Returns the number of items in a value. */
+  count(value: Value): number;
+  /**
+   * Returns the value with only its `count` most important items. Every published value passes this function, even if
+   * all its items fit.
+   * @param maxBytes the room, for a kind that can lower its resolution instead of losing items
+   */
+  keep(value: Value, count: number, maxBytes: number): Value;
+}
 
 /**
  * Describes one type of record that a feature publishes, and its encoding. The gossip core treats the payload as opaque

@@ -1,18 +1,5 @@
 /** How the value of a record becomes smaller when its node lacks room (core/record-publisher.ts). */
-import type { RecordKind } from './record-kind.js';
-
-export interface Shrinking<Value> {
-  /** What a cut leaves out, for the list of blind spots, such as `some dependencies`. */
-  readonly what: string;
-  /** Returns the number of items in a value. */
-  count(value: Value): number;
-  /**
-   * Returns the value with only its `count` most important items. Every published value passes this function, even if
-   * all its items fit.
-   * @param maxBytes the room, for a kind that can lower its resolution instead of losing items
-   */
-  keep(value: Value, count: number, maxBytes: number): Value;
-}
+import type { RecordKind, Shrinking } from './record-kind.js';
 
 /** Shrinks a list from its end, so the feature must state the most important items first. */
 export function firstItems<Item>(what: string): Shrinking<readonly Item[]> {

@@ -138,8 +138,7 @@ export class ViewUpdater {
     const unbrokenMs = isUnbroken ? now.monotonicMs - node.stateSinceMs : 0;
     const previous = event.kinds.map((kind) => node.records.cached(kind));
     const isDescribed = node.merge(event, now.monotonicMs);
-    // The old records of a retired node are about to be dismissed, and must not show the node as missing until then.
-    if (node.state === 'failed' && this.#table.options.hasDeparted?.(origin) === true) node.state = 'suspect';
+    this.#hideFailureOfDeparted(node);
     node.cachedStatus = null;
     for (const { kind, payload } of bundle.records) {
       if (!event.kinds.includes(kind)) continue;
@@ -161,6 +160,11 @@ export class ViewUpdater {
     if (restart !== undefined) this.#table.timeline.addRestart(origin, restart, now);
     const hasNewState = event.kinds.includes(conditionsKind.number) || node.records.unreadable !== unreadableBefore;
     this.#table.notifyChanged(origin, isDescribed ? 'description' : hasNewState ? 'state' : 'record');
+  }
+
+  /** The old records of a retired node are about to be dismissed, and must not show the node as missing until then. */
+  #hideFailureOfDeparted(node: NodeRecord): void {
+    if (node.state === 'failed' && this.#table.options.hasDeparted?.(node.id) === true) node.state = 'suspect';
   }
 
   #onFeatureRecord(node: NodeRecord, kind: RecordKind, payload: Uint8Array, previous: unknown): void {

@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import net from 'node:net';
 import tls from 'node:tls';
 import { expect, it, onTestFinished } from 'vitest';
@@ -33,14 +32,14 @@ async function connectLate(requestTimeoutMs: number): Promise<net.Socket> {
   };
   onTestFinished(close);
   const socket = net.connect(await listen(app, { host, port: 0 }, close)).on('error', () => undefined);
-  await once(app.server, 'tlsClientError');
+  await new Promise((resolve) => app.server.once('tlsClientError', resolve));
   return socket;
 }
 
 it('a request whose handshake was late, as after a stall of the server, gets its answer', async () => {
   const secure = tls.connect({ socket: await connectLate(60_000), rejectUnauthorized: false });
   secure.write(`GET / HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`);
-  const [answer] = (await once(secure, 'data')) as [Buffer];
+  const answer = await new Promise<Buffer>((resolve, reject) => secure.once('data', resolve).once('error', reject));
   expect(answer.toString()).toMatch(/^HTTP\/1\.1 200 /);
 });
 

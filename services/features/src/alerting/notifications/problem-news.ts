@@ -6,14 +6,13 @@ import { describeIncidentTitle, type Finding, muteNameOf } from '@starling/contr
 import { type Problem, rootOf, type SavedProblem } from '../../core/incidents/problem.js';
 import { isHarm, isOutage, kindOf } from '../../core/finding-kinds.js';
 import { type ExceptionSwitch, holds } from '../../core/exceptions.js';
-import type { Receipt } from '../../records/receipts.js';
+import { type Receipt, receiptCounterOf } from '../../records/receipts.js';
 import type { Conventions } from './conventions.js';
 import { confirmationIsNotWorse, guessedVictimIsNews, movedHarmIsNews, predictedHarmIsNoNews } from './exceptions.js';
 import { Flapping } from './flapping.js';
 import { isUntold } from './missed-faults.js';
 import type { Present, Reason, Recipient, Told } from './reason.js';
 import { changesOf, followUps, isEnd, isUpdate, newsOf, reasonToSend } from './reason.js';
-import { receiptCounterOf } from './receipts.js';
 import type { Addressee } from './recipients.js';
 import type { Routing } from './routing.js';
 import { Spacing } from './spacing.js';

@@ -4,7 +4,7 @@
  * Until a receipt is marked as taken, any sender that has the receiver may deliver the message (debts.ts).
  */
 import type { Finding } from '@starling/contract';
-import { type Receipt, receiptLimits } from '../../records/receipts.js';
+import { type Receipt, receiptCounterOf, receiptLimits } from '../../records/receipts.js';
 import { isFirstNews, isFollowUp } from './delivery-queue.js';
 import type { MessageItem } from './message.js';
 import { keyOf, maxProblems } from './told-counts.js';
@@ -14,11 +14,6 @@ import { keyOf, maxProblems } from './told-counts.js';
  * the receipts of a problem still numbers its message higher than the messages about earlier occurrences.
  */
 const serialStep = 64;
-
-/** Returns the name of the counter under which the receipts of a receiver are kept. */
-export function receiptCounterOf(sink: string): string {
-  return `to ${sink.slice(0, receiptLimits.maxSinkNameBytes)}`;
-}
 
 export function receiptKeyOf(finding: Finding, sink: string): string {
   return keyOf(finding, receiptCounterOf(sink));
