@@ -136,7 +136,9 @@ export class OwnChecks {
     // Publish the check results from before the restart with the outcome `pending`, so that only their TLS certificate
     // dates count. Without these dates, a certificate expiry warning would resolve and then fire again.
     if (saved === null || saved.votes.length === 0 || (policy() === null && entrances === undefined)) return;
-    publish(votesKind, { ...saved, votes: saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const })) });
+    // A pending vote with a status would mean a body that cannot be decoded (wording.ts).
+    const votes = saved.votes.map((vote) => ({ ...vote, outcome: 'pending' as const, status: 0 }));
+    publish(votesKind, { ...saved, votes });
   }
 
   get isProbing(): boolean {

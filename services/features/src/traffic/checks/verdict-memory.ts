@@ -9,8 +9,8 @@ const recoveryMs = 600_000;
 interface Remembered {
   readonly phase: 'unknown' | 'disputed' | 'decided';
   readonly sinceMs: number;
-  /** True if the last verdict other than `unknown` was a fault. */
-  readonly wasFaulty: boolean;
+  /** True if the last verdict other than `unknown` was a fault. Undefined until this node has seen a vote. */
+  readonly wasFaulty: boolean | undefined;
   readonly unreliableAtMs: number;
 }
 
@@ -37,7 +37,7 @@ export class VerdictMemory {
     if (state !== 'unknown' || places.length === 0) return false;
     if (places.some(({ vote }) => vote?.outcome === 'secret-missing')) return false;
     const { wasFaulty, sinceMs } = this.#remember(verdict);
-    return !wasFaulty && this.#nowMs - sinceMs < firstVotesMs + 3 * check.timeoutMs;
+    return wasFaulty !== true && this.#nowMs - sinceMs < firstVotesMs + 3 * check.timeoutMs;
   }
 
   /** Returns true if a check was unreliable, and only some of its probers have not yet seen enough passing probes. */
@@ -49,10 +49,18 @@ export class VerdictMemory {
   #remember({ check, state, isDisputed, places }: CheckVerdict): Remembered {
     const before = this.#checks.get(check.name);
     const phase = state === 'unknown' ? state : isDisputed ? 'disputed' : 'decided';
-    // After a restart of this node, the last half hour of the probers' strips tells whether the check was failing.
-    const hadFault = before?.wasFaulty ?? places.some(({ vote }) => /[23]0?$/.test(vote?.strip ?? ''));
+    const hadFault = before?.wasFaulty ?? hasFailedRecently(places);
     const wasFaulty = state === 'unknown' ? hadFault : state !== 'up' && state !== 'partial';
     const unreliableAtMs = state === 'unreliable' ? this.#nowMs : (before?.unreliableAtMs ?? Number.NEGATIVE_INFINITY);
     return { phase, wasFaulty, unreliableAtMs, sinceMs: before?.phase === phase ? before.sinceMs : this.#nowMs };
   }
+}
+
+/**
+ * After a restart of this node, the last half hour of the probers' strips tells whether the check was failing. Returns
+ * undefined if no prober's vote is known yet, as when all nodes start at once.
+ */
+function hasFailedRecently(places: CheckVerdict['places']): boolean | undefined {
+  const strips = places.flatMap(({ vote }) => vote?.strip ?? []);
+  return strips.length === 0 ? undefined : strips.some((strip) => /[23]0?$/.test(strip));
 }
