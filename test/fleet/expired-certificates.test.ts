@@ -41,7 +41,7 @@ story(
   async ({ fleet, expectMessages }) => {
     await fleet.run('2m');
     fleet.takeTexts();
-    await expectMessages([/the certificate of Starling on host-1 has expired/]);
+    await expectMessages([/the certificate of Starling on host-1 has expired[^]*cannot see host-2 and host-3/]);
     fleet.answering('host-1').node.restart();
     await fleet.run('3m');
     expect(fleet.takeTexts()).toEqual([]);

@@ -1,9 +1,9 @@
 /**
  * Says why a node whose certificate has expired is alone. Such a node reports no absence, because it cannot hear anybody:
  *
- *     the certificate of Starling on web-1 has expired: the node watches and notifies alone
+ *     the certificate of Starling on web-1 has expired: the node watches and notifies alone, and cannot see web-2
  */
-import type { Finding } from '@starling/contract';
+import { type Finding, isExpected, listOf } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
 import { ownExpiryOf } from '../../records/expired-certificates.js';
 
@@ -15,7 +15,10 @@ export function ownExpiryFindings(view: FinderView, remedyOf: () => string): Fin
   const since = ownExpiryOf(view);
   if (since === undefined) return [];
   const remedy = remedyOf();
-  const detail = 'the node watches and notifies alone';
+  // A machine that is no sender cannot say that nobody hears it any more, so this finding names the other machines.
+  const unseen = view.nodes.filter((node) => node.id !== view.asOf.node && isExpected(node));
+  const names = listOf(unseen.map(({ id }) => view.nameOf(id)).sort());
+  const detail = `the node watches and notifies alone${names && `, and cannot see ${names}`}`;
   return [
     {
       subject: view.asOf.node,
