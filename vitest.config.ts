@@ -68,7 +68,7 @@ const everydayOutage = 'test/processes/integration/mail.test.ts';
 /** These files run the code of earlier releases, which must first be installed and bundled. */
 const releasedPrograms = 'test/processes/compatibility/@(mixed-network|policy|records|senders|stored-data).test.ts';
 /** These files replay the wrong answers that the search has found, which takes more than a minute. */
-const foundCases = 'test/fleet/search/@(cases|mishaps).test.ts';
+const foundCases = 'test/fleet/search/{cases,mishaps,monitor/cases}.test.ts';
 /** These stories and simulations together need four minutes of CPU time, so the gate runs them in the background. */
 const longStories =
   'test/fleet/@(absence|degraded|healthy-week|kubernetes|network|outages|overload|reworded-rules|storage).test.ts';

@@ -3,6 +3,7 @@ import type { Finding } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { findingOf } from '../../../../../test/support/findings.js';
 import { readPolicy } from '../../core/policy/policy.js';
+import { notificationsKind } from '../../records/notification-records.js';
 import { receiptLimits, receiptsKind } from '../../records/receipts.js';
 import { DeliveryError } from './delivery-queue.js';
 import { SenderNetwork } from './notifier.fixture.js';
@@ -78,6 +79,46 @@ describe('a receiver that has failed while another receiver took the message', (
     await network.run(60);
     expect(network.receivers.other.told).toEqual(wholeStory);
     expect(network.receivers.other.messages[1]?.items[0].durationSeconds).toBe(60);
+  });
+
+  it('gets the end from a sender that has never seen the problem, after two generations of senders', async () => {
+    const network = await SenderNetwork.start(1, `${chat},${pager}`);
+    await pass(network, 60, disk);
+    network.receivers.other.fail();
+    await pass(network, 20);
+    for (const [former, next] of [
+      ['sender-0', 'sender-1'],
+      ['sender-1', 'sender-2'],
+    ] as const) {
+      network.start(next);
+      network.publish(former, receiptsKind, network.recordOf(former, receiptsKind));
+      network.kill(former);
+      await network.run(40);
+    }
+    network.receivers.other.recover();
+    await network.run(150);
+    expect([network.told, network.receivers.other.told]).toEqual([wholeStory, wholeStory]);
+    expect(network.receivers.other.messages[1]?.items[0].finding).toMatchObject({ key: disk.key, text: disk.text });
+    expect(network.recordOf('sender-2', receiptsKind).endedProblems).toEqual([]);
+  });
+
+  it('gets the outage of a check, although that check has no result when another sender takes over', async () => {
+    const down = findingOf('a', 'check:shop', { cause: 'check-down' });
+    const network = await SenderNetwork.start(2, `${chat},${pager}`);
+    network.receivers.other.fail();
+    network.deaf.add('sender-0').add('sender-1');
+    network.ownFindings.set('sender-1', []);
+    await pass(network, 20, down);
+    network.ownFindings.clear();
+    await network.run(1);
+    await pass(network, 1, { ...down, cause: 'check-unknown', severity: 'warning', isQuiet: true });
+    network.deaf.clear();
+    network.publish('sender-0', notificationsKind, network.recordOf('sender-0', notificationsKind));
+    network.publish('sender-0', receiptsKind, network.recordOf('sender-0', receiptsKind));
+    network.kill('sender-0');
+    network.receivers.other.recover();
+    await network.run(60);
+    expect(network.receivers.other.messages.map(({ items }) => items[0].finding.cause)).toEqual(['check-down']);
   });
 
   it('gets "began and ended" after a long failure, in which every sender has restarted or died', async () => {
@@ -219,12 +260,24 @@ it('the receipts of many victims do not displace the receipt that a pager is owe
   expect(receipts.filter(({ isTaken }) => !isTaken).map(({ key }) => key)).toEqual([receiptKeyOf(disk, 'pager other')]);
 });
 
+it('the descriptions of many long ends fit into the record, and the end of the worst problem stays', async () => {
+  const network = await SenderNetwork.start(1, `${chat},${pager}`);
+  const text = 'x'.repeat(500);
+  const warnings = Array.from({ length: 20 }, (_, i) => findingOf('b', `disk:${i}`, { severity: 'warning', text }));
+  await pass(network, 60, ...warnings, disk);
+  network.receivers.other.fail();
+  await pass(network, 20);
+  const { endedProblems } = network.recordOf('sender-0', receiptsKind);
+  expect(endedProblems.length).toBeLessThan(receiptLimits.maxEndedProblems);
+  expect(endedProblems.at(-1)).toMatchObject({ node: 'a', id: 'disk' });
+});
+
 it('an unknown note in a receipt reaches no receiver', async () => {
   const { network, first } = await startWithFailingPager();
-  const { sinks, receipts } = network.recordOf(first, receiptsKind);
+  const { receipts, ...record } = network.recordOf(first, receiptsKind);
   network.kill(first);
   const altered = receipts.map((receipt) => ({ ...receipt, serial: receipt.serial + 1, note: 'constructor' }));
-  network.publish(first, receiptsKind, { sinks, receipts: altered });
+  network.publish(first, receiptsKind, { ...record, receipts: altered });
   network.receivers.other.recover();
   await network.run(60);
   expect(network.receivers.other.told).toEqual(['begun a disk']);

@@ -1,5 +1,6 @@
 /** Turns what people know about a problem into an item of a message. */
 import type { Finding } from '@starling/contract';
+import { kindOf } from '../../core/finding-kinds.js';
 import { measuredValueOf, withWordsOf } from '../../core/incidents/incident.js';
 import type { Problem } from '../../core/incidents/problem.js';
 import type { MessageItem } from './message.js';
@@ -34,6 +35,19 @@ export function itemOf(
     ...(measuredValueOf(worst) !== measuredValueOf(finding) && { isPeak: true }),
     ...durationOf(problem),
   };
+}
+
+/**
+ * Returns the item for a receiver that has missed a message. If a check has no result for a moment, as during a restart
+ * of its probers, the item states the outage that the other receivers know.
+ */
+export function lateItemOf(...[news, status, note, harmed]: Parameters<typeof itemOf>): MessageItem {
+  const item = itemOf(news, status, note, harmed);
+  const { finding, worst } = news.problem;
+  const awaitsResult = status === 'begun' && finding.isQuiet === true && kindOf(finding.cause).isTransient === true;
+  if (!awaitsResult) return item;
+  const { acknowledged } = finding;
+  return { ...item, finding: { ...worst, ...(acknowledged && { acknowledged }) } };
 }
 
 function durationOf({ durationMs }: Problem): { readonly durationSeconds?: number } {

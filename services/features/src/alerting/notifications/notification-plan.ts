@@ -20,7 +20,7 @@ import type { Receipt } from '../../records/receipts.js';
 import { receiverNameOf } from './addresses.js';
 import type { Conventions } from './conventions.js';
 import { absenceAwaitsLateNodes, victimEndsWithKnownCause, warningAwaitsConfirmation } from './exceptions.js';
-import { itemOf } from './item.js';
+import { itemOf, lateItemOf } from './item.js';
 import { type IncidentSummary, type MessageItem, readNote } from './message.js';
 import { MissedFaults } from './missed-faults.js';
 import { ProblemNews } from './problem-news.js';
@@ -218,11 +218,15 @@ export class NotificationPlan {
         if (receipt === undefined) return [];
         const { status, occurrence, isUpdate } = receipt;
         const note = readNote(receipt.note);
-        const item = itemOf(news, status, note, this.#news.get(news.toldHarm?.key ?? '')?.problem);
+        const item = lateItemOf(news, status, note, this.#news.get(news.toldHarm?.key ?? '')?.problem);
         const summary = summariesIn(incident, status === 'ended', note === 'new-harm' || note === 'new-cause')(news);
         return { announcement: { ...item, note, counts: {}, occurrence, isUpdate, incident: summary }, receipt };
       }),
     );
+  }
+
+  follows({ key }: Finding): boolean {
+    return this.#news.has(key);
   }
 
   isSilenced({ key }: Finding): boolean {

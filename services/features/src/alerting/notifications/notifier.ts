@@ -108,7 +108,7 @@ export class Notifier {
     this.#newOutlets =
       stored.announced.length === 0 ? [] : this.#outlets.all.filter(({ sink }) => !(sink.name in stored.queues));
     network.onRecord(notificationsKind, (_node, notified) => this.#counts.learn(notified, this.#nowMs));
-    network.onRecord(receiptsKind, (_node, { receipts }) => this.#outlets.receipts.learn(receipts));
+    network.onRecord(receiptsKind, (_node, record) => this.#outlets.learn(record));
     this.#publishState();
     if (sinks.length === 0) return;
     options.publish(receiversKind, this.#receiverNames);
@@ -283,10 +283,14 @@ export class Notifier {
     debts.follow(
       (item) => this.#isForestalled(item) || this.#counts.isDelivered(item.counts),
       (item) => this.#isOutdated(item),
-      (owed) =>
-        this.#plan
+      (owed) => [
+        ...this.#plan
           .restate(sink, owed, this.#conventions)
           .map(({ announcement, receipt }) => ({ announcement: this.#withExplainedEnd(announcement), receipt })),
+        ...this.#outlets.owedEnds
+          .restate(sink.name, owed)
+          .filter(({ announcement }) => !this.#plan.follows(announcement.finding)),
+      ],
       this.#options.clock.now(),
     );
   }
@@ -415,6 +419,8 @@ export class Notifier {
       if (queue.lastError !== error.message)
         log.warn({ sink: sink.name }, `Notification failed, will retry: ${error.message}`);
       queue.onFailed(error, this.#nowMs);
+      // Publish the debts again, so that they reach senders that join after the first sender has been forgotten.
+      this.#options.publish(receiptsKind, this.#outlets.record);
     }
     // Tell the other nodes as soon as the first destination has accepted the message. If this node waited for all
     // destinations and one of them hung, another node would send the message again.

@@ -7,6 +7,7 @@ import { Line } from './broken-line.js';
 import { Debts } from './debts.js';
 import { DeliveryQueue } from './delivery-queue.js';
 import type { Announcement } from './notification-plan.js';
+import { OwedEnds } from './owed-ends.js';
 import { lacksAlert, receiptKeyOf, Receipts } from './receipts.js';
 import { type Addressee, isFor } from './recipients.js';
 import type { SenderView } from './sender-view.js';
@@ -32,6 +33,7 @@ export interface OutletOptions {
 export class Outlets {
   readonly all: readonly Outlet[];
   readonly receipts = new Receipts();
+  readonly owedEnds = new OwedEnds();
   readonly #counts: ToldCounts;
   /** The destinations that only other senders have. */
   #foreignSinks: readonly Addressee[] = [];
@@ -56,6 +58,7 @@ export class Outlets {
       for (const { item, isUndelivered } of items) {
         if (isUndelivered) counts.onQueued(item.announcement.counts, nowMs);
         else debts.resume(item.announcement);
+        if (item.announcement.status === 'ended') this.owedEnds.add(item.announcement.finding);
       }
       return { sink, queue, debts, line: new Line(async () => reaches?.(sink) ?? true), failures: 0 };
     });
@@ -63,7 +66,14 @@ export class Outlets {
 
   get record(): ReceiptsRecord {
     const sinks = this.all.map(({ sink }) => ({ name: sink.name, type: sink.receiver.type }));
-    return { sinks, receipts: this.receipts.newest };
+    this.#forgetTakenEnds();
+    return { sinks, receipts: this.receipts.newest, endedProblems: this.owedEnds.newest };
+  }
+
+  /** Merges the record of a sender. */
+  learn({ receipts, endedProblems }: ReceiptsRecord): void {
+    this.receipts.learn(receipts);
+    this.owedEnds.learn(endedProblems);
   }
 
   /** The names by which the routes address the destinations of all senders. */
@@ -85,6 +95,7 @@ export class Outlets {
       name,
       receiver: receivers.find((receiver) => receiver.type === type) ?? {},
     }));
+    this.#forgetTakenEnds();
   }
 
   /** Queues a notification for the destinations that get it. Returns false if there is no such destination. */
@@ -113,6 +124,7 @@ export class Outlets {
         const receipt = isFor(sink, item) ? this.receipts.owe(sink.name, item) : null;
         if (receipt !== null) this.all.find((one) => one.sink === sink)?.debts.addOwn(announcement, receipt);
       }
+      if (announcement.status === 'ended') this.owedEnds.add(announcement.finding);
       this.#counts.onDelivered(announcement.counts, nowMs);
     }
     taker?.debts.onArrived(announcement);
@@ -130,6 +142,11 @@ export class Outlets {
             .map((item) => ({ ...item, isUndelivered: !debts.isOwn(item.announcement) })),
         ]),
     );
+  }
+
+  #forgetTakenEnds(): void {
+    const names = [...this.all.map(({ sink }) => sink), ...this.#foreignSinks].map(({ name }) => name);
+    this.owedEnds.keepOwed(names, this.receipts);
   }
 
   /** For a destination that has not got the alert, an update becomes the alert, and an end becomes "began and ended". */

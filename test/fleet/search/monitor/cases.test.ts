@@ -1,0 +1,33 @@
+/** Scenarios in which `npm run search -- --monitor` has found a lost or a false message. */
+import { expect, it } from 'vitest';
+import { judge } from './judge.js';
+import { play, type Scenario } from './scenario.js';
+
+async function expectNoViolation(scenario: Scenario): Promise<void> {
+  expect(judge(await play(scenario)).violations).toEqual([]);
+}
+
+it('a receiver gets the end of a problem that only a dead sender has seen', () =>
+  expectNoViolation({
+    seed: 6,
+    senders: 3,
+    sampleSeconds: 10,
+    steps: [
+      { at: 20, act: 'end-certificate', on: 'host-2', until: 80 },
+      { at: 70, act: 'break-receiver', on: 'chat.example', until: 160 },
+      { at: 150, act: 'cut-power', on: 'host-2' },
+    ],
+    end: 420,
+  }));
+
+it('an outage does not end when all nodes restart at once', () =>
+  expectNoViolation({
+    seed: 23,
+    senders: 2,
+    sampleSeconds: 10,
+    steps: [
+      { at: 1, act: 'fail-site', on: 'lasting' },
+      { at: 70, act: 'end-certificate', on: 'all', until: 130 },
+    ],
+    end: 220,
+  }));
