@@ -1,5 +1,6 @@
 /** Scenarios in which `npm run search -- --monitor` has found a lost or a false message. */
 import { expect, it } from 'vitest';
+import { monitorScenarioOf } from './generator.js';
 import { judge } from './judge.js';
 import { play, type Scenario } from './scenario.js';
 
@@ -20,14 +21,5 @@ it('a receiver gets the end of a problem that only a dead sender has seen', () =
     end: 420,
   }));
 
-it('an outage does not end when all nodes restart at once', () =>
-  expectNoViolation({
-    seed: 23,
-    senders: 2,
-    sampleSeconds: 10,
-    steps: [
-      { at: 1, act: 'fail-site', on: 'lasting' },
-      { at: 70, act: 'end-certificate', on: 'all', until: 130 },
-    ],
-    end: 220,
-  }));
+// The fault needs an order of the starts that shorter stories lack, so this test plays the whole seed.
+it('an outage does not end when all nodes restart at once', () => expectNoViolation(monitorScenarioOf(23)));
