@@ -92,6 +92,11 @@ export const receiptsKind: RecordKind<ReceiptsRecord> = {
   number: 141,
   priority: 'essential',
   isPublishedAtStart: true,
+  shrinks: {
+    what: 'older receipts of messages',
+    count: ({ receipts }) => receipts.length,
+    keep: (value, count) => ({ ...value, receipts: value.receipts.slice(Math.max(0, value.receipts.length - count)) }),
+  },
   summary: 'Which receiver has taken which notification, so that any sender can deliver what a receiver still lacks.',
   examples: [
     { sinks: [], receipts: [], endedProblems: [] },
