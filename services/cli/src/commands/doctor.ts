@@ -14,7 +14,7 @@ const headings: ReadonlyMap<string, string> = new Map([
 
 export const doctor = defineCommand({
   name: 'doctor',
-  group: 'Configuration',
+  group: 'Messages',
   summary: 'show what is watched, what is not, and whether messages get out',
   details:
     'The exit code is 3 if something was watched and no longer is, or if messages do not get out. What was never watched is only listed.',

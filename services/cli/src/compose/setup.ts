@@ -9,7 +9,7 @@ import { writeFileAtomically } from '../files.js';
 import { ownAddresses, seedTargetsOf } from '../hosts/addresses.js';
 import { describeExampleTopic, refuseExampleTopic } from '../hosts/example-topic.js';
 import type { HostFolder } from '../hosts/host-folder.js';
-import { checkInvitation, installInvitation } from '../hosts/install.js';
+import { checkInvitation, installInvitation, UnknownRootError } from '../hosts/install.js';
 import { type Invitation, newNetworkSettings } from '../hosts/invitation.js';
 import { makeLeafKey, publicKeyInfoOf } from '../hosts/keys.js';
 import type { OperatorFolder } from '../hosts/operator-folder.js';
@@ -139,6 +139,8 @@ function install(host: HostFolder, invitation: Invitation, print: Print): void {
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     const advice = '"docker compose down --volumes" first, which deletes the keys and the history of this host';
+    if (error instanceof UnknownRootError)
+      throw new CommandError(`The invitation is for another network than this host's: to move, run ${advice}.`);
     throw new CommandError(error.message.replace(/"[^"]*starling leave" first/, advice));
   }
 }

@@ -40,6 +40,9 @@ export interface InstallOptions {
   readonly onNotice?: (sentence: string) => void;
 }
 
+/** The host does not trust the root of an invitation. */
+export class UnknownRootError extends CommandError {}
+
 const defaultCluster = 'starling';
 /** In the trust directory. Each invitation replaces it. */
 const rootsFile = 'ca.crt';
@@ -116,7 +119,7 @@ function checkRoot(host: HostFolder, roots: string, newRoot: string | undefined)
   const trusted = parseCertificates(host.roots()) ?? [];
   if (trusted.length === 0 || trusted.some(({ fingerprint256 }) => fingerprint256 === root?.fingerprint256))
     return false;
-  throw new CommandError(
+  throw new UnknownRootError(
     `The invitation is for another network than the one in ${host.path}, or the root was replaced. If you have replaced the root, add --new-root with the fingerprint that "${commandName()} replace-root" has printed. Nothing was changed.`,
   );
 }
