@@ -192,7 +192,8 @@ it('an overload of most machines outlasts a restart of their nodes, and ends whe
   await fleet.run('90s');
   await stall(5);
   for (const { node } of fleet.machines) node.restart();
-  await fleet.run('4m');
+  // An overload ends 15 minutes after its last stall, with or without a restart.
+  await fleet.run('14m');
   expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
   await fleet.run('3m');
   expect(fleet.takeTexts(), fleet.describe()).toEqual([resolved]);
