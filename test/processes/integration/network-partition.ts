@@ -8,6 +8,9 @@ import { existsSync } from 'node:fs';
 /** Addresses reserved for tests (RFC 2544). */
 const prefix = '198.19';
 
+/** The address at which both sides reach the test, also during a partition. */
+export const sharedTestHost = `${prefix}.250.1`;
+
 export interface Side {
   readonly name: 'left' | 'right';
   /** The command prefix that starts a process in the namespace. */
@@ -102,6 +105,8 @@ export class PartitionedNetwork {
     runOrThrow(`ip -n ${space} address add ${side.apiHost}/30 dev test`);
     runOrThrow(`ip link set ${outside} up`);
     runOrThrow(`ip -n ${space} link set test up`);
+    runOrThrow(`ip address add ${sharedTestHost}/32 dev ${outside}`);
+    runOrThrow(`ip -n ${space} route add ${sharedTestHost} via ${side.testHost}`);
   }
 
   split(): void {

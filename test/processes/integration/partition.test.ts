@@ -20,7 +20,7 @@ import { isThorough } from '../../support/repetitions.js';
 import { disagreementOf, failedIn } from './local-nodes.js';
 import { cluster, type NodeProcess, ProcessNetwork } from './node-process.js';
 import { NotificationServer } from './notification-server.js';
-import { PartitionedNetwork, namespaceSkipReason } from './network-partition.js';
+import { PartitionedNetwork, namespaceSkipReason, sharedTestHost } from './network-partition.js';
 
 const reason = namespaceSkipReason();
 const perSide = isThorough ? 5 : 2;
@@ -69,7 +69,7 @@ describe.skipIf(reason !== '')(`A partitioned network${reason}`, () => {
           // In the largest network, each node seeks three peers, so not all nodes are connected to each other.
           STARLING_CONNECTION_RATIO: String(3 / (2 * perSide)),
           STARLING_RULES: rules,
-          STARLING_NOTIFY: `http://${side.testHost}:${server.port}`,
+          STARLING_NOTIFY: `http://${sharedTestHost}:${server.port}`,
         });
         started.push(
           network.run({
