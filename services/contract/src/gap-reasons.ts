@@ -189,7 +189,10 @@ const table = {
   },
 } as const satisfies Record<string, GapReason>;
 
-export const gapReasons: ReadonlyMap<string, GapReason> = new Map(Object.entries(table));
+// The annotations keep the table out of the web UI's bundle, which gets each remedy from the API.
+export const gapReasons: ReadonlyMap<string, GapReason> = /* @__PURE__ */ new Map(
+  /* @__PURE__ */ Object.entries(table),
+);
 
 /** A reason of a later release counts as a fault, so that its losses are told. */
 export function gapReasonOf(name: string): GapReason {
