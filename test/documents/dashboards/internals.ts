@@ -217,6 +217,12 @@ export function internalsDashboard(): DashboardBuilder {
       }),
     )
     .withPanel(
+      chart('What is not watched, on the machine with the most gaps', 'short', {
+        '{{reason}}': `max by (reason) (starling_gaps{${pods}})`,
+        '{{reason}}: needs attention': `max by (reason) (starling_gaps_failing{${pods}})`,
+      }),
+    )
+    .withPanel(
       chart('Notifications that failed', 'short', {
         '{{sink}}: failed': `sum by (sink) (increase(starling_notifications_failed_total{${pods}}[$__rate_interval]))`,
         '{{sink}}: dropped': `sum by (sink) (increase(starling_notifications_dropped_total{${pods}}[$__rate_interval]))`,
