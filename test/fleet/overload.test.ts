@@ -39,7 +39,7 @@ it('an overload hides a mount that times out, but not a mount that fails', async
   const { failures } = fleet.machine('host-3').files;
   const causes = () => fleet.findings().map(({ cause }) => cause);
   await stall(fleet, [7, 7, 7]);
-  failures.set('/', 'it does not answer');
+  failures.set('/', 'no-answer');
   await stall(fleet, [7, 7]);
   expect(causes()).toEqual(['overloaded']);
   failures.set('/', 'stale file handle');

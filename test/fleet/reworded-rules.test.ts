@@ -24,7 +24,7 @@ async function incidentsWith(rules: object) {
   fleet.network.impair({ from: ['host-2'], to: ['host-1'], port: 2_049 });
   server!.service('wiki').kill();
   for (let stall = 0; stall < 6; stall++) {
-    if (stall === 3) stalling!.files.failures.set('/', 'it does not answer');
+    if (stall === 3) stalling!.files.failures.set('/', 'no-answer');
     stalling!.node.pause('7s');
     await fleet.run('32s');
   }

@@ -223,7 +223,7 @@ it.for([0, 30])('an NFS mount that hangs %i s before its path fails is one messa
   };
   const server = { services: [{ name: 'nfs-server', ports: [2_049] }] };
   const fleet = await Fleet.start({ machines: hosts(2, (number) => (number === 2 ? client : server)), warmUp: '4m' });
-  fleet.machine('host-2').files.failures.set('/srv/nfs', 'it does not answer');
+  fleet.machine('host-2').files.failures.set('/srv/nfs', 'no-answer');
   await fleet.run(`${seconds}s`);
   fleet.network.impair({ from: ['host-2'], to: ['host-1'], port: 2_049 });
   await fleet.run('3m');

@@ -21,7 +21,7 @@ export function systemError(code: string): Error {
 }
 
 export class FileTree {
-  /** The error code with which every access to a path fails. */
+  /** The error code with which every access to a path fails. A mount with the code `no-answer` hangs. */
   readonly failures = new Map<string, string>();
   /** The listeners for the entries of a directory. The end of the node's process clears them. */
   readonly watchers = new Map<string, ((name: string) => void)[]>();

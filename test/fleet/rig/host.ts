@@ -1,5 +1,5 @@
 /** The system calls through which a node observes its made-up machine. */
-import type { Host, SpaceAnswer } from '@starling/features/node';
+import { type Host, NoAnswerError, type SpaceAnswer } from '@starling/features/node';
 import { openText } from '../../../services/features/src/platform/machine/memory-host.fixture.js';
 import { systemError } from './file-tree.js';
 import type { Machine, Mount } from './machine.js';
@@ -29,6 +29,7 @@ export function hostOf(machine: Machine, process: VirtualProcess): Host {
       machine.account();
       return paths.map((path) => {
         const code = files.failures.get(path);
+        if (code === 'no-answer') return new NoAnswerError('it does not answer');
         return code === undefined ? spaceOf(machine.mounts.get(path)) : systemError(code);
       });
     },
