@@ -14,6 +14,15 @@ export function soleUri(subjectAltName: string | undefined): string | null {
   return uris.length === 1 ? (uris[0] as string).slice('URI:'.length) : null;
 }
 
+/** Returns the only URI of a certificate. Node.js 26 throws if the list of alternative names is empty, which means no URI. */
+export function soleUriOf(certificate: { readonly subjectAltName: string | undefined } | undefined): string | null {
+  try {
+    return soleUri(certificate?.subjectAltName);
+  } catch {
+    return null;
+  }
+}
+
 /** The host in a `Host` header or in the authority of a URL, in lower case, without port and brackets. Null if malformed. */
 export function hostName(authority: string | undefined): string | null {
   const match = /^(?:\[([0-9A-Fa-f:.]+)\]|([A-Za-z0-9._-]+))(?::\d{1,5})?$/.exec(authority ?? '');

@@ -2,7 +2,7 @@
 import https from 'node:https';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { catchingUpHeader, healthCheckHeader, paths, ProblemError, soleUri } from '@starling/contract';
+import { catchingUpHeader, healthCheckHeader, paths, ProblemError, soleUriOf } from '@starling/contract';
 import { parseSpiffeId } from '@starling/gossip';
 import { checkLoopbackHost, createHttpApp } from '@starling/runtime/http';
 import type { NetworkReader } from '../network-reader.js';
@@ -161,7 +161,7 @@ function clientCertificateProblem(socket: Socket, cluster: string, wallMs: numbe
   if (leaf === undefined || leaf.ca) return refuse('Present a leaf certificate, not that of a certificate authority.');
   if (Date.parse(leaf.validTo) < wallMs)
     return refuse('The certificate has expired since the connection was opened. Renew it and reconnect.');
-  const id = parseSpiffeId(soleUri(leaf.subjectAltName) ?? '');
+  const id = parseSpiffeId(soleUriOf(leaf) ?? '');
   if (id === null)
     return refuse('The certificate must contain exactly one URI, in a form listed in docs/PROTOCOL.md section 3.1.');
   return id.cluster === cluster ? null : refuse(`The certificate does not belong to the cluster "${cluster}".`);

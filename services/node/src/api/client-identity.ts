@@ -1,7 +1,7 @@
 /** Who sends a request to the API, and whether that client may change something. */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { type ApiClient, parsePerson, type Person, personHeader, ProblemError, soleUri } from '@starling/contract';
+import { type ApiClient, parsePerson, type Person, personHeader, ProblemError, soleUriOf } from '@starling/contract';
 import { decodeCertificate } from '@starling/gossip';
 import { keyIdOf } from '@starling/runtime/certificates';
 import type { FastifyRequest } from 'fastify';
@@ -22,7 +22,7 @@ function clientOf(socket: Socket): ApiClient | undefined {
   const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
   const decoded = certificate && decodeCertificate(certificate.raw);
   if (!decoded) return undefined;
-  const name = (soleUri(certificate.subjectAltName) ?? '').replace(/^spiffe:\/\/[^/]*\//, '');
+  const name = (soleUriOf(certificate) ?? '').replace(/^spiffe:\/\/[^/]*\//, '');
   return { name, key: keyIdOf(decoded) };
 }
 

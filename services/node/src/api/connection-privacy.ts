@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import { type NodeStatus, soleUri, type TimelineEvent } from '@starling/contract';
+import { type NodeStatus, soleUriOf, type TimelineEvent } from '@starling/contract';
 import { parseSpiffeId } from '@starling/gossip';
 import type { NetworkReader } from '../network-reader.js';
 
@@ -12,8 +12,8 @@ const eventsOfPeers: ReadonlySet<TimelineEvent['type']> = new Set(['peer-up', 'p
 /** True for a gateway, for the certificate of this node, and without TLS, which only loopback allows. */
 export function maySeeConnections(socket: Socket, ownChainPem: string | undefined): boolean {
   if (!(socket instanceof TLSSocket) || ownChainPem === undefined) return true;
-  const uri = soleUri(socket.getPeerX509Certificate()?.subjectAltName) ?? '';
-  return parseSpiffeId(uri)?.form === 'gateway' || uri === soleUri(new X509Certificate(ownChainPem).subjectAltName);
+  const uri = soleUriOf(socket.getPeerX509Certificate()) ?? '';
+  return parseSpiffeId(uri)?.form === 'gateway' || uri === soleUriOf(new X509Certificate(ownChainPem));
 }
 
 /** Returns the view without peers, without their events, and without the routes of records, which begin at a peer. */

@@ -3,7 +3,7 @@
  * here and never leaves this machine.
  */
 import { KeyObject, randomBytes, type X509Certificate } from 'node:crypto';
-import { soleUri } from '@starling/contract';
+import { soleUriOf } from '@starling/contract';
 import { formatSpiffeId, limits, type Result } from '@starling/gossip/format';
 import {
   CertificateError,
@@ -104,7 +104,7 @@ export function checkIssuedChain(pem: string, uri: string, roots: TrustedRoots):
   if (leaf === undefined) return reject('it is not a PEM certificate');
   if (others.length >= limits.maxCertificates)
     return reject(`the chain has ${others.length + 1} certificates, more than ${limits.maxCertificates}`);
-  const found = soleUri(leaf.subjectAltName);
+  const found = soleUriOf(leaf);
   if (found !== uri) return reject(`its URI is ${found ?? 'missing or not the only one'}; expected ${uri}`);
   return { ok: true, value: pathToRoot([leaf], others, roots) ?? [leaf, ...others] };
 }
