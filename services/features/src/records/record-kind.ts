@@ -1,6 +1,6 @@
 /**
  * The order in which records get the room of their node:
- * 1. `essential`: the evidence of an outage, and whatever decides who is notified.
+ * 1. `essential`: the evidence of an outage, and the records that control notifications.
  * 2. `normal`: what people look up, and what another node can repeat.
  * 3. `history`: the distant past.
  */
