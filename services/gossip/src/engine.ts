@@ -440,7 +440,10 @@ class GossipEngine implements Engine {
     this.#detector.onFirstPeer();
     this.#idleMode.onJoining();
     // Members that were restored from disk, or suspected while this node was alone, count as alive after their next bundle.
-    if (this.#context.config.isIdleEnabled === true) this.#watchedNodes.askForSamples();
+    // A node that knows no member does not ask, because the answers of all nodes would go to all nodes at each join.
+    const { config, origins } = this.#context;
+    if (config.isIdleEnabled === true && origins.all().some(({ isSelf }) => !isSelf))
+      this.#watchedNodes.askForSamples();
   }
 
   /** Shows that this node is alive while others report it lost (PROTOCOL 8.12). */

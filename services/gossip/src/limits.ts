@@ -231,6 +231,10 @@ export const limits = {
   slowdownRecoveryMs: 30_000,
   /** A node slows down only among at least this many members, because a smaller network causes little work. */
   minSlowdownMembers: 13,
+  /** A slowed node pushes the first bundle of a new or returning member to this many peers. */
+  slowedFloodPeers: 4,
+  /** A slowed node answers roll calls at this interval. The resulting lifetime must be below `idleIntervalMs`. */
+  slowedAnswerIntervalMs: 12_000,
   /** Nodes that must report the loss of a peer before it is suspect. */
   minLossReports: 2,
   /** Maximum sample rate of all watched nodes together, beside `maxSamplesPerSecond`. */

@@ -155,6 +155,8 @@ export type EngineEvent =
   | { readonly type: 'anti-entropy-ended'; readonly peer: NodeId; readonly received: number; readonly sent: number }
   /** This node began or ended to fetch a large network. Meanwhile its view is incomplete (PROTOCOL 9.8). */
   | { readonly type: 'catch-up-changed'; readonly isActive: boolean }
+  /** This node keeps falling behind, or recovers. It works `factor` times less often than usual (PROTOCOL 8.19). */
+  | { readonly type: 'slowdown-changed'; readonly factor: number }
   /** Among `total` members that are alive, `agreeing` share this node's view, and `views` different views exist. */
   | { readonly type: 'views-compared'; readonly agreeing: number; readonly total: number; readonly views: number };
 

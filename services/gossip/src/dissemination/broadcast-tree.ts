@@ -71,7 +71,7 @@ export class BroadcastTree {
     }
     // There is no tree yet, or it is outdated: flood.
     if (previousState !== 'alive' && previousState !== 'suspect')
-      for (const peer of peers.connected()) this.#addEager(peer, origin);
+      for (const peer of this.#peersToFlood()) this.#addEager(peer, origin);
     if (via !== null) {
       this.#addLazy(via, origin);
       if (arrival.path !== 'anti-entropy') origin.parent = via;
@@ -79,9 +79,17 @@ export class BroadcastTree {
     for (const peer of origin.eager) if (peer !== via) this.#outbox.queueBundle(peer, origin, stored);
     if (origin.eager.length + (via === null ? 0 : 1) >= peers.connected().length) return;
     this.#lazyQueue.add(origin);
-    const { mayBecomeIdle, rollCallUntilMs } = this.#context;
-    this.#announcesToAll ||= nowMs < rollCallUntilMs || (mayBecomeIdle && !stored.bundle.has(kinds.sample));
-    timers.setNoLaterThan('announce', nowMs + limits.announceIntervalMs);
+    const { mayBecomeIdle, rollCallUntilMs, slowdown } = this.#context;
+    const isUrgent = nowMs < rollCallUntilMs || (mayBecomeIdle && !stored.bundle.has(kinds.sample));
+    this.#announcesToAll ||= isUrgent && slowdown.factor === 1;
+    timers.setNoLaterThan('announce', nowMs + slowdown.factor * limits.announceIntervalMs);
+  }
+
+  /** Most copies of a flood are duplicates, so a slowed node leaves most peers to announcements (PROTOCOL 8.19). */
+  #peersToFlood(): readonly PeerConnection[] {
+    const { peers, slowdown, config } = this.#context;
+    if (slowdown.factor === 1) return peers.connected();
+    return pickMany(config.random, peers.connected(), limits.slowedFloodPeers);
   }
 
   /** A node that has left the trees still relays the own bundles of its peers, which may have no other link (PROTOCOL 9.8). */
@@ -214,7 +222,9 @@ export class BroadcastTree {
     const { parent } = origin;
     if (parent === null || parent === peer) return false;
     if (origin.incarnation !== incarnation || origin.sequence !== sequence) return false;
-    const { zone } = this.#context;
+    const { zone, slowdown } = this.#context;
+    // A slowed node keeps its routes, because each change brings a graft, duplicates and a prune.
+    if (slowdown.factor > 1) return false;
     if (zone.isFar(peer.id) && !zone.isFar(parent.id)) return false;
     return hops + 1 + limits.treeOptimizationHops <= origin.hops || this.#replacesFarParent(peer, parent, origin, hops);
   }

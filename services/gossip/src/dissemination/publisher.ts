@@ -20,6 +20,7 @@ import { limits, republishIntervalMs } from '../limits.js';
 import { ownCapabilities } from '../state/capabilities.js';
 import type { Context } from '../state/context.js';
 import { totalBytes } from '../state/stored-bundle.js';
+import { AnswerPlanner } from './answer-planner.js';
 import { type MeasuredValues, SampleChanges } from './notable-change.js';
 import type { Outbox } from './outbox.js';
 import type { WatchedNodes } from './watched-nodes.js';
@@ -75,6 +76,7 @@ export class Publisher {
   readonly #outbox: Outbox;
   readonly #watchedNodes: WatchedNodes;
   readonly #listener: PublisherListener;
+  readonly #answers: AnswerPlanner;
   #descriptor: Descriptor;
   /** Payloads by kind for the next bundle, in the order in which they became pending. */
   readonly #pending = new Map<number, Uint8Array>();
@@ -108,6 +110,7 @@ export class Publisher {
     this.#outbox = outbox;
     this.#watchedNodes = watchedNodes;
     this.#listener = listener;
+    this.#answers = new AnswerPlanner(context);
     this.#descriptor = context.config.descriptor;
     this.#changes = new SampleChanges(this.#descriptor);
     this.#republishAll();
@@ -158,7 +161,8 @@ export class Publisher {
   /** Unless this node is live, a whole number of measurements fits in a sample interval. */
   get measurementIntervalMs(): number {
     const { sampleIntervalMs } = this.#watchedNodes;
-    if (this.#context.isLive) return Math.max(limits.liveIntervalMs, this.#watchedNodes.awakeIntervalMs);
+    const liveIntervalMs = this.#context.slowdown.factor * limits.liveIntervalMs;
+    if (this.#context.isLive) return Math.max(liveIntervalMs, this.#watchedNodes.awakeIntervalMs);
     if (this.#context.isIdle) return sampleIntervalMs;
     return sampleIntervalMs / Math.max(1, Math.ceil(sampleIntervalMs / limits.maxMeasurementIntervalMs));
   }
@@ -233,13 +237,7 @@ export class Publisher {
 
   /** Plans one sample as the answer of an idle node to a roll call (PROTOCOL 8.16). */
   planAnswer(): void {
-    const { isIdle, nowMs, timers, config, sampleRoundMs, sampleIntervalMs } = this.#context;
-    if (this.#context.isSmallEnoughForIdle)
-      this.#context.rollCallUntilMs = nowMs + sampleIntervalMs + limits.lossReportGraceMs;
-    if (!isIdle) return;
-    // All nodes answer, and no number of calls may make them publish more often than awake nodes do.
-    const atMs = Math.max(nowMs + config.random() * sampleRoundMs, this.#sampledAtMs + sampleIntervalMs);
-    timers.setNoLaterThan('answer', atMs);
+    this.#answers.onCalled(this.#sampledAtMs);
   }
 
   answer(): void {
@@ -262,7 +260,6 @@ export class Publisher {
     const { nowMs } = this.#context;
     const slowValues = this.#takeSlowValues();
     this.#isAnswerDue = false;
-    this.#context.timers.set('answer', Number.POSITIVE_INFINITY);
     // The current slow sample must name the current descriptor, or nodes that join later cannot read it.
     const canRepublish = slowValues !== undefined || slowMetrics.length === 0;
     const isFragmented = canRepublish && this.#uncompactedKinds.size === 0 && this.#isFragmented;
@@ -280,10 +277,12 @@ export class Publisher {
       this.#pending.set(kinds.slowSample, encodeSlowSample({ descriptorSequence, multiples }));
     }
     const sampleDueAtMs = this.#sampleDueAtMs;
-    this.#sampleDueAtMs = nowMs + maxSampleDelay * intervalMs;
+    this.#sampleDueAtMs =
+      nowMs + maxSampleDelay * (this.#answers.wantsRest ? limits.slowedAnswerIntervalMs : intervalMs);
     const sample = encodeSample({ descriptorSequence, viewDigest, multiples: toMultiples(values, metrics) });
     if (!this.#publish(kinds.sample, sample)) return void (this.#sampleDueAtMs = sampleDueAtMs);
     this.#sampledAtMs = nowMs;
+    this.#answers.onSamplePublished();
     this.#changes.onPublished();
   }
 

@@ -159,10 +159,11 @@ export class FailureDetector {
    * This detects a dead node as quickly with one surviving peer, or none, as with two. Returns whether any node was called.
    */
   callRoll(lossAtMs: number): boolean {
-    const { nowMs, origins, capabilities, isSmallEnoughForIdle, sampleRoundMs } = this.#context;
+    const { nowMs, origins, capabilities, isSmallEnoughForIdle, sampleRoundMs, slowdownDelayMs } = this.#context;
     if (!isSmallEnoughForIdle) return false;
     const intervalMs = Math.max(limits.maxProtocolPeriodMs, sampleRoundMs);
-    const suspectAtMs = nowMs + intervalMs + limits.lossReportGraceMs;
+    // A slowed node needs longer to read the answers of all members (PROTOCOL 8.19).
+    const suspectAtMs = nowMs + intervalMs + limits.lossReportGraceMs + slowdownDelayMs;
     let hasCalled = false;
     for (const origin of origins.all()) {
       const isIdle = (origin.currentBundle(kinds.sample)?.bundle.lifetimeMs ?? 0) >= limits.idleIntervalMs;
@@ -386,8 +387,7 @@ export class FailureDetector {
 
   /** Deadlines count up to this time, since a slowed node may not have read the latest heartbeats (PROTOCOL 8.19). */
   get #readUntilMs(): number {
-    const { nowMs, slowdown, protocolPeriodMs } = this.#context;
-    return nowMs - (slowdown.factor - 1) * protocolPeriodMs;
+    return this.#context.nowMs - this.#context.slowdownDelayMs;
   }
 
   #schedule(): void {

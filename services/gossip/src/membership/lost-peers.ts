@@ -37,11 +37,12 @@ export class LostPeers {
 
   /** A peer no longer answers. */
   onLost(peer: NodeId): void {
-    const { nowMs, timers } = this.#context;
+    const { nowMs, timers, slowdownDelayMs } = this.#context;
     this.#lost.set(peer, nowMs);
     // Machines often fail together, and one record names them all.
     const atMs = Math.max(nowMs + limits.lostPeersDelayMs, this.#publishedAtMs + limits.lostPeersIntervalMs);
-    timers.setNoLaterThan('lost-peers', atMs);
+    // A slowed node may have caused the loss itself, and its report would make all nodes answer a roll call.
+    timers.setNoLaterThan('lost-peers', atMs + slowdownDelayMs);
   }
 
   /** Publishes the peers that are still lost, if there are any. */

@@ -157,8 +157,15 @@ export class Overlay {
     return targetDegree(Math.max(presentCount, Math.min(known + 1, limits.maxDiscoveredAddresses)), config.connections);
   }
 
+  /** A slowed node adds no connections beyond the default number, whatever its ratio asks for (PROTOCOL 8.19). */
+  get #affordableTarget(): number {
+    const { slowdown, presentCount } = this.#context;
+    if (slowdown.factor === 1) return this.target;
+    return Math.min(this.target, targetDegree(presentCount, { type: 'logarithmic' }));
+  }
+
   get #missingConnections(): number {
-    return this.target - this.#context.peers.size - this.addresses.diallingCount;
+    return this.#affordableTarget - this.#context.peers.size - this.addresses.diallingCount;
   }
 
   #nearPeers(peers = this.#context.peers.connected()): readonly PeerConnection[] {
@@ -167,7 +174,7 @@ export class Overlay {
 
   /** All but `farConnections` of the target should be in this zone, if it has enough members (PROTOCOL 6.10). */
   get #missingNearConnections(): number {
-    const sought = Math.min(this.#context.zone.presentCount, this.target - limits.farConnections);
+    const sought = Math.min(this.#context.zone.presentCount, this.#affordableTarget - limits.farConnections);
     return sought - this.#nearPeers().length;
   }
 

@@ -25,7 +25,7 @@ export class Context {
   readonly peers = new PeerTable();
   readonly capabilities: AnnouncedCapabilities;
   readonly timers = new Timers();
-  readonly slowdown = new Slowdown();
+  readonly slowdown = new Slowdown((output) => this.emit(output));
   readonly requests = new PendingRequests((request) => this.emit(request));
   readonly catchUpPhase = new CatchUpPhase((event) => this.emit(event));
   readonly allocator: Allocator;
@@ -124,5 +124,10 @@ export class Context {
   /** The unit of the deadlines by which this node judges others (PROTOCOL 8.2). */
   get protocolPeriodMs(): number {
     return Math.min(this.config.sampleIntervalMs, limits.maxProtocolPeriodMs);
+  }
+
+  /** How much later a slowed node acts on the silence of a member or on the loss of a peer (PROTOCOL 8.19). */
+  get slowdownDelayMs(): number {
+    return (this.slowdown.factor - 1) * this.protocolPeriodMs;
   }
 }

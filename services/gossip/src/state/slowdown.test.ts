@@ -53,3 +53,37 @@ it('a slowed node waits longer for an announced bundle before it grafts a link',
   rig.advance(limits.graftDelayMs);
   expect(messagesOfType(rig, connection, 'graft')).toHaveLength(1);
 });
+
+it('a node reports each change of its slowdown once', () => {
+  const { rig } = startLaggingNode(20);
+  expect(rig.all('slowdown-changed').map(({ factor }) => factor)).toEqual([2, 4, 8]);
+});
+
+it('a slowed node pushes a new member to a few peers, and announces that member later', () => {
+  const { rig, connection } = startLaggingNode(4);
+  const peers = Array.from({ length: 10 }, (_, i) => rig.connect(toyKey(11, i + 2)));
+  rig.clear();
+  rig.push(connection, [firstBundleOf(toyKey(11, 99))]);
+  const countReceivers = (type: 'push' | 'ihave') =>
+    peers.filter((peer) => messagesOfType(rig, peer, type).length > 0).length;
+  rig.advance(7 * limits.announceIntervalMs);
+  expect(countReceivers('push')).toBeOneOf([limits.slowedFloodPeers - 1, limits.slowedFloodPeers]);
+  expect(countReceivers('ihave')).toBe(0);
+  rig.advance(limits.announceIntervalMs);
+  expect(countReceivers('ihave')).toBeGreaterThan(0);
+});
+
+it.each([
+  [0, 1],
+  [4, 0],
+])('after %d lags, a node sends %d grafts for a shorter route', (lags, grafts) => {
+  const { rig, connection } = startLaggingNode(lags);
+  const far = toyKey(11, 99);
+  rig.push(connection, [firstBundleOf(far)], 'eager', { hops: 9 });
+  const near = rig.connect(toyKey(11, 2));
+  rig.receive(near, {
+    type: 'ihave',
+    iHaves: [{ prefix: far.publicKey.slice(0, 8), incarnation: 1, sequence: 1, hops: 1 }],
+  });
+  expect(messagesOfType(rig, near, 'graft')).toHaveLength(grafts);
+});

@@ -3,12 +3,18 @@
  * grafts, duplicates, suspicions and roll calls, which make the next bundles later still.
  */
 import { limits } from '../limits.js';
+import type { Output } from '../output.js';
 
 export class Slowdown {
   /** The factor by which the node lengthens its intervals and its timeouts. It is a power of two. */
   factor = 1;
+  readonly #emit: (output: Output) => void;
   #laggedAtMs = Number.NEGATIVE_INFINITY;
   #changedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(emit: (output: Output) => void) {
+    this.#emit = emit;
+  }
 
   /** A single lag, such as a garbage collection or a large request, changes nothing. */
   onLagged(nowMs: number, members: number): void {
@@ -16,15 +22,18 @@ export class Slowdown {
     if (members < limits.minSlowdownMembers || members > limits.maxIdleMembers) return;
     const isRepeated = nowMs - this.#laggedAtMs <= limits.repeatedLagMs;
     this.#laggedAtMs = nowMs;
-    if (!isRepeated) return;
-    this.factor = Math.min(limits.maxSlowdown, 2 * this.factor);
-    this.#changedAtMs = nowMs;
+    if (isRepeated) this.#setFactor(Math.min(limits.maxSlowdown, 2 * this.factor), nowMs);
   }
 
   /** Call this method after a sample is published, so that the sample's lifetime covers the planned interval. */
   recover(nowMs: number): void {
     if (this.factor === 1 || nowMs - this.#changedAtMs < limits.slowdownRecoveryMs) return;
-    this.factor /= 2;
+    this.#setFactor(this.factor / 2, nowMs);
+  }
+
+  #setFactor(factor: number, nowMs: number): void {
+    if (factor !== this.factor) this.#emit({ type: 'slowdown-changed', factor });
+    this.factor = factor;
     this.#changedAtMs = nowMs;
   }
 }

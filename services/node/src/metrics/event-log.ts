@@ -150,6 +150,13 @@ const lines: { readonly [Type in EngineEvent['type']]: (event: Extract<EngineEve
     { peer, received, sent },
   ],
   'catch-up-changed': ({ isActive }) => ['info', isActive ? 'Catching up with the network' : 'Catching up ended', {}],
+  'slowdown-changed': ({ factor }) => [
+    'info',
+    factor > 1
+      ? 'This node works at reduced speed, because it has lacked CPU time. Check the load and the CPU limit'
+      : 'This node works at full speed again',
+    { factor },
+  ],
   'views-compared': ({ agreeing, total, views }) => ['trace', 'Views compared', { agreeing, total, views }],
 };
 

@@ -240,6 +240,7 @@ function count(counters: Counters, event: EngineEvent): void {
       counters.viewNodes.set(event.total);
       return counters.viewAgreeing.set(event.agreeing);
     case 'catch-up-changed':
+    case 'slowdown-changed':
     case 'question-received':
     case 'answer-received':
     case 'question-ended':

@@ -209,8 +209,9 @@ class Mesh {
     const report = this.report();
     const faults = [...report.bad.map(({ peer, fault }) => `${peer} ${fault}`), ...(report.moved ?? [])].join();
     // In the power-saving idle mode, records are normally sent with a delay. Skip that delay if a link fault has begun
-    // or ended, so that the notification is not late.
-    const isUrgent = faults !== this.#faults && this.#context.isIdle();
+    // or ended, so that the notification is not late. A lagging node sees faults on all its links, so its report can
+    // wait.
+    const isUrgent = faults !== this.#faults && this.#context.isIdle() && this.#lag.lagMs < limits.lagMs;
     this.#context.publish(linksKind, report, { isUrgent, isRoutine: !isChanged && repeats === 0 && faults === '' });
     this.#faults = faults;
   }
