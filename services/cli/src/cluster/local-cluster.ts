@@ -51,8 +51,6 @@ export const localClusterName = 'starling';
 /** Validity of the certificates, which are issued anew at each start. */
 const leafDays = 30;
 const seedsPerNode = 3;
-/** The longest wait before the next node starts. Each running node has to verify the records of a new node. */
-const joinMs = { base: 750, perRunningNode: 100 } as const;
 const stopTimeoutMs = 5_000;
 /** Maximum number of nodes: the gateway has no more targets. */
 export const maxMembers = 128;
@@ -126,7 +124,7 @@ export class LocalCluster {
   /** Starts the other nodes of a large cluster one by one, until `signal` aborts. @throws CommandError */
   async startRemainingNodes(signal: AbortSignal, onStarted: (nodes: number) => void): Promise<void> {
     while (this.nodes().length < this.options.nodes) {
-      await waitForSpareCpu(joinMs.base + joinMs.perRunningNode * this.nodes().length);
+      await waitForSpareCpu(this.nodes().length, signal);
       if (signal.aborted) return;
       await this.add();
       onStarted(this.nodes().length);

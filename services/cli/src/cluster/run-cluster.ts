@@ -18,8 +18,8 @@ const invalidSettingsExit = 'exit code 78';
 const pollIntervalMs = 1_000;
 /** The status has the values of every node, so a large cluster is asked less often. */
 const pollMsPerNode = 100;
-/** On a computer that stays busy, the next node gets its first request after this time. */
-const maxWarmUpMs = 2_000;
+/** On a computer that stays busy, the warm-up waits for spare CPU time at most this long for each node on average. */
+const warmUpMsPerNode = 2_500;
 /** When to warn that nodes are missing, milliseconds. */
 const slowStartMs = 60_000;
 /** A signal repeated within this time counts as one, milliseconds: npm repeats the signal of the terminal. */
@@ -99,9 +99,13 @@ function stopOnSignal(cluster: LocalCluster, stopping: AbortController): void {
  */
 async function warmUpApis(cluster: LocalCluster, signal: AbortSignal): Promise<void> {
   print('Preparing the nodes for the web UI ...');
-  for (const { name } of cluster.nodes()) {
+  const nodes = cluster.nodes();
+  const deadlineMs = performance.now() + warmUpMsPerNode * nodes.length;
+  for (const [index, { name }] of nodes.entries()) {
+    if (index > 0 && index % 10 === 0) print(`${index} of ${nodes.length} nodes are prepared.`);
+    if (performance.now() < deadlineMs) await waitForSpareCpu(nodes.length, signal);
     if (signal.aborted) return;
-    await Promise.all([readGateway(`${cluster.url}${apiPaths.self}?target=${name}`), waitForSpareCpu(maxWarmUpMs)]);
+    await readGateway(`${cluster.url}${apiPaths.self}?target=${name}`);
   }
 }
 

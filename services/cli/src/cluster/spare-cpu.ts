@@ -4,10 +4,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const readingMs = 250;
 const spareCores = 0.4;
+/**
+ * The longest wait. Every node receives the records of every other node, so a larger network needs longer to settle.
+ */
+const patienceMs = { base: 750, perPairOfNodes: 4 } as const;
 
-/** Resolves when a part of a core has been idle for a moment, or after `maxWaitMs` on a computer that stays busy. */
-export async function waitForSpareCpu(maxWaitMs: number): Promise<void> {
-  for (let waitedMs = 0; waitedMs < maxWaitMs; waitedMs += readingMs) {
+/** Resolves when a part of a core has been idle for a moment, or after a while on a computer that stays busy. */
+export async function waitForSpareCpu(runningNodes: number, signal: AbortSignal): Promise<void> {
+  const maxWaitMs = patienceMs.base + patienceMs.perPairOfNodes * runningNodes ** 2;
+  for (let waitedMs = 0; waitedMs < maxWaitMs && !signal.aborted; waitedMs += readingMs) {
     const idleMsBefore = readIdleMs();
     await sleep(readingMs);
     if (readIdleMs() - idleMsBefore >= spareCores * readingMs) return;
