@@ -44,7 +44,7 @@ async function main(): Promise<void> {
     onWork: (nowMs) => {
       if (v8Tuning.switchIfBusy(nowMs)) log.info('This node is busy, and now uses more memory to save CPU time');
     },
-    onLongLoop: (nowMs) => v8Tuning.enableCompilers(nowMs),
+    beginLongLoop: () => v8Tuning.beginLongLoop(),
     stopProcess,
     stopping: stopping.signal,
   });

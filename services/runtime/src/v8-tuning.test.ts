@@ -50,14 +50,21 @@ it('a busy node returns to little memory after a calm minute, and can become bus
   expect(work(60, 1)).toEqual([3]);
 });
 
-it('a long loop gets the compilers for a minute, but no larger heap', () => {
-  const { flags, work, tuning } = startTuning();
+it('a long loop gets the compilers only until its end, and no larger heap', () => {
+  const { flags, tuning } = startTuning();
   flags.length = 0;
-  tuning.enableCompilers(0);
-  work(59, 0.01);
-  expect(flags).toEqual(['--sparkplug', '--turbofan']);
-  work(1, 0.01);
-  expect(flags).toContain('--no-turbofan');
+  const endLoop = tuning.beginLongLoop();
+  expect(flags.splice(0)).toEqual(['--sparkplug', '--turbofan']);
+  endLoop();
+  expect(flags).toEqual(['--no-sparkplug', '--no-turbofan']);
+});
+
+it('a busy node keeps the compilers after a long loop', () => {
+  const { flags, work, tuning } = startTuning();
+  const endLoop = tuning.beginLongLoop();
+  work(3, 1);
+  endLoop();
+  expect(flags.findLast((flag) => flag.endsWith('turbofan'))).toBe('--turbofan');
 });
 
 it('the Maglev compiler is only switched where Node.js uses it by default', () => {

@@ -44,7 +44,7 @@ export class V8Tuning {
   #isBusy = false;
   #excessCpuMs = 0;
   #lastCheck: CpuReading | null = null;
-  /** The start of the period whose CPU time decides whether the compilers stay on. Null while the compilers are off. */
+  /** The start of the period whose CPU time decides whether the process stays busy. Null while it is not busy. */
   #periodStart: CpuReading | null = null;
 
   /** Create it after the program is loaded: V8 ignores every code cache once a flag has changed. */
@@ -60,11 +60,17 @@ export class V8Tuning {
     process.setFlag('--heap-growing-percent=20');
   }
 
-  /** Turns the compilers on before a long loop, because the interpreter is ten times slower. */
-  enableCompilers(nowMs: number): void {
-    if (this.#periodStart !== null) return;
-    this.#periodStart = { atMs: nowMs, cpuTimeMs: this.#process.cpuTimeMs() };
-    for (const compiler of this.#compilers) this.#process.setFlag(`--${compiler}`);
+  /**
+   * Turns the compilers on for a long loop, because the interpreter is ten times slower. Returns the function that ends
+   * the loop. V8 keeps the machine code of all functions that run meanwhile, so the compilers must not stay on.
+   */
+  beginLongLoop(): () => void {
+    this.#setCompilers(true);
+    return () => this.#setCompilers(this.#isBusy);
+  }
+
+  #setCompilers(areOn: boolean): void {
+    for (const compiler of this.#compilers) this.#process.setFlag(areOn ? `--${compiler}` : `--no-${compiler}`);
   }
 
   /** A node calls this method whenever it works, and a gateway on a timer. Returns true when the process becomes busy. */
@@ -80,7 +86,8 @@ export class V8Tuning {
     if (this.#excessCpuMs < burstCpuMs) return false;
     this.#isBusy = true;
     this.#excessCpuMs = 0;
-    this.enableCompilers(nowMs);
+    this.#periodStart = this.#lastCheck;
+    this.#setCompilers(true);
     this.#process.setFlag('--no-optimize-for-size');
     this.#process.setFlag('--semi-space-growth-factor=2');
     this.#process.setFlag('--parallel-scavenge');
@@ -98,7 +105,7 @@ export class V8Tuning {
   #saveMemory(): void {
     this.#isBusy = false;
     this.#periodStart = null;
-    for (const compiler of this.#compilers) this.#process.setFlag(`--no-${compiler}`);
+    this.#setCompilers(false);
     this.#process.setFlag('--optimize-for-size');
     this.#process.setFlag('--semi-space-growth-factor=1');
     // Waking the helper threads takes longer than collecting a small young generation alone.

@@ -156,8 +156,11 @@ export interface FeatureContext<Settings = unknown> {
   readonly storage: (file: StoredFileOptions) => StoredFile;
   /** Opens files of a fixed size, which are read and overwritten in parts. */
   readonly blockStorage: BlockStorage;
-  /** Call this function before a loop over about 100,000 values. An idle node otherwise only interprets its code. */
-  readonly prepareLongLoop?: () => void;
+  /**
+   * Speeds up a loop over about 100,000 values, which an idle node would only interpret. Call the returned function
+   * when the loop ends.
+   */
+  readonly beginLongLoop?: (() => () => void) | undefined;
   /** Asks other members, and answers their questions (PROTOCOL 7.7). The hook `onEvent` gets questions and answers. */
   readonly questions: {
     ask(question: { ticket: number; nodes: readonly NodeId[]; payload: Uint8Array; timeoutMs: number }): void;

@@ -159,7 +159,7 @@ function featureContext(
     openReceiverTransport: base.openReceiverTransport,
     storage: base.storage,
     blockStorage: base.blockStorage,
-    prepareLongLoop: () => base.onLongLoop?.(clock.now().monotonicMs),
+    beginLongLoop: base.beginLongLoop,
     questions: {
       ask: (question) => driver.feed({ type: 'question-submitted', ...question }),
       answer: (question, payload) => driver.feed({ type: 'answer-submitted', question, payload }),

@@ -16,8 +16,8 @@ export interface ProcessContext {
   readonly onFatalError: (error: Error) => void;
   /** Called for each event of the engine, with the monotonic time. */
   readonly onWork?: (nowMs: number) => void;
-  /** Called with the monotonic time before a computation that needs V8's compilers. */
-  readonly onLongLoop?: (nowMs: number) => void;
+  /** Turns on V8's compilers until the returned function is called. */
+  readonly beginLongLoop?: () => () => void;
   /** Stops the node as a signal does. A SIGTERM that follows is not a second signal, which would end the process at once. */
   readonly stopProcess: () => void;
   /** Cancels the request for the first certificate. */

@@ -18,7 +18,7 @@ import { tiers } from './store/layout.js';
 import { levelOf, type StepRange } from './store/series-file.js';
 import type { SeriesStore, StoredSeries } from './store/series-store.js';
 
-export interface OwnAnswersOptions extends HistorySources, Pick<FeatureContext, 'prepareLongLoop'> {
+export interface OwnAnswersOptions extends HistorySources, Pick<FeatureContext, 'beginLongLoop'> {
   readonly self: NodeId;
   readonly store: SeriesStore;
   readonly scheduler: Pick<Scheduler, 'after'>;
@@ -87,8 +87,9 @@ export class OwnAnswers {
         matching.map(({ entry }) => entry),
         question,
       );
-    if (work >= longLoopValues) this.#options.prepareLongLoop?.();
-    return this.#valuesOf(question, matching).then(encodeValuesAnswer, (error: NodeJS.ErrnoException) => {
+    const endLongLoop = work >= longLoopValues ? this.#options.beginLongLoop?.() : undefined;
+    const values = this.#valuesOf(question, matching).finally(endLongLoop);
+    return values.then(encodeValuesAnswer, (error: NodeJS.ErrnoException) => {
       // Only an error of the file system has a system call. Any other error is a fault of this feature.
       if (error.syscall === undefined) throw error;
       return encodeRefusal('no-store');
