@@ -244,6 +244,17 @@ it('a reader of a large network gets the findings that were computed last, and n
   expect([findings.recent().map(({ cause }) => cause), state.computations]).toEqual([['reboot-required'], 2]);
 });
 
+it('a reader causes no computation while the node catches up with a large network', async () => {
+  const { state, view, apply, findings, time } = await startNode();
+  view.nodeCount = () => 10_000;
+  apply({ type: 'catch-up-changed', isActive: true });
+  findings.current();
+  findings.invalidate();
+  findings.recent();
+  await time.advance(5_000);
+  expect(state.computations).toBe(1);
+});
+
 it('a computation in slices shows nothing before its end, and misses no change in between', async () => {
   const { state, view, findings } = await startNode();
   view.nodeCount = () => 10_000;

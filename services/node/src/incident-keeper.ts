@@ -2,7 +2,7 @@
  * Keeps the incident log current and saves it. The log sees every list of findings that anybody asks for, and the keeper asks
  * when nobody else does. Open and recently closed incidents are in a small file, so that a change does not rewrite the month.
  */
-import type { TimelineEvent } from '@starling/contract';
+import type { AsOf, TimelineEvent } from '@starling/contract';
 import {
   kindOf,
   eventsOfIncident,
@@ -31,7 +31,7 @@ const maxRecentClosed = 50;
 
 export interface IncidentKeeperOptions {
   readonly findings: Findings;
-  readonly view: { nodeCount(): number; addEvent(event: TimelineEvent): void };
+  readonly view: { asOf(): AsOf; nodeCount(): number; addEvent(event: TimelineEvent): void };
   readonly scheduler: Scheduler;
   readonly clock: { now(): Now };
   readonly storage: (file: StoredFileOptions) => StoredFile;
@@ -66,6 +66,8 @@ export class IncidentKeeper {
       this.#soon = scheduler.after(this.#pauseMs, () => this.tick(clock.now()));
     };
     findings.onOutdatedRead = (): void => {
+      // A node that catches up needs its CPU time for the download, so a reader causes no extra computation.
+      if (view.asOf().catchingUpSince !== undefined) return;
       const delayMs = findings.computedAtMs + this.#pauseOf('afterRead') - clock.now().monotonicMs;
       // The reader gets its answer first.
       this.#computeInSlices(Math.max(100, delayMs));

@@ -56,28 +56,27 @@ export class Coverage {
   readonly #sources: CoverageSources;
   readonly #view: FinderView;
   readonly #present: readonly NodeId[];
-  readonly #expected: Expected;
   readonly #sites: ReturnType<typeof siteGaps>;
   readonly #clusters: ReturnType<typeof clusterGaps>;
+  #countedExpected: Expected | undefined;
 
   constructor(sources: CoverageSources) {
     this.#sources = sources;
     this.#view = currentViewOf(sources.network);
     this.#present = this.#view.nodes.filter(isPresent).map(({ id }) => id);
-    this.#expected = sources.countExpected(this.#present, this.#view.record);
     this.#sites = siteGaps(this.#view);
     this.#clusters = clusterGaps(this.#view);
   }
 
-  /** @param only leaves out the gaps of all other machines, whose metrics are costly to read */
+  /** @param only leaves out the gaps of all other machines, whose metrics and ports are costly to read */
   gaps(only?: NodeId): Gap[] {
-    const { network, findings } = this.#sources;
+    const { network, findings, countExpected } = this.#sources;
     const all = [
       ...this.#gapsOfMessages(),
       ...findingGaps(findings()),
       ...this.#sites.gaps,
       ...pageGaps(this.#view),
-      ...this.#gapsOfSources(),
+      ...this.#gapsOfSources(only === undefined ? this.#expected : countExpected([only], this.#view.record)),
       ...(only === undefined ? this.#present : [only]).flatMap((id) =>
         unmeasuredGaps(id, Object.values(network.metrics([id]))),
       ),
@@ -102,7 +101,7 @@ export class Coverage {
     const { ports, mounts } = this.#expected;
     const checks = this.#checkCount;
     const senders = this.#present.filter((id) => record(notificationsKind, id) !== undefined).length;
-    const gaps = describeGaps(this.#gapsOfSources(), this.#view);
+    const gaps = describeGaps(this.#gapsOfSources(this.#expected), this.#view);
     const describe = ({ subject, machineCount, reason, text }: GapInfo): string =>
       this.#onMachines(subject, machineCount) + (reason === 'not-expected' ? '' : ` (${text})`);
     const hasChecks = checks + agreedEntrances(this.#view).watchedCount > 0;
@@ -115,6 +114,10 @@ export class Coverage {
     const notice = senders === 0 ? ' No machine sends notifications.' : '';
     const text = `Watched: ${this.#watched().join(', ')}. Not watched: ${unwatched.join(', ')}.${notice}`;
     return { asOf, ports, mounts, checks, senders, text };
+  }
+
+  get #expected(): Expected {
+    return (this.#countedExpected ??= this.#sources.countExpected(this.#present, this.#view.record));
   }
 
   get #checkCount(): number {
@@ -135,8 +138,7 @@ export class Coverage {
     return cutOffSince !== undefined && this.#senders.length > 0 && !this.#senders.includes(node);
   }
 
-  #gapsOfSources(): Gap[] {
-    const { nodesWithoutPorts, nodesWithoutMounts } = this.#expected;
+  #gapsOfSources({ nodesWithoutPorts, nodesWithoutMounts }: Expected): Gap[] {
     return [
       ...nodesWithoutPorts.map((node) => gapOf('ports', node, 'not-expected')),
       ...nodesWithoutMounts.map((node) => gapOf('mounts', node, 'not-expected')),
