@@ -80,7 +80,10 @@ function startNodes(api, count, applicationMap) {
     });
   });
   const agreed = () =>
-    agreeOnReports(membersByScope(workloadsKind, statuses, network).get(cluster.scope), Date.now()).reports;
+    agreeOnReports(
+      membersByScope(workloadsKind, statuses, network).get(cluster.scope),
+      (unixMs) => unixMs <= Date.now(),
+    ).reports;
   const has = (state, name) => agreed().some((report) => report.state === state && report.name === name);
   const isListed = () => [...records.values()].filter(({ reports }) => reports.length > 0).length === 3;
   return { has, isListed, stop: () => watchers.forEach((watcher) => watcher.stop()) };

@@ -161,7 +161,7 @@ export class ClusterWatcher<Value extends WatcherRecord, State extends string> {
       this.#logError(error as Error),
     );
     const voters = membersByScope(kind, members, { record: (wanted, id) => network.record(wanted, id) }).get(scope);
-    const agreed = agreeOnReports(voters ?? [], clock.now().wallMs).reports;
+    const agreed = agreeOnReports(voters ?? [], (unixMs) => unixMs <= clock.now().wallMs).reports;
     const result = (await this.#reporter?.report({ members, nodes, previous: this.#reports, agreed })) ?? null;
     this.#isUrgent = result?.isUrgent === true;
     if (result === null) {

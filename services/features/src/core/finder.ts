@@ -17,6 +17,7 @@ import { type SubjectId, subjectId } from './causes/subject.js';
 import type { FinderView, NetworkSnapshot } from '../records/finder-view.js';
 import type { Phrases } from './finding-kind.js';
 import { kindOf } from './finding-kinds.js';
+import { derived } from '../records/derived.js';
 import { withExpiredCertificates } from '../records/expired-certificates.js';
 import { withPatience } from '../records/stalls.js';
 import { type Quiet, quietOf } from './quiet.js';
@@ -49,8 +50,8 @@ export interface FindingDraft extends Pick<Finding, 'cause' | 'severity' | 'text
 }
 
 /**
- * A pure function that derives a feature's findings from the state of the network. It runs about once a second, so its
- * cost must be linear in the number of nodes.
+ * A pure function that derives a feature's findings from the state of the network. It may run once a second, so its
+ * cost must be linear in the number of nodes. Wrap a finder in `derived`, unless it reads the state of its feature.
  */
 export type Finder = (view: FinderView) => readonly FindingDraft[];
 
@@ -68,18 +69,34 @@ export function currentViewOf(network: {
   return finderViewOf(withExpiredCertificates(withPatience(view)));
 }
 
-export function finderViewOf({ asOf, nodes, record = (): undefined => undefined }: NetworkSnapshot): FinderView {
+/** @param onDeadline gets the Unix time from which an answer of the view's functions may differ */
+export function finderViewOf(
+  { asOf, nodes, record = (): undefined => undefined }: NetworkSnapshot,
+  onDeadline?: (unixMs: number) => void,
+): FinderView {
   let names: ReadonlyMap<NodeId, string> | undefined;
   const nameOf = (id: NodeId): string =>
     (names ??= namesOf(nodes)).get(id) ?? (id === asOf.node ? printable(asOf.name) : id.slice(0, 8));
   const nowMs = Date.parse(asOf.time);
   let clockOffsets: ReadonlyMap<NodeId, number> | undefined;
-  const ageMs = (id: NodeId, unixMs: number): number => {
+  const toOwnClock = (id: NodeId, unixMs: number): number => {
     clockOffsets ??= clockOffsetsOf(nodes);
-    return nowMs - unixMs + (clockOffsets.get(id) ?? 0) - (clockOffsets.get(asOf.node) ?? 0);
+    return unixMs - (clockOffsets.get(id) ?? 0) + (clockOffsets.get(asOf.node) ?? 0);
   };
-  const localTime = (id: NodeId, unixMs: number): number => Math.max(0, nowMs - Math.max(0, ageMs(id, unixMs)));
-  return { asOf, nodes, record, nameOf, ageMs, localTime };
+  const readClock = (): number => {
+    onDeadline?.(nowMs);
+    return nowMs;
+  };
+  const ageMs = (id: NodeId, unixMs: number): number => readClock() - toOwnClock(id, unixMs);
+  const localTime = (id: NodeId, unixMs: number): number => {
+    const ownMs = toOwnClock(id, unixMs);
+    return Math.max(0, ownMs > nowMs ? readClock() : ownMs);
+  };
+  const isReached = (unixMs: number): boolean => {
+    if (nowMs < unixMs) onDeadline?.(unixMs);
+    return nowMs >= unixMs;
+  };
+  return { asOf, nodes, record, nameOf, ageMs, localTime, isReached };
 }
 
 /** Collects the findings of the given features, and sorts them: critical first, then oldest first. */
@@ -91,8 +108,10 @@ const completedDrafts = new WeakMap<FindingDraft, Finding>();
 
 /** A finder may return the same draft again. Only the finding about a node depends on the view, for the node's name. */
 function completeOnce(draft: FindingDraft, view: FinderView): Finding {
-  const finding = completedDrafts.get(draft) ?? completeFinding(draft, view);
-  if (finding.node === '') completedDrafts.set(draft, finding);
+  const known = completedDrafts.get(draft);
+  if (known !== undefined && (known.node === '' || known.name === view.nameOf(known.node))) return known;
+  const finding = completeFinding(draft, view);
+  completedDrafts.set(draft, finding);
   return finding;
 }
 
@@ -179,11 +198,11 @@ function subjectOf({ subject }: FindingDraft, nameOf: FinderView['nameOf']): Pic
   return { name: printable(name), subject: rest };
 }
 
-function namesOf(nodes: readonly NodeStatus[]): ReadonlyMap<string, string> {
+const namesOf = derived((nodes: readonly NodeStatus[]): ReadonlyMap<string, string> => {
   const counts = new Map<string, number>();
   for (const { name } of nodes) counts.set(name, (counts.get(name) ?? 0) + 1);
   return new Map(nodes.map(({ id, name }) => [id, distinctName(name, id, counts.get(name) === 1)]));
-}
+});
 
 /** Returns the milliseconds by which each wrong clock is ahead of the other clocks of the network. */
 function clockOffsetsOf(nodes: readonly NodeStatus[]): ReadonlyMap<NodeId, number> {

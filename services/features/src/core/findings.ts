@@ -20,6 +20,7 @@ import type { ReviewStage, RunningFeature } from './feature.js';
 import { currentViewOf, type FinderView, runFinders } from './finder.js';
 import { isAbsence, kindOf } from './finding-kinds.js';
 import { allExceptions, type ExceptionSwitch } from './exceptions.js';
+import { ViewTracker } from './view-tracker.js';
 import { withOwners } from '../records/kubernetes/owners.js';
 
 type FindingSource = Pick<
@@ -41,6 +42,8 @@ type FindingsView = Parameters<typeof currentViewOf>[0] & {
   }): unknown;
   now(): Now;
   clockErrorMs?(): number;
+  /** Returns a number that grows with each change of a record of this kind. Without it, every finder runs each time. */
+  recordRevision?(kind: number): number;
   nodeCount(): number;
   conditionStartMs(node: string, id: string): number | undefined;
 };
@@ -73,6 +76,7 @@ export class Findings {
   /** Called when a reader has got findings that may be outdated. The listener should soon compute them. */
   onOutdatedRead: () => void = () => undefined;
   readonly #view: FindingsView;
+  readonly #viewTracker: ViewTracker | undefined;
   readonly #tracker: ProblemTracker;
   readonly #features: FindingSource[] = [];
   #computed: readonly Finding[] = [];
@@ -93,6 +97,7 @@ export class Findings {
 
   constructor(view: FindingsView, exceptions: ExceptionSwitch = allExceptions) {
     this.#view = view;
+    this.#viewTracker = view.recordRevision && new ViewTracker(view.recordRevision.bind(view));
     this.exceptions = exceptions;
     this.#tracker = new ProblemTracker(
       view.now(),
@@ -194,7 +199,8 @@ export class Findings {
     this.hasStateChanged = false;
     this.#hasNewRecord = false;
     this.#isOutdated = false;
-    const view = currentViewOf(this.#view);
+    const currentView = currentViewOf(this.#view);
+    const view = this.#viewTracker?.track(currentView) ?? currentView;
     const results: Finding[][] = [];
     for (const finder of this.#features.flatMap((feature) => feature.findings ?? [])) {
       results.push(runFinders([finder], view));

@@ -46,7 +46,9 @@ it.each([
     isStarting: false,
     reports: [vote],
   }));
-  expect(agreeOnReports(members, 0).reports.map((report) => factsOfReport(report).obstacle)).toEqual([obstacle]);
+  expect(
+    agreeOnReports(members, (unixMs) => unixMs <= 0).reports.map((report) => factsOfReport(report).obstacle),
+  ).toEqual([obstacle]);
 });
 
 it('the faults of a port come from its facts, or from the text of release 0.6.0', () => {

@@ -24,4 +24,9 @@ export interface FinderView extends Required<NetworkSnapshot> {
   readonly ageMs: (node: NodeId, unixMs: number) => number;
   /** Converts a Unix time from a node's clock to this node's clock. The result lies between 1970 and now. */
   readonly localTime: (node: NodeId, unixMs: number) => number;
+  /**
+   * Returns true once this node's clock has reached a Unix time. A `derived` finder that asks in this way rests until
+   * that time, whereas a finder that reads `asOf.time` or an age runs each time.
+   */
+  readonly isReached: (unixMs: number) => boolean;
 }

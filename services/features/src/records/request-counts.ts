@@ -9,6 +9,7 @@ import { codecOf, field } from './fields.js';
 import type { FinderView } from './finder-view.js';
 import type { RecordKind } from './record-kind.js';
 import { firstItemsOf } from './shrinking.js';
+import { derived } from './derived.js';
 
 /** The kinds of bad answers, the gravest first: a status from 500 on, a visitor who stopped waiting, and a slow answer. */
 export const signs = ['failed', 'left', 'slow'] as const;
@@ -144,8 +145,6 @@ export interface PlacedCounter extends CountedRequests {
   readonly atMs: number;
 }
 
-const indexes = new WeakMap<View, ReadonlyMap<string, readonly PlacedCounter[]>>();
-
 export function alarmsIn(counters: readonly CountedRequests[]): readonly CountedRequests[] {
   const count = counters.findIndex(({ alarm }) => alarm === null);
   return count < 0 ? counters : counters.slice(0, count);
@@ -164,17 +163,17 @@ export function placedCounters(
 }
 
 /** Returns the counters that have present counts, by the name of each of their sites. */
-export function countersBySite(view: View & Pick<FinderView, 'asOf'>): ReadonlyMap<string, readonly PlacedCounter[]> {
-  const known = indexes.get(view);
-  if (known !== undefined) return known;
-  const index = new Map<string, PlacedCounter[]>();
-  const oldestMs = Date.parse(view.asOf.time) - maxAgeMs;
-  for (const counter of placedCounters(view))
-    for (const site of counter.state === 'missing' || counter.atMs < oldestMs ? [] : counter.sites)
-      if (index.get(site)?.push(counter) === undefined) index.set(site, [counter]);
-  indexes.set(view, index);
-  return index;
-}
+export const countersBySite = derived(
+  (view: View & Pick<FinderView, 'isReached'>): ReadonlyMap<string, readonly PlacedCounter[]> => {
+    const index = new Map<string, PlacedCounter[]>();
+    for (const counter of placedCounters(view))
+      for (const site of counter.state === 'missing' || view.isReached(counter.atMs + maxAgeMs + 1)
+        ? []
+        : counter.sites)
+        if (index.get(site)?.push(counter) === undefined) index.set(site, [counter]);
+    return index;
+  },
+);
 
 /** Returns the hosts whose routers have served the visitors of each site. A router that has since stopped still counts. */
 export function routerHostsBySite(view: View): ReadonlyMap<string, ReadonlySet<NodeId>> {

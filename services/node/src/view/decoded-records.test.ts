@@ -25,3 +25,13 @@ it('gives a reader the value that was decoded when the record arrived', () => {
   records.onRecord('a', restartsKind.number);
   expect(records.decode(restartsKind, payload)).toBe(records.read(restartsKind, 'a'));
 });
+
+it('a node of a small network keeps only the latest superseded record', () => {
+  const records = new DecodedRecords(() => null);
+  const decode = (atMs: number) =>
+    records.decode(restartsKind, restartsKind.encode([{ atMs, isAfterCrash: true, isAfterBoot: false }]));
+  records.onRecord('a', restartsKind.number);
+  const [first, second] = [1_000, 2_000, 3_000].map(decode);
+  expect(decode(2_000)).toBe(second);
+  expect(decode(1_000)).not.toBe(first);
+});

@@ -7,11 +7,15 @@ import type { NodeId } from '@starling/gossip';
  * size of that cache for each record type.
  */
 const maxSharedValues = 64;
+/** A small network gets a smaller cache, which would otherwise fill up with superseded records. */
+const sharedValuesPerNode = 2;
 
 interface RecordsOfKind {
   /** Each node's decoded record: null if it has not been decoded yet, and undefined if it is unreadable. */
   readonly byNode: Map<NodeId, unknown>;
   readonly byPayload: Map<string, unknown>;
+  /** How often a record of this kind has been replaced or dropped. */
+  revision: number;
 }
 
 export class DecodedRecords {
@@ -25,14 +29,19 @@ export class DecodedRecords {
 
   /** Invalidates a node's cached record of one type. Call this whenever that record is replaced or dropped. */
   onRecord(node: NodeId, kind: number): void {
-    const records = this.#kinds.get(kind) ?? { byNode: new Map(), byPayload: new Map() };
+    const records = this.#kinds.get(kind) ?? { byNode: new Map(), byPayload: new Map(), revision: 0 };
     this.#kinds.set(kind, records);
     records.byNode.set(node, null);
+    records.revision += 1;
+  }
+
+  revisionOf(kind: number): number {
+    return this.#kinds.get(kind)?.revision ?? 0;
   }
 
   /** Drops a node's cached values. Call this method when the node restarts or is forgotten. */
   forget(node: NodeId): void {
-    for (const { byNode } of this.#kinds.values()) byNode.delete(node);
+    for (const records of this.#kinds.values()) if (records.byNode.delete(node)) records.revision += 1;
   }
 
   /** Returns a node's record only if it has been read since it arrived. */
@@ -42,8 +51,8 @@ export class DecodedRecords {
 
   /** Decodes a new record, and keeps the value for the next reader. Returns null if the record is unreadable. */
   decode<Value>(kind: RecordKind<Value>, payload: Uint8Array): Value | null {
-    const known = this.#kinds.get(kind.number)?.byPayload;
-    return known === undefined ? kind.decode(payload) : (decodeOnce(kind, payload, known) ?? null);
+    const records = this.#kinds.get(kind.number);
+    return records === undefined ? kind.decode(payload) : (decodeOnce(kind, payload, records) ?? null);
   }
 
   /** Returns a node's decoded record of the given type; undefined if there is none, or if it is unreadable. */
@@ -52,7 +61,7 @@ export class DecodedRecords {
     const known = records?.byNode.get(node);
     if (records === undefined || known !== null) return known as Value | undefined;
     const payload = this.#payloadOf(node, kind.number);
-    const value = payload === null ? undefined : decodeOnce(kind, payload, records.byPayload);
+    const value = payload === null ? undefined : decodeOnce(kind, payload, records);
     records.byNode.set(node, value);
     return value;
   }
@@ -61,12 +70,17 @@ export class DecodedRecords {
 function decodeOnce<Value>(
   kind: RecordKind<Value>,
   payload: Uint8Array,
-  known: Map<string, unknown>,
+  { byNode, byPayload }: RecordsOfKind,
 ): Value | undefined {
   const key = Buffer.from(payload).toString('latin1');
   // Decode a copy of the bytes, so that the cached value does not keep the whole gossip message in memory.
-  const value = (known.get(key) as Value | undefined) ?? kind.decode(payload.slice()) ?? undefined;
-  if (known.size >= maxSharedValues && !known.has(key)) known.clear();
-  known.set(key, value);
+  const value = (byPayload.get(key) as Value | undefined) ?? kind.decode(payload.slice()) ?? undefined;
+  // A Map keeps the order of insertion, so its first key is the least recently used.
+  byPayload.delete(key);
+  byPayload.set(key, value);
+  for (const oldest of byPayload.keys()) {
+    if (byPayload.size <= Math.min(maxSharedValues, sharedValuesPerNode * byNode.size)) break;
+    byPayload.delete(oldest);
+  }
   return value;
 }

@@ -272,6 +272,11 @@ export class NetworkState implements NetworkReader {
     return this.#table.sources.records.read(kind, id);
   }
 
+  /** Returns a number that grows whenever any node's record of this kind changes. */
+  recordRevision(kind: number): number {
+    return this.#table.sources.records.revisionOf(kind);
+  }
+
   /** Calls `listener` whenever any node publishes a new record of this kind. */
   onRecord<Value>(kind: RecordKind<Value>, listener: (node: NodeId, value: Value) => void): void {
     this.#updater.onRecord(kind, listener);

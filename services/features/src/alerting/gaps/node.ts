@@ -19,6 +19,7 @@ import { type StateDeclaration, stored } from '../../core/state.js';
 import { Coverage, coverageHandlers, type CoverageSources } from './coverage.js';
 import { sightFindings } from './findings.js';
 import type { Gap } from './gap.js';
+import { derived } from '../../records/derived.js';
 
 export const sightFile: StateDeclaration<SightMemory> = {
   name: 'sight.json',
@@ -60,7 +61,7 @@ export const coverageFeatureWith = (countExpected: CoverageSources['countExpecte
       if (atMs - scraped.atMs > 1_000) scraped = { atMs, gaps: new Coverage(sources).gaps(self.id) };
       return scraped.gaps;
     });
-    return { findings: sightFindings, handlers: coverageHandlers(sources) };
+    return { findings: derived(sightFindings), handlers: coverageHandlers(sources) };
   },
 });
 

@@ -96,9 +96,12 @@ export function containerGaps({ nodes, record }: FinderView): Gap[] {
   });
 }
 
-export function clusterGaps({ asOf, nodes, record }: FinderView): { gaps: Gap[]; watchesWorkloads: boolean } {
+export function clusterGaps({ asOf, nodes, record, isReached }: FinderView): {
+  gaps: Gap[];
+  watchesWorkloads: boolean;
+} {
   const alive = nodes.filter(({ state }) => state === 'alive');
-  const coverages = workloadCoverage({ asOf, nodes: alive, record });
+  const coverages = workloadCoverage({ asOf, nodes: alive, record, isReached });
   const gaps = coverages.flatMap((text) =>
     text === 'watched' ? [] : gapOf('Kubernetes workloads', null, reasonsOfWorkloads[text], { text }),
   );

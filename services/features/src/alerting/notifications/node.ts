@@ -30,6 +30,7 @@ import { listReceivers } from './routing.js';
 import { startSenderMemory } from './sender-memory.js';
 import { emptyState, notificationState, recoverState } from './stored-state.js';
 import { startWelcome, welcomeSettings } from './welcome.js';
+import { derived } from '../../records/derived.js';
 
 const path = readPath;
 
@@ -87,7 +88,7 @@ export const notificationsFeature: Feature<typeof settings> = {
     return {
       ...annotating,
       onEvent: rememberSenders,
-      findings: senderFindings,
+      findings: derived(senderFindings),
       handlers: {
         ...page.handlers,
         testNotifications: () => ({ asOf: context.network.asOf(), sinks: [] }),
@@ -169,7 +170,7 @@ async function startSender(context: Context, page: KnownPage): Promise<RunningFe
   });
   const checksums = sinks.map(checksumReadingOf);
   return {
-    findings: senderFindings,
+    findings: derived(senderFindings),
     readings: () => [...statuses().map(readingOfSink), ...checksums],
     onEvent: (event) => {
       if (event.type === 'bundle-merged' && event.path === 'eager')

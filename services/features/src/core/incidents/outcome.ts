@@ -1,7 +1,7 @@
 /** Works out why a finding has vanished. Only some of the reasons mean that the problem is over. */
 import { factsOf, type Finding, groupBy, type NodeStatus } from '@starling/contract';
 import { kindOf, isAbsence } from '../finding-kinds.js';
-import type { NetworkSnapshot } from '../finder.js';
+import { finderViewOf, type NetworkSnapshot } from '../finder.js';
 import { watchOfWorkload } from '../../records/kubernetes/watched-workloads.js';
 import { servedPortsKind, tagOf } from '../../records/served-ports.js';
 import { serviceReportsKind } from '../../records/service-reports.js';
@@ -36,7 +36,7 @@ export function verdictsIn(
   nodeOf: (id: string) => NodeStatus | undefined,
 ): (vanished: Finding) => Verdict {
   const inhibitedByKey = new Map(inhibited.map((finding) => [finding.key, finding]));
-  const view = { asOf, nodes: members, record };
+  const view = finderViewOf({ asOf, nodes: members, record });
   const bySubject = groupBy(findings, ({ about }) => about);
   const presentByNode = new Map<string, Finding[]>();
   for (const finding of findings)

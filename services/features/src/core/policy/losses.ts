@@ -54,9 +54,10 @@ export function currentLosses(lapses: FeatureContext['lapses'], lostEdits: reado
 
 export function lossFindings({ nodes, record, nameOf, localTime }: FinderView): FindingDraft[] {
   const byId = new Map<string, { loss: Loss; sinceMs: number; names: string[] }>();
-  for (const { id, state, ageSeconds } of nodes) {
-    if (state !== 'alive' && ageSeconds > maxAbsenceSeconds) continue;
+  for (const node of nodes) {
+    const { id, state } = node;
     for (const loss of record(policyStatusKind, id)?.losses ?? []) {
+      if (state !== 'alive' && node.ageSeconds > maxAbsenceSeconds) continue;
       const key = `${loss.type} ${loss.name}`;
       const known = byId.get(key) ?? { loss, sinceMs: Number.POSITIVE_INFINITY, names: [] };
       known.sinceMs = Math.min(known.sinceMs, localTime(id, loss.sinceMs));

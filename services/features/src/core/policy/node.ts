@@ -30,6 +30,8 @@ import { OwnPolicy } from './own-policy.js';
 import { maxPolicyBytes, policyVersionOf, unpackPolicy } from './packing.js';
 import { type Loss, policyEntryKey, policyKind, type PolicyStatus, policyStatusKind } from './record.js';
 import { ruleSettingsOf } from './rule-settings.js';
+import type { Finder } from '../finder.js';
+import { derived } from '../../records/derived.js';
 
 const settings = {
   ...operatorKeySettings,
@@ -61,6 +63,8 @@ const rejectionTexts: Partial<Record<EntryRejection, string>> = {
   superseded: 'it has a newer policy, which somebody else has applied',
   full: 'the policy is too large',
 };
+
+const publishedFindings: Finder = derived((view) => [...policyFindings(view), ...lossFindings(view)]);
 
 export const policyFeature: Feature<typeof settings> = {
   settings,
@@ -113,8 +117,7 @@ export const policyFeature: Feature<typeof settings> = {
     return {
       policy: () => own.current(),
       findings: (view) => [
-        ...policyFindings(view),
-        ...lossFindings(view),
+        ...publishedFindings(view),
         ...doubts.findings(own.current(), view, context.clock.now().monotonicMs),
       ],
       onReadings: reportLosses,

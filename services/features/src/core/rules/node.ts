@@ -40,6 +40,7 @@ import { RulesSource } from './rules-source.js';
 import { conditionsFile, withoutEarlierLoad } from './saved-conditions.js';
 import { unmatchedRuleFindings } from './unmatched-rules.js';
 import { RecentWithdrawals, withdrawalsKind, withdrawalTexts } from './withdrawals.js';
+import { derived } from '../../records/derived.js';
 
 const settings = {
   ...renewalSettings,
@@ -73,7 +74,7 @@ export const conditionsFeature: Feature<typeof settings> = {
     const conditions = new OwnConditions(context, source, await context.state(conditionsFile));
     const gatewayValidity = await watchGatewayCertificate(context);
     return {
-      findings: (view) => [...conditionFindings(view), ...unmatchedRuleFindings(view)],
+      findings: derived((view) => [...conditionFindings(view), ...unmatchedRuleFindings(view)]),
       rule: (name) => source.ruleSet.rules[name],
       onReadings: (readings, isComplete, series = []) =>
         conditions.onReadings(readings, series, isComplete, gatewayValidity()),

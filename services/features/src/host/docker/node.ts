@@ -25,6 +25,7 @@ import type { Task } from '../../platform/scheduler.js';
 import { afterBoot, ExpectedServices } from './expected-services.js';
 import { containerFindings, faultOf, takenPortGraph, unhealthyDelayMs } from './faults.js';
 import { containerRunsFile, type StoredRuns } from './stored.js';
+import { derived } from '../../records/derived.js';
 
 const settings = { ...consumerSettings, ...graceSettings } as const;
 
@@ -38,7 +39,7 @@ export const dockerFeature: Feature<typeof settings> = {
     const { machine, scheduler, guard } = context;
     const { engine, bootId, host } = machine;
     const isOwnMachine = host.system.container !== 'pod' && host.system.ownAddress === undefined;
-    const reading: RunningFeature = { findings: containerFindings, graph: takenPortGraph };
+    const reading: RunningFeature = { findings: derived(containerFindings), graph: takenPortGraph };
     if (!isOwnMachine || !publishesNames(context.settings.consumers, machine)) return reading;
     const state = engine.isConfigured ? await context.state(containerRunsFile) : null;
     const isSameBoot = state?.loaded?.bootId === bootId;

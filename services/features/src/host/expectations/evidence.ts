@@ -119,8 +119,9 @@ function requestedStops(node: NodeId, view: FinderView, graceMs: number): Findin
     view.record(containerStatesKind, node)?.absences.some(({ unit, takenPort }) => unit === name && takenPort > 0) ===
     true;
   return (view.record(endingsKind, node) ?? []).flatMap(({ type, name, owner, ended, sinceMs }) => {
+    if (ended !== 'on-request' || isBlocked(name)) return [];
+    if (view.isReached(view.localTime(node, sinceMs) + Math.max(stopEvidenceMs, graceMs))) return [];
     const ageMs = view.ageMs(node, sinceMs);
-    if (ended !== 'on-request' || ageMs >= Math.max(stopEvidenceMs, graceMs) || isBlocked(name)) return [];
     const reason = `${owner === '' ? '' : `(${owner}) `}has stopped listening after a requested stop`;
     const draft =
       type === 'port'

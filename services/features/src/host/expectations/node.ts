@@ -40,6 +40,7 @@ import { ResolverObserver } from './resolvers.js';
 import { RetireRequests, retireSubject } from './retire-requests.js';
 import { withServiceFacts } from './service-facts.js';
 import { expectationsFile, type StoredExpectations } from './stored.js';
+import { derived } from '../../records/derived.js';
 
 const settings = {
   ...expectationSettings,
@@ -74,7 +75,10 @@ export const expectationsFeature: Feature<typeof settings> = {
     });
     return {
       handlers: expectationHandlers(context, requests),
-      findings: (view) => [...suspicionFindings(view, context.settings.shutdownGraceMs), ...resolverFindings(view)],
+      findings: derived((view) => [
+        ...suspicionFindings(view, context.settings.shutdownGraceMs),
+        ...resolverFindings(view),
+      ]),
       review: withServiceFacts,
       reviewStage: 'filter',
       graph: portUnitGraph,

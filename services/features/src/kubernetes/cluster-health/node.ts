@@ -22,6 +22,7 @@ import { clusterGraph } from './graph.js';
 import { Leases } from './leases.js';
 import { ClusterProber } from './prober.js';
 import { healthFile } from './saved-health.js';
+import { derived } from '../../records/derived.js';
 
 const settings = {
   ...probeSettings,
@@ -58,7 +59,7 @@ export const clusterHealthFeature: Feature<typeof settings> = {
     const { self, network, machine } = context;
     const { probes, daemonSet, kubernetesDomain: domain } = context.settings;
     const presenting = {
-      findings: clusterHealthFindings,
+      findings: derived(clusterHealthFindings),
       review: explainNotReady,
       graph: clusterGraph,
     };

@@ -17,6 +17,7 @@ import { startIncidentHandover } from './incident-handover.js';
 import { kubeletDiskReadings, quietImageCache } from './kubelet-disk.js';
 import { schedulingHandler } from './scheduling.js';
 import { watchMachines } from './watcher.js';
+import { derived } from '../../records/derived.js';
 
 const settings = {
   ...containerSettings,
@@ -41,7 +42,7 @@ export const machinesFeature: Feature<typeof settings> = {
     let kubeletDisks: readonly Reading[] = [];
     return {
       handlers: { getScheduling: schedulingHandler(context, cluster) },
-      findings: machineFindings,
+      findings: derived(machineFindings),
       graph: () => kubeletGraph,
       review: (findings, view) => quietImageCache(reviewAbsences(findings, view, machineGrace)),
       reviewStage: 'filter',

@@ -17,13 +17,14 @@ import { type ContainerProblem, containersKind } from './record.js';
 import { RestartTracker } from './restarts.js';
 import { containerSettings } from '../../platform/kubernetes/settings.js';
 import { ThrottlingTracker } from './throttling.js';
+import { derived } from '../../records/derived.js';
 
 const scanIntervalMs = 30_000;
 
 export const containersFeature: Feature<typeof containerSettings> = {
   settings: containerSettings,
   start: ({ settings: { containers }, machine, clock, publish, scheduler }) => {
-    const presenting = { findings: containerFindings, review: reviewLimitKills };
+    const presenting = { findings: derived(containerFindings), review: reviewLimitKills };
     if (containers === 'off') return presenting;
     const restarts = new RestartTracker(machine);
     const throttling = new ThrottlingTracker(machine);

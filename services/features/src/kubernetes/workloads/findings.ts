@@ -53,8 +53,8 @@ function lacksPods({ state }: WorkloadReport): boolean {
 }
 
 /** The watchers have dated a report by their own clocks, and a report must not begin in the future. */
-function sinceOf({ sinceMs }: WorkloadReport, { asOf }: FinderView): string {
-  return new Date(Math.min(sinceMs, Date.parse(asOf.time))).toISOString();
+function sinceOf({ sinceMs }: WorkloadReport, { asOf, isReached }: FinderView): string {
+  return isReached(sinceMs) ? new Date(sinceMs).toISOString() : asOf.time;
 }
 
 function cronJobFinding(report: WorkloadReport, cluster: ReportedCluster, view: FinderView): FindingDraft {

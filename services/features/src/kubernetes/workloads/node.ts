@@ -30,6 +30,7 @@ import { noPods, WorkloadListing } from './listing.js';
 import { WorkloadReporter } from './reporter.js';
 import { dnsCheck } from './services.js';
 import { namespaceFilter, serviceOfHost } from '../../platform/kubernetes/selection.js';
+import { derived } from '../../records/derived.js';
 
 const settings = {
   ...daemonSetSettings,
@@ -67,7 +68,7 @@ export const workloadsFeatureWith = (
   settings,
   start: (context): RunningFeature => {
     const { daemonSet, workloads, workloadNamespaces, workloadGrace, applications, dnsService } = context.settings;
-    const presenting = { findings: workloadFindings, graph: workloadGraph };
+    const presenting = { findings: derived(workloadFindings), graph: workloadGraph };
     const cluster = daemonSet === null || workloads === 'off' ? null : context.machine.cluster(daemonSet);
     if (cluster === null)
       return {

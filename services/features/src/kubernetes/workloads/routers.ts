@@ -9,20 +9,17 @@ import { wakesBackend } from '../../records/entrances/declaration.js';
 import { controllerNames } from '../../records/entrances/unwatched.js';
 import { type ApplicationMap, applicationMapOf } from '../../records/kubernetes/pod-edges.js';
 import { reportsAbout } from '../../records/kubernetes/workloads-record.js';
+import { derived } from '../../records/derived.js';
 
-const controllersByView = new WeakMap<FinderView, ReadonlySet<string>>();
-const mapsByView = new WeakMap<FinderView, ApplicationMap>();
+const controllersOf = derived((view: FinderView): ReadonlySet<string> => {
+  const names = [...controllerServices(view), ...controllerNames(view)];
+  const leads = names.flatMap((name) => reportsAbout(view, name).filter(({ state }) => state === 'leads'));
+  return new Set([...names, ...leads.map(({ reason }) => reason)]);
+});
 
 /** Returns true for the workload of an ingress controller. */
 export function isController(workload: string, view: FinderView): boolean {
-  let controllers = controllersByView.get(view);
-  if (controllers === undefined) {
-    const names = [...controllerServices(view), ...controllerNames(view)];
-    const leads = names.flatMap((name) => reportsAbout(view, name).filter(({ state }) => state === 'leads'));
-    controllers = new Set([...names, ...leads.map(({ reason }) => reason)]);
-    controllersByView.set(view, controllers);
-  }
-  return controllers.has(workload);
+  return controllersOf(view).has(workload);
 }
 
 /** A proxy that starts a sleeping backend is a router too, and its calls fail until the backend has woken. */
@@ -31,16 +28,12 @@ export function isRouter(workload: string, view: FinderView): boolean {
 }
 
 /** Returns the map of the application without the calls of its routers. */
-export function callMapOf(view: FinderView): ApplicationMap {
-  const known = mapsByView.get(view);
-  if (known !== undefined) return known;
+export const callMapOf = derived((view: FinderView): ApplicationMap => {
   const full = applicationMapOf(view);
   const routers = new Set([...full.byCaller.keys()].filter((caller) => isRouter(caller, view)));
   const byCaller = new Map([...full.byCaller].filter(([caller]) => !routers.has(caller)));
   const byService = new Map(
     [...full.byService].map(([service, calls]) => [service, calls.filter(({ caller }) => !routers.has(caller))]),
   );
-  const map = { ...full, byCaller, byService };
-  mapsByView.set(view, map);
-  return map;
-}
+  return { ...full, byCaller, byService };
+});

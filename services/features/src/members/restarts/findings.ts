@@ -22,13 +22,21 @@ export function describeRestart({ isAfterCrash, isAfterBoot }: Restart): string 
   return `only the node restarted${isAfterCrash ? ', after a crash' : ''}`;
 }
 
-export function crashLoopFindings({ asOf, nodes, record, ageMs, nameOf }: FinderView): FindingDraft[] {
-  const nowMs = Date.parse(asOf.time);
+export function crashLoopFindings({
+  asOf,
+  nodes,
+  record,
+  ageMs,
+  localTime,
+  isReached,
+  nameOf,
+}: FinderView): FindingDraft[] {
   return nodes.flatMap((node) => {
-    if (node.stopReason === 'retired') return [];
-    const crashes = (record(restartsKind, node.id) ?? [])
-      .filter(({ isAfterCrash }) => isAfterCrash)
-      .map((crash) => ({ ...crash, atMs: nowMs - ageMs(node.id, crash.atMs) }));
+    const published = record(restartsKind, node.id)?.filter(({ isAfterCrash }) => isAfterCrash) ?? [];
+    const areAllOld = published.every(({ atMs }) => isReached(localTime(node.id, atMs) + loopWindowMs + 1));
+    if (node.stopReason === 'retired' || areAllOld) return [];
+    const nowMs = Date.parse(asOf.time);
+    const crashes = published.map((crash) => ({ ...crash, atMs: nowMs - ageMs(node.id, crash.atMs) }));
     const loop = findLoop(crashes, nowMs);
     return loop === null ? [] : loopFinding(node, nameOf(node.id), loop);
   });

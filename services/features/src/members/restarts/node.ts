@@ -13,6 +13,7 @@ import type { Feature } from '../../core/feature.js';
 import { crashLoopFindings, withReasonOfReturn } from './findings.js';
 import { restartsKind } from '../../records/restarts-record.js';
 import { beginRun, type Boot, bootToleranceMs, runLogFile } from './run-log.js';
+import { derived } from '../../records/derived.js';
 
 export const restartsFeature: Feature = {
   start: async ({ state, publish, clock, machine, network }) => {
@@ -23,7 +24,7 @@ export const restartsFeature: Feature = {
     await saved.save();
     publish(restartsKind, run.restarts);
     return {
-      findings: crashLoopFindings,
+      findings: derived(crashLoopFindings),
       explainEnd: (finding) => {
         const node = isAbsence(finding) ? network.statuses().find(({ id }) => id === finding.node) : undefined;
         return withReasonOfReturn(finding, node, network.record(restartsKind, finding.node));

@@ -107,8 +107,8 @@ export function controllerServices(view: FinderView): ReadonlySet<string> {
   return new Set(agreedEntrances(view).shown.flatMap(({ facts }) => facts.controller || []));
 }
 
-function stillCounts({ state, ageSeconds, stopReason }: NodeStatus, { scope }: EntranceList): boolean {
-  return scope === '' ? stopReason !== 'retired' : state === 'alive' || ageSeconds < handoverSeconds;
+function stillCounts(node: NodeStatus, { scope }: EntranceList): boolean {
+  return scope === '' ? node.stopReason !== 'retired' : node.state === 'alive' || node.ageSeconds < handoverSeconds;
 }
 
 function agreeOn(publishers: readonly Publisher[]): AgreedEntrances {

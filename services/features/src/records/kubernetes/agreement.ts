@@ -48,20 +48,22 @@ export function append<Value>(groups: Map<string, Value[]>, key: string, value: 
 /** Returns the reports on which the API-watching nodes agree. `members` are the nodes of one DaemonSet. */
 export function agreeOnReports<State extends string>(
   members: readonly ScopeMember<State>[],
-  nowMs: number,
+  isReached: FinderView['isReached'],
 ): AgreedReports<State> {
   const elected = lowestIds(members.filter(({ node, isStarting }) => node.state === 'alive' && !isStarting));
   const lastElected = elected[watcherCount - 1]?.node.id;
   // Only a few nodes watch the Kubernetes API. When one of them leaves, the problems that it has reported still count
   // until another node has had time to take over.
   const departed = members.filter(
-    ({ node: { id, state, ageSeconds } }) =>
-      state !== 'alive' && ageSeconds < handoverSeconds && (lastElected === undefined || id < lastElected),
+    ({ node }) =>
+      node.state !== 'alive' &&
+      (lastElected === undefined || node.id < lastElected) &&
+      node.ageSeconds < handoverSeconds,
   );
   const quorum = elected.length >= 2 ? 2 : 1;
   const votesByKey = new Map<string, [Report<State>, ...Report<State>[]]>();
   for (const voter of [...elected, ...departed])
-    for (const [key, vote] of votesOf(voter, nowMs)) votesByKey.set(key, [vote, ...(votesByKey.get(key) ?? [])]);
+    for (const [key, vote] of votesOf(voter, isReached)) votesByKey.set(key, [vote, ...(votesByKey.get(key) ?? [])]);
   const agreed = [...votesByKey.values()].filter((votes) => votes.length >= quorum);
   return { reports: agreed.map((votes) => mergeVotes(votes, quorum)), isConfirmed: quorum === 2 };
 }
@@ -86,11 +88,11 @@ function lowestIds<Member extends ScopeMember<string>>(members: readonly Member[
  */
 function votesOf<State extends string>(
   { node, reports }: ScopeMember<State>,
-  nowMs: number,
+  isReached: FinderView['isReached'],
 ): ReadonlyMap<string, Report<State>> {
-  const latestMs = nowMs + 1_000 * (node.clockOffsetSeconds ?? 0) + clockToleranceMs;
+  const allowedLeadMs = 1_000 * (node.clockOffsetSeconds ?? 0) + clockToleranceMs;
   const valid = reports.filter(
-    ({ isOverdue, sinceMs }) => sinceMs <= latestMs && (node.state === 'alive' || isOverdue),
+    ({ isOverdue, sinceMs }) => isReached(sinceMs - allowedLeadMs) && (node.state === 'alive' || isOverdue),
   );
   return new Map(valid.map((report) => [keyOf(report), report]));
 }

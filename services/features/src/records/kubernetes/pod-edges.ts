@@ -6,6 +6,7 @@ import { codecOf, field } from '../fields.js';
 import { portField } from '../served-ports.js';
 import { append } from './agreement.js';
 import { firstItems } from '../shrinking.js';
+import { derived } from '../derived.js';
 
 /** The fields have the meanings of a `Use` in the dependencies record. */
 export interface ServiceUse {
@@ -147,12 +148,8 @@ export interface MapSource extends Pick<FinderView, 'record'> {
   readonly nodes: readonly Pick<FinderView['nodes'][number], 'id' | 'state'>[];
 }
 
-const mapsByView = new WeakMap<MapSource, ApplicationMap>();
-
 /** A node that is absent cannot see attempts, so its edges count as idle. */
-export function applicationMapOf(view: MapSource): ApplicationMap {
-  const known = mapsByView.get(view);
-  if (known !== undefined) return known;
+export const applicationMapOf = derived((view: MapSource): ApplicationMap => {
   const byCaller = new Map<string, Call[]>();
   const byService = new Map<string, Call[]>();
   const listeners = new Map<string, { node: NodeId; ports: readonly number[] }[]>();
@@ -165,7 +162,5 @@ export function applicationMapOf(view: MapSource): ApplicationMap {
         append(byService, use.target, call);
       }
     }
-  const map = { byCaller, byService, listeners };
-  mapsByView.set(view, map);
-  return map;
-}
+  return { byCaller, byService, listeners };
+});

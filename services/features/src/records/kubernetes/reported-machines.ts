@@ -6,6 +6,7 @@ import type { NodeStatus } from '@starling/contract';
 import type { FinderView } from '../finder-view.js';
 import { agreeOnReports, append, membersByScope } from './agreement.js';
 import { type MachineReport, machinesKind } from './machines-record.js';
+import { derived } from '../derived.js';
 
 export interface ReportedMachine extends MachineReport {
   readonly scope: string;
@@ -15,15 +16,11 @@ export interface ReportedMachine extends MachineReport {
   readonly nodes: readonly NodeStatus[];
 }
 
-const machinesByView = new WeakMap<FinderView, readonly ReportedMachine[]>();
-
-export function reportedMachines(view: FinderView): readonly ReportedMachine[] {
-  const known = machinesByView.get(view);
-  if (known !== undefined) return known;
+export const reportedMachines = derived((view: FinderView): readonly ReportedMachine[] => {
   const scopeOf = (id: string): string | undefined => view.record(machinesKind, id)?.scope;
   let nodesByMachine: ReadonlyMap<string, readonly NodeStatus[]> | undefined;
-  const machines = [...membersByScope(machinesKind, view.nodes, view)].flatMap(([scope, members]) => {
-    const { reports, isConfirmed } = agreeOnReports(members, Date.parse(view.asOf.time));
+  return [...membersByScope(machinesKind, view.nodes, view)].flatMap(([scope, members]) => {
+    const { reports, isConfirmed } = agreeOnReports(members, view.isReached);
     const scopeSize = members.filter(({ node }) => node.state === 'alive').length;
     // A malicious node could claim to be in a Kubernetes cluster that does not exist, and report false problems from
     // there. So trust a report only if a second node confirms it, or if it comes from this node's own cluster.
@@ -37,9 +34,7 @@ export function reportedMachines(view: FinderView): readonly ReportedMachine[] {
       return isTrusted || nodes.length > 0 ? { ...report, scope, scopeSize, nodes } : [];
     });
   });
-  machinesByView.set(view, machines);
-  return machines;
-}
+});
 
 function groupByMachine(nodes: readonly NodeStatus[]): ReadonlyMap<string, readonly NodeStatus[]> {
   const groups = new Map<string, NodeStatus[]>();

@@ -9,7 +9,7 @@ import {
   workloadsKind,
 } from './workloads-record.js';
 
-type View = Pick<FinderView, 'nodes' | 'record' | 'asOf'>;
+type View = Pick<FinderView, 'nodes' | 'record' | 'asOf' | 'isReached'>;
 
 /**
  * - `unwatched`: the watch is switched off, has lost its rights, or leaves out the namespace.

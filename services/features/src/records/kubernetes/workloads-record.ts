@@ -15,6 +15,7 @@ import {
   type WatcherRecord,
 } from './reports.js';
 import { firstItemsOf } from '../shrinking.js';
+import { derived } from '../derived.js';
 
 /**
  * What a report says about the workload in its `name`:
@@ -178,16 +179,12 @@ export interface ReportedCluster {
   readonly members: readonly string[];
 }
 
-type View = Pick<FinderView, 'nodes' | 'record' | 'asOf'>;
-
-const clustersByView = new WeakMap<View, readonly ReportedCluster[]>();
+type View = Pick<FinderView, 'nodes' | 'record' | 'asOf' | 'isReached'>;
 
 /** Returns the Kubernetes clusters whose nodes are set to watch workloads. */
-export function reportedClusters(view: View): readonly ReportedCluster[] {
-  const known = clustersByView.get(view);
-  if (known !== undefined) return known;
-  const clusters = [...membersByScope(workloadsKind, view.nodes, view)].map(([scope, members]): ReportedCluster => {
-    const { reports, isConfirmed } = agreeOnReports(members, Date.parse(view.asOf.time));
+export const reportedClusters = derived((view: View): readonly ReportedCluster[] => {
+  return [...membersByScope(workloadsKind, view.nodes, view)].map(([scope, members]): ReportedCluster => {
+    const { reports, isConfirmed } = agreeOnReports(members, view.isReached);
     // A lying node could claim to be the only node of another cluster, so a lone watcher counts only in its own cluster.
     const isTrusted = isConfirmed || view.record(workloadsKind, view.asOf.node)?.scope === scope;
     const alive = members.filter(({ node }) => node.state === 'alive');
@@ -199,9 +196,7 @@ export function reportedClusters(view: View): readonly ReportedCluster[] {
       members: members.map(({ node }) => node.id),
     };
   });
-  clustersByView.set(view, clusters);
-  return clusters;
-}
+});
 
 /**
  * Returns the view without the nodes of other Kubernetes clusters, whose workloads and Services may have the same names.
@@ -212,14 +207,16 @@ export function clusterViewOf(view: FinderView, scope = view.record(workloadsKin
   return scope === undefined || nodes.length === view.nodes.length ? view : { ...view, nodes };
 }
 
-const reportsByView = new WeakMap<View, ReadonlyMap<string, readonly WorkloadReport[]>>();
+const reportsByName = derived((view: View): ReadonlyMap<string, readonly WorkloadReport[]> =>
+  groupBy(
+    reportedClusters(view).flatMap((cluster) => cluster.reports),
+    (report) => report.name,
+  ),
+);
 
 /** Returns the agreed reports about the workload and the Service of one name. */
 export function reportsAbout(view: View, name: string): readonly WorkloadReport[] {
-  const reports = (): WorkloadReport[] => reportedClusters(view).flatMap((cluster) => cluster.reports);
-  const byName = reportsByView.get(view) ?? groupBy(reports(), (report) => report.name);
-  reportsByView.set(view, byName);
-  return byName.get(name) ?? [];
+  return reportsByName(view).get(name) ?? [];
 }
 
 export type WorkloadCoverage = 'watched' | 'switched off' | 'no right to list them' | 'no answer from the API server';

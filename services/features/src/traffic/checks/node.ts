@@ -62,6 +62,7 @@ import { reportUnwatched } from '../entrances/unwatched-report.js';
 import { votesFile } from './saved-votes.js';
 import { maxSecretsBytes, Secrets } from './secrets.js';
 import { trialHandler, trialSettings } from './trial.js';
+import { derived } from '../../records/derived.js';
 
 /** The feature that counts the real requests of sites obeys this setting too. */
 export const entranceSettings = {
@@ -94,6 +95,8 @@ const settings = {
 } as const;
 
 type Context = FeatureContext<ValidSettingValues<typeof settings>>;
+
+const hostFindings = derived((view: FinderView) => [...blockedSiteFindings(view), ...brokenFromStartFindings(view)]);
 
 function noteSwitchedOff(context: Context): void {
   const { probes, checks } = context.settings;
@@ -179,7 +182,7 @@ export const checksFeatureWith = <Table extends SettingTable>(
     return {
       findings: (view) => {
         recent.update(checks.verdicts(view), context.clock.now().wallMs);
-        return [...checks.findings(view), ...blockedSiteFindings(view), ...brokenFromStartFindings(view)];
+        return [...checks.findings(view), ...hostFindings(view)];
       },
       graph: (view) => checkGraph(() => checks.verdicts(view), view),
       lookForHarm: (testTimeOf) => checks.lookForHarm(testTimeOf),

@@ -28,6 +28,7 @@ import { LocalServices } from './local-services.js';
 import { learnPodEdges } from './pods.js';
 import { dependenciesFile } from './stored.js';
 import { Watcher } from './watcher.js';
+import { derived } from '../../records/derived.js';
 
 const settings = {
   dependencies: setting(
@@ -52,7 +53,7 @@ export const dependenciesFeature: Feature<typeof settings> = {
     const { type, container } = machine.host.system;
     // A node that does not learn still shows what the other nodes have learned.
     const reading: RunningFeature = {
-      findings: (view) => [...dependencyFindings(view), ...endedLocalServices(view)],
+      findings: derived((view) => [...dependencyFindings(view), ...endedLocalServices(view)]),
       graph: dependencyGraph,
     };
     if (dependencies === 'false')

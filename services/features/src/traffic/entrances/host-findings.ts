@@ -75,11 +75,13 @@ function blockedSiteFinding(host: NodeId, reports: readonly Report[], view: Find
 }
 
 /** Returns a finding for each newly installed host that has found broken sites. Such sites never become an outage. */
-export function brokenFromStartFindings({ nodes, record, ageMs, nameOf }: FinderView): FindingDraft[] {
+export function brokenFromStartFindings({ nodes, record, localTime, isReached, nameOf }: FinderView): FindingDraft[] {
   return nodes.flatMap(({ id, state }): FindingDraft | [] => {
     const list = state === 'alive' ? record(entrancesKind, id) : undefined;
     const broken = (list?.notes?.unwatched ?? []).flatMap(({ name, reason, sinceMs = 0 }) =>
-      defects[reason] !== undefined && ageMs(id, sinceMs) < firstLookShownMs ? `${name} (${defects[reason]})` : [],
+      defects[reason] !== undefined && !isReached(localTime(id, sinceMs) + firstLookShownMs)
+        ? `${name} (${defects[reason]})`
+        : [],
     );
     if (broken.length === 0) return [];
     const count = broken.length === 1 ? 'a site that was' : `${broken.length} sites that were`;

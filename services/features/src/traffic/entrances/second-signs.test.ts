@@ -11,7 +11,12 @@ function viewWith(reports: readonly WorkloadReport[]): FinderView {
   const record = { scope: 'a', isNotifying: true, reports };
   const asOf = { node: 'n', time: new Date(0).toISOString() };
   const recordOf = (kind: unknown) => (kind === workloadsKind ? record : undefined);
-  return { asOf, nodes: [{ id: 'n', state: 'alive' }], record: recordOf } as unknown as FinderView;
+  return {
+    asOf,
+    nodes: [{ id: 'n', state: 'alive' }],
+    record: recordOf,
+    isReached: () => true,
+  } as unknown as FinderView;
 }
 
 function resultOf(answer: number | ProbeOutcome): ProbeResult {

@@ -40,6 +40,7 @@ it.each([
       record: (kind: unknown, node: string) =>
         kind === workloadsKind ? watched : kind === podReportsKind && node === 'reporter' ? reports : undefined,
       nameOf: (node: string) => node,
+      isReached: () => true,
     } as unknown as FinderView;
     const dead = { cause: 'workload-down', about: 'workload//shop/pay', evidence: {} } as Finding;
     const [finding] = withPodErrors([dead], view, new Graph({ nodes: [] }, []));

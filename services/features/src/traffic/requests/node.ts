@@ -43,6 +43,7 @@ import { RouterReaders } from './router-readers.js';
 import { requestsFile, type SavedCounter } from './saved-counters.js';
 import { addRequestMetrics, RequestSeries } from './series.js';
 import type { SourcePlan } from './sources.js';
+import { derived } from '../../records/derived.js';
 
 const settings = {
   ...checkSettings,
@@ -86,7 +87,7 @@ export const requestsFeature: Feature<typeof settings> = {
   settings,
   async start(context) {
     const hooks: RunningFeature = {
-      findings: requestFindings,
+      findings: derived(requestFindings),
       graph: requestGraph,
       review: withServedVisitors,
       reviewStage: 'filter',

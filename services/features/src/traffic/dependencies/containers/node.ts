@@ -12,12 +12,13 @@ import { namespaceEdgesFile } from '../stored.js';
 import type { Watcher } from '../watcher.js';
 import { containerLinkGraph, goneContainers } from './links.js';
 import type { ContainerSource } from './source.js';
+import { derived } from '../../../records/derived.js';
 
 const saveIntervalMs = 60_000;
 
 /** Every node reads the links, also a node that learns nothing itself. */
 export const containerLinksFeature: Feature = {
-  start: () => ({ findings: goneContainers, graph: containerLinkGraph }),
+  start: () => ({ findings: derived(goneContainers), graph: containerLinkGraph }),
 };
 
 /** Returns null on a machine whose containers are pods, or belong to none of the nodes that share the machine. */

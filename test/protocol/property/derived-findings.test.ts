@@ -1,0 +1,196 @@
+/** A finder rests until its records change or its next deadline comes. That must never alter a finding. */
+import type { NodeStatus } from '@starling/contract';
+import fc from 'fast-check';
+import { expect, it, vi } from 'vitest';
+import { sightFindings } from '../../../services/features/src/alerting/gaps/findings.js';
+import { senderFindings } from '../../../services/features/src/alerting/notifications/findings.js';
+import { type Finder, type FinderView, finderViewOf, runFinders } from '../../../services/features/src/core/finder.js';
+import { policyFindings } from '../../../services/features/src/core/policy/findings.js';
+import { lossFindings } from '../../../services/features/src/core/policy/losses.js';
+import { conditionFindings } from '../../../services/features/src/core/rules/findings.js';
+import { unmatchedRuleFindings } from '../../../services/features/src/core/rules/unmatched-rules.js';
+import { ViewTracker } from '../../../services/features/src/core/view-tracker.js';
+import { containerFindings } from '../../../services/features/src/host/docker/faults.js';
+import { suspicionFindings } from '../../../services/features/src/host/expectations/evidence.js';
+import { resolverFindings } from '../../../services/features/src/host/expectations/resolver-health.js';
+import { recordKinds } from '../../../services/features/src/index.js';
+import { clusterHealthFindings } from '../../../services/features/src/kubernetes/cluster-health/findings.js';
+import { machineFindings } from '../../../services/features/src/kubernetes/machines/findings.js';
+import { containerFindings as podFindings } from '../../../services/features/src/kubernetes/pods/findings.js';
+import { workloadFindings } from '../../../services/features/src/kubernetes/workloads/findings.js';
+import { crashLoopFindings } from '../../../services/features/src/members/restarts/findings.js';
+import { derived } from '../../../services/features/src/records/derived.js';
+import type { RecordKind } from '../../../services/features/src/records/record-kind.js';
+import { restartsKind } from '../../../services/features/src/records/restarts-record.js';
+import { stallsKind } from '../../../services/features/src/records/stalls.js';
+import { goneContainers } from '../../../services/features/src/traffic/dependencies/containers/links.js';
+import { dependencyFindings } from '../../../services/features/src/traffic/dependencies/findings.js';
+import { endedLocalServices } from '../../../services/features/src/traffic/dependencies/local-needs.js';
+import {
+  blockedSiteFindings,
+  brokenFromStartFindings,
+} from '../../../services/features/src/traffic/entrances/host-findings.js';
+import { requestFindings } from '../../../services/features/src/traffic/requests/findings.js';
+import { DecodedRecords } from '../../../services/node/src/view/decoded-records.js';
+import { repetitions } from '../../support/repetitions.js';
+
+const finders: readonly Finder[] = [
+  sightFindings,
+  senderFindings,
+  policyFindings,
+  lossFindings,
+  conditionFindings,
+  unmatchedRuleFindings,
+  containerFindings,
+  (view) => suspicionFindings(view, 60_000),
+  resolverFindings,
+  clusterHealthFindings,
+  machineFindings,
+  podFindings,
+  workloadFindings,
+  crashLoopFindings,
+  goneContainers,
+  dependencyFindings,
+  endedLocalServices,
+  blockedSiteFindings,
+  brokenFromStartFindings,
+  requestFindings,
+];
+
+/** Most examples of the records are dated to this time. */
+const exampleMs = 1_800_000_000_000;
+const ids = ['aa', 'bb', 'cc'].map((digits) => digits.repeat(32));
+const [self = ''] = ids;
+const since = new Date(exampleMs).toISOString();
+const conditions = [{ id: 'queue', rule: 'queue', severity: 'warning', text: 'a long queue', since }] as never;
+
+class Network {
+  nowMs = exampleMs;
+  isCutOff = false;
+  readonly changes = new Map<string, Partial<NodeStatus>>();
+  readonly #payloads = new Map<string, Uint8Array>();
+  readonly records = new DecodedRecords((id, kind) => this.#payloads.get(`${id} ${kind}`) ?? null);
+  readonly #tracker = new ViewTracker((kind) => this.records.revisionOf(kind));
+
+  publish(id: string, kind: RecordKind, example: number): void {
+    this.#payloads.set(`${id} ${kind.number}`, kind.encode(kind.examples[example % kind.examples.length]));
+    this.records.onRecord(id, kind.number);
+  }
+
+  plainView(): FinderView {
+    const ageSeconds = Math.max(0, this.nowMs - exampleMs) / 1_000;
+    const usual = { state: 'alive', labels: {}, ageSeconds, stateSinceSeconds: ageSeconds };
+    return finderViewOf({
+      asOf: {
+        node: self,
+        name: 'a',
+        time: new Date(this.nowMs).toISOString(),
+        ...(this.isCutOff && { cutOffSince: since }),
+      },
+      nodes: ids.map((id) => ({ ...usual, id, name: id[0], ...this.changes.get(id) }) as NodeStatus),
+      record: (kind, id) => this.records.read(kind, id),
+    });
+  }
+
+  trackedView(): FinderView {
+    return this.#tracker.track(this.plainView());
+  }
+}
+
+const statusChanges: readonly Partial<NodeStatus>[] = [
+  {},
+  { conditions },
+  { state: 'failed' },
+  { state: 'left', stopReason: 'retired' },
+  { name: 'renamed' },
+  { clockOffsetSeconds: 90 },
+];
+
+const steps = fc.record({
+  act: fc.constantFrom('wait', 'wait', 'publish', 'publish', 'restart', 'change'),
+  nodes: fc.oneof(fc.constant(ids), fc.subarray(ids)),
+  kinds: fc.subarray(recordKinds.map(({ name }) => name)),
+  example: fc.nat(11),
+  change: fc.constantFrom(...statusChanges),
+  pauseMs: fc.constantFrom(0, 1_000, 45_000, 160_000, 3_600_000, -100_000),
+});
+
+it('the findings of resting finders equal the findings of a full computation after any changes', () => {
+  const causes = new Set<string>();
+  const restingFinders = finders.map((finder) => derived(finder));
+  fc.assert(
+    fc.property(fc.nat(11), fc.array(steps, { minLength: 4, maxLength: 10 }), (firstExample, story) => {
+      const network = new Network();
+      network.nowMs -= 100_000;
+      for (const id of ids) for (const kind of recordKinds) network.publish(id, kind, firstExample);
+      for (const { act, nodes, kinds, example, change, pauseMs } of story) {
+        network.nowMs += pauseMs;
+        for (const id of nodes) {
+          if (act === 'restart') network.records.forget(id);
+          if (act === 'change') network.changes.set(id, change);
+          if (act === 'publish')
+            for (const kind of recordKinds) if (kinds.includes(kind.name)) network.publish(id, kind, example);
+        }
+        const full = runFinders(finders, network.plainView());
+        expect(runFinders(restingFinders, network.trackedView())).toEqual(full);
+        for (const { cause } of full) causes.add(cause);
+      }
+    }),
+    { numRuns: repetitions(100) },
+  );
+  expect(causes.size).toBeGreaterThan(10);
+});
+
+it('no finder runs again while only time passes after the start of a fault', () => {
+  const network = new Network();
+  network.changes.set(self, { conditions });
+  const spies = finders.map((finder) => vi.fn(finder));
+  const restingFinders = spies.map((spy) => derived(spy));
+  const [first] = runFinders(restingFinders, network.trackedView());
+  network.nowMs += 3_600_000;
+  expect(first?.text).toContain('a long queue');
+  expect(runFinders(restingFinders, network.trackedView())[0]).toBe(first);
+  expect(spies.map(({ mock }) => mock.calls.length)).toEqual(finders.map(() => 1));
+});
+
+it('a finder runs again at its deadline, and after a change of a record that it has read through a derived value', () => {
+  const network = new Network();
+  const inner = derived(({ record, isReached }: FinderView) => [
+    record(stallsKind, self),
+    isReached(exampleMs + 5_000),
+  ]);
+  let runs = 0;
+  const outer = derived((view: FinderView) => ({ run: ++runs, value: inner(view) }));
+  const runAt = (elapsedMs: number) => {
+    network.nowMs = exampleMs + elapsedMs;
+    return outer(network.trackedView()).run;
+  };
+  expect([0, 4_999, 5_000, 6_000].map(runAt)).toEqual([1, 1, 2, 2]);
+  network.publish(self, restartsKind, 1);
+  expect(runAt(7_000)).toBe(2);
+  network.publish(self, stallsKind, 1);
+  expect(runAt(8_000)).toBe(3);
+});
+
+it.each<[string, (view: FinderView) => unknown]>([
+  ['the time', ({ asOf }) => asOf.time],
+  ['the age of a node', ({ nodes }) => nodes[0]?.ageSeconds],
+  ['the age of an event', ({ ageMs }) => ageMs(self, exampleMs)],
+  ['a time in the future', ({ localTime }) => localTime(self, exampleMs + 5_000)],
+])('a finder that reads %s runs each time', (_, read) => {
+  const network = new Network();
+  const finder = derived(read);
+  finder(network.trackedView());
+  network.nowMs += 1_000;
+  expect(finder(network.trackedView())).toBe(read(network.plainView()));
+});
+
+it('a finder sees that its node is cut off, and an earlier view keeps its own state', () => {
+  const network = new Network();
+  const finder = derived(({ asOf }: FinderView) => asOf.cutOffSince);
+  const earlier = network.trackedView();
+  finder(earlier);
+  network.isCutOff = true;
+  expect(finder(network.trackedView())).toBe(since);
+  expect(finder(earlier)).toBeUndefined();
+});
