@@ -139,6 +139,12 @@ interface Outcome {
   readonly changes: { readonly named: number; readonly related: number };
 }
 
+/** The job runs once a minute, so it may first fail after the first message. That new harm must send one update. */
+function withoutUpdateForJob(texts: readonly string[]): string[] {
+  const firstMention = texts.findIndex((text) => text.includes('the job orders'));
+  return texts.filter((text, index) => index !== firstMention || !text.includes('More is affected now'));
+}
+
 async function plant(faults: readonly Fault[], seed: number): Promise<Outcome> {
   const fleet = await Fleet.start(shop({ seed, policy, warmUp: '1m' }));
   scheduleJob(fleet.machine('app-1'), { name: 'orders', every: '1m', duration: '5s', calls: ['db-1:6379'] });
@@ -150,7 +156,7 @@ async function plant(faults: readonly Fault[], seed: number): Promise<Outcome> {
   await fleet.run('4m');
 
   // Incidents that begin together share a message, in which each cause has a line of its own.
-  const texts = fleet.takeTexts();
+  const texts = withoutUpdateForJob(fleet.takeTexts());
   const incidents = texts
     .flatMap((text) => text.split(/\n(?!\s*(?:Probably a|A)(?:lso a)?ffected: )/))
     .map((text) => text.replace(/^(?:(?:Critical|Warning): )?(?:[^:]*, (?:probably )?because )?/, ''))
