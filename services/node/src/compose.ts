@@ -120,6 +120,7 @@ async function startParts(base: NodeBase, onStop: (stop: Stop) => void): Promise
       endpoint.metrics.onEvent(event);
       features.onEvent(event, now);
       if (event.type === 'views-compared') incidents.tick(now);
+      if (event.type === 'slowdown-changed') incidents.slowdown = event.factor;
     },
   });
   onStop(() => kubernetes?.stop());

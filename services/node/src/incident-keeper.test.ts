@@ -54,7 +54,7 @@ async function startNode(files = new Map<string, string>(), afterSeconds = 0) {
   const events = async () => ((await handlers.listEvents({ params: {}, query: {} })) as EventsResponse).events;
   const sentencesAt = async (at: string) =>
     (await nodesAt(view, findings.incidents(), at, now.wallMs)).findings?.map(({ sentence }) => sentence);
-  return { files, state, view, apply, findings, time, handlers, pass, list, events, sentencesAt };
+  return { files, state, view, apply, findings, keeper, time, handlers, pass, list, events, sentencesAt };
 }
 
 it('a new feature gets its past without any code, although nobody looked and the node then crashed', async () => {
@@ -253,6 +253,17 @@ it('a reader causes no computation while the node catches up with a large networ
   findings.recent();
   await time.advance(5_000);
   expect(state.computations).toBe(1);
+});
+
+it('a slowed node waits longer after a change before it computes its findings', async () => {
+  const { state, findings, keeper, pass } = await startNode();
+  findings.current();
+  findings.hasStateChanged = true;
+  keeper.slowdown = 8;
+  await pass(7);
+  expect(state.computations).toBe(1);
+  await pass(1);
+  expect(state.computations).toBe(2);
 });
 
 it('a computation in slices shows nothing before its end, and misses no change in between', async () => {

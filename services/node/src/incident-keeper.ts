@@ -38,6 +38,8 @@ export interface IncidentKeeperOptions {
 }
 
 export class IncidentKeeper {
+  /** The factor by which this node has slowed down (PROTOCOL 8.19). It lengthens the shortest pause. */
+  slowdown = 1;
   readonly #findings: Findings;
   readonly #view: IncidentKeeperOptions['view'];
   readonly #scheduler: Scheduler;
@@ -101,7 +103,7 @@ export class IncidentKeeper {
   #pauseOf(reason: keyof typeof pauses): number {
     const { minMs, msPerNode } = pauses[reason];
     const byFindingsMs = Math.min(pauses.otherwise.minMs, pauseMsPerFinding * this.#findings.foundCount);
-    return Math.max(minMs, msPerNode * this.#view.nodeCount(), byFindingsMs);
+    return Math.max(minMs, msPerNode * this.#view.nodeCount(), byFindingsMs, this.slowdown * pauses.afterChange.minMs);
   }
 
   /** Packets and requests are handled between two slices. */

@@ -82,7 +82,12 @@ export const membershipFeature: Feature<typeof settings> = {
       });
       return new Map(steady.map(({ id, incarnation }) => [id, incarnation]));
     });
-    await watchStalls({ clock, scheduler, publish, state }, (nowMs) => outageCounter.onStall(nowMs));
+    let isSlowed = false;
+    await watchStalls(
+      { clock, scheduler, publish, state },
+      (nowMs) => outageCounter.onStall(nowMs),
+      () => isSlowed,
+    );
     // A sender publishes its counters of messages after each delivery.
     network.onRecord(notificationsKind, (node) => (node === self.id ? outageCounter.onDelivery() : undefined));
     /** Why a peer rejected this node's last attempt to connect. Reset to null when any record arrives from a peer. */
@@ -129,6 +134,7 @@ export const membershipFeature: Feature<typeof settings> = {
       reviewStage: 'filter',
       readings: () => sharedNameReadings(self, network.statuses()),
       onEvent: (event, now) => {
+        if (event.type === 'slowdown-changed') isSlowed = event.factor > 1;
         const outages = outageCounter.onEvent(event, now);
         if (outages !== null) publish(outagesKind, outages, { isUrgent: true });
         if (event.type === 'dial-failed' || event.type === 'peer-down')

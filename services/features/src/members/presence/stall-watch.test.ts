@@ -5,15 +5,24 @@ import { MemoryDirectory, VirtualTime } from '../../platform/virtual-time.fixtur
 import type { Stall } from '../../records/stalls.js';
 import { watchStalls } from './stall-watch.js';
 
-async function start(time: VirtualTime, disk: MemoryDirectory) {
+async function start(time: VirtualTime, disk: MemoryDirectory, isSlowed = false) {
+  const urgencies: unknown[] = [];
   let stalledMs = 0;
   let published: readonly Stall[] = [];
   const scheduler = new TaskGroup(time.scheduler, (error) => expect.unreachable(String(error)));
   const now = () => ({ monotonicMs: time.now().monotonicMs + stalledMs, wallMs: time.now().wallMs + stalledMs });
-  const publish = ((_kind: unknown, stalls: readonly Stall[]) => (published = stalls)) as FeatureContext['publish'];
-  await watchStalls({ clock: { now }, scheduler, publish, state: disk.state }, () => undefined);
+  const publish: FeatureContext['publish'] = (_kind, stalls, options) => {
+    published = stalls as readonly Stall[];
+    urgencies.push(options?.isUrgent);
+  };
+  await watchStalls(
+    { clock: { now }, scheduler, publish, state: disk.state },
+    () => undefined,
+    () => isSlowed,
+  );
   await time.advance(5_000);
   return {
+    urgencies,
     durationsMs: () => published.map(({ durationMs }) => durationMs),
     stall: async (durationMs: number) => {
       stalledMs += durationMs;
@@ -35,4 +44,15 @@ it('a restarted node publishes its recent stalls again, and no old stalls', asyn
   expect((await start(time, disk)).durationsMs()).toEqual([8_000]);
   await time.advance(600_000);
   expect((await start(time, disk)).durationsMs()).toEqual([]);
+});
+
+it.each([
+  ['a node at full speed publishes each stall at once', false, [true, true]],
+  ['a slowed node publishes only its first stall at once', true, [true, false]],
+])('%s', async (_, isSlowed, urgencies) => {
+  const time = new VirtualTime();
+  const node = await start(time, new MemoryDirectory(time), isSlowed);
+  await node.stall(8_000);
+  await node.stall(8_000);
+  expect(node.urgencies).toEqual(urgencies);
 });

@@ -20,6 +20,7 @@ export const stallsFile: StateDeclaration<readonly Stall[]> = {
 export async function watchStalls(
   { clock, scheduler, publish, state }: Pick<FeatureContext, 'clock' | 'scheduler' | 'publish' | 'state'>,
   onStall: (nowMs: number) => void,
+  isSlowed: () => boolean,
 ): Promise<void> {
   const saved = await state(stallsFile);
   const isStarved = recentStalls(saved.loaded ?? [], clock.now().wallMs).length > 0;
@@ -33,8 +34,10 @@ export async function watchStalls(
     previousRunMs = monotonicMs;
     if (durationMs < stallLimits.minMs || durationMs > stallLimits.maxMs) return;
     onStall(monotonicMs);
+    // The first stall has made the other nodes patient. If they are overloaded too, further urgent records stall them.
+    const isUrgent = !isSlowed() || recentStalls(stalls, wallMs).length === 0;
     stalls = [...stalls, { atMs: Math.floor(wallMs), durationMs }].slice(-stallLimits.maxPublished);
-    publish(stallsKind, stalls, { isUrgent: true });
+    publish(stallsKind, stalls, { isUrgent });
     // A node that has never stalled has no file.
     if (!isTracked) saved.track(() => stalls, saveIntervalMs);
     isTracked = true;
