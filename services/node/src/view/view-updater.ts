@@ -103,6 +103,7 @@ export class ViewUpdater {
       case 'message-counted':
       case 'limit-reached':
       case 'anti-entropy-ended':
+      case 'slowdown-changed':
       case 'question-received':
       case 'answer-received':
       case 'question-ended':
