@@ -153,7 +153,7 @@ const lines: { readonly [Type in EngineEvent['type']]: (event: Extract<EngineEve
   'slowdown-changed': ({ factor }) => [
     'info',
     factor > 1
-      ? 'This node works at reduced speed, because it has lacked CPU time. Check the load and the CPU limit'
+      ? 'This node works at reduced speed, because its timers have fired late. Check the load and the CPU limit'
       : 'This node works at full speed again',
     { factor },
   ],
