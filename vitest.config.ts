@@ -43,6 +43,8 @@ function project(name: string, include: string[], options: ProjectOptions) {
       maxConcurrency: name === 'kubernetes' ? 16 : 5,
       // Vitest's default of one second is too short for a busy machine.
       expect: { poll: { timeout: 30_000 } },
+      // A failure among real nodes may not repeat, so its summary line shows the values instead of "Array(4)".
+      ...(nodes ? { chaiConfig: { truncateThreshold: 400 } } : {}),
       setupFiles: ['test/support/cpu-time.ts', ...(properties ? ['test/support/fast-check.ts'] : [])],
       globalSetup: [
         ...(sources ? [] : ['test/support/compiled.ts']),

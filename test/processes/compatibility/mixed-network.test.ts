@@ -282,7 +282,12 @@ describe.skipIf(reason !== '')(title, () => {
     for (const name of senders)
       await expect.poll(async () => disagreementOf(await view(name), [...nodes.keys()]), poll).toBe('');
     await Promise.all(['new-2', 'old-2', 'beta-2'].map((name) => node(name).kill()));
-    const failedAt = (name: string) => expect.poll(async () => failedIn(await view(name)), poll);
+    // The beta node still knows the revoked node, and hears that node leave only if the two were connected.
+    const failedAt = (viewer: string) =>
+      expect.poll(async () => failedIn(await view(viewer)).filter((name) => viewer !== 'beta-1' || name !== 'stolen'), {
+        ...poll,
+        message: `the failed nodes of ${viewer}`,
+      });
     for (const name of senders) await failedAt(name).toEqual(['beta-2', 'new-2', 'old-2']);
     // Each version follows what another version forgets.
     expect(await starling('beta', 'new', 'new', 'forget', 'beta-2')).toEqual(ended(0, 'beta-2'));
