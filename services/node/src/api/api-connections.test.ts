@@ -174,6 +174,17 @@ describe('a request to upgrade at another path than the stream', () => {
 });
 
 describe('renewed certificates', () => {
+  it('let a request finish if the roots are unchanged', async () => {
+    await rig.open({ tls: () => rig.certificates() });
+    const socket = tls.connect({ port: rig.port, host, ...rig.clientTls() });
+    rig.onClose(() => void socket.destroy());
+    await new Promise((resolve) => socket.once('secureConnect', resolve));
+    socket.write(`GET ${paths.self} HTTP/1.1\r\nHost: ${host}\r\n`);
+    rig.api.reload();
+    socket.write('Connection: close\r\n\r\n');
+    expect((await socket.toArray()).join('')).toMatch(/^HTTP\/1.1 200 /);
+  });
+
   it('apply to connections that have not started their handshake', async () => {
     const next = await createTestAuthority('Next root');
     const nextServer = await next.issue([`spiffe://starling/node/${selfId}`]);

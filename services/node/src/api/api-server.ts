@@ -109,6 +109,7 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
   await app.ready();
   // Node.js enforces the timeouts of requests only after this event.
   app.server.emit('listening');
+  let rootsPem = certificates?.rootsPem;
   return {
     accept(socket) {
       // Node.js reads this option for each connection. If it lets a client through, `problemOf` still judges each request.
@@ -127,6 +128,9 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
       if (renewed === null || !(app.server instanceof https.Server)) return;
       app.server.setSecureContext(secureContext(renewed));
       for (const one of streams) one.restart('certificates were renewed');
+      // Under the same roots, requests in progress may finish, since `problemOf` checks the client of each request.
+      if (renewed.rootsPem === rootsPem) return;
+      rootsPem = renewed.rootsPem;
       app.server.closeAllConnections();
       // A handshake in progress would still verify the client against the old roots.
       connections.closePending();

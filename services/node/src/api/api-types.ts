@@ -28,7 +28,7 @@ export interface Api {
   readonly address: HostPort;
   /** Number of open streams. */
   readonly streams: number;
-  /** Loads the current certificates. Closes all connections, so that clients are verified against the new roots. */
+  /** Loads the current certificates and restarts the streams. A change of the roots closes all connections. */
   reload(): void;
   /** Closes streams with code 1001, and all connections. */
   close(): Promise<void>;
