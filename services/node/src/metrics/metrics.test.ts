@@ -114,6 +114,12 @@ describe('the metrics', () => {
       expect(text.split('\n')).toContain(line);
   });
 
+  it('show full speed until the node slows down', async () => {
+    expect(await metrics.registry.metrics()).toContain('\nstarling_slowdown_factor 1\n');
+    metrics.onEvent({ type: 'slowdown-changed', factor: 4 });
+    expect(await metrics.registry.metrics()).toContain('\nstarling_slowdown_factor 4\n');
+  });
+
   it('read gauges when they are scraped', async () => {
     const before = (await metrics.registry.metrics()).split('\n');
     expect(before).toEqual(

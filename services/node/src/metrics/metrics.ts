@@ -48,6 +48,7 @@ export function createMetrics(sources: MetricsSources): Metrics {
   addSourceMetrics(registry, () => sources.sources?.() ?? []);
   const counters = createCounters(registry);
   initializeLabels(counters);
+  counters.slowdown.set(1);
   return { registry, onEvent: (event) => count(counters, event) };
 }
 
@@ -174,6 +175,7 @@ function createCounters(registry: Registry) {
       'Times that data was dropped because of a limit, by limit',
       'limit',
     ),
+    slowdown: gauge('starling_slowdown_factor', 'Factor by which an overloaded node has slowed down; 1 at full speed'),
     views: gauge('starling_views', 'Distinct settled views among the alive nodes'),
     viewNodes: gauge('starling_view_nodes', 'Alive nodes whose view was compared'),
     viewAgreeing: gauge('starling_view_agreeing_nodes', 'Compared nodes that share the view of this node'),
@@ -239,8 +241,9 @@ function count(counters: Counters, event: EngineEvent): void {
       counters.views.set(event.views);
       counters.viewNodes.set(event.total);
       return counters.viewAgreeing.set(event.agreeing);
-    case 'catch-up-changed':
     case 'slowdown-changed':
+      return counters.slowdown.set(event.factor);
+    case 'catch-up-changed':
     case 'question-received':
     case 'answer-received':
     case 'question-ended':
