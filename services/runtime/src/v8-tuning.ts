@@ -41,7 +41,6 @@ export class V8Tuning {
   readonly #process: V8Process;
   /** The flags that turn on V8's compilers, without the leading dashes. */
   readonly #compilers: readonly string[];
-  #isBusy = false;
   #excessCpuMs = 0;
   #lastCheck: CpuReading | null = null;
   /** The start of the period whose CPU time decides whether the process stays busy. Null while it is not busy. */
@@ -69,6 +68,10 @@ export class V8Tuning {
     return () => this.#setCompilers(this.#isBusy);
   }
 
+  get #isBusy(): boolean {
+    return this.#periodStart !== null;
+  }
+
   #setCompilers(areOn: boolean): void {
     for (const compiler of this.#compilers) this.#process.setFlag(areOn ? `--${compiler}` : `--no-${compiler}`);
   }
@@ -84,7 +87,6 @@ export class V8Tuning {
     const allowedCpuMs = busyCoreShare * (nowMs - last.atMs);
     this.#excessCpuMs = Math.max(0, this.#excessCpuMs + cpuTimeMs - last.cpuTimeMs - allowedCpuMs);
     if (this.#excessCpuMs < burstCpuMs) return false;
-    this.#isBusy = true;
     this.#excessCpuMs = 0;
     this.#periodStart = this.#lastCheck;
     this.#setCompilers(true);
@@ -103,7 +105,6 @@ export class V8Tuning {
 
   /** Sets the flags for little memory. The heap shrinks at the next full garbage collection. */
   #saveMemory(): void {
-    this.#isBusy = false;
     this.#periodStart = null;
     this.#setCompilers(false);
     this.#process.setFlag('--optimize-for-size');

@@ -1,16 +1,12 @@
 /** Finds a node in a list of nodes. */
 import { findNodes, type NodeStatus, ProblemError } from '@starling/contract';
+import { derived } from '../records/derived.js';
 
-const indexes = new WeakMap<readonly NodeStatus[], ReadonlyMap<string, NodeStatus>>();
+const indexById = derived((nodes: readonly NodeStatus[]) => new Map(nodes.map((node) => [node.id, node])));
 
 /** Returns the node with this id. All callers share one index of the list, so a lookup does not visit every node. */
 export function nodeById(nodes: readonly NodeStatus[], id: string): NodeStatus | undefined {
-  let index = indexes.get(nodes);
-  if (index === undefined) {
-    index = new Map(nodes.map((node) => [node.id, node]));
-    indexes.set(nodes, index);
-  }
-  return index.get(id);
+  return indexById(nodes).get(id);
 }
 
 /**

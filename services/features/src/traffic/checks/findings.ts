@@ -10,6 +10,7 @@ import type { ServiceCheck } from '../../core/policy/check-definition.js';
 import { outcomes } from '../../platform/probes/outcomes.js';
 import { expiringFromMs } from '../../platform/probes/certificate-dates.js';
 import type { CertificateDates } from '../../platform/probes/probes.js';
+import { derived } from '../../records/derived.js';
 import { restartsKind } from '../../records/restarts-record.js';
 import { reportDegradation, type Verdict } from '../../core/verdicts/verdict.js';
 import { adaptToEntrance, routingFindings } from '../entrances/entrance-findings.js';
@@ -304,24 +305,19 @@ export function hostingNodeOf(check: ServiceCheck, { nodes, record }: FinderView
     isNamed(name) ||
     isNamed(labels['machine']) ||
     (takesClaims && record(hostedChecksKind, id)?.includes(check.id) === true);
-  const candidates = takesClaims ? nodes : nodesWithShortName(nodes, shortNameOf(host));
+  const candidates = takesClaims ? nodes : (indexByShortName(nodes).get(shortNameOf(host)) ?? []);
   const hosts = candidates.filter((node) => node.stopReason !== 'retired' && isHost(node));
   return hosts.length === 1 ? hosts[0] : undefined;
 }
 
-const shortNameIndexes = new WeakMap<readonly NodeStatus[], ReadonlyMap<string, readonly NodeStatus[]>>();
-
-/** Returns the nodes whose name or machine has this short name. All checks share one index, so none visits every node. */
-function nodesWithShortName(nodes: readonly NodeStatus[], shortName: string): readonly NodeStatus[] {
-  const known = shortNameIndexes.get(nodes);
-  if (known !== undefined) return known.get(shortName) ?? [];
+/** Indexes the nodes by the short names of the node and of its machine, so that no check visits every node. */
+const indexByShortName = derived((nodes: readonly NodeStatus[]): ReadonlyMap<string, readonly NodeStatus[]> => {
   const index = new Map<string, NodeStatus[]>();
   for (const node of nodes)
     for (const key of new Set([shortNameOf(node.name), shortNameOf(node.labels['machine'] ?? node.name)]))
       if (index.get(key)?.push(node) === undefined) index.set(key, [node]);
-  shortNameIndexes.set(nodes, index);
-  return index.get(shortName) ?? [];
-}
+  return index;
+});
 
 /** Returns the part of a host name before its first dot, in lower case. */
 function shortNameOf(name: string): string {
