@@ -95,6 +95,14 @@ it('slowed nodes learn all members over fewer connections than their ratio asks 
   expect(countLinks([...startEvents, ...run(300)])).toBeGreaterThan(0.9 * wantedLinks);
 });
 
+it('a slowed node that is read measures itself less often than a node at full speed', () => {
+  const { world, nodes, run } = startNetwork(size / 2);
+  for (let second = 0; second < 20; second++)
+    run(1, () => world.give(nodes[0] as SimulatedNode, { type: 'network-watched' }));
+  expect(nodes[1]?.engine?.measurementIntervalMs()).toBe(limits.liveIntervalMs);
+  expect(nodes.at(-1)?.engine?.measurementIntervalMs()).toBe(limits.maxSlowdown * limits.liveIntervalMs);
+});
+
 it('a node that joins for the first time asks no member for a sample', () => {
   const { startEvents } = startNetwork(size);
   expect(countJoins(startEvents)).toBe(size * size);

@@ -10,13 +10,20 @@ const spareCores = 0.4;
 const patienceMs = { base: 750, perPairOfNodes: 4 } as const;
 
 /** Resolves when a part of a core has been idle for a moment, or after a while on a computer that stays busy. */
-export async function waitForSpareCpu(runningNodes: number, signal: AbortSignal): Promise<void> {
+export async function waitForSpareCpu(
+  runningNodes: number,
+  signal: AbortSignal,
+  measure: (spanMs: number) => Promise<number> = measureIdleCores,
+): Promise<void> {
   const maxWaitMs = patienceMs.base + patienceMs.perPairOfNodes * runningNodes ** 2;
-  for (let waitedMs = 0; waitedMs < maxWaitMs && !signal.aborted; waitedMs += readingMs) {
-    const idleMsBefore = readIdleMs();
-    await sleep(readingMs);
-    if (readIdleMs() - idleMsBefore >= spareCores * readingMs) return;
-  }
+  for (let waitedMs = 0; waitedMs < maxWaitMs && !signal.aborted; waitedMs += readingMs)
+    if ((await measure(readingMs)) >= spareCores) return;
+}
+
+async function measureIdleCores(spanMs: number): Promise<number> {
+  const idleMsBefore = readIdleMs();
+  await sleep(spanMs);
+  return (readIdleMs() - idleMsBefore) / spanMs;
 }
 
 function readIdleMs(): number {
