@@ -139,10 +139,17 @@ interface Outcome {
   readonly changes: { readonly named: number; readonly related: number };
 }
 
-/** The job runs once a minute, so it may first fail after the first message. That new harm must send one update. */
+/**
+ * The job runs once a minute, so it may first fail after the first message. Leaves out the one update that adds the job,
+ * and no other victim, to an earlier message.
+ */
 function withoutUpdateForJob(texts: readonly string[]): string[] {
   const firstMention = texts.findIndex((text) => text.includes('the job orders'));
-  return texts.filter((text, index) => index !== firstMention || !text.includes('More is affected now'));
+  const victimsOf = (text: string) => /affected: (.*)/.exec(text)?.[1]?.replace(', the job orders on app-1', '');
+  const update = texts[firstMention] ?? '';
+  const victims = update.includes('More is affected now') ? victimsOf(update) : undefined;
+  const addsOnlyJob = victims !== undefined && texts.slice(0, firstMention).map(victimsOf).includes(victims);
+  return texts.filter((_, index) => index !== firstMention || !addsOnlyJob);
 }
 
 async function plant(faults: readonly Fault[], seed: number): Promise<Outcome> {
