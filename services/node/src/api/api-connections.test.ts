@@ -174,15 +174,37 @@ describe('a request to upgrade at another path than the stream', () => {
 });
 
 describe('renewed certificates', () => {
-  it('let a request finish if the roots are unchanged', async () => {
-    await rig.open({ tls: () => rig.certificates() });
-    const socket = tls.connect({ port: rig.port, host, ...rig.clientTls() });
+  /** Sends half a request on an admitted connection. The returned function sends the rest, and reads until the end. */
+  async function beginRequest(): Promise<() => Promise<string>> {
+    const socket = tls.connect({ port: rig.port, host, ...rig.clientTls() }).on('error', () => undefined);
     rig.onClose(() => void socket.destroy());
-    await new Promise((resolve) => socket.once('secureConnect', resolve));
-    socket.write(`GET ${paths.self} HTTP/1.1\r\nHost: ${host}\r\n`);
+    const head = `HEAD ${paths.self} HTTP/1.1\r\nHost: ${host}\r\n`;
+    socket.write(`${head}\r\n${head}`);
+    await new Promise((resolve) => socket.once('data', resolve));
+    return async () => {
+      socket.write('\r\n');
+      return (await socket.toArray().catch(() => [])).join('');
+    };
+  }
+
+  it('let a request finish if the roots are unchanged, and then close its connection', async () => {
+    await rig.open({ tls: () => rig.certificates() });
+    const finishRequest = await beginRequest();
     rig.api.reload();
-    socket.write('Connection: close\r\n\r\n');
-    expect((await socket.toArray()).join('')).toMatch(/^HTTP\/1.1 200 /);
+    expect(await finishRequest()).toMatch(/^HTTP\/1.1 200 [^]*connection: close/i);
+  });
+
+  it('cut off a request when a root is added, and when that root is removed again', async () => {
+    const first = rig.certificates();
+    const { root } = await createTestAuthority('Next root');
+    let current = first;
+    await rig.open({ tls: () => current });
+    for (const rootsPem of [`${first.rootsPem}\n${root}`, first.rootsPem]) {
+      const finishRequest = await beginRequest();
+      current = { ...first, rootsPem };
+      rig.api.reload();
+      expect(await finishRequest()).toBe('');
+    }
   });
 
   it('apply to connections that have not started their handshake', async () => {

@@ -45,6 +45,8 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
     return isExpiredOwner(socket, options.tls(), wallMs) ? null : clientCertificateProblem(socket, cluster, wallMs);
   };
   const clients = new Set<Socket>();
+  // Only a handshake verifies a client's whole chain, so a connection from before a renewal ends after its next request.
+  let clientsBeforeRenewal = new WeakSet<Socket>();
   // The request that delivered the revocation gets time for its answer.
   options.revoked?.onChange(() =>
     setTimeout(() => {
@@ -57,7 +59,8 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
     clients.add(socket);
     socket.once('close', () => clients.delete(socket));
   });
-  app.addHook('onRequest', (request, _reply, done) => {
+  app.addHook('onRequest', (request, reply, done) => {
+    if (clientsBeforeRenewal.has(request.raw.socket)) void reply.header('connection', 'close');
     const problem = certificates === null ? checkLoopbackHost(request.headers) : problemOf(request.raw.socket);
     const bodyBytes = Number(request.headers['content-length'] ?? 0);
     if (problem !== null) done(problem);
@@ -128,7 +131,8 @@ export async function createApiServer(options: ApiOptions): Promise<ApiServer> {
       if (renewed === null || !(app.server instanceof https.Server)) return;
       app.server.setSecureContext(secureContext(renewed));
       for (const one of streams) one.restart('certificates were renewed');
-      // Under the same roots, requests in progress may finish, since `problemOf` checks the client of each request.
+      clientsBeforeRenewal = new WeakSet(clients);
+      // Under the same roots, requests in progress may finish.
       if (renewed.rootsPem === rootsPem) return;
       rootsPem = renewed.rootsPem;
       app.server.closeAllConnections();
