@@ -33,8 +33,9 @@ it.skipIf(!canMakeNamespaces || !isInHistory('0.1.0'))(
   async ({ annotate }) => {
     await buildReleases();
     const { fleet, apply } = await startPolicyFleet({ hosts: 6, senders: [], prepare });
-    const peers = await fleet.get<PeersResponse>('/v1/peers', fleet.host(6));
-    expect(peers?.peers.filter(({ name }) => name !== 'host-5').map(({ name }) => name)).toEqual(['host-2']);
+    const otherPeers = async () =>
+      (await fleet.get<PeersResponse>('/v1/peers', fleet.host(6)))?.peers.filter(({ name }) => name !== 'host-5');
+    await expect.poll(otherPeers, poll).toMatchObject([{ name: 'host-2' }]);
     const ruleOn = async (host: Host) =>
       (await fleet.get<RulesResponse>('/v1/rules', host))?.rules.find(({ name }) => name === 'queue')?.definition;
     const untilAllHave = async (above: number) => {

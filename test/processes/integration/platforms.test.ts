@@ -35,7 +35,7 @@ async function expectMixedNetwork(change: Partial<Program>): Promise<void> {
     (await node.get<PeersResponse>('/v1/peers'))?.peers.map(({ name, tcpReason }) => `${name} ${tcpReason}`).sort();
   // An emulated node stalls for seconds while it loads its API, so the node may have to connect again.
   const distinctReasons = async () => new Set((await reasons(other))?.map((text) => text.split(' ')[1]));
-  await expect.poll(distinctReasons, { timeout: deadlineMs }).toEqual(new Set(['no-quic']));
+  await expect.poll(distinctReasons, { timeout: 60_000 }).toEqual(new Set(['no-quic']));
   // The second node may have learned of the first one through the third, before its own dial has succeeded.
   await expect.poll(() => reasons(first), { timeout: deadlineMs }).toContain('second undefined');
 }
