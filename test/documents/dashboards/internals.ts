@@ -164,6 +164,11 @@ export function internalsDashboard(): DashboardBuilder {
       }),
     )
     .withPanel(
+      chart('Slowdown', 'short', {
+        '{{pod}}': `starling_slowdown_factor{${pods}}`,
+      }).description('Above 1, a node is overloaded: it measures less often and detects dead nodes later'),
+    )
+    .withPanel(
       chart('Limits reached', 'short', {
         '{{pod}} {{limit}}': `sum by (pod, limit) (increase(starling_limits_reached_total{${pods}}[$__rate_interval]))`,
         '{{pod}} log lines dropped': `sum by (pod) (increase(starling_log_lines_dropped_total{${pods}}[$__rate_interval]))`,
