@@ -14,6 +14,7 @@ import { cluster } from '../bench-node.mjs';
 
 /** USER_HZ of proc(5). */
 const tickMs = 10;
+const keptOutputCharacters = 4_000;
 
 /** Extra root certificates, which the image does not have, would cost each node 1 MiB. */
 const inherited = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
@@ -104,8 +105,9 @@ export class RealNode {
     this.#options = options;
     this.#process = spawn(process.execPath, [...imageFlags(), options.program], {
       env: { ...inherited, ...imageEnvironment(), ...probesOff(options.program), ...options.settings },
-      stdio: 'ignore',
+      stdio: ['ignore', 'pipe', 'pipe'],
     });
+    this.#reportCrash();
   }
 
   get pid() {
@@ -165,6 +167,18 @@ export class RealNode {
       await sleep(5);
     }
     return Number(readFileSync(file, 'utf8'));
+  }
+
+  /** Prints the last output of a node that crashes, which a long run may not repeat. */
+  #reportCrash() {
+    let output = '';
+    for (const stream of [this.#process.stdout, this.#process.stderr])
+      stream.on('data', (chunk) => (output = `${output}${chunk}`.slice(-keptOutputCharacters)));
+    this.#process.on('close', (code, signal) => {
+      if (code === 0 || signal === 'SIGKILL' || signal === 'SIGTERM') return;
+      const end = signal ?? `exit code ${code}`;
+      process.stderr.write(`The node ${this.#options.settings.STARLING_NAME} has ended with ${end}:\n${output}\n`);
+    });
   }
 
   #read(file) {
