@@ -16,7 +16,7 @@ it('the demo starts its next node as soon as half a core is idle', async () => {
   expect(await simulateWait(50, 2_000)).toBe(2_250);
 });
 
-it('the demo goes on although the computer stays busy, and a larger demo waits longer', async () => {
+it('the wait for idle CPU has a timeout that grows with the number of nodes', async () => {
   expect(await simulateWait(0, Infinity)).toBe(750);
   expect(await simulateWait(50, Infinity)).toBe(10_750);
 });
