@@ -229,3 +229,32 @@ it.for([0, 30])('an NFS mount that hangs %i s before its path fails is one messa
   await fleet.run('3m');
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/host-2 cannot reach port 2049.*\/srv\/nfs on host-2/s)]);
 });
+
+// The two start times keep the regular retry, which runs once a minute, from hiding a failed write in every case.
+it.for([
+  { warmUp: '80s', duration: '0s', isUnsavedShown: false },
+  { warmUp: '110s', duration: '0s', isUnsavedShown: false },
+  { warmUp: '80s', duration: '1m', isUnsavedShown: true },
+] as const)(
+  'a disk that fills after $warmUp, and is freed $duration after a failed write, is one incident',
+  async (story) => {
+    const { warmUp, duration, isUnsavedShown } = story;
+    const fleet = await Fleet.start({ machines: hosts(2), warmUp });
+    const machine = fleet.machine('host-2');
+    const disk = machine.mount('/');
+    disk.usedBytes = disk.sizeBytes;
+    await fleet.until(() => fleet.findings().length > 0, '2m');
+    machine.node.isDiskFull = true;
+    await fleet.until(() => machine.node.failedWrites > 0, '10m');
+    await fleet.run(duration);
+    expect(fleet.findings().some(({ cause }) => cause === 'state-unsaved')).toBe(isUnsavedShown);
+
+    machine.node.isDiskFull = false;
+    disk.usedBytes = disk.sizeBytes / 2;
+    await fleet.run('4m');
+    expect(fleet.takeTexts()).toEqual([
+      expect.stringMatching(/\/ on host-2 is full/),
+      expect.stringMatching(/^Resolved: \/ on host-2/),
+    ]);
+  },
+);

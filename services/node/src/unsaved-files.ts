@@ -1,10 +1,18 @@
 /** Repeats the writes of state files that have failed, and reports these files as a metric for the rule `state-unsaved`. */
-import type { Reading, StoredFile, StoredFileOptions } from '@starling/features/node';
+import {
+  type Reading,
+  type Scheduler,
+  type StoredFile,
+  type StoredFileOptions,
+  withDeadline,
+} from '@starling/features/node';
 import type { MetricDefinition } from '@starling/gossip';
 
 type Storage = (options: StoredFileOptions) => StoredFile;
 
-export const unsavedRetryMs = 60_000;
+const retryIntervalMs = 60_000;
+/** A measurement waits at most this long for a retry, so that a hanging disk cannot stop the other metrics. */
+const confirmationTimeoutMs = 2_000;
 
 const metric: MetricDefinition = {
   name: 'starling.state.unsaved',
@@ -19,7 +27,15 @@ export class UnsavedFiles {
   readonly #unsaved = new Map<StoredFile, { readonly name: string; readonly text: string }>();
   /** The newest write of each file that is being written. */
   readonly #latest = new Map<StoredFile, object>();
+  readonly #scheduler: Scheduler;
   #hasFailed = false;
+  /** True if the previous reading has named unsaved files. */
+  #isReported = false;
+
+  constructor(scheduler: Scheduler) {
+    this.#scheduler = scheduler;
+    scheduler.every(retryIntervalMs, () => this.#retry());
+  }
 
   /** Returns a storage whose failed writes are remembered. */
   watch(storage: Storage): Storage {
@@ -35,14 +51,21 @@ export class UnsavedFiles {
     };
   }
 
-  async retry(): Promise<void> {
-    await Promise.all([...this.#unsaved].map(([file, { name, text }]) => this.#write(file, name, text)));
+  /**
+   * Call this method after the disks have been measured. A failed write is repeated before its first report, because the
+   * disk may have been freed since. A node whose writes have never failed has no such series.
+   */
+  async readings(): Promise<Reading[]> {
+    if (this.#unsaved.size > 0 && !this.#isReported)
+      await withDeadline(this.#scheduler, confirmationTimeoutMs, this.#retry());
+    // A file whose retry has succeeded stays in the map while a newer write of that file is running.
+    const names = [...this.#unsaved].flatMap(([file, { name }]) => (file.hasWriteError === true ? name : []));
+    this.#isReported = names.length > 0;
+    return this.#hasFailed ? [{ metric, value: names.length, reason: names.sort().join(', ') }] : [];
   }
 
-  /** A node whose writes have never failed has no such series. */
-  readings(): Reading[] {
-    const names = [...this.#unsaved.values()].map(({ name }) => name);
-    return this.#hasFailed ? [{ metric, value: names.length, reason: names.sort().join(', ') }] : [];
+  async #retry(): Promise<void> {
+    await Promise.all([...this.#unsaved].map(([file, { name, text }]) => this.#write(file, name, text)));
   }
 
   async #write(file: StoredFile, name: string, text: string): Promise<void> {

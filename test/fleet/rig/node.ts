@@ -46,6 +46,7 @@ export class NodeService extends Service {
   readonly blockFiles = new MemoryBlocks();
   /** While this is true, a file can be written only into its reserved room. */
   isDiskFull = false;
+  failedWrites = 0;
   /** The log of all runs, as JSON lines. */
   readonly log: string[] = [];
   key: Key;
@@ -232,7 +233,8 @@ export class NodeService extends Service {
       },
       write: async (text) => {
         file.hasWriteError = this.isDiskFull && text.length > reservedBytes;
-        if (!file.hasWriteError) this.storedFiles.set(name, text);
+        if (file.hasWriteError) this.failedWrites += 1;
+        else this.storedFiles.set(name, text);
       },
     };
     return file;

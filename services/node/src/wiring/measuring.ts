@@ -25,7 +25,7 @@ export function startMeasuring(
   { settings, log, version, clock, scheduler, machine, kubernetesApi }: NodeBase,
   labels: () => Settings['labels'],
   features: {
-    readings(): readonly Reading[];
+    readings(): Promise<readonly Reading[]>;
     onReadings(readings: readonly Reading[], isComplete: boolean, monotonicMs: number): void;
   },
   idsWithCondition: () => readonly string[],
@@ -41,7 +41,7 @@ export function startMeasuring(
   const telemetry = openTelemetry(machine, { readUserMetrics, collectorsOff, log, mounts });
   const sampler = new Sampler({
     read: telemetry.read,
-    readSlow: async () => [...(await telemetry.readSlow()), ...features.readings()],
+    readSlow: async () => [...(await telemetry.readSlow()), ...(await features.readings())],
     judge: (readings, isComplete) => features.onReadings(readings, isComplete, clock.now().monotonicMs),
     idsWithCondition,
     intervalMs: settings.sampleIntervalMs,
