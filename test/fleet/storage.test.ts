@@ -230,7 +230,7 @@ it.for([0, 30])('an NFS mount that hangs %i s before its path fails is one messa
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/host-2 cannot reach port 2049.*\/srv\/nfs on host-2/s)]);
 });
 
-// The two start times keep the regular retry, which runs once a minute, from hiding a failed write in every case.
+// The start times are 30 s apart, so the regular retry can hide the failed write in at most one of them.
 it.for([
   { warmUp: '80s', duration: '0s', isUnsavedShown: false },
   { warmUp: '110s', duration: '0s', isUnsavedShown: false },

@@ -49,13 +49,15 @@ it('a failed write is not reported if the disk has been freed since, even while 
   expect(disk.text).toBe('old');
 });
 
-it('a retry that hangs delays only one reading, and its file counts as unsaved', async () => {
+it('a retry that hangs delays only two readings, and the second counts its file as unsaved', async () => {
   const { disk, unsaved, watched } = openOnFullDisk();
   await watched.write('text');
   disk.isHanging = true;
-  const readings = unsaved.readings();
-  await vi.advanceTimersByTimeAsync(2_000);
-  expect(await readings).toMatchObject([{ value: 1 }]);
+  for (const value of [0, 1]) {
+    const readings = unsaved.readings();
+    await vi.advanceTimersByTimeAsync(2_000);
+    expect(await readings).toMatchObject([{ value }]);
+  }
   expect(await unsaved.readings()).toMatchObject([{ value: 1 }]);
-  expect(disk.writes).toBe(2);
+  expect(disk.writes).toBe(3);
 });

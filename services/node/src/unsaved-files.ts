@@ -31,6 +31,8 @@ export class UnsavedFiles {
   #hasFailed = false;
   /** True if the previous reading has named unsaved files. */
   #isReported = false;
+  /** True if the previous reading has stopped waiting for its retry. */
+  #wasRetrySlow = false;
 
   constructor(scheduler: Scheduler) {
     this.#scheduler = scheduler;
@@ -52,16 +54,27 @@ export class UnsavedFiles {
   }
 
   /**
-   * Call this method after the disks have been measured. A failed write is repeated before its first report, because the
-   * disk may have been freed since. A node whose writes have never failed has no such series.
+   * Returns the number of unsaved files, or no reading if no write has ever failed. Call this method after the disks have
+   * been measured. A failed write is repeated before its first report, because the disk may have been freed since.
    */
   async readings(): Promise<Reading[]> {
-    if (this.#unsaved.size > 0 && !this.#isReported)
-      await withDeadline(this.#scheduler, confirmationTimeoutMs, this.#retry());
-    // A file whose retry has succeeded stays in the map while a newer write of that file is running.
-    const names = [...this.#unsaved].flatMap(([file, { name }]) => (file.hasWriteError === true ? name : []));
+    const isRetrySlow = this.#unsaved.size > 0 && !this.#isReported && !(await this.#retryInTime());
+    // A slow retry may still succeed, so its result is left to the next reading. A second slow retry counts as failed.
+    const names = isRetrySlow && !this.#wasRetrySlow ? [] : this.#failedNames();
+    this.#wasRetrySlow = isRetrySlow;
     this.#isReported = names.length > 0;
     return this.#hasFailed ? [{ metric, value: names.length, reason: names.sort().join(', ') }] : [];
+  }
+
+  /** Checks `hasWriteError` again, because a saved file stays in the map while a newer write of that file is running. */
+  #failedNames(): string[] {
+    return [...this.#unsaved].flatMap(([file, { name }]) => (file.hasWriteError === true ? name : []));
+  }
+
+  /** Resolves to false if the retry is still running at the timeout. */
+  async #retryInTime(): Promise<boolean> {
+    const hasEnded = this.#retry().then(() => true);
+    return (await withDeadline(this.#scheduler, confirmationTimeoutMs, hasEnded)) ?? false;
   }
 
   async #retry(): Promise<void> {
