@@ -167,12 +167,16 @@ export class TestHosts {
   }
 
   /** Waits until there are exactly these findings, by their sentences in alphabetical order. So nobody else is blamed. */
-  async untilFindings(sentences: readonly (string | RegExp)[], from?: Host): Promise<Finding[]> {
+  async untilFindings(
+    sentences: readonly (string | RegExp)[],
+    from?: Host,
+    isOptional: (finding: Finding) => boolean = () => false,
+  ): Promise<Finding[]> {
     const { asOf, findings = [] } = await this.#untilView(
       `the findings are [${sentences.join('; ')}]`,
       from,
       (view) => {
-        const found = (view.findings ?? []).map(({ sentence }) => sentence).sort();
+        const found = (view.findings ?? []).flatMap((finding) => (isOptional(finding) ? [] : finding.sentence)).sort();
         return found.length === sentences.length && found.every((sentence, i) => matches(sentence, sentences[i]));
       },
     );
