@@ -166,7 +166,10 @@ export function internalsDashboard(): DashboardBuilder {
     .withPanel(
       chart('Slowdown', 'short', {
         '{{pod}}': `starling_slowdown_factor{${pods}}`,
-      }).description('Above 1, a node is overloaded: it measures less often and detects dead nodes later'),
+      }).description(
+        'Above 1, a node is overloaded: it measures less often and detects dead nodes later. ' +
+          'With fewer than 13 or more than 500 machines, the value stays at 1 even under overload',
+      ),
     )
     .withPanel(
       chart('Limits reached', 'short', {
