@@ -7,8 +7,8 @@ import { text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
 const starling = join(import.meta.dirname, '..', '..', '..', 'services', 'cli', 'bin', 'starling.mjs');
-/** `started` waits until the command has created the file `ready`. */
-const prelude = 'exec 2>&1; started() { until rm ready 2>/dev/null; do sleep 0.05; done; };';
+/** `started` waits until the command has created the file `ready`, and ends the script if the command has ended. */
+const prelude = 'exec 2>&1; started() { until rm ready 2>/dev/null; do kill -0 $! || exit; sleep 0.05; done; };';
 
 /** Runs a script of bash, in which `$JOB` stands for the wrapper or for nothing. */
 async function run(script: string, job: string): Promise<{ output: string; file: () => string }> {
@@ -54,8 +54,11 @@ describe.skipIf(process.platform !== 'linux')('a command under starling job', ()
     ],
     [
       'gets each signal once, whether it goes to the process group or to the wrapper',
-      `${startListener} for target in -$! $!; do for s in INT QUIT TERM; do kill -$s -- $target; started; done; done; ${endListener}`,
-      /^USR1\n(?:INT\nQUIT\nTERM\n){2}exit code 3\n$/,
+      // The kernel merges equal pending signals, so USR1 shows that the wrapper has taken one round before the next begins.
+      `${startListener} for target in -$! $!; do
+         for s in INT QUIT TERM; do kill -$s -- $target; started; done; kill -USR1 $!; started
+       done; ${endListener}`,
+      /^USR1\n(?:INT\nQUIT\nTERM\nUSR1\n){2}exit code 3\n$/,
       3,
     ],
     [
