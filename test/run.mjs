@@ -48,8 +48,9 @@ const stages = [
     bench: { projects: ['bench'], workers: 1 },
   },
   { week: { projects: ['week', 'long', 'cases'], workers: 2, priority: computingPriority } },
-  // These tests mostly wait, but they measure times, so only five files run at once.
-  { incidents: { projects: ['incidents'], workers: 5 } },
+  // These tests mostly wait, but they measure times, so only four files run at once.
+  // More fleets can stall each other's nodes on two cores, and a node that stalls detects a death later.
+  { incidents: { projects: ['incidents'], workers: 4 } },
 ];
 
 const tool = (...path) => join(root, 'node_modules', ...path);
