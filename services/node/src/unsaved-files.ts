@@ -11,7 +11,10 @@ import type { MetricDefinition } from '@starling/gossip';
 type Storage = (options: StoredFileOptions) => StoredFile;
 
 const retryIntervalMs = 60_000;
-/** A measurement waits at most this long for a retry, so that a hanging disk cannot stop the other metrics. */
+/**
+ * A measurement waits at most this long for a retry, so that a hanging disk cannot stop the other metrics. The wait comes
+ * after the wait for exporters, so the slow metrics may be published with a later sample.
+ */
 const confirmationTimeoutMs = 2_000;
 
 const metric: MetricDefinition = {

@@ -166,7 +166,10 @@ export class TestHosts {
     });
   }
 
-  /** Waits until there are exactly these findings, by their sentences in alphabetical order. So nobody else is blamed. */
+  /**
+   * Waits until there are exactly these findings, by their sentences in alphabetical order, so that nobody else is blamed.
+   * A finding that `isOptional` accepts may be present too.
+   */
   async untilFindings(
     sentences: readonly (string | RegExp)[],
     from?: Host,
