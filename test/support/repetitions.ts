@@ -9,3 +9,6 @@ export const isThorough = process.env['STARLING_TEST_THOROUGH'] === '1';
 export function repetitions(thoroughCount: number): number {
   return isThorough ? thoroughCount : Math.ceil(thoroughCount / 4);
 }
+
+/** Whether this run has every case, as in `.ci/run --all`. The gate leaves out the slow cases that mostly repeat others. */
+export const runsEverything = process.env['STARLING_TEST_ALL'] === '1';
