@@ -15,7 +15,8 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    # The limit leaves room for a runner without caches, and for the further cases of the nightly run.
+    timeout-minutes: 120
     strategy:
       fail-fast: false
       matrix:
@@ -40,7 +41,7 @@ jobs:
   # This job fails if no test has run, so a release cannot skip the tests on a cluster.
   cluster:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     env:
       STARLING_TEST_KUBECONFIG: /tmp/starling-test.kubeconfig
     steps:
@@ -57,7 +58,7 @@ jobs:
           install_only: true
           version: v0.30.0
           kubectl_version: v1.34.0
-      - name: Create a cluster
+      - name: Create a cluster with cert-manager and Prometheus
         run: test/hosts/kubernetes/kind.sh
       - run: npm ci
       - name: Run the tests on the cluster

@@ -1,4 +1,5 @@
-# Publishes the version in package.json when its tag, such as v0.6.0, is pushed.
+# Publishes the version in package.json when its tag, such as v0.8.0, is pushed. A version with a hyphen, such as
+# 1.0.0-rc.1, is a pre-release, and does not move the image tag `latest`.
 # A manual start is a rehearsal: it tests and builds everything, and publishes nothing.
 name: Release
 
@@ -53,7 +54,7 @@ jobs:
       matrix:
         runner: [ubuntu-24.04, ubuntu-24.04-arm]
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 45
+    timeout-minutes: 60
     env:
       REGISTRY: ${{ needs.build.outputs.registry }}
       STARLING_TEST_KUBECONFIG: /tmp/starling-test.kubeconfig
@@ -117,8 +118,10 @@ jobs:
           helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
           for image in starling-node starling-ui; do
             skopeo copy --all "oci-archive:release/$image-$version.oci.tar" "docker://$REGISTRY/$image:$version"
-            # compose.yaml names no version.
-            skopeo copy --all "docker://$REGISTRY/$image:$version" "docker://$REGISTRY/$image:latest"
+            # compose.yaml pulls `latest`, so only a final version moves that tag.
+            if [[ $version != *-* ]]; then
+              skopeo copy --all "docker://$REGISTRY/$image:$version" "docker://$REGISTRY/$image:latest"
+            fi
           done
           helm push "release/starling-$version.tgz" "oci://$REGISTRY/charts"
           for name in starling-node starling-ui charts/starling; do
@@ -152,4 +155,7 @@ jobs:
       - name: Publish the packages, archives and checksums
         env:
           GH_TOKEN: ${{ github.token }}
-        run: gh release create "$GITHUB_REF_NAME" release/* --verify-tag --notes "CHANGELOG.md lists the changes."
+        run: |
+          options=(--verify-tag --notes "CHANGELOG.md lists the changes.")
+          if [[ $GITHUB_REF_NAME == *-* ]]; then options+=(--prerelease); fi
+          gh release create "$GITHUB_REF_NAME" release/* "${options[@]}"

@@ -4,6 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { parse } from 'yaml';
 import { currentVersion } from '../../processes/compatibility/releases.js';
 import { isInstalled } from '../../support/installed.mjs';
 import { root, run } from './helm.js';
@@ -90,6 +91,44 @@ it.each([
 ])('npm run release rejects %s', (option, message) => {
   const result = run(process.execPath, ['release.mjs', option]);
   expect(result).toMatchObject({ status: 1, stderr: expect.stringContaining(message) });
+});
+
+/** Runs the scripts of the workflow's job `publish` for a git tag, with imitations. Returns their calls. */
+function publish(tag: string): string[] {
+  const folder = mkdtempSync(join(tmpdir(), 'starling-publish-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const program of ['cosign', 'docker', 'gh', 'helm', 'sha256sum', 'skopeo'])
+    writeFileSync(join(folder, program), imitation, { mode: 0o755 });
+  const env = {
+    // The scripts find no real program, so they cannot reach a registry.
+    PATH: folder,
+    CALLS: join(folder, 'calls'),
+    GITHUB_OUTPUT: join(folder, 'output'),
+    GITHUB_REF_NAME: tag,
+    REGISTRY: 'registry.invalid',
+    RUNNER_TEMP: folder,
+  };
+  const { jobs } = parse(readFileSync(join(root, '.github', 'workflows', 'release.yaml'), 'utf8')) as {
+    jobs: { publish: { steps: { run?: string }[] } };
+  };
+  for (const { run: script = '' } of jobs.publish.steps) {
+    const result = spawnSync('/bin/bash', ['--norc', '-e', '-c', script], { cwd: folder, env, encoding: 'utf8' });
+    expect(result, script).toMatchObject({ status: 0, stderr: '' });
+  }
+  return readFileSync(env.CALLS, 'utf8').split('\n');
+}
+
+it.each([
+  { tag: 'v1.0.0', imageTags: ['1.0.0', 'latest'], isPrerelease: false },
+  { tag: 'v1.0.0-rc.1', imageTags: ['1.0.0-rc.1'], isPrerelease: true },
+])('the release workflow publishes $tag under the image tags $imageTags', ({ tag, imageTags, isPrerelease }) => {
+  const calls = publish(tag);
+  const destinations = calls.filter((call) => call.startsWith('skopeo copy')).map((call) => call.split('/').at(-1));
+  expect(destinations).toEqual(
+    ['starling-node', 'starling-ui'].flatMap((image) => imageTags.map((imageTag) => `${image}:${imageTag}`)),
+  );
+  const creation = calls.find((call) => call.startsWith(`gh release create ${tag} `));
+  expect(creation?.includes('--prerelease')).toBe(isPrerelease);
 });
 
 it.skipIf(!isInstalled('actionlint'))('actionlint finds no fault in the workflows', () => {
