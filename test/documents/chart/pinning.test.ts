@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { isInHistory, skipReason, unpack } from '../../processes/compatibility/releases.js';
+import { isInHistory, type Release, skipReason, unpack } from '../../processes/compatibility/releases.js';
 import {
   chart,
   environmentOf,
@@ -26,7 +26,7 @@ const nodesIn = (all: readonly KubernetesObject[]) => environmentOf(podSpecs(all
 const withoutWorkloads = (all: readonly KubernetesObject[]): KubernetesObject[] =>
   all.filter(({ kind }) => kind !== 'DaemonSet' && kind !== 'Deployment');
 
-function installedByRelease(release: '0.4.0' | '0.6.0', values: string): KubernetesObject[] {
+function installedByRelease(release: Release, values: string): KubernetesObject[] {
   const folder = mkdtempSync(join(tmpdir(), 'starling-released-'));
   try {
     unpack(release, folder, 'charts/starling');
@@ -83,7 +83,7 @@ describe.skipIf(helmSkipReason !== '')(`a release that is not pinned${helmSkipRe
   });
 });
 
-const withoutHistory = helmSkipReason || skipReason('0.4.0', '0.6.0');
+const withoutHistory = helmSkipReason || skipReason('0.4.0', '0.6.0', '0.7.0');
 
 describe.skipIf(withoutHistory !== '' || !isInHistory('0.6.0'))(
   `an upgrade of an earlier release${withoutHistory}`,
@@ -111,6 +111,18 @@ describe.skipIf(withoutHistory !== '' || !isInHistory('0.6.0'))(
       expect(pins).toBe(`compatibilityVersion=0.7.0,${expected}`);
       expect(behaviourOf(objects([...set(values), ...set(pins)]))).toBe(behaviourOf(upgraded.objects));
     });
+
+    it.each(['', 'certificates.mode=shared,networkPolicy.enabled=true'])(
+      '0.7.0 with "%s" needs no action to get the objects of a new installation',
+      (values) => {
+        // Without a cluster, only the pin lets 0.7.0 render what it installs.
+        const installed = installedByRelease('0.7.0', `compatibilityVersion=0.7.0,${values}`);
+        const upgraded = upgrade(installed, values);
+        expect(upgraded.objects).toEqual(install(values).objects);
+        expect(nodesIn(upgraded.objects)).toMatchObject(nodesIn(installed));
+        expect(upgraded.notes).toMatch(/\n +--set compatibilityVersion=0\.7\.0\n/);
+      },
+    );
 
     it('keeps its sites when it enables the network policy', () => {
       const values = 'networkPolicy.enabled=true';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { PeersResponse, RulesResponse } from '@starling/contract';
 import { expect, it } from 'vitest';
 import { releasedRules } from '../../processes/compatibility/programs.js';
-import { programsOf, setup as buildReleases } from '../../processes/compatibility/released-build.js';
+import { buildReleases, programsOf } from '../../processes/compatibility/released-build.js';
 import { isInHistory } from '../../processes/compatibility/releases.js';
 import type { Host } from './fleet/host.js';
 import { canMakeNamespaces } from './fleet/namespace.js';
@@ -31,7 +31,7 @@ async function prepare(host: Host): Promise<void> {
 it.skipIf(!canMakeNamespaces || !isInHistory('0.1.0'))(
   'a changed rule holds behind an old relay, after a restart of all nodes, and on a host that joins later',
   async ({ annotate }) => {
-    await buildReleases();
+    await buildReleases('0.1.0');
     const { fleet, apply } = await startPolicyFleet({ hosts: 6, senders: [], prepare });
     const otherPeers = async () =>
       (await fleet.get<PeersResponse>('/v1/peers', fleet.host(6)))?.peers.filter(({ name }) => name !== 'host-5');

@@ -3,10 +3,10 @@ import { cpSync, lstatSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { PolicyResponse, SilencesResponse } from '@starling/contract';
-import { describe, it } from 'vitest';
+import { beforeAll, describe, it } from 'vitest';
 import { OperatorFolder } from '../../../services/cli/src/hosts/operator-folder.js';
 import { saveGateway } from '../../../services/cli/src/saved-gateway.js';
-import { programsOf } from '../../processes/compatibility/released-build.js';
+import { buildReleases, programsOf } from '../../processes/compatibility/released-build.js';
 import { isInHistory } from '../../processes/compatibility/releases.js';
 import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
 import { eventually } from '../../support/eventually.js';
@@ -18,6 +18,8 @@ type Three = [LanHost, LanHost, LanHost];
 const lateMessageMs = 45_000;
 
 describe.runIf(canMakeNamespaces).concurrent('a network of real nodes', () => {
+  beforeAll(() => buildReleases('0.4.0'));
+
   it.runIf(isInHistory('0.4.0'))(
     'returns whole from a power cut after all its machines were replaced',
     async (test) => {

@@ -22,26 +22,32 @@ import type { ReceivedNotification } from '../integration/notification-server.js
 import { expectRecordedHour, expectWhole, recordedMetric, recordHour } from './data-directory.js';
 import { deadlineMs, fillQueues, getJson, queueSettings, readStream, run, startGateway, today } from './programs.js';
 import { programsOf } from './released-build.js';
-import { gossipingReleases, skipReason } from './releases.js';
+import { currentVersion, isRunning, lastRelease, oldestRelease, skipReason } from './releases.js';
 
-const programs = {
-  beta: programsOf('0.1.0-beta'),
-  old: programsOf('0.1.0'),
-  last: programsOf('0.2.0'),
-  new: today,
-};
-type Version = keyof typeof programs;
-const directions = [
-  ['beta', 'new'],
-  ['old', 'new'],
-  ['last', 'new'],
-  ['new', 'beta'],
-  ['new', 'old'],
-  ['new', 'last'],
-] as const;
-const senders = ['beta-1', 'old-1', 'last-1', 'new-1'];
-const reason = skipReason(...gossipingReleases);
-const title = `0.1.0-beta ("beta"), 0.1.0 ("old") and 0.2.0 ("last") beside today's ("new")${reason}`;
+/** The name of each version begins the names of its nodes. */
+const releaseByVersion = { beta: oldestRelease, first: '0.1.0', second: '0.2.0', last: lastRelease } as const;
+type ReleasedVersion = keyof typeof releaseByVersion;
+type Version = ReleasedVersion | 'new';
+
+const runningOf = (...versions: ReleasedVersion[]): ReleasedVersion[] =>
+  versions.filter((version) => isRunning(releaseByVersion[version]));
+const programsOfVersion = (version: Version) => (version === 'new' ? today : programsOf(releaseByVersion[version]));
+/** Pairs each released version with today's version, in both orders. */
+const directionsOf = (versions: readonly Version[]): [Version, Version][] => [
+  ...versions.map((version): [Version, Version] => [version, 'new']),
+  ...versions.map((version): [Version, Version] => ['new', version]),
+];
+
+const released = runningOf('beta', 'first', 'second', 'last');
+const directions = directionsOf(released);
+const senders = [...released, 'new'].map((version) => `${version}-1`);
+const withoutPolicies = runningOf('beta', 'first').map((version) => `${version}-1`);
+/** Beside the senders, the network has the node `new-2`. */
+const size = senders.length + 1;
+const appliedPolicy = `applied by ${size - withoutPolicies.length} of ${size}; too old: ${withoutPolicies.join(', ')}`;
+const reason = skipReason(...released.map((version) => releaseByVersion[version]));
+const releaseNames = released.map((version) => `${releaseByVersion[version]} ("${version}")`);
+const title = `${releaseNames.join(', ')} beside today's ("new")${reason}`;
 const poll = { timeout: deadlineMs, interval: 250 };
 
 let network: ProcessNetwork;
@@ -49,9 +55,9 @@ let operator: OperatorFolder;
 const nodes = new Map<string, NodeProcess>();
 const node = (name: string) => nodes.get(name) as NodeProcess;
 const view = (name: string) => node(name).get<NodesResponse>('/v1/nodes');
-const gateways = { beta: '', old: '', last: '', new: '' };
+const gateways = { beta: '', first: '', second: '', last: '', new: '' };
 
-/** What the webhook accepted about the queues of `old-1`, such as "begun a by new-1". */
+/** What the webhook accepted about the queues of `last-1`, such as "begun a by new-1". */
 const notifications: string[] = [];
 /** The senders whose messages the webhook accepts. */
 let acceptedSenders = senders;
@@ -61,7 +67,7 @@ const webhook = createServer((request, response) => {
     if (!acceptedSenders.includes(sender)) return void response.writeHead(503).end();
     for (const { name, text } of findings) {
       const queue = /Queue (\w) is full/.exec(text)?.[1];
-      if (name === 'old-1' && queue !== undefined) notifications.push(`${status} ${queue} by ${sender}`);
+      if (name === 'last-1' && queue !== undefined) notifications.push(`${status} ${queue} by ${sender}`);
     }
     response.end();
   });
@@ -74,12 +80,12 @@ async function start(name: string, version: Version, settings: Record<string, st
   const keys = version === 'beta' ? {} : { STARLING_OPERATOR_KEYS: operator.signer().id };
   const program = await network.prepare(name, seeds, { ...queueSettings(network, name), ...keys, ...settings });
   await recordHour(program.dataDir);
-  nodes.set(name, network.run({ ...program, script: programs[version].node }));
+  nodes.set(name, network.run({ ...program, script: programsOfVersion(version).node }));
 }
 
 async function starling(cli: Version, gateway: Version, from: Version, ...args: string[]) {
   const target = ['--url', gateways[gateway], '--from', `${from}-1`];
-  const { code, stdout, stderr } = await run(programs[cli].cli, [...args, ...target]);
+  const { code, stdout, stderr } = await run(programsOfVersion(cli).cli, [...args, ...target]);
   return { code, output: stdout + stderr };
 }
 
@@ -95,10 +101,7 @@ describe.skipIf(reason !== '')(title, () => {
     const notify = { STARLING_NOTIFY: `http://127.0.0.1:${(webhook.address() as AddressInfo).port}` };
     operator = new OperatorFolder(join(network.folder, 'operator'));
     await operator.create(cluster, ['web-1:9740']);
-    await start('old-1', 'old', notify);
-    await start('new-1', 'new', notify);
-    await start('last-1', 'last', notify);
-    await start('beta-1', 'beta', notify);
+    for (const version of ['new', ...released] as const) await start(`${version}-1`, version, notify);
     await start('new-2', 'new');
   });
 
@@ -125,7 +128,7 @@ describe.skipIf(reason !== '')(title, () => {
   it.each(directions)('the %s gateway streams the view of %s nodes', async (gateway, target) => {
     const others = senders.filter((name) => name !== `${target}-1`).map(node);
     gateways[gateway] ||= (
-      await startGateway(network, programs[gateway].gateway, [node(`${target}-1`), ...others])
+      await startGateway(network, programsOfVersion(gateway).gateway, [node(`${target}-1`), ...others])
     ).url;
     const messages = await readStream<SnapshotMessage>(`${gateways[gateway]}/v1/stream?target=${target}-1`);
     const snapshot = messages.find(({ type }) => type === 'snapshot');
@@ -135,11 +138,11 @@ describe.skipIf(reason !== '')(title, () => {
 
   it('the beta gateway gets only signed values of one node, which its page verifies', async () => {
     const differences = async () => {
-      const response = await fetch(`${gateways.beta}/v1/nodes/old-1`);
+      const response = await fetch(`${gateways.beta}/v1/nodes/last-1`);
       if (!response.ok) return response.text();
       const shown = Object.keys(((await response.json()) as NodeResponse).node.values);
       const signed = Object.keys(
-        (await node('old-1').get<NodeResponse>('/v1/self?deprecated=false'))?.node.values ?? {},
+        (await node('last-1').get<NodeResponse>('/v1/self?deprecated=false'))?.node.values ?? {},
       );
       return [...shown.filter((id) => !signed.includes(id)), ...signed.filter((id) => !shown.includes(id))];
     };
@@ -156,9 +159,9 @@ describe.skipIf(reason !== '')(title, () => {
   });
 
   it.each(directions)('the %s command line works against %s nodes', async (cli, other) => {
-    const status = ended(3, /Queue a is full[^]*beta-1[^]*last-1[^]*new-2[^]*old-1/);
+    const status = ended(3, new RegExp(['Queue a is full', ...[...nodes.keys()].sort()].join('[^]*')));
     const command = (...args: string[]) => starling(cli, other, other, ...args);
-    const trust = node('old-1').program.trustDir;
+    const trust = node('last-1').program.trustDir;
     expect(await starling(cli, cli, other, 'status')).toEqual(status);
     expect(await command('status')).toEqual(status);
     expect(await command('verify', `${other}-1`, '--history', '--trust', trust)).toEqual(ended(0, /verified[^]*▁.*█/));
@@ -167,10 +170,7 @@ describe.skipIf(reason !== '')(title, () => {
     expect(await command('notify', 'test')).toEqual(ended(0, 'webhook'));
   });
 
-  it.each([
-    ['last', 'new'],
-    ['new', 'last'],
-  ] as const)(
+  it.each(directionsOf(runningOf('second', 'last')))(
     'the %s command line applies a policy, and reads checks, incidents and changes, through %s nodes',
     async (cli, other) => {
       const command = (...args: string[]) => starling(cli, other, other, ...args);
@@ -178,7 +178,7 @@ describe.skipIf(reason !== '')(title, () => {
       const { port } = service.address() as AddressInfo;
       writeFileSync(file, `checks:\n  shop-${cli}: { url: "http://127.0.0.1:${port}", every: 1s }\n`);
       const applied = await command('apply', file, '--dir', operator.path);
-      expect(applied).toEqual(ended(3, 'applied by 3 of 5; too old: beta-1, old-1'));
+      expect(applied).toEqual(ended(3, appliedPolicy));
       // Each version counts the votes of the other version.
       const checks = async () => (await node(`${other}-1`).get<ChecksResponse>('/v1/checks'))?.checks;
       const votes = Array<object>(3).fill({ state: 'up' });
@@ -191,47 +191,47 @@ describe.skipIf(reason !== '')(title, () => {
     },
   );
 
-  it("today's apply names what a node of the last release would skip, and signs only with --force", async () => {
-    const file = join(network.folder, 'policy.yaml');
-    writeFileSync(file, 'x-shared: {}\n');
-    const apply = (...flags: string[]) =>
-      starling('new', 'new', 'new', 'apply', file, '--dir', operator.path, ...flags);
-    expect(await apply()).toEqual(ended(1, /on last-1 will skip the section x-shared[^]*Nothing was changed/));
-    expect(await apply('--force')).toEqual(ended(3, /last-1: section x-shared: [^]*applied in part: last-1/));
-    writeFileSync(file, '{}');
-    expect(await apply()).toEqual(ended(3, 'applied by 3 of 5'));
-  });
+  it.each(runningOf('second'))(
+    "today's apply names what a %s node would skip, and signs only with --force",
+    async () => {
+      const file = join(network.folder, 'policy.yaml');
+      writeFileSync(file, 'x-shared: {}\n');
+      const apply = (...flags: string[]) =>
+        starling('new', 'new', 'new', 'apply', file, '--dir', operator.path, ...flags);
+      expect(await apply()).toEqual(ended(1, /on second-1 will skip the section x-shared[^]*Nothing was changed/));
+      expect(await apply('--force')).toEqual(ended(3, /second-1: section x-shared: [^]*applied in part: second-1/));
+      writeFileSync(file, '{}');
+      expect(await apply()).toEqual(ended(3, appliedPolicy));
+    },
+  );
 
   it("today's status names the nodes of the releases", async () => {
     const { output } = await starling('new', 'new', 'new', 'status');
     // The prereleases report the version 0.1.0 too.
-    expect(output).toMatch(
-      /\nVersions are mixed: [\d.]+ on 2 machines; 0\.2\.0 on last-1; 0\.1\.0 on beta-1 and old-1\.\n/,
+    const oldest = isRunning('0.1.0') ? '0.2.0 on second-1; 0.1.0 on beta-1 and first-1' : '0.1.0 on beta-1';
+    expect(output).toContain(
+      `\nVersions are mixed: ${currentVersion} on 2 machines; ${lastRelease} on last-1; ${oldest}.\n`,
     );
   });
 
   it('senders of all versions send each notification once, and each continues what another sent', async () => {
     await expect.poll(() => notifications, poll).not.toEqual([]);
-    const first = notifications[0]?.split(' ').at(-1) ?? '';
-    const [second = '', third = '', fourth = ''] = senders.filter((name) => name !== first);
-    // A sender reports the end of a problem only if it knows that another sender has reported the beginning.
-    acceptedSenders = [second];
-    fillQueues(node('old-1'), { a: 0, b: 2 });
-    await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(3);
-    acceptedSenders = [third];
-    fillQueues(node('old-1'), { a: 0, b: 0, c: 2 });
-    await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(5);
-    acceptedSenders = [fourth];
-    fillQueues(node('old-1'), { a: 0, b: 0, c: 0 });
-    await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(6);
-    expect([...notifications].sort()).toEqual([
-      `begun a by ${first}`,
-      `begun b by ${second}`,
-      `begun c by ${third}`,
-      `ended a by ${second}`,
-      `ended b by ${third}`,
-      `ended c by ${fourth}`,
-    ]);
+    const firstSender = notifications[0]?.split(' ').at(-1) ?? '';
+    const otherSenders = senders.filter((name) => name !== firstSender);
+    const queues = [...'abcdef'].slice(0, otherSenders.length);
+    const expected = [`begun a by ${firstSender}`];
+    // Each further sender resolves one queue and reports the next. A sender reports the end of a problem only if it
+    // knows that another sender has reported the beginning.
+    for (const [index, sender] of otherSenders.entries()) {
+      const fullQueue = queues[index + 1];
+      acceptedSenders = [sender];
+      const lengths = queues.slice(0, index + 2).map((queue) => [queue, queue === fullQueue ? 2 : 0] as const);
+      fillQueues(node('last-1'), Object.fromEntries(lengths));
+      expected.push(`ended ${queues[index]} by ${sender}`);
+      if (fullQueue !== undefined) expected.push(`begun ${fullQueue} by ${sender}`);
+      await expect.poll(() => notifications.length, poll).toBeGreaterThanOrEqual(expected.length);
+    }
+    expect([...notifications].sort()).toEqual(expected.sort());
   });
 
   it('no node has banned a peer or rejected a record as invalid', async () => {
@@ -264,7 +264,7 @@ describe.skipIf(reason !== '')(title, () => {
     const path = `/v1/revocations?entry=${Buffer.from(revocationsKind.encode(entries)).toString('base64url')}`;
     await requestApi(current.program.apiPort, path, network.client, { method: 'POST' });
     const progress = async () => formatProgress((await current.get('/v1/revocations')) as RevocationsResponse);
-    await expect.poll(progress, poll).toBe('applied by 4 of 5; too old: beta-1');
+    await expect.poll(progress, poll).toBe(`applied by ${size - 1} of ${size}; too old: beta-1`);
 
     const rejectedBefore = await current.rejectedCount('revoked');
     await expect.poll(() => current.rejectedCount('revoked'), poll).toBeGreaterThan(rejectedBefore);
@@ -275,23 +275,23 @@ describe.skipIf(reason !== '')(title, () => {
   });
 
   it('a beta node that is upgraded keeps its identity, history, missing nodes and forgotten nodes', async () => {
-    await start('old-2', 'old');
+    await start('last-2', 'last');
     await start('beta-2', 'beta');
     const missing = await node('new-2').id();
-    const forgotten = await node('old-2').id();
+    const forgotten = await node('last-2').id();
     for (const name of senders)
       await expect.poll(async () => disagreementOf(await view(name), [...nodes.keys()]), poll).toBe('');
-    await Promise.all(['new-2', 'old-2', 'beta-2'].map((name) => node(name).kill()));
+    await Promise.all(['new-2', 'last-2', 'beta-2'].map((name) => node(name).kill()));
     // The beta node still knows the revoked node, and hears that node leave only if the two were connected.
     const failedAt = (viewer: string) =>
       expect.poll(async () => failedIn(await view(viewer)).filter((name) => viewer !== 'beta-1' || name !== 'stolen'), {
         ...poll,
         message: `the failed nodes of ${viewer}`,
       });
-    for (const name of senders) await failedAt(name).toEqual(['beta-2', 'new-2', 'old-2']);
+    for (const name of senders) await failedAt(name).toEqual(['beta-2', 'last-2', 'new-2']);
     // Each version follows what another version forgets.
     expect(await starling('beta', 'new', 'new', 'forget', 'beta-2')).toEqual(ended(0, 'beta-2'));
-    expect(await starling('new', 'beta', 'beta', 'forget', 'old-2')).toEqual(ended(0, 'old-2'));
+    expect(await starling('new', 'beta', 'beta', 'forget', 'last-2')).toEqual(ended(0, 'last-2'));
     for (const name of senders) await failedAt(name).toEqual(['new-2']);
 
     const { id, incarnation } = (await node('beta-1').self()).node;

@@ -1,14 +1,14 @@
-/** Policies of the last release keep working, and `starling apply` knows which newer items that release cannot read. */
+/** Policies of the releases keep working, and `starling apply` knows which newer items 0.2.0 cannot read. */
 import { muteSectionFor } from '@starling/contract';
 import * as today from '@starling/features/policy';
 import { describe, expect, it } from 'vitest';
 import { importReleased } from './released-build.js';
-import { skipReason } from './releases.js';
+import { currentVersion, isRunning, lastRelease, type Release, skipReason } from './releases.js';
 
 type Reader = Pick<typeof today, 'readPolicy' | 'policySchema'>;
 
-const release = '0.2.0';
-const reason = skipReason(release);
+const runningOf = (...releases: Release[]): Release[] => releases.filter(isRunning);
+const reason = skipReason(...runningOf('0.2.0', '0.4.0', lastRelease));
 
 async function isValidFor({ readPolicy }: Reader, policy: object): Promise<boolean> {
   const read = await readPolicy(JSON.stringify(policy));
@@ -21,13 +21,13 @@ function policiesAboutRules({ policySchema }: Reader): object[] {
   return Object.keys(properties.rules.properties).map((name) => ({ rules: { [name]: false } }));
 }
 
-describe.skipIf(reason !== '')(`the policy reader of ${release}${reason}`, () => {
-  it('has no default rule that today lacks', async () => {
+describe.skipIf(reason !== '')(`the policy reader of a release${reason}`, () => {
+  it.each(runningOf('0.2.0', lastRelease))('%s has no default rule that today lacks', async (release) => {
     for (const policy of policiesAboutRules(await importReleased<Reader>(release, 'policy')))
       expect(await isValidFor(today, policy), JSON.stringify(policy)).toBe(true);
   });
 
-  it('rejects exactly the items of which starling apply warns', async () => {
+  it.each(runningOf('0.2.0'))('%s rejects exactly the items of which starling apply warns', async (release) => {
     const released = await importReleased<Reader>(release, 'policy');
     const on = { zone: 'a' };
     const check = { url: 'http://a', status: 200, contains: 'a', redirects: true, timeout: '1s', every: '1m', on };
@@ -48,15 +48,15 @@ describe.skipIf(reason !== '')(`the policy reader of ${release}${reason}`, () =>
       ]);
     }
   });
-});
 
-describe.skipIf(skipReason('0.4.0') !== '')('the policy reader of 0.4.0', () => {
-  it('reads a policy without an error after a mute was added for a network with that release', async () => {
+  it.each(runningOf('0.4.0', lastRelease))('%s reads a mute that was added for its network', async (release) => {
     const before = await today.readPolicy('checks:\n  shop: http://shop\n');
     const mute = { name: 'busy', rule: ['overloaded'] };
-    const after = before.ok ? await today.addMute(before.value, mute, muteSectionFor(['0.4.0', '0.5.0'])) : before;
+    const after = before.ok
+      ? await today.addMute(before.value, mute, muteSectionFor([release, currentVersion]))
+      : before;
     expect(after).toMatchObject({ value: { mutes: [mute] } });
-    const released = await importReleased<Reader>('0.4.0', 'policy');
+    const released = await importReleased<Reader>(release, 'policy');
     expect(await released.readPolicy(after.ok ? after.value.text : '')).toMatchObject({
       value: { errors: [], checks: [{ name: 'shop' }] },
     });

@@ -1,12 +1,12 @@
-/** The records of the last release and today's records are readable in both directions. */
+/** Today's code reads the records of the releases, and the last release reads today's records. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RecordKind, recordKinds } from '@starling/features';
 import { describe, expect, it } from 'vitest';
 import { plain } from '../../protocol/vectors/keys.js';
 import { importReleased } from './released-build.js';
-import { lastRelease, skipReason } from './releases.js';
-import { fixtures } from './stored-files.js';
+import { lastRelease, type Release, skipReason } from './releases.js';
+import { fixtures, releasesWith } from './stored-files.js';
 
 interface Vector {
   readonly name: string;
@@ -15,10 +15,15 @@ interface Vector {
   readonly value: object;
 }
 
-const vectors = JSON.parse(readFileSync(join(fixtures, lastRelease, 'payloads.json'), 'utf8')) as Vector[];
+function vectorsOf(release: Release): (Vector & { readonly release: Release })[] {
+  const vectors = JSON.parse(readFileSync(join(fixtures, release, 'payloads.json'), 'utf8')) as Vector[];
+  return vectors.map((vector) => ({ ...vector, release }));
+}
+
+const releasedVectors = releasesWith('payloads.json').flatMap(vectorsOf);
 const reason = skipReason(lastRelease);
 
-it.each(vectors)(`a $name record of ${lastRelease} keeps its number, its values and its bytes`, (vector) => {
+it.each(releasedVectors)('a $name record of $release keeps its number, its values and its bytes', (vector) => {
   const kind = recordKinds.find(({ number }) => number === vector.kind);
   expect(kind?.name).toBe(vector.name);
   const decoded = kind?.decode(Uint8Array.from(Buffer.from(vector.payload, 'hex')));
@@ -28,7 +33,7 @@ it.each(vectors)(`a $name record of ${lastRelease} keeps its number, its values 
 });
 
 describe.skipIf(reason !== '')(`${lastRelease}${reason}`, () => {
-  const releasedKinds = recordKinds.filter(({ number }) => vectors.some(({ kind }) => kind === number));
+  const releasedKinds = recordKinds.filter(({ number }) => releasedVectors.some(({ kind }) => kind === number));
 
   it.each(releasedKinds)("decodes today's examples of $name", async (kind) => {
     const module = await importReleased<Record<string, RecordKind>>(lastRelease, 'record-kinds');

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync }
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { commits, gossipingReleases, isInHistory, type Release, unpack } from './releases.js';
+import { commits, isInHistory, type Release, runningReleases, unpack } from './releases.js';
 
 const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'starling-releases');
 /** Raise the number when the way of building changes. */
@@ -37,7 +37,7 @@ const modules: Partial<Record<Release, Record<string, string>>> = {
   '0.1.0-beta': { history: 'history/history.ts' },
   '0.2.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/policy/index.ts' },
   '0.4.0': { policy: '../../features/src/base/policy/index.ts' },
-  '0.6.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/core/policy/index.ts' },
+  '0.7.0': { 'record-kinds': '../../features/src/record-kinds.ts', policy: '../../features/src/core/policy/index.ts' },
 };
 
 export async function importReleased<Module>(release: Release, name: string): Promise<Module> {
@@ -47,17 +47,24 @@ export async function importReleased<Module>(release: Release, name: string): Pr
 }
 
 /** The global setup of vitest. */
-export async function setup(): Promise<void> {
-  for (const release of gossipingReleases) {
+export function setup(): Promise<void> {
+  return buildReleases(...runningReleases);
+}
+
+/** Builds each release that the cache lacks and the git history has. */
+export async function buildReleases(...wanted: readonly Release[]): Promise<void> {
+  for (const release of wanted) {
     const built = folderOf(release);
     if (existsSync(built) || !isInHistory(release)) continue;
     process.stdout.write(`Building ${release} in ${built} ...\n`);
+    const startMs = Date.now();
     mkdirSync(cache, { recursive: true });
     const folder = mkdtempSync(`${built}.partial-`);
     try {
       await buildIn(folder, release);
       // Another checkout may have finished first.
       if (!existsSync(built)) renameSync(folder, built);
+      process.stdout.write(`Building ${release}: done in ${((Date.now() - startMs) / 1_000).toFixed(1)} s\n`);
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }

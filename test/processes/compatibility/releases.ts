@@ -2,6 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { runsEverything } from '../../support/repetitions.js';
 
 export const root = join(import.meta.dirname, '..', '..', '..');
 
@@ -10,6 +11,7 @@ export const currentVersion = (JSON.parse(readFileSync(join(root, 'package.json'
 
 /** The commit of each release, newest first. docs/reference/compatibility.md has the same table. */
 export const commits = {
+  '0.7.0': 'b1e539c1',
   '0.6.0': '223b2388',
   '0.5.0': '8c7fae2a',
   '0.4.0': '7062dd31',
@@ -23,17 +25,19 @@ export const commits = {
 export type Release = keyof typeof commits;
 
 export const releases = Object.keys(commits) as Release[];
-export const lastRelease = '0.6.0' satisfies Release;
-/** The releases whose nodes form one network with today's nodes. */
-export const gossipingReleases = [
-  '0.6.0',
-  '0.5.0',
-  '0.4.0',
-  '0.3.0',
-  '0.2.0',
-  '0.1.0',
-  '0.1.0-beta',
-] as const satisfies Release[];
+export const lastRelease = '0.7.0' satisfies Release;
+/** The oldest release whose nodes form one network with today's nodes. */
+export const oldestRelease = '0.1.0-beta' satisfies Release;
+
+/** The releases whose programs this run builds and starts. The gate has the oldest and the last release. */
+export const runningReleases: readonly Release[] = runsEverything
+  ? releases.slice(0, releases.indexOf(oldestRelease) + 1)
+  : [lastRelease, oldestRelease];
+
+/** Returns true if this run has the programs of the release. Tests choose their cases with this filter. */
+export function isRunning(release: Release): boolean {
+  return runningReleases.includes(release);
+}
 
 /** Returns false in a shallow clone and in a copy without `.git`. */
 export function isInHistory(release: Release): boolean {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { lastRelease } from './releases.js';
 import { fileInMemory, operatorSamples, samples } from './samples.js';
-import { declaredDataFiles, filesIn, fixtures } from './stored-files.js';
+import { declaredDataFiles, filesIn, fixtures, releasesWith, unpackedName } from './stored-files.js';
 
 it.each(Object.entries({ ...samples, ...operatorSamples }))(
   '%s is written as in its fixture, and read whole',
@@ -18,18 +18,21 @@ it.each(Object.entries({ ...samples, ...operatorSamples }))(
   },
 );
 
-it.each(filesIn(join(fixtures, lastRelease, 'samples')))(
-  `%s is read whole as ${lastRelease} wrote it`,
-  async (name) => {
-    const sample = { ...samples, ...operatorSamples }[name];
-    const file = fileInMemory();
-    await file.write(readFileSync(join(fixtures, lastRelease, 'samples', name), 'utf8'));
-    expect(await sample?.read(file)).toEqual(sample?.expectedFromRelease ?? sample?.expected ?? 'a sample');
-  },
+const releasedSamples = releasesWith('samples').flatMap((release) =>
+  filesIn(join(fixtures, release, 'samples')).map((name) => [name, release] as const),
 );
 
+it.each(releasedSamples)('%s is read whole as %s wrote it', async (name, release) => {
+  const sample = { ...samples, ...operatorSamples }[name];
+  const file = fileInMemory();
+  await file.write(readFileSync(join(fixtures, release, 'samples', name), 'utf8'));
+  expect(await sample?.read(file)).toEqual(sample?.expectedFromRelease ?? sample?.expected ?? 'a sample');
+});
+
 it('every file that the sources declare has a fixture', () => {
-  const released = filesIn(join(fixtures, lastRelease, 'web-1', 'data')).filter((name) => !/\.spare-\d$/.test(name));
+  const released = filesIn(join(fixtures, lastRelease, 'web-1', 'data'))
+    .map(unpackedName)
+    .filter((name) => !/\.spare-\d$/.test(name));
   const message = 'Add a sample of the new file to test/processes/compatibility/samples.ts';
   expect(declaredDataFiles(), message).toEqual([...new Set([...released, ...Object.keys(samples)])].sort());
 });

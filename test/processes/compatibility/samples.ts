@@ -76,7 +76,7 @@ export interface Sample {
   readonly read: (file: StoredFile) => Promise<unknown>;
   /** What `read` must return. */
   readonly expected: unknown;
-  /** What `read` must return for the sample of the last release, if today's sample has gained fields. */
+  /** What `read` must return for the samples of the releases, if today's sample has gained fields. */
   readonly expectedFromRelease?: unknown;
 }
 

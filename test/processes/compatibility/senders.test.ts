@@ -14,9 +14,10 @@ import type { ReceivedNotification } from '../integration/notification-server.js
 import { noRules } from '../../support/cluster-process.js';
 import { deadlineMs, queueSettings, today } from './programs.js';
 import { programsOf } from './released-build.js';
-import { lastRelease, skipReason } from './releases.js';
+import { isRunning, type Release, releases, skipReason } from './releases.js';
 
-const senderReleases = ['0.2.0', '0.4.0', '0.5.0', lastRelease] as const;
+/** mixed-network.test.ts has the senders of the releases before 0.2.0. */
+const senderReleases: readonly Release[] = releases.slice(0, releases.indexOf('0.2.0') + 1).filter(isRunning);
 const reason = skipReason(...senderReleases);
 const poll = { timeout: deadlineMs, interval: 250 };
 /** The names of these rules make the second finding a victim of the first. */

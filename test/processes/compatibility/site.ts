@@ -24,6 +24,14 @@ export interface SiteFacts extends Stored {
   readonly time: string;
   /** When the condition "Queue a is full" began, ISO 8601. */
   readonly queueFullSince: string;
+  /** Releases before 0.7.0 keep no series. */
+  readonly series?: SeriesFact;
+}
+
+/** A request for the past length of the queue, and the values that the release answered. */
+export interface SeriesFact {
+  readonly path: string;
+  readonly values: readonly (number | null)[];
 }
 
 export interface RunningProgram {

@@ -1,9 +1,15 @@
 /** Finds the files that the programs store, in a folder and in the sources. */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { root } from './releases.js';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import { type Release, releases, root } from './releases.js';
 
 export const fixtures = join(import.meta.dirname, 'fixtures');
+
+/** Returns the releases whose fixture has a file or folder of this name. */
+export function releasesWith(name: string): Release[] {
+  return releases.filter((release) => existsSync(join(fixtures, release, name)));
+}
 
 /** Returns the relative paths of all regular files below a folder, sorted. */
 export function filesIn(folder: string): string[] {
@@ -32,6 +38,27 @@ export function unpackSpareFiles(copy: string): void {
   if (!existsSync(join(copy, spareSizesFile))) return;
   const sizes = JSON.parse(readFileSync(join(copy, spareSizesFile), 'utf8')) as Record<string, number>;
   for (const [name, size] of Object.entries(sizes)) writeFileSync(join(copy, name), '\n'.repeat(size));
+}
+
+/** Compresses the series files of a new fixture. Each has 3.6 MB, and consists mostly of zeros. */
+export function packSeriesFiles(fixture: string): void {
+  for (const name of filesIn(fixture).filter((file) => /\/data\/series-\d$/.test(file))) {
+    writeFileSync(join(fixture, `${name}.gz`), gzipSync(readFileSync(join(fixture, name))));
+    rmSync(join(fixture, name));
+  }
+}
+
+/** Restores the series files in a copy of a fixture. */
+export function unpackSeriesFiles(copy: string): void {
+  for (const name of filesIn(copy).filter((file) => file.endsWith('.gz'))) {
+    writeFileSync(join(copy, unpackedName(name)), gunzipSync(readFileSync(join(copy, name))));
+    rmSync(join(copy, name));
+  }
+}
+
+/** Returns the name under which the programs know a file of a fixture. */
+export function unpackedName(name: string): string {
+  return name.replace(/\.gz$/, '');
 }
 
 /** Matches the options of a stored file, and the declaration of a replicated kind, which has a file of its name. */

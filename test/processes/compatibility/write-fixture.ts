@@ -7,15 +7,15 @@
 import { cpSync, existsSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { NodesResponse, SelfResponse } from '@starling/contract';
+import type { NodesResponse, SelfResponse, SeriesResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
 import type { saveCertificate } from '../../../services/node/src/certificates/saved-certificate.js';
 import { recordHour } from './data-directory.js';
 import { deadlineMs } from './programs.js';
 import { folderOf, type Programs, programsOf } from './released-build.js';
 import { lastRelease } from './releases.js';
-import { type RunningNode, Site, type SiteFacts } from './site.js';
-import { declaredDataFiles, filesIn, fixtures, packSpareFiles } from './stored-files.js';
+import { type RunningNode, type SeriesFact, Site, type SiteFacts } from './site.js';
+import { declaredDataFiles, filesIn, fixtures, packSeriesFiles, packSpareFiles } from './stored-files.js';
 
 const poll = { timeout: 2 * deadlineMs, interval: 250 };
 
@@ -43,8 +43,11 @@ it(`${lastRelease} writes its fixture`, async () => {
     cpSync(site.file(name), join(fixture, name), { recursive: true, filter });
   copyFrozenFiles(fixture);
   packSpareFiles(fixture);
+  packSeriesFiles(fixture);
+  const time = new Date().toISOString();
+  const series = await askForSeries(site, programs, time);
   const { id, incarnation } = self;
-  const facts: SiteFacts = { time: new Date().toISOString(), id, incarnation, missing, forgotten, queueFullSince };
+  const facts: SiteFacts = { time, id, incarnation, missing, forgotten, queueFullSince, series };
   writeFileSync(join(fixture, 'stored.json'), `${JSON.stringify(facts, null, 2)}\n`);
 });
 
@@ -120,6 +123,18 @@ async function runUntilCrash(
   const queueFullSince = (await conditions())[0]?.since ?? '';
   await node.stop('SIGKILL');
   return { self: node.self, queueFullSince };
+}
+
+/** Starts the release once more, to learn what the release itself reads from the series files that the crash has left. */
+async function askForSeries(site: Site, programs: Programs, time: string): Promise<SeriesFact> {
+  const node = await site.startNode(programs, 'web-1');
+  // A node that opens the files adds its own measurements to the minute in which it starts.
+  const toMs = Math.floor(Date.parse(time) / 60_000) * 60_000;
+  const [from, to] = [toMs - 600_000, toMs - 1].map((timeMs) => new Date(timeMs).toISOString());
+  const path = `/v1/series/values?metric=queue_length&node=web-1&from=${from}&to=${to}`;
+  const readValues = async () => (await node.get<SeriesResponse>(path))?.lines[0]?.values ?? [];
+  await expect.poll(readValues, { timeout: 10_000 }).toContain(2);
+  return { path, values: await readValues() };
 }
 
 /** Only a pod writes `certificate.json`, so the function that writes the file is called here with the host's certificate. */
