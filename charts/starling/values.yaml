@@ -72,7 +72,7 @@ node:
   checkPodSecurity: true
   # -- Label each node with `zone` and `pool` of its machine. Gives nodes that use the Kubernetes API a ClusterRole that can get nodes. `false` also turns off `watchMachines`, `createPriorityClass` and the names of volumes, which need cluster-wide objects
   machineLabels: true
-  # -- DaemonSet only. Three nodes watch the Nodes and the pods of the release: a removed machine is retired, and one without a running node is a finding (docs/detect/cluster.md)
+  # -- DaemonSet only. Three nodes watch the Nodes and the pods of the release: a removed machine is retired, and one without a running node is a finding (docs/detect/kubernetes.md)
   watchMachines: true
   # -- How long a machine may be shut down or without a running node before that is a finding. Empty: 5m
   graceTime: ""
@@ -96,7 +96,7 @@ node:
   dnsService: ""
   # -- Slow or lossy DNS and API server, dead upstream DNS, a hanging kube-proxy, and a control plane that cannot write or schedule. `show` or `notify`. Empty: as for `workloads`
   partialFaults: ""
-  # -- Every node probes DNS, Service addresses, kube-proxy and the API server (docs/detect/cluster.md). `false` turns off all requests that nobody configured
+  # -- Every node probes DNS, Service addresses, kube-proxy and the API server (docs/detect/kubernetes.md). `false` turns off all requests that nobody configured
   probes: true
   # -- With `hostAccess`: the user of the node container, unless a security context names another user than 1000. No other program should have it, because the node can reach that program's files through `/proc`. With `access: full`, a DaemonSet that runs as 1000 changes only to a number other than this default. null: the user of the pod
   runAsUser: 64740
@@ -377,7 +377,7 @@ certificates:
       # -- Its API group
       group: cert-manager.io
   ca:
-    # -- Roots of the private authority. To rotate, add one, change `signer`, and remove the old one (docs/operate/kubernetes-certificates.md, "Rotate the root")
+    # -- Roots of the private authority. To rotate, add one, change `signer`, and remove the old one (docs/operate/certificates.md, "Rotate the root")
     roots: [a]
     # -- The root that signs
     signer: a

@@ -1,40 +1,15 @@
 /** Whatever the documents name exists: files, links, commands, messages, values, settings, metrics. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import * as commands from '../../services/cli/src/commands/index.js';
 import { alertNameOf } from '../../services/features/src/core/alert-name.js';
 import { findingKinds } from '../../services/features/src/core/finding-kinds.js';
+import { anchorsOf, documents, filesIn, root, skippedFolders, textOf } from './pages.js';
 import { alerts, gatewaySettings, metricNames, nodeSettings } from './tables.js';
 
-const root = join(import.meta.dirname, '..', '..');
-const skippedFolders = new Set(['node_modules', 'dist', 'test-results', 'coverage', '.git', '.starling']);
-
-/** Paths relative to the root of the repository. */
-function* filesIn(folder: string, name: RegExp): Generator<string> {
-  for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
-    const path = join(folder, entry.name);
-    if (entry.isDirectory() && !skippedFolders.has(entry.name)) yield* filesIn(path, name);
-    else if (name.test(entry.name)) yield path;
-  }
-}
-
-const documents = [...filesIn('.', /\.md$/)].sort();
-/** Without the spaces that align the columns of tables. */
-const textOf = (document: string) => readFileSync(join(root, document), 'utf8').replaceAll(/ +\|/g, ' |');
 const all = documents.map((document) => ({ document, text: textOf(document) }));
-
-/** The anchors that GitHub gives to headings. */
-function anchorsOf(text: string): readonly string[] {
-  return [...text.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
-      .trim()
-      .replaceAll(' ', '-'),
-  );
-}
 
 /** Git does not store empty folders, but a checkout may have them. */
 function isNonEmptyFolder(path: string): boolean {
@@ -120,40 +95,6 @@ it('the pages on troubleshooting quote messages as the programs print them', () 
   const parts = quoted.flatMap((text) => text.split('...').map((part) => part.trim())).filter((part) => part !== '');
   expect(parts.length).toBeGreaterThan(15);
   expect(parts.filter((part) => !sources.includes(part))).toEqual([]);
-});
-
-describe('the manual', () => {
-  const pages = documents.filter((document) => /^docs\/(?!README)([a-z]+\/)?[^/]+$/.test(document));
-  const userPages = pages.filter((page) => /^docs\/(start\/|detect\/|alert|investigate\/|operate\/)/.test(page));
-
-  it('has fewer than 300 lines on each page for users', () => {
-    expect(userPages.length).toBeGreaterThan(20);
-    expect(userPages.filter((page) => textOf(page).split('\n').length >= 300)).toEqual([]);
-  });
-
-  it('has a link to each page in its table of contents', () => {
-    const contents = textOf('docs/README.md');
-    expect(pages.filter((page) => !contents.includes(`](${page.replace('docs/', '')})`))).toEqual([]);
-  });
-
-  it('lists each moved page once, and no page that still exists', () => {
-    const [, table = ''] = textOf('docs/reference/compatibility.md').split('| Earlier page |');
-    const moved = [...table.matchAll(/^\| `([^`]+)` \|/gm)].map(([, name = '']) => name);
-    expect(moved).toContain('quiet.md');
-    expect(moved).toEqual([...new Set(moved)]);
-    expect(moved.filter((name) => documents.includes(`docs/${name}`))).toEqual([]);
-  });
-
-  it('has every page that the code and the chart name', () => {
-    const sources = ['services', 'ui/src', 'charts', 'k8s'].flatMap((folder) => [
-      ...filesIn(folder, /\.(ts|vue|mjs|yaml|tpl|txt)$/),
-    ]);
-    const mentions = sources.flatMap((source) =>
-      [...textOf(source).matchAll(/(?<![\w/])docs\/[\w/-]+\.md/g)].map(([page]) => ({ source, page })),
-    );
-    expect(mentions.length).toBeGreaterThan(20);
-    expect(mentions.filter(({ page }) => !documents.includes(page))).toEqual([]);
-  });
 });
 
 describe('all documents', () => {

@@ -26,7 +26,7 @@ export const meanings: Readonly<Record<string, string>> = {
   'starling.filesystem.inode.utilization': 'Used share of the inodes of each local file system',
   'starling.filesystem.read_only': '1 if the file system cannot be written, according to the table of mounts',
   'starling.filesystem.forced_read_only':
-    '1 if an error has made the file system [read-only](../detect/resources.md#storage); published during a condition',
+    '1 if an error has made the file system [read-only](findings.md#filesystem-read-only); published during a condition',
   'starling.filesystem.errors': 'Errors that ext4 or btrfs has recorded since its last check, if there are any',
   'starling.raid.inactive': '1 for a software RAID array that has not been active since the node started',
   'starling.raid.degraded':
@@ -79,7 +79,7 @@ export const meanings: Readonly<Record<string, string>> = {
   'nodejs.eventloop.utilization': 'Busy share of the event loop of the node',
   'starling.user_series.dropped': 'Custom series that the node does not publish because of its limits',
   'starling.series.omitted': 'All series that the node does not publish because of its limits, if there are any',
-  'starling.source.failed': '1 while a [source](../detect/custom-metrics.md#when-a-source-fails) cannot be read',
+  'starling.source.failed': '1 while a [source](findings.md#source-failed) cannot be read',
   'starling.source.age': 'Seconds since a text file was written, or since another source was last read',
   'starling.source.unmeasured': '1 for each source that cannot be measured by design, with the reason',
 };

@@ -29,16 +29,16 @@ ${table(
     [
       'No finding',
       'The fault is too new, or nothing watches it.',
-      '[`starling doctor`](../operate/doctor.md) lists what is not watched. [Add a check](../detect/services.md) or [a rule](../alert/rules.md).',
+      '[`starling doctor`](../operate/troubleshooting.md#see-what-is-watched) lists what is not watched. [Add a check](../detect/services.md) or [a rule](../alert/rules.md).',
     ],
     [
       '"silenced until"',
-      'A [silence or a weekly window](../alert/silences.md) covers the finding or its cause.',
+      'A [silence or a weekly window](../alert/stop-messages.md#silence-planned-work) covers the finding or its cause.',
       '`starling silence list` names the silence. What is still wrong at its end is announced.',
     ],
     [
       '"muted for good"',
-      'A [mute](../alert/mute.md) of the policy covers the finding.',
+      'A [mute](../alert/stop-messages.md#mute-a-finding-for-good) of the policy covers the finding.',
       'Run `starling mute remove NAME`.',
     ],
     [
@@ -58,7 +58,7 @@ ${table(
     ],
     [
       'Another receiver got the message',
-      "The receiver's [route](../alert/routes.md) does not match the incident.",
+      "The receiver's [route](../alert/notifications.md#choose-who-gets-which-incident) does not match the incident.",
       '`starling notify test --dry-run` shows who gets what.',
     ],
     [

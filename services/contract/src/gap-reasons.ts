@@ -79,7 +79,7 @@ const table = {
     class: 'obstacle',
     text: 'it counts its requests only in its access log',
     remedy:
-      'Set `STARLING_LOGS=true`, and give the node the group `adm`. `starling invite NAME --ssh USER@HOST --logs` does both. Messages then also quote error lines (docs/detect/examination.md).',
+      'Set `STARLING_LOGS=true`, and give the node the group `adm`. `starling invite NAME --ssh USER@HOST --logs` does both. Messages then also quote error lines (docs/investigate/incidents.md).',
   },
   'no-access-log': {
     class: 'obstacle',
@@ -148,7 +148,7 @@ const table = {
     class: 'accepted',
     text: 'a value of the Helm chart leaves it out',
     remedy:
-      'Change the named value with `helm upgrade`. docs/reference/kubernetes-values.md says what each value costs.',
+      'Change the named value with `helm upgrade`. docs/reference/kubernetes-access.md says what each value costs.',
   },
   'none-seen': {
     class: 'accepted',

@@ -8,7 +8,10 @@ const time = (description: string) =>
 export const queries = {
   /** The query of the routes that have deprecated fields. */
   deprecated: {
-    deprecated: { type: 'string', description: '`false` omits the deprecated fields (docs/operate/upgrade.md)' },
+    deprecated: {
+      type: 'string',
+      description: '`false` omits the deprecated fields (docs/reference/compatibility.md)',
+    },
   },
   nodes: { at: time('The state at a moment of the last day, with the main metrics') },
   /** The query of both history routes: for one node, and for all nodes. */

@@ -102,14 +102,14 @@ const ownSettings = {
     'DEPRECATED_FIELDS',
     'true',
     readBoolean,
-    'Also serves the deprecated fields of the API and `starling_node_value` (docs/operate/upgrade.md). `false` makes responses and scrapes smaller.',
+    'Also serves the deprecated fields of the API and `starling_node_value` (docs/reference/compatibility.md). `false` makes responses and scrapes smaller.',
   ),
   metricsListen: setting('METRICS_LISTEN', '127.0.0.1:9742', readHostPort, '/metrics, /livez and /readyz (HTTP).'),
   dataDir: setting(
     'DATA_DIR',
     './starling-data',
     readPath,
-    'Directory with the identity of this node and all that it remembers, such as its history (docs/operate/upgrade.md). Must survive restarts.',
+    'Directory with the identity of this node and all that it remembers, such as its history (docs/reference/compatibility.md). Must survive restarts.',
   ),
   certificates: setting(
     'CERTIFICATES',

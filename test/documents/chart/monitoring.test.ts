@@ -30,7 +30,7 @@ describe.skipIf(helmSkipReason !== '')(
   () => {
     it.each([
       ['values-production.yaml', ['--values', `${chart}/values-production.yaml`]],
-      ['the command in docs/alert/prometheus.md', documentedOptions('monitoring.enabled=true')],
+      ['the command in docs/start/kubernetes.md', documentedOptions('monitoring.enabled=true')],
     ])('with %s', (_, args) => {
       const all = objects(args);
       expect(findObject(all, 'PrometheusRule').metadata.name).toBe('starling');

@@ -1,4 +1,4 @@
-/** The examples of docs/start/programs.md run as they are written, against a real node and its gateway. */
+/** The examples of docs/reference/programs.md run as they are written, against a real node and its gateway. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { runOnExit } from '../../support/run-on-exit.js';
 import { LocalNodes } from './local-nodes.js';
 
 const root = join(import.meta.dirname, '..', '..', '..');
-const page = readFileSync(join(root, 'docs', 'start', 'programs.md'), 'utf8');
+const page = readFileSync(join(root, 'docs', 'reference', 'programs.md'), 'utf8');
 const folder = mkdtempSync(join(tmpdir(), 'starling-programs-'));
 let nodes: LocalNodes | undefined;
 let follower: ChildProcess | undefined;

@@ -7,7 +7,7 @@ export const nodeId = {
   description: 'Ed25519 public key of the node, 64 lowercase hexadecimal digits',
 } as const;
 
-/** Why a node is absent. docs/reference/methods.md lists how each reason is derived. */
+/** Why a node is absent. services/node/src/kubernetes/absence-reason.ts derives each reason. */
 export const absence = {
   ...object({
     reason: {

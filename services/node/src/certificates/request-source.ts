@@ -1,5 +1,5 @@
 /**
- * A leaf of this pod's own from cert-manager, renewed in time (docs/operate/kubernetes-certificates.md). The roots come
+ * A leaf of this pod's own from cert-manager, renewed in time (docs/operate/certificates.md). The roots come
  * from a directory.
  */
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,6 +1,6 @@
 /**
- * Why a pod is absent, according to what Kubernetes recorded; docs/reference/methods.md lists the evidence for each reason. Without
- * evidence the reason is `deleted`: nothing is guessed.
+ * Says why a pod is absent, according to what Kubernetes has recorded. Without evidence, the reason is `deleted`, so
+ * that nothing is guessed.
  */
 import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import type { Absence } from '@starling/contract';

@@ -15,7 +15,7 @@ it('each known event is judged and quoted as its labels say', async () => {
   expect((await scoreEvents(eventsOf('known-events'))).misses).toEqual([]);
 });
 
-/** A model wrote this set without sight of the reader. Its first run, before any mending, is in docs/develop/field-trial.md. */
+/** A model wrote and labelled this set. The reader has been adapted to the set, so its score is not blind. */
 it('the second set of events keeps its score', async () => {
   const score = await scoreEvents(eventsOf('second-events'));
   expect(score.passedDetails, score.misses.join('\n')).toBe(0);

@@ -1,6 +1,6 @@
 /**
- * Keeps the one list of what is watched, what is not, and whether messages get out (docs/operate/doctor.md). Without the
- * list, a node that has lost its sight would be as silent as a node that sees no fault.
+ * Keeps the one list of what is watched, what is not, and whether messages get out. Without the list, a node that has
+ * lost its sight would be as silent as a node that sees no fault.
  *
  * The reading node derives each gap from records, metrics and findings that it already has (sources.ts), and only when
  * somebody asks. A gap has a subject, a named reason, a start and a remedy:

@@ -1,6 +1,6 @@
 /**
  * Gives the leading finding of each incident the harm with which people hear of it, and ranks the leads of an incident that
- * has no witnessed cause (docs/investigate/leads.md). Features add their observations to `leads` in the stage `annotate`.
+ * has no witnessed cause. Features add their observations to `leads` in the stage `annotate`.
  */
 import {
   describeFinding,

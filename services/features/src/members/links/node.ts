@@ -1,6 +1,6 @@
 /**
  * Finds packet loss, delay, unreachable peers and MTU problems between machines, and says where the fault is
- * (docs/detect/network.md).
+ * (docs/detect/resources.md).
  *
  * One bad link does not show which end is at fault. So each node measures the links to its own peers (link-monitor.ts),
  * and publishes which of them are bad. Every node then looks for the simplest explanation of all bad links: one node, a
@@ -35,7 +35,7 @@ const settings = {
     'NETWORK_WINDOW',
     '30s',
     readDuration(6_000, 600_000),
-    'Time over which links are judged. A fault of the network is found in two to three of them (docs/detect/network.md).',
+    'Time over which links are judged. A fault of the network is found in two to three of them.',
   ),
 } as const;
 

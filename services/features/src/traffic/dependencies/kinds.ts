@@ -1,4 +1,4 @@
-/** The finding about a path between services that worked and now fails (docs/detect/dependencies.md). */
+/** The finding about a path between services that worked and now fails (docs/detect/resources.md). */
 import type { FindingKinds } from '../../core/finding-kind.js';
 
 export const dependencyKinds: FindingKinds = {

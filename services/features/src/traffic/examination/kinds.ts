@@ -1,4 +1,4 @@
-/** The findings about a service that runs, but fails its clients (docs/detect/examination.md). */
+/** The findings about a service that runs, but fails its clients (docs/investigate/incidents.md). */
 import type { FindingKinds } from '../../core/finding-kind.js';
 
 export const examinationKinds: FindingKinds = {
