@@ -11,6 +11,8 @@ const errors = findingAbout(database, 'service-errors');
 const scattered: Finding = { ...findingAbout('check//shop', 'check-unreliable'), certainty: 'probable' };
 const failedJob = findingAbout('job/a/orders', 'job-failed');
 const change: Lead = { type: 'change', title: 'change', text: 'change' };
+const workloadDown = (reason: string): Finding =>
+  findingAbout('workload//shop/app', 'workload-down', 0, { evidence: { reason } });
 
 function incidentOf(leading: Finding, victims: Finding[] = [], others: Finding[] = []): Finding | undefined {
   const affected = victims.map((victim) => ({ ...victim, causeKey: leading.key }));
@@ -41,6 +43,19 @@ it.each([
   ['a failed connection of a check', findingAbout('check//shop', 'service-unreachable'), false],
 ])('%s is a witnessed cause, or not', (_title, finding, isWitnessed) => {
   expect(isWitnessedCause(finding)).toBe(isWitnessed);
+});
+
+it.each([
+  ['a full disk', findingAbout('disk/db//srv', 'filesystem-full'), 'possible', 'lead'],
+  ['a read-only disk', findingAbout('disk/db//srv', 'filesystem-read-only'), 'possible', 'lead'],
+  ['a kill of an unknown process', findingAbout('memory/db/', 'out-of-memory'), 'possible', 'lead'],
+  ['a kill of a needed unit', findingAbout('memory/db/', 'out-of-memory'), 'certain', 'cause'],
+  ['a workload that is not ready', workloadDown('readiness'), 'certain', 'lead'],
+  ['a workload that crashes', workloadDown('crash'), 'probable', 'probable-cause'],
+] as const)('%s is a cause only if its link to the harm was seen', (_title, finding, certainty, link) => {
+  const incident = incidentOf(finding, [{ ...down(), certainty }]);
+  expect(incident?.harm?.link).toBe(link);
+  expect(incident && isWitnessedCause(incident)).toBe(link !== 'lead');
 });
 
 it('a stop with only scattered harm is a lead, also for a later reader who lacks its victims', () => {

@@ -37,6 +37,9 @@ const leadTypes = [
 
 export type LeadType = (typeof leadTypes)[number];
 
+/** A pod also fails these probes if it only waits for its database. */
+const failedPodProbes: readonly (string | undefined)[] = ['readiness', 'liveness', 'startup'];
+
 const maxLeads = 12;
 /** The outermost harm is chosen among this many victims, by comparing this many subjects below each victim. */
 const maxCompared = 12;
@@ -50,14 +53,30 @@ export function rankLeads(leads: readonly Lead[], ownLead?: Lead): Lead[] {
   return ranked.slice(0, maxLeads);
 }
 
-/** Returns true for a fault that a node has seen happen, such as an ended service, a missing machine or a full disk. */
+/**
+ * Returns true if a node has seen a fault happen, such as an ended service or a missing machine, and its link to the harm
+ * is no guess. Every service may need any disk of its machine, so a full disk below a failing site is only a lead.
+ */
 export function isWitnessedCause(finding: Finding, victims: readonly Finding[] = []): boolean {
-  if (isOnlyLead(finding) || hasOnlyScatteredHarm(finding, victims)) return false;
-  const { leadType, effect } = kindOf(finding.cause);
+  if (finding.harm !== undefined) return !isOnlyLead(finding);
+  if (!isWitnessedFault(finding) || hasOnlyScatteredHarm(finding, victims)) return false;
+  const harms = harmsAmong(victims);
+  // A kill for lack of memory is the only impairing fault that names its victim.
+  const isKill = finding.cause === 'out-of-memory' && harms.length > 0;
+  if (kindOf(finding.cause).effect === 'impairs' && !isKill) return false;
+  return harms.length === 0 || harms.some(({ certainty }) => certainty !== 'possible');
+}
+
+/** Returns false for an observation that many faults can produce, such as a wait or a failing readiness probe. */
+function isWitnessedFault(finding: Finding): boolean {
+  if (isUnexplainedHarm(finding) || failedPodProbes.includes(factsOf(finding).reason)) return false;
   // A stalled port is a wait, unless its node has seen the port move to the loopback address or keep reopening.
   const portFault = portFaultOf(finding);
-  const isSeenFault = portFault === 'rebound' || portFault === 'restarting';
-  return (leadType === undefined || isSeenFault) && effect !== 'impairs' && !isUnexplainedHarm(finding);
+  return kindOf(finding.cause).leadType === undefined || portFault === 'rebound' || portFault === 'restarting';
+}
+
+function harmsAmong(findings: readonly Finding[]): Finding[] {
+  return findings.filter((finding) => isHarm(finding) && raisesAlert(finding));
 }
 
 /**
@@ -65,7 +84,7 @@ export function isWitnessedCause(finding: Finding, victims: readonly Finding[] =
  * 09:00, and the shop has failed now and then since 09:01. A bad release of app-2 looks the same, so the stop is only a lead.
  */
 export function hasOnlyScatteredHarm(finding: Finding, victims: readonly Finding[]): boolean {
-  const harms = victims.filter((victim) => isHarm(victim) && raisesAlert(victim));
+  const harms = harmsAmong(victims);
   const isScattered = ({ cause, certainty }: Finding): boolean =>
     kindOf(cause).effect === 'impairs' && certainty !== 'certain';
   return kindOf(finding.cause).effect === 'stops' && harms.length > 0 && harms.every(isScattered);
@@ -85,10 +104,7 @@ export function leadOf(finding: Finding): Lead {
 
 /** @param findings the grouped findings with their silences */
 export function withHarmsAndLeads(findings: readonly Finding[], graph: Graph): readonly Finding[] {
-  const harmedByCause = groupBy(
-    findings.filter((finding) => isHarm(finding) && raisesAlert(finding)),
-    ({ causeKey }) => causeKey,
-  );
+  const harmedByCause = groupBy(harmsAmong(findings), ({ causeKey }) => causeKey);
   let findingsByKey: ReadonlyMap<string, Finding> | undefined;
   const findByKey = (key: string): Finding | undefined =>
     (findingsByKey ??= new Map(findings.map((finding) => [finding.key, finding]))).get(key);
