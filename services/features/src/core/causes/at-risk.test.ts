@@ -41,3 +41,26 @@ it('a message names at most eight checks at risk', () => {
   const graph = graphOf(Object.fromEntries(Array.from({ length: 10 }, (_, i) => [`check//${i}`, [database]])));
   expect(riskOfFirst([closed(database)], 0.2, graph)).toHaveLength(8);
 });
+
+it('a check is at risk through another check that has not been probed since the fault', () => {
+  const graph = graphOf({ 'check//shop': ['check//app'], 'check//app': [database] }, { 'check//app': Infinity });
+  expect(riskOfFirst([closed(database)], 0.2, graph)).toEqual(['app', 'shop']);
+});
+
+it('a kill for lack of memory puts the checks above the killed unit at risk, and no checks above another unit', () => {
+  const graph = graphOf({ 'check//shop': ['unit/db/redis.service'] });
+  const unit = findingAbout('unit/db/redis.service', 'unit-failed', 0, { evidence: { unit: 'redis.service' } });
+  const killOf = (culprit: string) => findingAbout('memory/db/', 'out-of-memory', 0, { evidence: { culprit } });
+  expect(riskOfFirst([killOf('redis.service'), unit], 0.2, graph)).toEqual(['shop']);
+  expect(riskOfFirst([killOf('backup.service'), unit], 0.2, graph)).toBeUndefined();
+});
+
+it('only a newly and critically full disk below a check awaits the probes of that check', () => {
+  const graph = graphOf({ 'check//shop': [database] });
+  const awaits = (about: string, minute: number, severity: Finding['severity'] = 'critical') =>
+    group([findingAbout(about, 'filesystem-full', minute, { severity })], graph, 0.2)[0]?.awaitsCause;
+  expect(awaits('disk/db//srv', 0)).toBe(true);
+  expect(awaits('disk/db//srv', -1)).toBeUndefined();
+  expect(awaits('disk/db//srv', 0, 'warning')).toBeUndefined();
+  expect(awaits('disk/mail//srv', 0)).toBeUndefined();
+});

@@ -4,10 +4,11 @@
  */
 import { type Exception, type ExceptionSwitch, holds } from '../exceptions.js';
 import type { Blames } from './blame.js';
-import { doubts, letsRequestsThrough, type Link } from './evidence.js';
-import { type Fault, type GroupingContext, isSuspicion } from './fault.js';
+import { doubtOf, doubts, letsRequestsThrough, type Link } from './evidence.js';
+import { type Fault, type GroupingContext, isFullDisk, isSuspicion } from './fault.js';
+import type { Graph } from './graph.js';
 import { spreadFaults } from './spread.js';
-import { parseSubject } from './subject.js';
+import { anyDiskOf, parseSubject } from './subject.js';
 
 /** After these times, the checks above a fault have been probed, so that a check without a finding is safe. */
 const riskTimes = { withoutVictimMs: 45_000, withVictimMs: 120_000 } as const;
@@ -34,14 +35,18 @@ export function checksAtRisk(
   const isNew = (fault: Fault): boolean =>
     nowMs - fault.startMs < riskTimes[harmful.has(fault) ? 'withVictimMs' : 'withoutVictimMs'];
   const faults = all.filter(({ kind }) => kind.effect === 'stops');
-  const newCauses = faults.filter(
-    (fault) => !causes.has(fault) && isNew(fault) && (harmful.has(fault) || !isSuspicion(fault)),
-  );
+  // A kill for lack of memory stops nothing by itself, but takes down whatever needs the killed unit.
+  const causesOfStops = faults.flatMap((fault) => {
+    const { cause = fault, doubt = doubts.certain } = causes.get(fault) ?? {};
+    return doubt === doubts.certain ? cause : [];
+  });
+  const newCauses = causesOfStops.filter((fault) => isNew(fault) && (harmful.has(fault) || !isSuspicion(fault)));
   const names = new Map(newCauses.map((cause): [Fault, string[]] => [cause, []]));
   if (names.size === 0) return names;
   const failed = new Set(faults.flatMap((fault) => (isSuspicion(fault) && causes.has(fault) ? [] : fault.subject.id)));
   const checks = context.graph.watchedSubjects().filter((check) => !failed.has(check));
-  const linksAt = spreadFaults(faults, checks, context);
+  // A check that is at risk has not been probed since the fault, so the checks that need that check are at risk too.
+  const linksAt = spreadFaults(faults, checks, context, new Set(checks));
   for (const check of checks.sort()) {
     const reaching = (linksAt.get(check) ?? []).filter((link) => predictsOutage(link, context.exceptions));
     for (const cause of new Set(reaching.map((link) => causes.get(link.cause)?.cause ?? link.cause))) {
@@ -50,6 +55,19 @@ export function checksAtRisk(
     }
   }
   return names;
+}
+
+/**
+ * Returns the newly full disks that lie below a check. Such a disk may harm nobody, so no check is named as at risk.
+ * Instead, the first message waits briefly for the probes that harm-search.ts has asked for.
+ */
+export function disksAwaitingProbes(faults: readonly Fault[], nowMs: number, graph: Graph): Set<Fault> {
+  const disks = faults.filter(
+    (fault) => isFullDisk(fault) && doubtOf(fault) !== null && nowMs - fault.startMs < riskTimes.withoutVictimMs,
+  );
+  if (disks.length === 0) return new Set();
+  const needed = graph.reachableFrom(graph.watchedSubjects());
+  return new Set(disks.filter(({ subject }) => needed.has(anyDiskOf(subject.id) ?? subject.id)));
 }
 
 function predictsOutage(link: Link, exceptions: ExceptionSwitch): boolean {

@@ -10,7 +10,7 @@ import type { KindOf } from '../finding-kind.js';
 import { allExceptions, type Exception, type ExceptionSwitch, holds } from '../exceptions.js';
 import { compareLeads, explanationsFromBeside } from './beside.js';
 import { faultsWithLateEvidence } from './broad-faults.js';
-import type { Blame } from './evidence.js';
+import { type Blame, doubts, hasKilled } from './evidence.js';
 import { type Fault, faultsOf, type GroupingContext, isPlanned, isSuspicion, noHistory } from './fault.js';
 import type { Graph } from './graph.js';
 import { type Candidate, type Objection, objectionTo } from './objections.js';
@@ -71,7 +71,7 @@ export function findCauses(faults: readonly Fault[], context: GroupingContext): 
       if (link.cause.subject.id === victim.subject.id || link.isFailedProbe === true) continue;
       const candidate = { ...link, victim, context, hasLateEvidence: late.has(link.cause) };
       const objection = objectionTo(candidate);
-      if (objection === undefined) explaining.push(link);
+      if (objection === undefined) explaining.push(hasKilled(link.cause, victim) ? { ...link, doubt: doubts.certain } : link);
       else ruledOut.push({ ...candidate, objection });
     }
     explanations.set(victim, explaining);

@@ -94,6 +94,13 @@ export function doubtOf({ kind: { effect, isSymptom }, finding }: Fault): number
   return effect === 'stops' ? doubts.certain : isSymptom === true ? doubts.probable : doubts.possible;
 }
 
+/** Returns true if the kernel has named a stopped unit as the victim of a kill for lack of memory. */
+export function hasKilled({ finding, facts }: Fault, victim: Fault): boolean {
+  const isStoppedUnit = victim.kind.effect === 'stops' && victim.facts.unit !== undefined;
+  const isOfSameMachine = finding.node === victim.subject.node;
+  return finding.cause === 'out-of-memory' && isStoppedUnit && isOfSameMachine && facts.culprit === victim.facts.unit;
+}
+
 /** Returns the time from which the victims of a fault no longer work. A fault without a start fits any time. */
 export function harmDeadlineOf(fault: Fault, context: TimeContext): number {
   if (!isDated(fault)) return Number.POSITIVE_INFINITY;

@@ -9,7 +9,7 @@ import { type Finding, groupBy } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
 import type { KindOf } from '../finding-kind.js';
 import { allExceptions, type Exception, holds } from '../exceptions.js';
-import { checksAtRisk } from './at-risk.js';
+import { checksAtRisk, disksAwaitingProbes } from './at-risk.js';
 import { type Blames, findCauses } from './blame.js';
 import { type Blame, certainties, doubts } from './evidence.js';
 import {
@@ -30,7 +30,7 @@ import { otherFaultsOf } from './other-faults.js';
 import type { SubjectId } from './subject.js';
 import { withQuietIf } from '../quiet.js';
 
-/** The first message about an incident with `awaitsCause` waits at most this long for evidence of a deeper cause. */
+/** The first message about an incident with `awaitsCause` waits at most this long for evidence of a cause or of harm. */
 export const causeWaitMs = 15_000;
 
 export interface Grouping {
@@ -109,6 +109,7 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
     ),
   );
   const risks = checksAtRisk(kept, causes, nowMs, context);
+  const untestedDisks = disksAwaitingProbes(kept, nowMs, graph);
   const isHarmlessAttempt = harmlessAttemptsIn(kept, context);
   const victims = new Map<Fault, Finding>();
   const victimsOf = new Map<Fault, Fault[]>();
@@ -124,9 +125,7 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
     if (isSuspicion(fault) && own.length === 0 && !holds(knownStopStaysListed, { fault, history }, exceptions))
       return [];
     const hasAlertingVictim = own.some(({ isQuiet }) => isQuiet !== true);
-    const { isSymptom, isTransient } = fault.kind;
-    const hasNeeds = fault.subject.id !== '' && graph.needsOf(fault.subject.id).length > 0;
-    const awaitsCause = (isSymptom === true && hasNeeds) || (isTransient === true && hasAlertingVictim);
+    const awaitsCause = mayHaveDeeperCause(fault, hasAlertingVictim, graph) || untestedDisks.has(fault);
     const atRisk = risks.get(fault) ?? [];
     const isHarmlessStop = isPlanned(fault) && !hasAlertingVictim;
     return {
@@ -142,6 +141,11 @@ export function groupFindings(all: readonly Finding[], graph: Graph, options: Gr
     };
   });
   return { findings, inhibited };
+}
+
+function mayHaveDeeperCause({ kind, subject }: Fault, hasAlertingVictim: boolean, graph: Graph): boolean {
+  const hasNeeds = subject.id !== '' && graph.needsOf(subject.id).length > 0;
+  return (kind.isSymptom === true && hasNeeds) || (kind.isTransient === true && hasAlertingVictim);
 }
 
 function asVictim(

@@ -64,23 +64,27 @@ export const spreadExceptions = [reachedPortIsNotCut, failingEdgeDelaysHarm] as 
 /**
  * Returns the links of the faults that reach each subject. If there are too many, the newest faults are kept.
  * @param tops the subjects up to which the faults spread
+ * @param untested the subjects that let a fault pass although they still count as working
  */
 export function spreadFaults(
   faults: readonly Fault[],
   tops: readonly SubjectId[],
   context: GroupingContext,
+  untested: ReadonlySet<SubjectId> = new Set(),
 ): Map<SubjectId, Link[]> {
   const { graph, exceptions } = context;
   const dependents = dependentsOf(tops, graph, memberStatesOf(faults, graph));
   const linksAt = new Map<SubjectId, Link[]>();
   const startOf = (fault: Fault): number => (isDated(fault) ? fault.startMs : Number.MAX_SAFE_INTEGER);
+  const isWorking = (subject: SubjectId): boolean =>
+    graph.workedAtMs(subject) === Number.POSITIVE_INFINITY && !untested.has(subject);
   for (const cause of [...faults].sort((a, b) => startOf(b) - startOf(a))) {
     const doubt = doubtOf(cause);
     if (doubt === null) continue;
     const queue = originsOf({ cause, doubt, isRemote: false, harmDeadlineMs: harmDeadlineOf(cause, context) }, graph);
     for (const [subject, link] of queue) {
       if (!addLink(linksAt, subject, link)) continue;
-      if (subject !== cause.subject.id && graph.workedAtMs(subject) === Number.POSITIVE_INFINITY) continue;
+      if (subject !== cause.subject.id && isWorking(subject)) continue;
       for (const { subject: dependent, need, pool } of dependents.get(subject) ?? []) {
         if (link.isFailedProbe === true && need.isTarget === true) continue;
         if (holds(reachedPortIsNotCut, { link, need }, exceptions)) continue;
