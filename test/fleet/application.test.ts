@@ -90,10 +90,7 @@ const faults: readonly (readonly [title: string, isChecked: boolean, stage: Act,
   ],
 ];
 
-/** Only a thorough run has the other rows, which the real cluster covers. */
-const everydayFaults = /rejects|scaled to zero/;
-
-it.each(faults.filter(([title]) => isThorough || everydayFaults.test(title)))(
+it.each(faults)(
   'one incident names the cause if %s (with a check: %s)',
   async (_title, isChecked, stage, message) => {
     const cluster = await startShop(isChecked);
@@ -136,7 +133,7 @@ it('the map has the calls of the shop, and a slow start, scalings and a stop of 
   expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
 });
 
-it.runIf(isThorough)(
+it(
   'after an upgrade, a blocked caller is shown without a message, also after a restart',
   async () => {
     const { fleet, network } = await startShop(false, { STARLING_APPLICATIONS: 'show' });
@@ -149,7 +146,7 @@ it.runIf(isThorough)(
   },
 );
 
-it.runIf(isThorough)(
+it(
   'with logs, the deepest workload with new errors is the first lead, and its secret is masked',
   async () => {
     const { fleet, network } = await startShop(true, { STARLING_LOGS: 'true' });

@@ -1,7 +1,6 @@
 /** Plants root faults under a shop of three tiers, amid unrelated changes, and reads the messages that people get. */
 import { describeFinding } from '@starling/contract';
 import { expect, it } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
 import { Fleet } from './rig/fleet.js';
 import { scheduleJob } from './rig/jobs.js';
 import { application, redis, hosts, nginx, shop, shopChecks } from './rig/layouts.js';
@@ -9,10 +8,14 @@ import type { Service } from './rig/service.js';
 
 interface Fault {
   readonly name: string;
-  /** Matches the start of the fault's message. */
+  /** Matches the start of the fault's message, or of its lead. */
   readonly cause: RegExp;
   /** Matches every name that may be listed as affected. */
   readonly victims: RegExp;
+  /** The machines whose changes a message may name. By default, a message names only changes of the victims. */
+  readonly machines?: readonly string[];
+  /** True if no node can see the link from the fault to the harm, so that no message may say "because". */
+  readonly isLead?: true;
   /** The package whose upgrade precedes the fault in some runs. */
   readonly upgrade?: readonly [machine: string, name: string];
   plant(fleet: Fleet): void;
@@ -40,18 +43,22 @@ const shopFaults: readonly Fault[] = [
   {
     name: 'db-1 loses power',
     cause: /^db-1 is missing/,
+    machines: ['db-1'],
     victims: aboveRedis,
     plant: (fleet) => fleet.machine('db-1').cutPower(),
   },
   {
     name: 'db-1 is shut down',
     cause: /^db-1 shut down/,
+    machines: ['db-1'],
     victims: aboveRedis,
     plant: (fleet) => fleet.machine('db-1').shutDown(),
   },
   {
     name: 'the disk of Redis fills up',
     cause: /^\/srv on db-1 is full/,
+    machines: ['db-1'],
+    isLead: true,
     victims: aboveRedis,
     plant: (fleet) => {
       const mount = fleet.machine('db-1').mount('/srv');
@@ -62,6 +69,7 @@ const shopFaults: readonly Fault[] = [
   {
     name: 'the kernel kills Redis for its memory',
     cause: /^(?:redis-server on )?db-1\b.*(?:ran out of|lack of) memory/,
+    machines: ['db-1'],
     victims: aboveRedis,
     plant: (fleet) => redisOf(fleet).killForMemory(),
   },
@@ -75,6 +83,7 @@ const shopFaults: readonly Fault[] = [
   {
     name: 'one application loses power',
     cause: /^app-2 is missing/,
+    machines: ['app-2'],
     victims: /app-2|port 8080/,
     plant: (fleet) => fleet.machine('app-2').cutPower(),
   },
@@ -91,6 +100,7 @@ const otherFaults: readonly Fault[] = [
   {
     name: 'a disk of ops-1 is full',
     cause: /^\/srv on ops-1 is nearly full \(99/,
+    machines: ['ops-1'],
     victims: /^$/,
     plant: (fleet) => void (fleet.machine('ops-1').mount('/srv').usedBytes *= 3.31),
   },
@@ -107,6 +117,7 @@ const wideFaults: readonly Fault[] = [
   {
     name: 'a zone loses power',
     cause: /^zone-c is cut off or down/,
+    machines: ['db-1', 'search-1'],
     victims: /shop|checkout|app-\d|database|search|job orders/,
     plant: (fleet) => ['db-1', 'search-1'].forEach((name) => fleet.machine(name).cutPower()),
   },
@@ -132,27 +143,34 @@ function makeNoise(fleet: Fleet): void {
   }
 }
 
-interface Outcome {
-  /** What is wrong with the messages; empty if they are right. */
-  readonly mistakes: string[];
-  readonly unreported: string[];
-  readonly changes: { readonly named: number; readonly related: number };
+const job = 'the job orders on app-1';
+
+/** Returns the names that a message lists as down, as affected or as at risk. */
+function victimsIn(text: string): string[] {
+  return [...text.matchAll(/^Critical: (\S+) is down|(?:ffected|At risk): (.*)/gm)].flatMap(([, harm, list = '']) =>
+    harm === undefined ? list.split(', ') : harm,
+  );
 }
 
 /**
- * The job runs once a minute, so it may first fail after the first message. Leaves out the one update that adds the job,
- * and no other victim, to an earlier message.
+ * The job runs once a minute, so it may first fail after the first message. Nobody can predict that harm. Leaves out the
+ * one update that adds the job, and no other victim, to an earlier message.
  */
 function withoutUpdateForJob(texts: readonly string[]): string[] {
-  const firstMention = texts.findIndex((text) => text.includes('the job orders'));
-  const victimsOf = (text: string) => /affected: (.*)/.exec(text)?.[1]?.replace(', the job orders on app-1', '');
+  const firstMention = texts.findIndex((text) => text.includes(job));
   const update = texts[firstMention] ?? '';
-  const victims = update.includes('More is affected now') ? victimsOf(update) : undefined;
-  const addsOnlyJob = victims !== undefined && texts.slice(0, firstMention).map(victimsOf).includes(victims);
+  const known = new Set([job, ...texts.slice(0, firstMention).flatMap(victimsIn)]);
+  const addsOnlyJob = update.includes('More is affected now') && victimsIn(update).every((name) => known.has(name));
   return texts.filter((_, index) => index !== firstMention || !addsOnlyJob);
 }
 
-async function plant(faults: readonly Fault[], seed: number): Promise<Outcome> {
+const firstSeed = Number(process.env['STARLING_TEST_FLEET_SEED'] ?? 1);
+const outages = [
+  ...[...shopFaults, ...otherFaults, ...wideFaults].map((fault) => [fault]),
+  ...shopFaults.map((fault, i) => [fault, ...otherFaults.slice((firstSeed + i) % 2).slice(0, 1)]),
+].map((faults, i) => [faults.map(({ name }) => name).join(' and '), faults, firstSeed + i] as const);
+
+it.each(outages)('%s: each fault is one message with its cause, victims and changes', async (_title, faults, seed) => {
   const fleet = await Fleet.start(shop({ seed, policy, warmUp: '1m' }));
   scheduleJob(fleet.machine('app-1'), { name: 'orders', every: '1m', duration: '5s', calls: ['db-1:6379'] });
   makeNoise(fleet);
@@ -167,8 +185,9 @@ async function plant(faults: readonly Fault[], seed: number): Promise<Outcome> {
   const incidents = texts
     .flatMap((text) => text.split(/\n(?!\s*(?:Probably a|A)(?:lso a)?ffected: )/))
     .map((text) => text.replace(/^(?:(?:Critical|Warning): )?(?:[^:]*, (?:probably )?because )?/, ''))
-    .filter((text) => /(?:, since| at) \d\d:\d\d/.test(text));
-  const unreported = faults.filter(({ cause }) => !incidents.some((text) => cause.test(text))).map(({ name }) => name);
+    .filter((text) => /(?:, since| at) \d\d:\d\d/.test(text) && !/^\d\. /.test(text));
+  const leads = texts.flatMap((text) => text.match(/(?<=^[123]\. ).*/gm) ?? []);
+  const unreported = faults.filter(({ cause, isLead }) => !(isLead ? leads : incidents).some((text) => cause.test(text)));
   const strangers = fleet.findings().filter(({ causeKey, name, sentence, about }) => {
     const cause = fleet.findings().find(({ key }) => key === causeKey);
     const words = `${name} ${about?.replace(/\/.*\//, ' ').replace('resolver', 'DNS') ?? sentence}`;
@@ -177,46 +196,16 @@ async function plant(faults: readonly Fault[], seed: number): Promise<Outcome> {
       faults.find((fault) => fault.cause.test(describeFinding(cause)))?.victims.test(words) !== true
     );
   });
-  const isRight = unreported.length === 0 && incidents.length === faults.length && texts.length <= faults.length;
-  const title = `seed ${seed}, ${faults.map(({ name }) => name).join(' and ')}`;
-  const named = incidents.flatMap((text) => text.match(/before[^:]*: [^;\n]*/g) ?? []);
-  return {
-    mistakes: isRight && strangers.length === 0 ? [] : [`${title}:\n${fleet.describe()}`],
-    // A fault under a wrong cause is a mistake, but people have at least heard of it.
-    unreported: incidents.length < faults.length ? unreported : [],
-    changes: {
-      named: named.length,
-      related: named.filter((text) => faults.some(({ victims }) => victims.test(text.replace(/^.*?: /, '')))).length,
-    },
-  };
-}
-
-it('19 of 20 outages are one message for each fault, with the right cause, victims and changes', async ({
-  annotate,
-}) => {
-  const firstSeed = Number(process.env['STARLING_TEST_FLEET_SEED'] ?? 1);
-  const allRuns = [
-    ...[...shopFaults, ...otherFaults, ...wideFaults].map((fault) => [fault]),
-    ...shopFaults.map((fault, i) => [fault, ...otherFaults.slice((firstSeed + i) % 2).slice(0, 1)]),
-  ];
-  // A dead resolver, and a killed Redis beside another fault, stand for the rest unless the run is thorough.
-  const runs = [...allRuns.entries()].filter(([i]) => isThorough || i === 10 || i === 12);
-  const outcomes: Outcome[] = [];
-  for (const [i, faults] of runs) outcomes.push(await plant(faults, firstSeed + i));
-
-  const mistakes = outcomes.flatMap((outcome) => outcome.mistakes);
-  const named = outcomes.reduce((sum, { changes }) => sum + changes.named, 0);
-  const related = outcomes.reduce((sum, { changes }) => sum + changes.related, 0);
-  await annotate(
-    [
-      `${runs.length - mistakes.length} of ${runs.length} right; ${related} of ${named} changes related`,
-      ...mistakes,
-    ].join('\n\n'),
+  const unrelatedChanges = [...texts.join('\n').matchAll(/Changed [^:]*?(?:, on (\S+))?: ([^;\n]*)/g)].filter(
+    ([, machine = '', change = '']) =>
+      !faults.some(({ machines, victims }) => machines?.includes(machine) === true || victims.test(change)),
   );
-  expect(mistakes.length, mistakes.join('\n\n')).toBeLessThanOrEqual(runs.length / 20);
-  expect(outcomes.flatMap(({ unreported }) => unreported)).toEqual([]);
-  // A probe passes between the upgrades and the faults, so a short run may name no change at all.
-  expect(related).toBeGreaterThanOrEqual(0.9 * named);
+  const report = fleet.describe();
+  expect(unreported, report).toEqual([]);
+  expect(incidents, report).toHaveLength(faults.length);
+  expect(texts.length, report).toBeLessThanOrEqual(faults.length);
+  expect(strangers, report).toEqual([]);
+  expect(unrelatedChanges, report).toEqual([]);
 });
 
 it('the reboot of a checked machine is no message, and a service that does not return gets its own', async () => {

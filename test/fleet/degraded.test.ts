@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts, nginx } from './rig/layouts.js';
 
@@ -59,7 +58,7 @@ it('a resolver that loses 30 % of the queries is one message about DNS, and no o
   expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: DNS is unreliable on /)]);
 });
 
-it.runIf(isThorough)('a resolver that takes 3 s is one message about DNS, and the shop is not slow', async () => {
+it('a resolver that takes 3 s is one message about DNS, and the shop is not slow', async () => {
   const fleet = await startShop('6m');
   fleet.network.resolver.delayMs = 3_000;
   await fleet.run('10m');
@@ -101,7 +100,7 @@ it('a check whose secret is missing says so, and starts without a restart when t
   expect(request?.secretHeadersFor?.(request.target)).toEqual({ authorization: 'Bearer x' });
 });
 
-it.runIf(isThorough)('a long round trip to a server is one incident with the check that it slows', async () => {
+it('a long round trip to a server is one incident with the check that it slows', async () => {
   const fleet = await Fleet.start({
     machines: hosts(5, (number) => (number === 5 ? { services: [{ name: 'shop', ports: [80], responseMs: 30 }] } : {})),
     policy: { checks: { shop: 'http://host-5/' } },

@@ -178,7 +178,7 @@ it('three machines that lose an outside database send one message, and nothing t
   }
 });
 
-describe.runIf(isThorough)('a path that fails, without any check', () => {
+describe('a path that fails, without any check', () => {
   const styles = ['pooled', 'closed-by-server', 'closed-by-client'] as const;
   it.each(
     styles.flatMap(
@@ -232,7 +232,7 @@ describe.runIf(isThorough)('a path that fails, without any check', () => {
   });
 });
 
-describe.runIf(isThorough)('an open port on a machine without systemd', () => {
+describe('an open port on a machine without systemd', () => {
   const start = (style: ServiceSpec['connections'] = 'pooled'): Promise<Fleet> =>
     Fleet.start(uncheckedShop(style, { services: [{ ...redis, restart: 'always' }], prepare: removeSystemd }));
 
@@ -273,7 +273,7 @@ describe.runIf(isThorough)('an open port on a machine without systemd', () => {
   );
 });
 
-it.runIf(isThorough)('ordinary administration of a shop without checks sends no message', async () => {
+it('ordinary administration of a shop without checks sends no message', async () => {
   const fleet = await Fleet.start(uncheckedShop());
   const database = fleet.machine('db-1').service('redis-server');
   for (let i = 0; i < 6; i++) {

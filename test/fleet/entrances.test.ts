@@ -2,7 +2,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { votesKind } from '../../services/features/src/traffic/checks/record.js';
 import { Driver } from '../../services/node/src/driver/driver.js';
-import { isThorough } from '../support/repetitions.js';
 import { MadeUpCluster } from './rig/cluster.js';
 import { RecordedEngine } from './rig/docker.js';
 import { Fleet } from './rig/fleet.js';
@@ -145,7 +144,7 @@ describe('on Kubernetes', () => {
     expect(hasUrgentVotes()).toBe(true);
   });
 
-  it.runIf(isThorough)('a dead controller with more entrances than a record lists is one message', async () => {
+  it('a dead controller with more entrances than a record lists is one message', async () => {
     const cluster = await startBlogs(({ ingress }) => {
       for (let i = 0; i < 120; i++) ingress.sites.set(`site-${i}.example`, { service: 'wiki/app' });
     }, 5);
@@ -159,7 +158,7 @@ describe('on Kubernetes', () => {
     await expectTexts(cluster.fleet, '3m', /^Resolved: ingress\/traefik/);
   });
 
-  it.runIf(isThorough)(
+  it(
     'an entrance that no record had room for is told when it fails, and stays open across restarts',
     async () => {
       const { fleet, network } = await startBlogs(({ ingress }) => {

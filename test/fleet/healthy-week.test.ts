@@ -1,13 +1,10 @@
 /**
  * A healthy fleet with all defaults sends no message. This file runs the busiest day, in which every act of a week happens once
- * within half an hour. week/whole-week.test.ts has the week. STARLING_TEST_FLEET_SEED chooses other acts, times and faults.
+ * within half an hour. week/whole-week.test.ts has the week. STARLING_TEST_FLEET_SEED chooses other acts and times.
  */
 import { expect, it } from 'vitest';
-import { isThorough } from '../support/repetitions.js';
-import { toMs } from './rig/time.js';
 import { acts } from './week/acts.js';
 import { clusterActs, startCluster } from './week/cluster-acts.js';
-import { faults } from './week/faults.js';
 import { Administration } from './week/generator.js';
 import { startSite } from './week/site.js';
 
@@ -28,24 +25,5 @@ it.each([
     expect(fleet.receivers.deliveries, administration.describe()).toEqual([]);
     expect(administration.isDone).toBe(true);
     expect(fleet.findings().filter(({ isQuiet }) => isQuiet !== true)).toEqual([]);
-  },
-);
-
-const allFaults = Object.entries(faults);
-const chosenFaults = allFaults.filter((_, index) => isThorough || index === seed % allFaults.length);
-
-it.each(chosenFaults)(
-  'among ordinary administration, %s: people get that message and no other',
-  async (name, fault) => {
-    const fleet = await startSite(seed + name.length);
-    const administration = new Administration(fleet, '20m', 'once');
-    await fleet.run(toMs('8m') * fleet.random());
-    for (const machine of fault.spares) administration.spared.add(machine);
-    await fleet.until(() => !fault.spares.some((machine) => administration.isBusy(machine)), '15m');
-
-    fault.plant(fleet);
-    await fleet.run('12m');
-    const firstLines = fleet.messages.map(({ text }) => text.split('\n')[0]);
-    expect(firstLines, administration.describe()).toEqual([expect.stringMatching(fault.message)]);
   },
 );

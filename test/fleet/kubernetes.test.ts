@@ -124,10 +124,7 @@ const faults: readonly (readonly [title: string, stage: Act, message: RegExp])[]
   ],
 ];
 
-/** Only a thorough run has the other rows, whose kinds the real cluster and these rows cover. */
-const everydayFaults = /takes 3 s|upstream|cannot pull|checked workload|scaled to zero|egress/;
-
-it.each(faults.filter(([title]) => isThorough || everydayFaults.test(title)))(
+it.each(faults)(
   'one message within three minutes says that %s',
   async (_title, stage, message) => {
     const cluster = await start();
@@ -254,7 +251,7 @@ describe('no message is sent', () => {
     expect((await fleet.api('listChanges')).changes.map(({ text }) => text)).toContain('node-3 was uncordoned');
   });
 
-  it.runIf(isThorough)('for workloads that never were available and a stuck rollout, which are shown', async () => {
+  it('for workloads that never were available and a stuck rollout, which are shown', async () => {
     const cluster = await start({ STARLING_WORKLOAD_NAMESPACES: '!team-*' });
     const { fleet } = cluster;
     cluster.deploy('shop/new', 2, { fault: 'wrong image' });
@@ -346,17 +343,6 @@ it('every node lists the workloads of the watched namespaces, and reads the cord
   expect(await fleet.api('getScheduling')).toMatchObject({ state: 'read', isCordoned: false });
   await fleet.run('130s');
   expect((await listAll()).filter(({ state }) => state === 'waiting')).toHaveLength(1);
-});
-
-it.runIf(isThorough)('the requests of six nodes stay within their limits while 200 workloads are dead', async () => {
-  const cluster = await MadeUpCluster.start({ machineCount: 6, warmUp: '1m' });
-  for (let i = 0; i < 200; i++) cluster.deploy(`shop/app${i}`, 1, { fault: 'missing Secret' });
-  const before = { ...cluster.requests };
-  await cluster.fleet.run('2m');
-  const perMinute = (kind: keyof typeof before): number => (cluster.requests[kind] - before[kind]) / 2;
-  expect(perMinute('pod')).toSatisfy((count: number) => count > 0 && count <= 3 * 3 * 30);
-  expect(perMinute('lease')).toBeLessThanOrEqual(18);
-  expect(cluster.fleet.sentences()).toContain('further workloads: 170 more have no ready pod or a stuck rollout');
 });
 
 it('a dead webhook of one namespace is told at its workload, and takes over no outage of another namespace', async () => {

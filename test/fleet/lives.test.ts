@@ -2,7 +2,6 @@
 import { seedListCodec, seedsEntryKey, seedsKind, signEntry } from '@starling/features';
 import { expect, it } from 'vitest';
 import { cluster } from '../protocol/simulator/src/toy-crypto.js';
-import { isThorough } from '../support/repetitions.js';
 import { runCommand } from './rig/command-line.js';
 import { Fleet } from './rig/fleet.js';
 import { hosts, nginx } from './rig/layouts.js';
@@ -65,7 +64,7 @@ it('a sender that is restored from a snapshot revives no cancelled silence and n
   }
 });
 
-it.each(isThorough ? [-20, 20, 525_600] : [-20])(
+it.each([-20, 20, 525_600])(
   'a sender whose clock is off by %i minutes keeps the time of the others',
   async (minutes) => {
     const sender = { STARLING_NOTIFY: 'slack:http://chat.example/,alertmanager:http://alerts.example/' };

@@ -1,6 +1,5 @@
 /** A few seeds of the search. `npm run search` tries many more. */
 import { expect, it } from 'vitest';
-import { isThorough } from '../../support/repetitions.js';
 import { expectRightAnswers } from './expect.js';
 import { scenarioOf } from './generator.js';
 import { play } from './scenario.js';
@@ -14,7 +13,7 @@ it('no machine is called missing while all nodes begin to starve', async () => {
   expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
 });
 
-it.runIf(isThorough)('a starved machine is not called missing after its node has restarted', async () => {
+it('a starved machine is not called missing after its node has restarted', async () => {
   const texts = await expectRightAnswers(scenarioOf(22));
   expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
 });
@@ -24,13 +23,13 @@ it('the old records of starved nodes neither blame a client nor call a dead port
   expect(texts).toContainEqual(expect.stringContaining('host-2 cannot reach port 5432 (postgresql) on host-3, since'));
 });
 
-it.runIf(isThorough)('a caller that logs errors is not blamed for the bad release of its server', async () => {
+it('a caller that logs errors is not blamed for the bad release of its server', async () => {
   const steps = [{ at: 5, act: 'roll-out-errors', on: 'shop/pay' }] as const;
   const texts = await expectRightAnswers({ seed: 3, parts: ['kubernetes', 'check', 'logs'], steps, end: 160 });
   expect(texts).toEqual([expect.stringMatching(/^Critical: shop is down.*\n1\. .*shop\/pay was rolled out/)]);
 });
 
-it.runIf(isThorough)('a client with short connections is not blamed for the errors of its database', async () => {
+it('a client with short connections is not blamed for the errors of its database', async () => {
   const steps = [{ at: 5, act: 'answer-with-errors', on: 'host-4/postgresql' }] as const;
   const parts = ['database-host', 'short-connections', 'logs'] as const;
   expect(await expectRightAnswers({ seed: 7, parts, steps, end: 160 })).toEqual([
@@ -38,6 +37,6 @@ it.runIf(isThorough)('a client with short connections is not blamed for the erro
   ]);
 });
 
-it.runIf(isThorough)('a seed gives the same run each time', async () => {
+it('a seed gives the same run each time', async () => {
   expect(await play(scenarioOf(1))).toEqual(await play(scenarioOf(1)));
 });

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import { MadeUpCluster } from './rig/cluster.js';
+
+it('the requests of six nodes stay within their limits while 200 workloads are dead', async () => {
+  const cluster = await MadeUpCluster.start({ machineCount: 6, warmUp: '1m' });
+  for (let i = 0; i < 200; i++) cluster.deploy(`shop/app${i}`, 1, { fault: 'missing Secret' });
+  const before = { ...cluster.requests };
+  await cluster.fleet.run('2m');
+  const perMinute = (kind: keyof typeof before): number => (cluster.requests[kind] - before[kind]) / 2;
+  expect(perMinute('pod')).toSatisfy((count: number) => count > 0 && count <= 3 * 3 * 30);
+  expect(perMinute('lease')).toBeLessThanOrEqual(18);
+  expect(cluster.fleet.sentences()).toContain('further workloads: 170 more have no ready pod or a stuck rollout');
+});
