@@ -1,15 +1,19 @@
 /** The faults of an application on Kubernetes, with all default times: each outage is one incident, with its cause first. */
 import { expect, it } from 'vitest';
 import { isThorough } from '../support/repetitions.js';
+import { playFault } from './rig/circumstances.js';
 import { MadeUpCluster } from './rig/cluster.js';
+import type { Duration } from './rig/time.js';
 
 type Act = (cluster: MadeUpCluster) => unknown;
 
 const policy = { checks: { shop: 'http://front.shop.svc.cluster.local/' } };
+/** The nodes need this time to learn the calls. */
+const learningTime = '190s';
 
 /** front calls catalog and checkout, checkout calls cart and pay, and catalog and cart are ready only while db answers. */
-function startShop(isChecked: boolean, settings: Record<string, string> = {}): Promise<MadeUpCluster> {
-  return MadeUpCluster.start({ ...(isChecked && { policy }), settings, warmUp: '190s' }, (cluster) => {
+function startShop(isChecked: boolean, settings: Record<string, string> = {}, warmUp: Duration = learningTime): Promise<MadeUpCluster> {
+  return MadeUpCluster.start({ ...(isChecked && { policy }), settings, warmUp }, (cluster) => {
     cluster.deploy('shop/front', 2, { calls: ['shop/catalog', 'shop/checkout'] });
     cluster.deploy('shop/checkout', 1, { calls: ['shop/cart', 'shop/pay'] });
     cluster.deploy('shop/catalog', 1, { calls: ['shop/redis'], probesServers: true });
@@ -31,7 +35,7 @@ const faults: readonly (readonly [title: string, isChecked: boolean, stage: Act,
     'the database crashes',
     false,
     (cluster) => cluster.replacePods('shop/db', 'crash'),
-    /(?<=shop\/ca\w+ is down, probably because )shop\/db.*the containers crash.*ffected: shop\/ca/s,
+    /shop\/db.*the containers crash.*(?:ffected|At risk): shop\/ca/s,
   ],
   [
     'the database rejects its clients',
@@ -49,7 +53,7 @@ const faults: readonly (readonly [title: string, isChecked: boolean, stage: Act,
     'the checked Service selects no pod',
     true,
     ({ network }) => network.faults.set('shop/front', 'wrong selector'),
-    /shop\/front: the Service selects no pod/,
+    /shop\/front cannot be reached: the Service selects no pod/,
   ],
   [
     'a workload with a caller is scaled to zero',
@@ -93,11 +97,11 @@ const faults: readonly (readonly [title: string, isChecked: boolean, stage: Act,
 it.each(faults)(
   'one incident names the cause if %s (with a check: %s)',
   async (_title, isChecked, stage, message) => {
-    const cluster = await startShop(isChecked);
+    const cluster = await startShop(isChecked, {}, 0);
     const { fleet } = cluster;
-    stage(cluster);
-    await fleet.run('3m');
-    const texts = fleet.takeTexts();
+    const warmUp = (): Promise<void> => fleet.run(learningTime);
+    const messages = await playFault({ fleet, cluster, warmUp, plant: () => stage(cluster), duration: '3m' });
+    const texts = messages.map(({ text }) => text);
     expect(texts.at(-1), fleet.describe()).toMatch(
       new RegExp(`^[\\w ,:]+: (?:\\S+ is down, (?:probably )?because )?${message.source}`, message.flags),
     );

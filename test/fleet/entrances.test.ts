@@ -152,7 +152,7 @@ describe('on Kubernetes', () => {
     await expectTexts(
       cluster.fleet,
       '4m',
-      /^Critical: \S+ is down, (?:probably )?because ingress\/traefik.*ffected: [^\n]*\.example/s,
+      /^Critical: blog\.example, .* and other sites cannot be reached through ingress\/traefik, because ingress\/traefik is down/,
     );
     cluster.replacePods(controller);
     await expectTexts(cluster.fleet, '3m', /^Resolved: ingress\/traefik/);

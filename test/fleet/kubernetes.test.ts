@@ -2,15 +2,17 @@
 import type { WorkloadsResponse } from '@starling/contract';
 import { describe, expect, it } from 'vitest';
 import { isThorough } from '../support/repetitions.js';
+import { playFault } from './rig/circumstances.js';
 import { MadeUpCluster, type PodFault } from './rig/cluster.js';
+import type { Duration } from './rig/time.js';
 
 type Act = (cluster: MadeUpCluster) => unknown;
 
 const policy = { checks: { pay: 'http://pay.shop.svc.cluster.local/health' } };
 
 /** Starts a cluster with a checked workload on node-1 and node-2, and an unchecked workload on all machines. */
-function start(settings: Record<string, string> = {}, prepare: Act = () => undefined): Promise<MadeUpCluster> {
-  return MadeUpCluster.start({ policy, settings }, (cluster) => {
+function start(settings: Record<string, string> = {}, prepare: Act = () => undefined, warmUp: Duration = '1m'): Promise<MadeUpCluster> {
+  return MadeUpCluster.start({ policy, settings, warmUp }, (cluster) => {
     cluster.deploy('shop/pay', 2, { recreates: true });
     cluster.deploy('shop/web', 3);
     prepare(cluster);
@@ -26,7 +28,7 @@ function blockStarts(cluster: MadeUpCluster, fault: PodFault): void {
   web.pods = web.pods.filter(({ machine }) => machine === 'node-1');
 }
 
-const faults: readonly (readonly [title: string, stage: Act, message: RegExp])[] = [
+const faults: readonly (readonly [title: string, stage: Act, message: RegExp, update?: RegExp])[] = [
   ['etcd is full', (cluster) => (cluster.isEtcdFull = true), /the control plane cannot write/],
   ['the scheduler is dead', (cluster) => (cluster.isSchedulerDead = true), /the control plane cannot schedule pods/],
   [
@@ -99,7 +101,7 @@ const faults: readonly (readonly [title: string, stage: Act, message: RegExp])[]
   [
     'all replicas crash',
     (cluster) => cluster.replacePods('shop/web', 'crash'),
-    /shop\/web is down: 0 of 3 pods are ready: the containers crash/,
+    /shop\/web is down: (?:0 of 3 pods are ready|its pods keep failing): the containers crash/,
   ],
   [
     'CoreDNS is scaled to zero',
@@ -111,7 +113,9 @@ const faults: readonly (readonly [title: string, stage: Act, message: RegExp])[]
     (cluster) => cluster.replacePods('kube-system/coredns', 'crash'),
     /pay is down, (?:probably )?because kube-system\/coredns is down: its only pod is not ready/,
   ],
-  ['the machine of CoreDNS loses power', ({ fleet }) => fleet.machine('node-1').cutPower(), /node-1 is missing/],
+  ['the machine of CoreDNS loses power', ({ fleet }) => fleet.machine('node-1').cutPower(), /node-1 is missing/,
+// The nodes learn where the pods of a workload run only once that workload is down, so its harm is news.
+/^Critical: pay is down, because node-1 is missing.*More is affected now\nAlso affected: cluster DNS, kube-system\/coredns\n/],
   [
     'the pod network of a machine breaks',
     ({ fleet }) => fleet.network.isolate(['node-3']),
@@ -126,25 +130,27 @@ const faults: readonly (readonly [title: string, stage: Act, message: RegExp])[]
 
 it.each(faults)(
   'one message within three minutes says that %s',
-  async (_title, stage, message) => {
-    const cluster = await start();
+  async (...[, stage, message, update]) => {
+    const cluster = await start({}, undefined, 0);
     const { fleet } = cluster;
     // The usual duration of a request is learned from five probes.
-    if (message.source.includes('API server is slow')) await fleet.run('90s');
-    stage(cluster);
-    await fleet.run('3m');
+    const warmUp = (): Promise<void> => fleet.run(message.source.includes('API server is slow') ? '150s' : '1m');
+    const messages = await playFault({ fleet, cluster, warmUp, plant: () => stage(cluster), duration: '3m' });
+    const earlierMessages = fleet.messages.length - messages.length;
     // A node that has lost the network cannot reach the receiver either.
     const texts = (): string[] =>
-      fleet.messages.flatMap(({ sender, text }) =>
-        text.includes('node-3: cut off') && sender === 'node-3' ? [] : text,
+      fleet.messages.slice(earlierMessages).flatMap(({ sender, text }) =>
+        text.includes('are unreachable from node-3') && sender === 'node-3' ? [] : text,
       );
     expect(texts(), fleet.describe()).toEqual([
       expect.stringMatching(
         new RegExp(`^\\w+: (?:\\S+ is down, (?:probably )?because )?${message.source}`, message.flags),
       ),
+      ...(update === undefined ? [] : [expect.stringMatching(update)]),
     ]);
+    const told = texts();
     await fleet.run(isThorough ? '3m' : '1s');
-    expect(texts(), fleet.describe()).toHaveLength(1);
+    expect(texts(), fleet.describe()).toEqual(told);
   },
 );
 
@@ -266,7 +272,7 @@ describe('no message is sent', () => {
         .filter((sentence) => /^shop\/(?:new|big)|^team|deadline|machines$/.test(sentence))
         .sort(),
     ).toEqual([
-      'shop/big: its only pod is not ready: no machine can take the pods',
+      'shop/big: its only pod is not ready: no machine can take the pods (too little cpu)',
       'shop/new: 0 of 2 pods are ready: the image cannot be pulled',
       'shop/web: the rollout has passed its deadline: the image cannot be pulled',
       'team-a/app: its containers crash in a loop on 3 machines',

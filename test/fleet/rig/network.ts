@@ -64,6 +64,11 @@ export class Network {
     return () => repairs.forEach((repair) => repair());
   }
 
+  repairAll(): void {
+    this.#faults.clear();
+    this.onChanged();
+  }
+
   onChanged(): void {
     for (const listener of this.listeners) listener();
   }

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { chooseCircumstance } from '../rig/circumstances.js';
 import { clusterScenarioOf } from './cluster/generator.js';
 import { withEntrances } from './entrances.js';
 import { scenarioOf, scenarioWithChangesOf, scenarioWithErrorsOf, scenarioWithMishapsOf } from './generator.js';
@@ -40,6 +41,7 @@ const usage = `Usage: npm run search -- [OPTIONS]
   --recordings DIR   with --values: keep the recordings here (default: test-results/search)
   --list             print the name and the case of each exception
 
+STARLING_TEST_CIRCUMSTANCE plays each seed early, twice, restarted, replaced or stalled.
 The exit code is 1 if a property was violated, and 2 for a wrong option.`;
 
 function exitWithUsage(problem: string): never {
@@ -241,8 +243,11 @@ const [kind, secondKind] = (['mishaps', 'errors', 'changes', 'partial', 'cluster
   (name) => options[name] === true,
 );
 const generateTyped = kind === undefined ? scenarioOf : generators[kind];
-const generate = (seed: number): Scenario =>
-  options.entrances === true ? withEntrances(generateTyped(seed)) : generateTyped(seed);
+const circumstance = chooseCircumstance();
+const generate = (seed: number): Scenario => ({
+  ...(options.entrances === true ? withEntrances(generateTyped(seed)) : generateTyped(seed)),
+  ...(circumstance !== 'plain' && { circumstance }),
+});
 const without = exceptionsNamed(options.without);
 const playOptions: PlayOptions = { adapt: (base) => ({ ...base, exceptions: new SearchSwitch(without) }) };
 if (options.help === true) console.log(usage);

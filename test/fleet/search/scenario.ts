@@ -1,4 +1,5 @@
 /** A scenario is plain data, so that it can be generated, shrunk, printed and pasted into a test. */
+import { type Circumstance, disturbNodes, pauseMs } from '../rig/circumstances.js';
 import { Fleet, type FleetSpec, type Message } from '../rig/fleet.js';
 import { type Defect, type Harm, idOf, outcomeOf, Visitors } from '../rig/visitors.js';
 import { type Act, type ActName, acts, serviceOf } from './acts.js';
@@ -27,6 +28,8 @@ export interface Scenario {
   readonly end: number;
   /** The number of machines that send notifications. The default is 2. */
   readonly senders?: number;
+  /** The default is `plain`. */
+  readonly circumstance?: Circumstance;
 }
 
 /** A step that took place. */
@@ -63,15 +66,35 @@ export interface PlayOptions extends Pick<FleetSpec, 'adapt'> {
 /** After an act has ended, its target needs this time to work again. */
 const recoveryMs = 30_000;
 
-export async function play(
-  { seed, parts, steps, end, senders }: Scenario,
-  { adapt, onWarmedUp }: PlayOptions = {},
-): Promise<Run> {
-  const system = systemOf(parts);
-  const isCluster = parts.includes('kubernetes');
-  const fleet = await (isCluster
+/** The nodes need this time to learn the edges. */
+const warmUp = '4m';
+
+/** Returns a scenario in which all steps end, and happen again after a pause. */
+function repeated(scenario: Scenario): Scenario {
+  const { steps, end } = scenario;
+  const shift = end + pauseMs / 1_000;
+  const again = steps.map((step) => ({
+    ...step,
+    at: step.at + shift,
+    ...(step.until !== undefined && { until: step.until + shift }),
+  }));
+  return { ...scenario, steps: [...steps.map((step) => ({ until: end, ...step })), ...again], end: end + shift };
+}
+
+async function startFleet({ seed, parts, senders, circumstance = 'plain' }: Scenario, system: System, adapt: PlayOptions['adapt']): Promise<Fleet> {
+  const fleet = await (parts.includes('kubernetes')
     ? startCluster(system, seed, adapt)
     : Fleet.start({ ...fleetSpecOf(system, seed, senders), adapt }));
+  if (circumstance !== 'early') await fleet.run(warmUp);
+  await disturbNodes(fleet, circumstance);
+  return fleet;
+}
+
+export async function play(scenario: Scenario, { adapt, onWarmedUp }: PlayOptions = {}): Promise<Run> {
+  const { parts, steps, end, senders } = scenario.circumstance === 'twice' ? repeated(scenario) : scenario;
+  const system = systemOf(parts);
+  const isCluster = parts.includes('kubernetes');
+  const fleet = await startFleet(scenario, system, adapt);
   onWarmedUp?.();
   const startMs = fleet.nowMs;
   const browsing = routerOf(parts) === undefined ? undefined : Browsing.of(fleet);

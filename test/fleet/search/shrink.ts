@@ -34,7 +34,7 @@ function hasAllTargets({ parts, steps }: Scenario): boolean {
   });
 }
 
-export function testOf({ seed, parts, steps, end, senders }: Scenario): string {
+export function testOf({ seed, parts, steps, end, senders, circumstance }: Scenario): string {
   const literal = (value: unknown): string =>
     JSON.stringify(value, null, 1)
       .replaceAll(/"(\w+)":/g, '$1:')
@@ -50,6 +50,7 @@ export function testOf({ seed, parts, steps, end, senders }: Scenario): string {
     '    ],',
     `    end: ${end},`,
     ...(senders === undefined ? [] : [`    senders: ${senders},`]),
+    ...(circumstance === undefined ? [] : [`    circumstance: '${circumstance}',`]),
     '  }));',
   ].join('\n');
 }

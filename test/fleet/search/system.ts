@@ -157,7 +157,7 @@ function balancerOf(parts: readonly Part[]): string {
   return routerOf(parts) ?? 'haproxy';
 }
 
-/** Returns the fleet that runs a system. Its warm-up is just long enough for the nodes to learn the edges. */
+/** Returns the fleet that runs a system. The fleet starts without a warm-up. */
 export function fleetSpecOf({ parts, hosts, services, checks }: System, seed: number, senders = 2): FleetSpec {
   const hasCounts = routerOf(parts) !== undefined;
   const prepare = (machine: Machine): void => {
@@ -188,7 +188,7 @@ export function fleetSpecOf({ parts, hosts, services, checks }: System, seed: nu
   const typed = Object.entries(checks).filter(([name]) => name !== 'shop' || !parts.includes('entrances'));
   return {
     seed,
-    warmUp: '4m',
+    warmUp: 0,
     settings: {
       ...(parts.includes('logs') && { STARLING_LOGS: 'true' }),
       ...(hasCounts && leanSettings),

@@ -6,7 +6,7 @@ import { serviceOf } from './acts.js';
 import { fleetSpecOf, systemOf } from './system.js';
 
 it('visitors are harmed only by defects that redundancy does not cover', async () => {
-  const fleet = await Fleet.start({ ...fleetSpecOf(systemOf(['cache', 'fallback-list']), 1), warmUp: 0 });
+  const fleet = await Fleet.start(fleetSpecOf(systemOf(['cache', 'fallback-list']), 1));
   const shop = serviceOf(fleet, 'host-1/haproxy');
 
   for (const id of ['host-1/memcached', 'host-2/geo']) serviceOf(fleet, id).kill();

@@ -5,7 +5,7 @@ import { writePodLogs } from '../logs.js';
 import type { System } from '../system.js';
 import { cronJob, dnsWorkload, workloadsOf } from './system.js';
 
-/** The seed also decides on which machines the pods run. The warm-up is long enough for the nodes to learn the edges. */
+/** Starts the cluster without a warm-up. The seed also decides on which machines the pods run. */
 export async function startCluster({ parts, hosts }: System, seed: number, adapt?: FleetSpec['adapt']): Promise<Fleet> {
   const hasEntrances = parts.includes('entrances');
   const checks = {
@@ -28,6 +28,5 @@ export async function startCluster({ parts, hosts }: System, seed: number, adapt
     if (parts.includes('cron-job')) cluster.addCronJob(cronJob, '1m', '70s');
   });
   if (parts.includes('logs')) writePodLogs(started, parts);
-  await started.fleet.run('4m');
   return started.fleet;
 }
