@@ -12,7 +12,11 @@ const policy = { checks: { shop: 'http://front.shop.svc.cluster.local/' } };
 const learningTime = '190s';
 
 /** front calls catalog and checkout, checkout calls cart and pay, and catalog and cart are ready only while db answers. */
-function startShop(isChecked: boolean, settings: Record<string, string> = {}, warmUp: Duration = learningTime): Promise<MadeUpCluster> {
+function startShop(
+  isChecked: boolean,
+  settings: Record<string, string> = {},
+  warmUp: Duration = learningTime,
+): Promise<MadeUpCluster> {
   return MadeUpCluster.start({ ...(isChecked && { policy }), settings, warmUp }, (cluster) => {
     cluster.deploy('shop/front', 2, { calls: ['shop/catalog', 'shop/checkout'] });
     cluster.deploy('shop/checkout', 1, { calls: ['shop/cart', 'shop/pay'] });
@@ -94,23 +98,20 @@ const faults: readonly (readonly [title: string, isChecked: boolean, stage: Act,
   ],
 ];
 
-it.each(faults)(
-  'one incident names the cause if %s (with a check: %s)',
-  async (_title, isChecked, stage, message) => {
-    const cluster = await startShop(isChecked, {}, 0);
-    const { fleet } = cluster;
-    const warmUp = (): Promise<void> => fleet.run(learningTime);
-    const messages = await playFault({ fleet, cluster, warmUp, plant: () => stage(cluster), duration: '3m' });
-    const texts = messages.map(({ text }) => text);
-    expect(texts.at(-1), fleet.describe()).toMatch(
-      new RegExp(`^[\\w ,:]+: (?:\\S+ is down, (?:probably )?because )?${message.source}`, message.flags),
-    );
-    expect(texts.length, fleet.describe()).toBeLessThanOrEqual(isChecked ? 2 : 1);
-    await fleet.run(isThorough ? '10m' : '1s');
-    expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
-    expect(fleet.findings().filter(({ role, isQuiet }) => role !== 'affected' && !isQuiet)).toHaveLength(1);
-  },
-);
+it.each(faults)('one incident names the cause if %s (with a check: %s)', async (_title, isChecked, stage, message) => {
+  const cluster = await startShop(isChecked, {}, 0);
+  const { fleet } = cluster;
+  const warmUp = (): Promise<void> => fleet.run(learningTime);
+  const messages = await playFault({ fleet, cluster, warmUp, plant: () => stage(cluster), duration: '3m' });
+  const texts = messages.map(({ text }) => text);
+  expect(texts.at(-1), fleet.describe()).toMatch(
+    new RegExp(`^[\\w ,:]+: (?:\\S+ is down, (?:probably )?because )?${message.source}`, message.flags),
+  );
+  expect(texts.length, fleet.describe()).toBeLessThanOrEqual(isChecked ? 2 : 1);
+  await fleet.run(isThorough ? '10m' : '1s');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
+  expect(fleet.findings().filter(({ role, isQuiet }) => role !== 'affected' && !isQuiet)).toHaveLength(1);
+});
 
 it('the map has the calls of the shop, and a slow start, scalings and a stop of everything send no message', async () => {
   const cluster = await startShop(false);
@@ -137,33 +138,27 @@ it('the map has the calls of the shop, and a slow start, scalings and a stop of 
   expect(fleet.takeTexts(), fleet.describe()).toEqual([]);
 });
 
-it(
-  'after an upgrade, a blocked caller is shown without a message, also after a restart',
-  async () => {
-    const { fleet, network } = await startShop(false, { STARLING_APPLICATIONS: 'show' });
-    network.faults.set('shop/pay', 'blocked');
-    await fleet.run('2m');
-    fleet.machine('node-1').node.restart();
-    await fleet.run('1m');
-    expect(fleet.findings().map(({ cause }) => cause)).toEqual(['service-unreachable']);
-    expect(fleet.takeTexts()).toEqual([]);
-  },
-);
+it('after an upgrade, a blocked caller is shown without a message, also after a restart', async () => {
+  const { fleet, network } = await startShop(false, { STARLING_APPLICATIONS: 'show' });
+  network.faults.set('shop/pay', 'blocked');
+  await fleet.run('2m');
+  fleet.machine('node-1').node.restart();
+  await fleet.run('1m');
+  expect(fleet.findings().map(({ cause }) => cause)).toEqual(['service-unreachable']);
+  expect(fleet.takeTexts()).toEqual([]);
+});
 
-it(
-  'with logs, the deepest workload with new errors is the first lead, and its secret is masked',
-  async () => {
-    const { fleet, network } = await startShop(true, { STARLING_LOGS: 'true' });
-    network.faults.set('shop/pay', 'errors');
-    fleet.every(2_000, () => {
-      network.log('shop/front', 'ERROR the checkout has failed');
-      network.log('shop/pay', 'ERROR the bank rejects token=abc123');
-    });
-    await fleet.run('3m');
-    expect(fleet.takeTexts(), fleet.describe()).toEqual([
-      expect.stringMatching(
-        /^Critical: shop is down.*\n1\. shop\/pay logs new errors, \d+ a minute: "ERROR the bank rejects token=\*\*\*"/,
-      ),
-    ]);
-  },
-);
+it('with logs, the deepest workload with new errors is the first lead, and its secret is masked', async () => {
+  const { fleet, network } = await startShop(true, { STARLING_LOGS: 'true' });
+  network.faults.set('shop/pay', 'errors');
+  fleet.every(2_000, () => {
+    network.log('shop/front', 'ERROR the checkout has failed');
+    network.log('shop/pay', 'ERROR the bank rejects token=abc123');
+  });
+  await fleet.run('3m');
+  expect(fleet.takeTexts(), fleet.describe()).toEqual([
+    expect.stringMatching(
+      /^Critical: shop is down.*\n1\. shop\/pay logs new errors, \d+ a minute: "ERROR the bank rejects token=\*\*\*"/,
+    ),
+  ]);
+});

@@ -158,23 +158,20 @@ describe('on Kubernetes', () => {
     await expectTexts(cluster.fleet, '3m', /^Resolved: ingress\/traefik/);
   });
 
-  it(
-    'an entrance that no record had room for is told when it fails, and stays open across restarts',
-    async () => {
-      const { fleet, network } = await startBlogs(({ ingress }) => {
-        for (let i = 0; i < 110; i++) ingress.sites.set(`a-${i}.example`, { service: 'wiki/app' });
-      });
-      network.faults.set('blog/wordpress', 'errors');
-      await expectTexts(fleet, '3m', /^Critical: blog\.example is down/);
-      for (const { node } of fleet.machines) {
-        node.restart();
-        await expectTexts(fleet, '40s');
-      }
-      await expectTexts(fleet, '2m');
-      network.faults.clear();
-      await expectTexts(fleet, '3m', /^Resolved.*blog\.example/);
-    },
-  );
+  it('an entrance that no record had room for is told when it fails, and stays open across restarts', async () => {
+    const { fleet, network } = await startBlogs(({ ingress }) => {
+      for (let i = 0; i < 110; i++) ingress.sites.set(`a-${i}.example`, { service: 'wiki/app' });
+    });
+    network.faults.set('blog/wordpress', 'errors');
+    await expectTexts(fleet, '3m', /^Critical: blog\.example is down/);
+    for (const { node } of fleet.machines) {
+      node.restart();
+      await expectTexts(fleet, '40s');
+    }
+    await expectTexts(fleet, '2m');
+    network.faults.clear();
+    await expectTexts(fleet, '3m', /^Resolved.*blog\.example/);
+  });
 });
 
 describe('on hosts', () => {

@@ -11,7 +11,11 @@ type Act = (cluster: MadeUpCluster) => unknown;
 const policy = { checks: { pay: 'http://pay.shop.svc.cluster.local/health' } };
 
 /** Starts a cluster with a checked workload on node-1 and node-2, and an unchecked workload on all machines. */
-function start(settings: Record<string, string> = {}, prepare: Act = () => undefined, warmUp: Duration = '1m'): Promise<MadeUpCluster> {
+function start(
+  settings: Record<string, string> = {},
+  prepare: Act = () => undefined,
+  warmUp: Duration = '1m',
+): Promise<MadeUpCluster> {
   return MadeUpCluster.start({ policy, settings, warmUp }, (cluster) => {
     cluster.deploy('shop/pay', 2, { recreates: true });
     cluster.deploy('shop/web', 3);
@@ -113,9 +117,13 @@ const faults: readonly (readonly [title: string, stage: Act, message: RegExp, up
     (cluster) => cluster.replacePods('kube-system/coredns', 'crash'),
     /pay is down, (?:probably )?because kube-system\/coredns is down: its only pod is not ready/,
   ],
-  ['the machine of CoreDNS loses power', ({ fleet }) => fleet.machine('node-1').cutPower(), /node-1 is missing/,
-// The nodes learn where the pods of a workload run only once that workload is down, so its harm is news.
-/^Critical: pay is down, because node-1 is missing.*More is affected now\nAlso affected: cluster DNS, kube-system\/coredns\n/],
+  [
+    'the machine of CoreDNS loses power',
+    ({ fleet }) => fleet.machine('node-1').cutPower(),
+    /node-1 is missing/,
+    // The nodes learn where the pods of a workload run only once that workload is down, so its harm is news.
+    /^Critical: pay is down, because node-1 is missing.*More is affected now\nAlso affected: cluster DNS, kube-system\/coredns\n/,
+  ],
   [
     'the pod network of a machine breaks',
     ({ fleet }) => fleet.network.isolate(['node-3']),
@@ -128,31 +136,28 @@ const faults: readonly (readonly [title: string, stage: Act, message: RegExp, up
   ],
 ];
 
-it.each(faults)(
-  'one message within three minutes says that %s',
-  async (...[, stage, message, update]) => {
-    const cluster = await start({}, undefined, 0);
-    const { fleet } = cluster;
-    // The usual duration of a request is learned from five probes.
-    const warmUp = (): Promise<void> => fleet.run(message.source.includes('API server is slow') ? '150s' : '1m');
-    const messages = await playFault({ fleet, cluster, warmUp, plant: () => stage(cluster), duration: '3m' });
-    const earlierMessages = fleet.messages.length - messages.length;
-    // A node that has lost the network cannot reach the receiver either.
-    const texts = (): string[] =>
-      fleet.messages.slice(earlierMessages).flatMap(({ sender, text }) =>
-        text.includes('are unreachable from node-3') && sender === 'node-3' ? [] : text,
-      );
-    expect(texts(), fleet.describe()).toEqual([
-      expect.stringMatching(
-        new RegExp(`^\\w+: (?:\\S+ is down, (?:probably )?because )?${message.source}`, message.flags),
-      ),
-      ...(update === undefined ? [] : [expect.stringMatching(update)]),
-    ]);
-    const told = texts();
-    await fleet.run(isThorough ? '3m' : '1s');
-    expect(texts(), fleet.describe()).toEqual(told);
-  },
-);
+it.for(faults)('one message within three minutes says that %s', async ([, stage, message, update]) => {
+  const cluster = await start({}, undefined, 0);
+  const { fleet } = cluster;
+  // The usual duration of a request is learned from five probes.
+  const warmUp = (): Promise<void> => fleet.run(message.source.includes('API server is slow') ? '150s' : '1m');
+  const messages = await playFault({ fleet, cluster, warmUp, plant: () => stage(cluster), duration: '3m' });
+  const earlierMessages = fleet.messages.length - messages.length;
+  // A node that has lost the network cannot reach the receiver either.
+  const texts = (): string[] =>
+    fleet.messages
+      .slice(earlierMessages)
+      .flatMap(({ sender, text }) => (text.includes('are unreachable from node-3') && sender === 'node-3' ? [] : text));
+  expect(texts(), fleet.describe()).toEqual([
+    expect.stringMatching(
+      new RegExp(`^\\w+: (?:\\S+ is down, (?:probably )?because )?${message.source}`, message.flags),
+    ),
+    ...(update === undefined ? [] : [expect.stringMatching(update)]),
+  ]);
+  const told = texts();
+  await fleet.run(isThorough ? '3m' : '1s');
+  expect(texts(), fleet.describe()).toEqual(told);
+});
 
 it('a workload that recovers is resolved once, also if the watchers restart during its fault', async () => {
   const cluster = await start();

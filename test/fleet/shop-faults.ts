@@ -191,7 +191,9 @@ export async function expectOneMessageEach(faults: readonly Fault[], seed: numbe
     .map((text) => text.replace(/^(?:(?:Critical|Warning): )?(?:[^:]*, (?:probably )?because )?/, ''))
     .filter((text) => /(?:, since| at) \d\d:\d\d/.test(text) && !/^\d\. /.test(text));
   const leads = texts.flatMap((text) => text.match(/(?<=^[123]\. ).*/gm) ?? []);
-  const unreported = faults.filter(({ cause, isLead }) => !(isLead ? leads : incidents).some((text) => cause.test(text)));
+  const unreported = faults.filter(
+    ({ cause, isLead }) => !(isLead ? leads : incidents).some((text) => cause.test(text)),
+  );
   const strangers = fleet.findings().filter(({ causeKey, name, sentence, about }) => {
     const cause = fleet.findings().find(({ key }) => key === causeKey);
     const words = `${name} ${about?.replace(/\/.*\//, ' ').replace('resolver', 'DNS') ?? sentence}`;

@@ -101,7 +101,7 @@ type Incidents = Map<string, string[]>;
 async function listIncidents(fleet: Fleet, from: string): Promise<Incidents> {
   const { incidents } = await fleet.api('listIncidents', { from, isHealthCheck: true });
   const linesById: Incidents = new Map();
-  for (const { incidentId, title, start, end } of incidents)
+  for (const { id, incidentId = id, title, start, end } of incidents)
     linesById.set(incidentId, [...(linesById.get(incidentId) ?? []), `${title}, ${start} to ${end ?? 'now'}`].sort());
   return linesById;
 }

@@ -28,7 +28,15 @@ function prepareClusterRepair(cluster: MadeUpCluster): () => void {
   const { upstreamDns, dnsLoss, dnsDelayMs, apiDelayMs, isEtcdFull, isSchedulerDead, isEgressDenied } = cluster;
   const replicasByName = new Map([...cluster.workloads].map(([name, { replicas }]) => [name, replicas]));
   return () => {
-    Object.assign(cluster, { upstreamDns, dnsLoss, dnsDelayMs, apiDelayMs, isEtcdFull, isSchedulerDead, isEgressDenied });
+    Object.assign(cluster, {
+      upstreamDns,
+      dnsLoss,
+      dnsDelayMs,
+      apiDelayMs,
+      isEtcdFull,
+      isSchedulerDead,
+      isEgressDenied,
+    });
     const { withoutApiServer, withoutServices, hungKubeProxies, machineFaults, network } = cluster;
     for (const faults of [withoutApiServer, withoutServices, hungKubeProxies, machineFaults, network.faults])
       faults.clear();

@@ -81,7 +81,11 @@ function repeated(scenario: Scenario): Scenario {
   return { ...scenario, steps: [...steps.map((step) => ({ until: end, ...step })), ...again], end: end + shift };
 }
 
-async function startFleet({ seed, parts, senders, circumstance = 'plain' }: Scenario, system: System, adapt: PlayOptions['adapt']): Promise<Fleet> {
+async function startFleet(
+  { seed, parts, senders, circumstance = 'plain' }: Scenario,
+  system: System,
+  adapt: PlayOptions['adapt'],
+): Promise<Fleet> {
   const fleet = await (parts.includes('kubernetes')
     ? startCluster(system, seed, adapt)
     : Fleet.start({ ...fleetSpecOf(system, seed, senders), adapt }));

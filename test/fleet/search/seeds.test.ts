@@ -2,7 +2,6 @@
 import { expect, it } from 'vitest';
 import { expectRightAnswers } from './expect.js';
 import { scenarioOf } from './generator.js';
-import { play } from './scenario.js';
 
 it.each([3, 11])('the chat gets the truth about seed %i', async (seed) => {
   expect(await expectRightAnswers(scenarioOf(seed))).not.toEqual([]);
@@ -10,11 +9,6 @@ it.each([3, 11])('the chat gets the truth about seed %i', async (seed) => {
 
 it('no machine is called missing while all nodes begin to starve', async () => {
   const texts = await expectRightAnswers(scenarioOf(120_062));
-  expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
-});
-
-it('a starved machine is not called missing after its node has restarted', async () => {
-  const texts = await expectRightAnswers(scenarioOf(22));
   expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
 });
 
@@ -35,8 +29,4 @@ it('a client with short connections is not blamed for the errors of its database
   expect(await expectRightAnswers({ seed: 7, parts, steps, end: 160 })).toEqual([
     expect.stringMatching(/^Critical: shop is down.*\n1\. postgresql on host-4 logs new errors/),
   ]);
-});
-
-it('a seed gives the same run each time', async () => {
-  expect(await play(scenarioOf(1))).toEqual(await play(scenarioOf(1)));
 });

@@ -205,7 +205,8 @@ export const finding = object(
     },
     awaitsCause: {
       type: 'boolean',
-      description: 'True if evidence of a deeper cause, or of the harm of a full disk, may still come; otherwise absent',
+      description:
+        'True if evidence of a deeper cause, or of the harm of a full disk, may still come; otherwise absent',
     },
     suspicion: {
       type: 'string',

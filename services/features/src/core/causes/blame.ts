@@ -71,7 +71,8 @@ export function findCauses(faults: readonly Fault[], context: GroupingContext): 
       if (link.cause.subject.id === victim.subject.id || link.isFailedProbe === true) continue;
       const candidate = { ...link, victim, context, hasLateEvidence: late.has(link.cause) };
       const objection = objectionTo(candidate);
-      if (objection === undefined) explaining.push(hasKilled(link.cause, victim) ? { ...link, doubt: doubts.certain } : link);
+      if (objection === undefined)
+        explaining.push(hasKilled(link.cause, victim) ? { ...link, doubt: doubts.certain } : link);
       else ruledOut.push({ ...candidate, objection });
     }
     explanations.set(victim, explaining);

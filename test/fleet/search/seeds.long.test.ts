@@ -1,0 +1,14 @@
+/** The seeds of the search that take too long for the gate. */
+import { expect, it } from 'vitest';
+import { expectRightAnswers } from './expect.js';
+import { scenarioOf } from './generator.js';
+import { play } from './scenario.js';
+
+it('a starved machine is not called missing after its node has restarted', async () => {
+  const texts = await expectRightAnswers(scenarioOf(22));
+  expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
+});
+
+it('a seed gives the same run each time', async () => {
+  expect(await play(scenarioOf(1))).toEqual(await play(scenarioOf(1)));
+});
