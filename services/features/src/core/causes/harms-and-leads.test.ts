@@ -53,7 +53,9 @@ it.each([
   ['a workload that is not ready', workloadDown('readiness'), 'certain', 'lead'],
   ['a workload that crashes', workloadDown('crash'), 'probable', 'probable-cause'],
 ] as const)('%s is a cause only if its link to the harm was seen', (_title, finding, certainty, link) => {
-  const incident = incidentOf(finding, [{ ...findingAbout('check//shop', 'check-down', 0, { evidence: { check: 'shop' } }), certainty }]);
+  const incident = incidentOf(finding, [
+    { ...findingAbout('check//shop', 'check-down', 0, { evidence: { check: 'shop' } }), certainty },
+  ]);
   expect(incident?.harm?.link).toBe(link);
   expect(incident && isWitnessedCause(incident)).toBe(link !== 'lead');
 });
