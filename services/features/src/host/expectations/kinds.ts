@@ -17,7 +17,7 @@ export const expectationKinds: FindingKinds = {
     isFaultMetric: true,
     phrases: ['has a service that stopped listening', 'have services that stopped listening'],
     meaning:
-      'A port that used to listen has been closed for 90 s, and systemd does not say that somebody stopped its unit. A program without a unit that was stopped on purpose looks the same, and so does a disabled unit after a reboot.',
+      'A port that used to listen has been closed for 90 s, and systemd does not say that somebody stopped its unit. A program without a unit that was stopped on purpose looks the same, and so does a disabled unit after a reboot. Ports that the kernel assigns at random are never expected, and neither are UDP ports other than the standard ports of services such as DNS.',
     advice: 'Start the service, and read its log. If the port is gone on purpose, run `starling retire <node> <port>`.',
     rule: { metric: 'starling.port.closed', above: 0, critical: 0, text: 'port {port} {reason}' },
     says: statementOfClosedPort,
