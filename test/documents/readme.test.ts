@@ -6,10 +6,12 @@ import {
   clusterLines,
   commandsIn,
   commandsRunElsewhere,
+  composeLine,
   demoWalkthrough,
   notificationWalkthrough,
   operatorWalkthrough,
   optionsWalkthrough,
+  readmeLine,
 } from '../support/readme-commands.js';
 
 const textOf = (path: string): string => readFileSync(join(import.meta.dirname, '..', '..', path), 'utf8');
@@ -32,8 +34,8 @@ it('each command of the first pages has a test, and each tested command is on on
   const commands = [
     ...new Set([...inReadme, ...[textOf('docs/start/demo.md'), hostsIntroduction].flatMap(commandsIn)]),
   ];
-  const onCluster = Object.values(clusterLines).map((pattern) => inReadme.find((command) => pattern.test(command)));
-  const tested = [...[...steps, ...commandsRunElsewhere].map(({ command }) => command), ...onCluster];
+  const readByTests = [...Object.values(clusterLines), composeLine].map(readmeLine);
+  const tested = [...[...steps, ...commandsRunElsewhere].map(({ command }) => command), ...readByTests];
   expect(commands.sort(), 'Update test/support/readme-commands.ts').toEqual(tested.sort());
 });
 

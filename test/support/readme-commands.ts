@@ -3,6 +3,8 @@
  * test/documents/readme.test.ts fails if a command is missing here, and test/processes/package/readme.test.ts runs the
  * walkthroughs.
  */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 /** Matches an example of a finding, such as "web-1: port 443 has stopped listening", which is no command. */
 const findingPattern = /^(?:Also affected|[\w-]+(?: on [\w-]+ is down)?): /;
@@ -107,6 +109,17 @@ export const operatorWalkthrough: readonly ReadmeStep[] = [
 /** The beginnings of the lines that test/hosts/kubernetes/readme.test.ts reads from the README and runs on a cluster. */
 export const clusterLines = { install: /^helm install /, portForward: /^kubectl .*port-forward / } as const;
 
+/** The line that test/hosts/compose/readme.test.ts reads from the README and runs on a Docker engine. */
+export const composeLine = /docker compose up/;
+
+/** Returns the first command of the README that matches the pattern. */
+export function readmeLine(pattern: RegExp): string {
+  const readme = readFileSync(join(import.meta.dirname, '..', '..', 'README.md'), 'utf8');
+  const line = commandsIn(readme).find((command) => pattern.test(command));
+  if (line === undefined) throw new Error(`The README has no command that matches ${pattern}.`);
+  return line;
+}
+
 /** The commands that need a Kubernetes cluster, hosts or an installed package, each with the lines that run it. */
 export const commandsRunElsewhere: readonly {
   readonly command: string;
@@ -114,11 +127,6 @@ export const commandsRunElsewhere: readonly {
   readonly lines: readonly string[];
 }[] = [
   { command: 'npm test', file: '.ci/run', lines: ['npm test --silent\n'] },
-  {
-    command: 'STARLING_NOTIFY=ntfy:https://ntfy.sh/YOUR-TOPIC docker compose up -d',
-    file: 'test/hosts/compose/starling.test.ts',
-    lines: ['STARLING_NOTIFY=ntfy:http://127.0.0.1:9099/topic docker compose up -d'],
-  },
   {
     command: 'k8s/install.sh registry.example.com/team',
     file: 'test/hosts/kubernetes/machines.test.ts',
@@ -142,7 +150,7 @@ export const commandsRunElsewhere: readonly {
   { command: 'starling sign-in', file: 'test/processes/package/on-call.test.ts', lines: ['starling sign-in'] },
   {
     command: 'starling demo',
-    file: 'test/processes/package/install.test.ts',
+    file: 'test/processes/package/installed-package.ts',
     lines: ["starling, ['demo', "],
   },
 ];

@@ -1,5 +1,5 @@
 /** Runs Starling itself from compose.yaml, as docs/start/docker.md describes it. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Site } from '../stack/site.js';
@@ -8,6 +8,7 @@ import { recordFigure } from '../../support/figures.js';
 import { expectAdditionsIn, printed, printedEdits } from '../../support/printed-commands.js';
 import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.js';
 import { Engine } from './engine.js';
+import { buildImages } from './images.js';
 import { makeShopImage, Shop } from './shop.js';
 
 const root = join(import.meta.dirname, '..', '..', '..');
@@ -15,27 +16,6 @@ const starling = `"${process.execPath}" "${root}/services/cli/bin/starling.mjs"`
 
 /** The nodes also report the faults of the real machine, so the status alone would not always have the scope. */
 const askGateway = 'curl -s 127.0.0.1:8080/v1/scope || true; docker compose exec -T ui starling status 2>&1 || true';
-
-/**
- * Builds the last stages of the Dockerfile. A test host reaches no registry, so the build of this checkout stands in for the
- * stages that run npm, and the base images are made from the programs of this machine.
- */
-async function buildImages(engine: Engine): Promise<void> {
-  const quic = 'node_modules/@matrixai/quic-linux-x64';
-  await engine.makeImage('node:24-bookworm-slim', [process.execPath, `${root}/${quic}/node.napi.node`]);
-  await engine.makeImage('nginx:stable-alpine', ['/usr/sbin/nginx'], 'mkdir -p run var/lib/nginx var/log/nginx');
-  // An imported image cannot have the pinned digest.
-  const compose = readFileSync(join(root, 'compose.yaml'), 'utf8');
-  writeFileSync(join(engine.folder, 'compose.yaml'), compose.replace(/image: nginx:.*/, 'image: nginx:stable-alpine'));
-  const dockerfile = readFileSync(join(root, 'Dockerfile'), 'utf8');
-  const stages = dockerfile.slice(dockerfile.search(/^FROM \S+ AS runtime/m)).replaceAll(/--from=\S+ \/app\//g, '');
-  writeFileSync(join(engine.folder, 'Dockerfile'), stages);
-  await engine.run(`
-    mkdir context; cp Dockerfile context
-    (cd "${root}"; tar -c package.json services/*/package.json services/*/dist/bundle* services/*/dist/code-cache \\
-      services/runtime/dist/open-files.js services/cli/setup.mjs services/cli/bin services/cli/packaging ui/dist ${quic}) | tar -x -C context
-    for target in node ui; do docker build -q --target $target -t starling-$target context; done`);
-}
 
 /** Returns the name and the proportional set size (PSS) of each process in the containers of Starling. */
 async function readProcesses(engine: Engine): Promise<{ name: string; mebibytes: number }[]> {
@@ -115,40 +95,6 @@ it('the commands of the web UI and of the manual work on the first host and on a
   const loop = printed('compose', 'changeReceivers', { senders: ['nas', 'pi'] });
   expect(await second.run(`${locally}; ${loop}`)).toMatch(/to ssh:\/\/nas[^]*to ssh:\/\/pi/);
   await expect.poll(() => outputOf(second, printed('compose', 'testReceivers')), poll).toMatch(/ntfy .*ECONNREFUSED/);
-});
-
-it('one command gives a first message, and then a message about a stopped database', async () => {
-  const site = await Site.open(2);
-  const engine = await Engine.start(site, 2);
-  await buildImages(engine);
-  await makeShopImage(engine);
-  const shop = new Shop(engine, 'shop', 8_010);
-  await shop.compose('up -d');
-  const chatFile = join(engine.folder, 'chat.txt');
-  // ntfy takes the title from a header, and the body does not repeat the title.
-  const chat = `require('http').createServer((request, response) => request
-    .on('data', (text) => require('fs').appendFileSync('${chatFile}', ' ' + request.headers.title + ' ' + text))
-    .on('end', () => response.end('{}'))).listen(9099, '127.0.0.1')`;
-  writeFileSync(chatFile, '');
-  site.unit(2, 'chat', [process.execPath, '-e', chat]).start();
-  const untilChat = (wanted: RegExp) =>
-    eventually(`the chat matches ${wanted}`, () => wanted.test(readFileSync(chatFile, 'utf8')), 420_000, 2_000);
-
-  await engine.run('STARLING_NOTIFY=ntfy:http://127.0.0.1:9099/topic docker compose up -d');
-  await untilChat(
-    /containers \(shop and starling\) and 1 site\. (?:[^.]*starling doctor[^.]+\. )?Web UI: http:\/\/[\d.]+:9743\//,
-  );
-  // The container of the web UI has no operator key, so only the policy editor can have signed the mute.
-  const inUi = 'docker compose exec -T ui starling mute';
-  expect(await engine.run(`${inUi} --rule overloaded; ${inUi} list`)).toMatch(/overloaded +overloaded everywhere/);
-  await untilChat(/the mute overloaded was added/);
-  // The application has no published port, so the node has reached the container's own address.
-  const header = `Authorization: Bearer $(${printed('compose', 'showToken')})`;
-  const readMetrics = () => engine.run(`curl -sf -H "${header}" '127.0.0.1:9743/v1/series?filter=service=shop/web'`);
-  await expect.poll(readMetrics, { timeout: 20_000, interval: 1_000 }).toContain('"queue_length"');
-  expect(await readMetrics()).not.toContain('unselected');
-  await shop.compose('stop db');
-  await untilChat(/shop\/db on \S+ .*was stopped/);
 });
 
 it('runs a node and the web UI with an invitation, and names a killed container through the read-only proxy', async () => {

@@ -1,19 +1,24 @@
-/** The README's own lines install the chart with its defaults, and open the web UI. Only the registry is replaced. */
-import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/**
+ * The README's own lines install the chart with its defaults, and open the web UI. Only the registry is replaced. One more
+ * line lets Prometheus scrape that installation. Each test continues where the previous test has ended.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
 import type { NodesResponse, Session } from '@starling/contract';
-import { expect, it, onTestFinished } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { currentVersion } from '../../processes/compatibility/releases.js';
+import { browserSkipReason, closeBrowser, launchBrowser, openPage } from '../../processes/ui/browser.js';
 import { printed } from '../../support/printed-commands.js';
-import { clusterLines, commandsIn } from '../../support/readme-commands.js';
+import { clusterLines, readmeLine } from '../../support/readme-commands.js';
 import { openedPorts, promisedPorts, socketsScript } from '../../support/security-tables.js';
-import { kubectl, root, run } from './support/kubectl.js';
-import { registry, release, removeNamespace, waitForRollout } from './support/release.js';
+import { chart, helm, kubectl, run } from './support/kubectl.js';
+import { monitoringSkipReason, query, rulesOf } from './support/prometheus.js';
+import { registry, release, removeNamespace } from './support/release.js';
 
-const commands = commandsIn(readFileSync(join(root, 'README.md'), 'utf8'));
-const lineOf = (pattern: RegExp): string => commands.find((command) => pattern.test(command)) ?? 'false';
 const poll = { timeout: 120_000, interval: 1_000 };
+
+async function machineNames(): Promise<string[]> {
+  return (await kubectl(['get', 'nodes', '--output', 'jsonpath={.items[*].metadata.name}'])).split(' ').sort();
+}
 
 /** Returns how each URL answers a pod in the namespace `default`: with a status, or with the code of an error. */
 async function answersToStranger(urls: readonly string[]): Promise<string> {
@@ -31,25 +36,26 @@ async function answersToStranger(urls: readonly string[]): Promise<string> {
 const isDisposable = ['STARLING_TEST_CLUSTER', 'STARLING_TEST_KUBECONFIG'].some((name) => name in process.env);
 const skipReason = isDisposable ? '' : ' (skipped: STARLING_TEST_KUBECONFIG is not set)';
 
-it.runIf(isDisposable)(
-  `helm install and port-forward lead to a web UI that shows every machine, and that no other pod reaches${skipReason}`,
-  async () => {
-    const install = lineOf(clusterLines.install).replace(/(image\.registry=)\S+/, `$1${registry}`);
-    const namespace = /--namespace (\S+)/.exec(install)?.[1] ?? 'default';
-    onTestFinished(() => removeNamespace(namespace, true));
+describe.runIf(isDisposable)(`the installation of the README${skipReason}`, () => {
+  const install = readmeLine(clusterLines.install).replace(/(image\.registry=)\S+/, `$1${registry}`);
+  const namespace = /--namespace (\S+)/.exec(install)?.[1] ?? 'default';
+  const origin = 'http://127.0.0.1:8080';
+  let forward: ChildProcess | undefined;
+  afterAll(async () => {
+    forward?.kill();
+    await removeNamespace(namespace);
+  });
+
+  it('leads by a port-forward to a web UI that shows every machine, and that no other pod reaches', async () => {
     const installed = await run('sh', ['-c', install]);
     expect(installed.status, installed.stderr).toBe(0);
-    await waitForRollout(namespace, `deployment/${release}-ui`);
 
-    const forward = spawn('sh', ['-c', `exec ${lineOf(clusterLines.portForward)}`], { stdio: 'ignore' });
-    onTestFinished(() => void forward.kill());
-    const origin = 'http://127.0.0.1:8080';
+    forward = spawn('sh', ['-c', `exec ${readmeLine(clusterLines.portForward)}`], { stdio: 'ignore' });
     const aliveNames = async (): Promise<string[]> => {
       const { nodes } = (await (await fetch(`${origin}/v1/nodes`)).json()) as NodesResponse;
       return nodes.flatMap(({ name, state }) => (state === 'alive' ? name : [])).sort();
     };
-    const machines = await kubectl(['get', 'nodes', '--output', 'jsonpath={.items[*].metadata.name}']);
-    await expect.poll(aliveNames, poll).toEqual(machines.split(' ').sort());
+    await expect.poll(aliveNames, poll).toEqual(await machineNames());
     expect(await (await fetch(origin)).text()).toContain('<script');
 
     // This installation has neither a receiver nor a token, and each command that the web UI prints says so.
@@ -89,5 +95,29 @@ it.runIf(isDisposable)(
       const opened = async () => openedPorts(await inRelease('exec', workload, '--', 'node', '--print', socketsScript));
       await expect.poll(opened, poll).toEqual(promisedPorts('Kubernetes', { program }));
     }
-  },
-);
+  });
+
+  it.skipIf(browserSkipReason !== '')(`verifies the record of a machine in a browser${browserSkipReason}`, async () => {
+    const browser = await launchBrowser();
+    onTestFinished(() => closeBrowser(browser));
+    const { page } = await openPage(browser, origin);
+    const name = (await machineNames()).at(-1);
+    await page.locator(`[data-testid=node-row][data-node-name=${name}][data-state=alive]`).getByRole('link').click();
+    const panel = page.locator('details', { has: page.getByTestId('verified-badge') });
+    await expect.poll(async () => (await panel.allTextContents()).join(), poll).toMatch(/^Verified record/);
+  });
+
+  it.skipIf(monitoringSkipReason !== '')(
+    `gives Prometheus every machine and sound rules${monitoringSkipReason}`,
+    async () => {
+      const options = ['--namespace', namespace, '--reset-then-reuse-values', '--set', 'monitoring.enabled=true'];
+      await helm(['upgrade', release, chart, ...options]);
+      const scrapedNames = async (): Promise<unknown[]> =>
+        (await query(`starling_node_up{namespace="${namespace}"} == 1`)).map((labels) => labels['node']).sort();
+      await expect.poll(scrapedNames, poll).toEqual(await machineNames());
+      const healthOfRules = async (): Promise<Set<string>> =>
+        new Set((await rulesOf(`${namespace}.${release}`)).map(({ health }) => health));
+      await expect.poll(healthOfRules, poll).toEqual(new Set(['ok']));
+    },
+  );
+});

@@ -33,6 +33,12 @@ export async function scrapeTargetsOf(wanted: string): Promise<readonly ScrapeTa
   return activeTargets.filter(({ labels }) => labels['namespace'] === wanted);
 }
 
+/** Returns the labels of each series that an instant query finds. */
+export async function query(expression: string): Promise<readonly Readonly<Record<string, string>>[]> {
+  const path = `query?${new URLSearchParams({ query: expression })}`;
+  return (await ask<{ result: { metric: Record<string, string> }[] }>(path)).result.map(({ metric }) => metric);
+}
+
 export interface Rule {
   readonly name: string;
   readonly health: string;

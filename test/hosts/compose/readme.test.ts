@@ -1,0 +1,48 @@
+/** The README's own line starts Starling from compose.yaml on a real Docker engine. Only the address of ntfy is replaced. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { isInstalled } from '../../support/installed.mjs';
+import { printed } from '../../support/printed-commands.js';
+import { composeLine, readmeLine } from '../../support/readme-commands.js';
+import { canMakeNamespaces } from '../incidents/fleet/namespace.js';
+import { Site } from '../stack/site.js';
+import { Engine } from './engine.js';
+import { buildImages } from './images.js';
+import { makeShopImage, Shop } from './shop.js';
+
+const canRun = canMakeNamespaces && ['dockerd', 'docker-compose'].every(isInstalled);
+
+it.runIf(canRun)('one command gives a first message, and then a message about a killed database', async () => {
+  const site = await Site.open(2);
+  const engine = await Engine.start(site, 2);
+  await buildImages(engine);
+  await makeShopImage(engine);
+  const shop = new Shop(engine, 'shop', 8_010, 'no');
+  await shop.compose('up -d');
+  const chatFile = join(engine.folder, 'chat.txt');
+  // ntfy takes the title from a header, and the body does not repeat the title.
+  const chat = `require('http').createServer((request, response) => request
+    .on('data', (text) => require('fs').appendFileSync('${chatFile}', ' ' + request.headers.title + ' ' + text))
+    .on('end', () => response.end('{}'))).listen(9099, '127.0.0.1')`;
+  writeFileSync(chatFile, '');
+  site.unit(2, 'chat', [process.execPath, '-e', chat]).start();
+  const untilChat = (wanted: RegExp) =>
+    expect.poll(() => readFileSync(chatFile, 'utf8'), { timeout: 180_000, interval: 1_000 }).toMatch(wanted);
+
+  await engine.run(readmeLine(composeLine).replace('https://ntfy.sh', 'http://127.0.0.1:9099'));
+  await untilChat(
+    /containers \(shop and starling\) and 1 site\. (?:[^.]*starling doctor[^.]+\. )?Web UI: http:\/\/[\d.]+:9743\//,
+  );
+  // The container of the web UI has no operator key, so only the policy editor can have signed the mute.
+  const inUi = 'docker compose exec -T ui starling mute';
+  expect(await engine.run(`${inUi} --rule overloaded; ${inUi} list`)).toMatch(/overloaded +overloaded everywhere/);
+  await untilChat(/the mute overloaded was added/);
+  // The application has no published port, so the node has reached the container's own address.
+  const header = `Authorization: Bearer $(${printed('compose', 'showToken')})`;
+  const readMetrics = () => engine.run(`curl -sf -H "${header}" '127.0.0.1:9743/v1/series?filter=service=shop/web'`);
+  await expect.poll(readMetrics, { timeout: 20_000, interval: 1_000 }).toContain('"queue_length"');
+  expect(await readMetrics()).not.toContain('unselected');
+  await engine.killProcesses('shop-db-1');
+  await untilChat(/shop\/db on \S+ .*was killed \(exit code 137\)/);
+});
