@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config';
 import { compiledFile, importCompiled } from './test/support/compiled.js';
 import { testPath } from './test/support/installed.mjs';
-import { LongFilesFirst } from './test/support/sequencer.js';
+import { NamedFilesFirst } from './test/support/sequencer.js';
 
 process.env['PATH'] = testPath;
 // Commands in tests must never ask the gateway that the developer has saved with `starling connect`.
@@ -25,7 +25,7 @@ interface ProjectOptions {
   readonly release?: boolean;
 }
 
-/** Returns the project for one kind of test. docs/develop/testing.md says which test belongs where. */
+/** Returns the project for one kind of test. A project says how its tests run, and test/stages.mjs says when they run. */
 function project(name: string, include: string[], options: ProjectOptions) {
   const { timeoutMs, sources = false, isolated = false, properties = false, nodes = false, release = false } = options;
   const conditions = sources ? ['source', 'module', 'node', 'default'] : ['node', 'default'];
@@ -59,92 +59,41 @@ function project(name: string, include: string[], options: ProjectOptions) {
 }
 
 const compatibility: ProjectOptions = { timeoutMs: 240_000, nodes: true };
-/** In the gate, these tests get only the CPU time that other tests leave, so they can take many times as long. */
-const idleTime: ProjectOptions = { timeoutMs: 3_300_000, computing: true };
 /** This file uses `vi.mock`, which needs the sources. So do the tables of the documents. */
 const mockingTest = 'services/node/src/compose.test.ts';
-/** The one file of the fleet in `npm test`: sites fail after a change, and each sends one message that names the change. */
-const everydayStory = 'test/fleet/changes.test.ts';
-/** The one file with real nodes in `npm test`: a node of four is killed, and mails tell of the outage and its end. */
-const everydayOutage = 'test/processes/integration/mail.test.ts';
 /** These files run the code of earlier releases, which must first be installed and bundled. */
 const releasedPrograms = 'test/processes/compatibility/@(mixed-network|policy|records|senders|stored-data).test.ts';
-/** These files replay the wrong answers that the search has found, which takes more than a minute. */
-const foundCases = 'test/fleet/search/{cases,mishaps,monitor/cases}.test.ts';
-/** These stories and simulations together need four minutes of CPU time, so the gate runs them in the background. */
-const longStories =
-  'test/fleet/@(absence|degraded|healthy-week|kubernetes|managed-cluster|network|outages|overload|requests-planned-work|reworded-rules|storage).test.ts';
-const longSimulations = 'test/protocol/simulation/@(constant-cost|idle-mode|plans).test.ts';
-/** These two fuzzers would take a fifteenth of the time of `npm test`. */
-const longFuzzers = ['test/protocol/fuzz/large-inputs.test.ts', 'ui/src/stores/network.fuzz.test.ts'];
-const withoutLongFuzzers = longFuzzers.map((file) => `!${file}`);
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongFilesFirst },
+    sequence: { sequencer: NamedFilesFirst },
     projects: [
       project(
         'unit',
         [
           'services/*/src/**/*.test.ts',
           'ui/src/**/*.test.ts',
-          'test/hosts/field/**/*.test.ts',
+          'test/{hosts/field,support}/**/*.test.ts',
           `!${mockingTest}`,
-          ...withoutLongFuzzers,
         ],
-        {
-          timeoutMs: 180_000,
-          properties: true,
-        },
+        { timeoutMs: 180_000, properties: true },
       ),
       project('documents', ['test/documents/*.test.ts', mockingTest], {
         timeoutMs: 180_000,
         sources: true,
         properties: true,
       }),
-      project('story', [everydayStory], { timeoutMs: 600_000, computing: true }),
-      project('nodes', [everydayOutage], { timeoutMs: 180_000, nodes: true }),
-      project(
-        'property',
-        [
-          'test/protocol/property/**/*.test.ts',
-          'test/protocol/vectors/**/*.test.ts',
-          'test/protocol/fuzz/**/*.test.ts',
-          ...withoutLongFuzzers,
-        ],
-        {
-          timeoutMs: 240_000,
-          properties: true,
-        },
-      ),
-      project(
-        'simulation',
-        ['test/protocol/simulation/**/*.test.ts', 'test/protocol/scenarios/**/*.test.ts', `!${longSimulations}`],
-        {
-          timeoutMs: 240_000,
-          computing: true,
-        },
-      ),
-      project(
-        'fleet',
-        [
-          'test/fleet/*.test.ts',
-          'test/fleet/rig/**/*.test.ts',
-          'test/fleet/search/**/*.test.ts',
-          `!${everydayStory}`,
-          `!${longStories}`,
-          `!${foundCases}`,
-        ],
-        { timeoutMs: 600_000, computing: true },
-      ),
-      project('long', [longStories, longSimulations, ...longFuzzers], { ...idleTime, properties: true }),
-      project('cases', [foundCases], idleTime),
-      project('week', ['test/fleet/week/*.test.ts'], idleTime),
-      project('conformance', ['test/processes/conformance/**/*.test.ts'], { timeoutMs: 60_000, isolated: true }),
-      project('integration', ['test/processes/integration/**/*.test.ts', `!${everydayOutage}`], {
-        timeoutMs: 180_000,
-        nodes: true,
+      project('property', ['test/protocol/{property,vectors,fuzz}/**/*.test.ts'], {
+        timeoutMs: 240_000,
+        properties: true,
       }),
+      project('simulation', ['test/protocol/{simulation,scenarios}/**/*.test.ts'], {
+        timeoutMs: 600_000,
+        computing: true,
+      }),
+      project('fleet', ['test/fleet/**/*.test.ts'], { timeoutMs: 1_800_000, computing: true }),
+      project('conformance', ['test/processes/conformance/**/*.test.ts'], { timeoutMs: 60_000, isolated: true }),
+      project('integration', ['test/processes/integration/**/*.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('ui', ['test/processes/ui/**/*.test.ts'], { timeoutMs: 180_000, isolated: true, nodes: true }),
       project('compatibility', ['test/processes/compatibility/*.test.ts', `!${releasedPrograms}`], compatibility),
       project('releases', [releasedPrograms], { ...compatibility, release: true }),
@@ -157,6 +106,7 @@ export default defineConfig({
       project('incidents', ['test/hosts/incidents/**/*.test.ts'], { timeoutMs: 600_000, isolated: true, nodes: true }),
       project('lives', ['test/hosts/lives/**/*.test.ts'], { ...compatibility, timeoutMs: 900_000, isolated: true }),
       project('compose', ['test/hosts/compose/**/*.test.ts'], { timeoutMs: 1_800_000, isolated: true, nodes: true }),
+      project('recording', ['test/hosts/compose/write-recording.ts'], { timeoutMs: 1_800_000, nodes: true }),
       project('bench', ['test/bench/smoke.test.ts'], { timeoutMs: 180_000, nodes: true }),
       project('machine', ['test/processes/machine/**/*.test.ts'], { timeoutMs: 60_000 }),
       project('chart', ['test/documents/chart/**/*.test.ts'], { timeoutMs: 400_000 }),

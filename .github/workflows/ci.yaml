@@ -36,9 +36,12 @@ jobs:
         env:
           # The nightly run lets the random tests try all of their cases.
           THOROUGH: ${{ github.event_name == 'schedule' && '1' || '0' }}
-        run: sudo env "PATH=$PATH" "STARLING_TEST_THOROUGH=$THOROUGH" .ci/run
+        # The next job runs the stage that needs a cluster.
+        run: |
+          mapfile -t stages < <(node test/support/stage-plan.mjs | awk '$3 != "cluster" { print $1 }')
+          sudo env CI=true "PATH=$PATH" "STARLING_TEST_THOROUGH=$THOROUGH" .ci/run "${stages[@]}"
 
-  # This job fails if no test has run, so a release cannot skip the tests on a cluster.
+  # This job fails if a test is skipped, so a release cannot skip the tests on a cluster.
   cluster:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
@@ -62,4 +65,4 @@ jobs:
         run: test/hosts/kubernetes/kind.sh
       - run: npm ci
       - name: Run the tests on the cluster
-        run: test/hosts/kubernetes/ci.sh
+        run: .ci/run cluster

@@ -1,4 +1,4 @@
-/** The life of a network: lost seeds, restored snapshots and wrong clocks. `npm run test:lives` stages it with real nodes. */
+/** The life of a network: lost seeds, restored snapshots and wrong clocks. test/hosts/lives stages it with real nodes. */
 import { seedListCodec, seedsEntryKey, seedsKind, signEntry } from '@starling/features';
 import { expect, it } from 'vitest';
 import { cluster } from '../protocol/simulator/src/toy-crypto.js';

@@ -1,6 +1,6 @@
 /**
- * The programs that tests need, and where they come from. `npm test` installs the missing programs by running this file. To
- * install some programs by name: `node test/support/tools.mjs nginx helm`.
+ * The programs that tests need, and where they come from. Each stage in test/stages.mjs names its programs, and `npm test`
+ * installs the missing programs by running this file. To install some programs by name: `node test/support/tools.mjs nginx helm`.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
@@ -12,7 +12,6 @@ import { isInstalled, toolCache } from './installed.mjs';
 
 /**
  * @typedef {object} Tool
- * @property {string[]} projects The projects of vitest.config.ts whose tests need the program.
  * @property {string} [apt] The Debian package to install.
  * @property {string} [unpack] The Debian package of a server. It is only unpacked, because apt would start it as a service.
  * @property {boolean} [hasLibraries] True if the packages on which the unpacked package depends must be installed.
@@ -24,34 +23,37 @@ import { isInstalled, toolCache } from './installed.mjs';
  * @type {Record<string, Tool>}
  */
 const tools = {
-  actionlint: { projects: ['chart'], conda: 'actionlint=1.7.12' },
-  amtool: { projects: ['integration', 'chart'], unpack: 'prometheus-alertmanager' },
-  apache2: { projects: ['integration'], apt: 'apache2-bin' },
-  caddy: { projects: ['integration', 'ui'], unpack: 'caddy' },
-  chromium: { projects: ['ui', 'integration', 'package', 'bench', 'incidents'], apt: 'chromium' },
-  dnsmasq: { projects: ['incidents'], unpack: 'dnsmasq-base' },
-  haproxy: { projects: ['integration'], unpack: 'haproxy', hasLibraries: true },
-  helm: { projects: ['chart'], conda: 'kubernetes-helm=3.19.0' },
-  ip: { projects: ['integration', 'machine', 'package', 'incidents'], apt: 'iproute2' },
-  'mkfs.ext4': { projects: ['incidents'], apt: 'e2fsprogs' },
-  'mkfs.xfs': { projects: ['incidents'], apt: 'xfsprogs' },
-  nft: { projects: ['incidents'], apt: 'nftables' },
-  nginx: { projects: ['integration', 'ui', 'incidents'], unpack: 'nginx' },
-  promtool: { projects: ['integration', 'chart'], unpack: 'prometheus' },
-  ps: { projects: ['integration', 'machine', 'package', 'incidents'], apt: 'procps' },
-  'redis-server': { projects: ['incidents'], unpack: 'redis-server' },
-  'stress-ng': { projects: ['machine', 'incidents'], apt: 'stress-ng' },
-  traefik: { projects: ['integration'], conda: 'traefik=3.7.1' },
+  actionlint: { conda: 'actionlint=1.7.12' },
+  amtool: { unpack: 'prometheus-alertmanager' },
+  apache2: { apt: 'apache2-bin' },
+  busybox: { apt: 'busybox-static' },
+  caddy: { unpack: 'caddy' },
+  chromium: { apt: 'chromium' },
+  curl: { apt: 'curl' },
+  'docker-compose': { conda: 'docker-compose=5.5.1' },
+  dockerd: { unpack: 'docker.io', hasLibraries: true },
+  dnsmasq: { unpack: 'dnsmasq-base' },
+  faketime: { apt: 'faketime' },
+  haproxy: { unpack: 'haproxy', hasLibraries: true },
+  helm: { conda: 'kubernetes-helm=3.19.0' },
+  ip: { apt: 'iproute2' },
+  'mkfs.ext4': { apt: 'e2fsprogs' },
+  'mkfs.xfs': { apt: 'xfsprogs' },
+  nft: { apt: 'nftables' },
+  nginx: { unpack: 'nginx' },
+  promtool: { unpack: 'prometheus' },
+  ps: { apt: 'procps' },
+  'redis-server': { unpack: 'redis-server', hasLibraries: true },
+  'stress-ng': { apt: 'stress-ng' },
+  traefik: { conda: 'traefik=3.7.1' },
 };
 
 /**
- * Returns the names of the programs that the projects need and this machine lacks.
- * @param {readonly string[]} projects
+ * Returns the names of those programs that this machine lacks.
+ * @param {readonly string[]} names
  */
-export function missingTools(projects) {
-  return Object.keys(tools).filter(
-    (name) => tools[name].projects.some((project) => projects.includes(project)) && isMissing(name),
-  );
+export function missingTools(names) {
+  return [...new Set(names)].filter(isMissing);
 }
 
 /** @param {string} name */

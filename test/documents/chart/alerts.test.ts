@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { stringify } from 'yaml';
-import { isThorough } from '../../support/repetitions.js';
+import { runsEverything } from '../../support/repetitions.js';
 import { valueAt, has, objects, findObject, root, run, helmSkipReason } from './helm.js';
 
 const skipReason = helmSkipReason || (has('promtool') ? '' : ' (skipped: no promtool on the PATH)');
@@ -337,7 +337,7 @@ describe.skipIf(!has('promtool'))('docs/monitoring/alerts.yaml', () => {
       );
     expect(fired(translate(healthySeries), '30m', plainRules)).toEqual([]);
     // Both files come from one source, so the last case of each alert shows whether its labels were translated.
-    for (const [name, trouble] of isThorough ? alertCases : new Map(alertCases))
+    for (const [name, trouble] of runsEverything ? alertCases : new Map(alertCases))
       expect(firing(translate({ ...healthySeries, ...trouble }), plainRules)).toEqual([name]);
   });
 });

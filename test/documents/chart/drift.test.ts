@@ -102,7 +102,7 @@ describe('without helm', () => {
     const tests = parse(read('.github/workflows/ci.yaml')) as Workflow;
     expect(release.jobs['publish']?.needs).toEqual(expect.arrayContaining(['test', 'start']));
     for (const [job, script] of [
-      [tests.jobs['cluster'], 'test/hosts/kubernetes/ci.sh'],
+      [tests.jobs['cluster'], '.ci/run'],
       [release.jobs['start'], '.github/start-release.sh'],
     ] as const) {
       expect(job).not.toHaveProperty('if');

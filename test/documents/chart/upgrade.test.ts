@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { isInHistory, lastRelease, releases, skipReason, unpack } from '../../processes/compatibility/releases.js';
-import { isThorough } from '../../support/repetitions.js';
+import { runsEverything } from '../../support/repetitions.js';
 import {
   chart,
   everyApi,
@@ -52,7 +52,7 @@ for (const release of releases)
       it("render with today's templates, and keep every object, selector, volume and probe", () => {
         // The charts of earlier releases differ from the last release mainly in the values that they lack.
         const isWanted = (variant: string): boolean =>
-          isThorough || release === lastRelease || /^(?:default|everything|own-volumes)\./.test(variant);
+          runsEverything || release === lastRelease || /^(?:default|everything|own-volumes)\./.test(variant);
         for (const variant of readdirSync(join(released, 'ci')).filter(isWanted)) {
           const values = ['--values', join(released, 'ci', variant)];
           const upgraded = render(reusing, ...values);

@@ -6,7 +6,7 @@ import type { GraphResponse } from '@starling/contract';
 import { describe, expect } from 'vitest';
 import { eventually } from '../../support/eventually.js';
 import { findProgram, isInstalled } from '../../support/installed.mjs';
-import { isThorough } from '../../support/repetitions.js';
+import { runsEverything } from '../../support/repetitions.js';
 import { type TestHosts, incident } from './fleet/fleet.js';
 import type { Host } from './fleet/host.js';
 import { startPolicyFleet } from './fleet/policy.js';
@@ -118,8 +118,8 @@ describe.skipIf(!['nginx', 'dnsmasq', 'redis-server'].every(isInstalled))('a sho
         expect(updates).toEqual(namesAllChecks ? [] : updates.slice(0, 1).map(() => update));
       };
 
-      // Learning an edge takes minutes of real time, so only the thorough run waits for the graph.
-      if (isThorough) {
+      // Learning an edge takes minutes of real time, so only `.ci/run --all` waits for the graph.
+      if (runsEverything) {
         startVisitors(fleet);
         await eventually('the graph is complete', async () => (await learnedEdges(fleet)).length >= 2, 300_000, 5_000);
         expect(await learnedEdges(fleet)).toEqual(['host-1 > port 8080 on host-2', 'host-2 > port 6379 on host-3']);
@@ -149,6 +149,6 @@ describe.skipIf(!['nginx', 'dnsmasq', 'redis-server'].every(isInstalled))('a sho
 
       await expectOneMessage(() => fleet.host(3).powerOff(), /host-3 is missing/);
     },
-    isThorough ? 1_200_000 : undefined,
+    runsEverything ? 1_200_000 : undefined,
   );
 });

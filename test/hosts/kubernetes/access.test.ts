@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import type { GraphResponse, WorkloadsResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { currentVersion, isInHistory, unpack } from '../../processes/compatibility/releases.js';
-import { isThorough } from '../../support/repetitions.js';
 import { chart, helm, httpGet, kubectl, nodePods, run } from './support/kubectl.js';
 import { machinesSkipReason } from './support/machines.js';
 import { portForward } from './support/port-forward.js';
@@ -138,24 +137,21 @@ describe.skipIf(machinesSkipReason !== '')(`the levels of access${machinesSkipRe
   });
 
   // An edge takes two minutes to be earned.
-  it.runIf(isThorough)(
-    'the map is true for the sockets of Cilium, of an agent on the machine, and of a mesh',
-    async () => {
-      await kubectl(['label', 'namespace', team, '--overwrite', 'pod-security.kubernetes.io/enforce=privileged']);
-      const expected = await stageUnusualSockets(team);
-      await waitUntil(
-        `the calls are ${expected.join()}`,
-        async () => {
-          const { edges } = await get<GraphResponse>('/v1/graph');
-          const calls = edges
-            .filter(({ from, to }) => from.startsWith('workload//') && to.startsWith('service//'))
-            .map(({ from, to }) => `${from} -> ${to}`.replace(/\w+\/\//g, ''));
-          return calls.sort().join() === expected.join() ? null : calls.join();
-        },
-        270_000,
-      );
-    },
-  );
+  it('the map is true for the sockets of Cilium, of an agent on the machine, and of a mesh', async () => {
+    await kubectl(['label', 'namespace', team, '--overwrite', 'pod-security.kubernetes.io/enforce=privileged']);
+    const expected = await stageUnusualSockets(team);
+    await waitUntil(
+      `the calls are ${expected.join()}`,
+      async () => {
+        const { edges } = await get<GraphResponse>('/v1/graph');
+        const calls = edges
+          .filter(({ from, to }) => from.startsWith('workload//') && to.startsWith('service//'))
+          .map(({ from, to }) => `${from} -> ${to}`.replace(/\w+\/\//g, ''));
+        return calls.sort().join() === expected.join() ? null : calls.join();
+      },
+      270_000,
+    );
+  });
 
   it('an upgrade without a choice keeps the level machine', async () => {
     const options = ['--reuse-values', '--dry-run=server', ...assignments(['node.access='])];

@@ -1,4 +1,4 @@
-/** Two stories that disturb the whole cluster, so that only variants.sh runs them. test/fleet/managed-cluster.test.ts has both in virtual time. */
+/** Two stories that disturb the whole cluster, so they run alone. test/fleet/managed-cluster.test.ts has both in virtual time. */
 import type { IncidentsResponse, NodesResponse, SilencesResponse } from '@starling/contract';
 import { expect, it, onTestFinished } from 'vitest';
 import { stopDeployments } from './support/cluster-faults.js';
@@ -7,7 +7,6 @@ import { machine } from './support/machines.js';
 import { assignments, release, waitForRollout } from './support/release.js';
 import { StoryRelease } from './support/story-release.js';
 import { closeSite, openSite, setSite, siteName } from './support/story-site.js';
-import { chosenVariants } from './support/story-variants.js';
 
 /** The machines share two cores, so any of them can be overloaded. */
 const isOfSharedCores = (text: string): boolean => (text.split('\n')[0] ?? '').includes('overloaded');
@@ -16,7 +15,7 @@ const titlesOf = (texts: readonly string[]): string[] =>
     .filter((text) => /^(Critical|Warning|Resolved)/.test(text) && !isOfSharedCores(text))
     .map((text) => text.split('\n')[0] ?? '');
 
-it.runIf(chosenVariants.includes('cert-manager-down'))(
+it(
   'certificates that cert-manager does not renew are one incident, before and after they expire',
   { timeout: 1_200_000 },
   async () => {
@@ -49,7 +48,7 @@ it.runIf(chosenVariants.includes('cert-manager-down'))(
   },
 );
 
-it.runIf(chosenVariants.includes('replacement'))(
+it(
   'the replacement of all machines pages nobody, and keeps incidents, silences and the past of the site',
   { timeout: 1_500_000 },
   async () => {

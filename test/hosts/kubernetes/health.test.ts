@@ -1,6 +1,6 @@
 /**
  * Faults of workloads and of the parts of the cluster, on one installation of the default DaemonSet. These faults would
- * hit every other test, so ci.sh runs this file alone. The file leaves the cluster with node-1 to node-3 in working order.
+ * hit every other test, so this file runs alone. The file leaves the cluster with node-1 to node-3 in working order.
  */
 import { join } from 'node:path';
 import type { Finding, GraphResponse, NodesResponse, WorkloadsResponse } from '@starling/contract';

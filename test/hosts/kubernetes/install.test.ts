@@ -1,9 +1,8 @@
 /**
- * `helm install` as in the README: five nodes, their certificates, a rolling restart, the web UI and Prometheus. The tests up to the
- * web UI need a machine that is not overloaded, so ci.sh starts the other files only after them.
+ * `helm install` as in the README: five nodes, their certificates, a rolling restart, the web UI and Prometheus. These tests
+ * need a machine that is not overloaded, so this file runs alone.
  */
 import { createHash, X509Certificate } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
 import type { CertificateInfo, NodeResponse } from '@starling/contract';
 import { limits } from '@starling/gossip';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -272,12 +271,7 @@ describe.skipIf(browserSkipReason !== '')(`the page, by port-forward${browserSki
   });
 });
 
-describe('beside the other files', () => {
-  beforeAll(() => {
-    const marker = process.env['STARLING_TEST_TIMED_DONE'];
-    if (marker !== undefined) writeFileSync(marker, '');
-  });
-
+describe('the chart', () => {
   it('prints the next commands, and `helm test` passes', async () => {
     expect(notes).toContain(`kubectl --namespace ${namespace} port-forward svc/${release}-ui 8080:8080`);
     expect(await helmTest(namespace)).toMatch(/Phase: +Succeeded/);

@@ -1,6 +1,6 @@
 /**
  * One short story for each way to install the chart: install, port-forward, scrape, break a site, get the message, mend the
- * site. The chosen variants run side by side, and watch one site. variants.sh runs all of them; the gate runs `production`.
+ * site. The chosen variants run side by side, and watch one site. The gate runs `production`, and `.ci/run --all` runs all of them.
  */
 import type { ChecksResponse } from '@starling/contract';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

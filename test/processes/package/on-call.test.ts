@@ -10,7 +10,6 @@ import { buildPackages } from '../../../services/cli/packaging/build.mjs';
 import { canMakeNamespaces } from '../../hosts/incidents/fleet/namespace.js';
 import { eventually } from '../../support/eventually.js';
 import { isInstalled } from '../../support/installed.mjs';
-import { isThorough } from '../../support/repetitions.js';
 import { findBrowser } from '../ui/browser-path.mjs';
 import { closeBrowser } from '../ui/browser.js';
 import { Containers } from './containers.js';
@@ -26,7 +25,7 @@ const chat = `require('node:http').createServer((request, response) =>
 const shop = `require('node:http').createServer((request, response) => response.end()).listen(80);
 process.on('SIGUSR2', () => { console.error('FATAL: the key of password=hunter2secret was rejected'); process.exit(1); })`;
 
-it.runIf(isThorough && canRun)(
+it.runIf(canRun)(
   'a message opens its incident on a phone, where two taps acknowledge it',
   { timeout: 900_000 },
   async () => {

@@ -1,4 +1,4 @@
-/** The ways in which people install the chart. variants.sh says which cluster each variant needs. */
+/** The ways in which people install the chart. test/stages.mjs says which cluster each variant needs. */
 import { join } from 'node:path';
 import { chart, kubectl } from './kubectl.js';
 import { apply } from './machines.js';

@@ -1,4 +1,4 @@
-/** Records what a real engine answers during each act, for the virtual fleet. COMPOSE_RECORD=true writes the file. */
+/** Records what a real engine answers during each act, for the virtual fleet: `npx vitest run --project recording`. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -15,7 +15,7 @@ const unused =
 const trimmed = (text: string): unknown =>
   JSON.parse(text, (key, value: unknown) => (unused.test(key) ? undefined : value));
 
-it.skipIf(process.env['COMPOSE_RECORD'] !== 'true')('records the answers of the engine', async () => {
+it('records the answers of the engine', async () => {
   const site = await Site.open(2);
   const engine = await Engine.start(site, 2);
   await makeShopImage(engine);

@@ -1,0 +1,309 @@
+/**
+ * The stages of the tests. `npm test` runs the first stage, `.ci/run` the stages of the gate, and `.ci/run --all` every stage.
+ * The stages and their steps run one after the other, so nothing computes beside real nodes. docs/develop/testing.md has the
+ * measured time of each stage.
+ *
+ * @typedef {object} Step One run of vitest.
+ * @property {string[]} files Files, which start in this order, and folders, which end with a slash. A folder stands for those
+ *   of its files that no longer entry of this table covers.
+ * @property {number} [workers] The number of files that run at once; by default, the number of CPUs.
+ * @property {Record<string, string>} [env] Variables, which the caller's environment overrides.
+ * @property {boolean} [hasOwnNetwork] Whether the step gets its own network namespace, if the user may make one.
+ *
+ * @typedef {object} Stage
+ * @property {string} name
+ * @property {boolean} isInGate
+ * @property {number} hangMinutes After this time, `.ci/run` ends the stage as failed.
+ * @property {string[]} [tools] The programs of test/support/tools.mjs that the stage installs.
+ * @property {Record<string, string[]>} [checks] The arguments with which Node.js runs each check of the sources.
+ * @property {string[]} [cluster] The options of the tool that brings up the stage's Kubernetes cluster.
+ * @property {boolean} [needsArm64] Whether the stage needs STARLING_TEST_ARM64_NODE.
+ * @property {Step[]} steps
+ */
+
+const integration = 'test/processes/integration';
+const compatibility = 'test/processes/compatibility';
+const packages = 'test/processes/package';
+const incidents = 'test/hosts/incidents';
+const kubernetes = 'test/hosts/kubernetes';
+const variants = `${kubernetes}/variants.test.ts`;
+
+const processTools = ['ip', 'ps'];
+const hostTools = [...processTools, 'nft', 'mkfs.ext4'];
+const dockerTools = [...hostTools, 'dockerd', 'docker-compose', 'busybox', 'curl', 'haproxy', 'nginx', 'redis-server'];
+const twoMachines = ['--machines', '2', '--with-network-policy'];
+
+/** @type {readonly Stage[]} */
+export const stages = [
+  {
+    name: 'fast',
+    isInGate: true,
+    hangMinutes: 10,
+    steps: [
+      {
+        files: [
+          'test/fleet/site-causes.test.ts',
+          'services/',
+          'ui/',
+          'test/documents/',
+          'test/protocol/',
+          'test/support/',
+          'test/hosts/field/',
+        ],
+      },
+      { files: [`${integration}/quic-gossip.test.ts`] },
+    ],
+  },
+  {
+    name: 'checks',
+    isInGate: true,
+    hangMinutes: 15,
+    checks: {
+      'the lint rules': [
+        'node_modules/eslint/bin/eslint.js',
+        '.',
+        '--max-warnings=0',
+        '--pass-on-unpruned-suppressions',
+      ],
+      'the format': ['node_modules/prettier/bin/prettier.cjs', '--check', '--log-level=warn', '.'],
+      'the types of the web UI': ['node_modules/vue-tsc/bin/vue-tsc.js', '--noEmit', '-p', 'ui'],
+      'the types of the tests': ['node_modules/@typescript/native/bin/tsc', '-p', 'test'],
+      'the lint rules with types': [
+        'node_modules/oxlint/bin/oxlint',
+        '--type-aware',
+        'services',
+        'test/protocol/simulator',
+      ],
+    },
+    steps: [],
+  },
+  {
+    name: 'units',
+    isInGate: true,
+    hangMinutes: 15,
+    tools: ['helm', 'promtool', 'amtool', 'actionlint'],
+    steps: [
+      {
+        // Each of these files would take 4 s or more from the first stage.
+        files: [
+          'services/cli/src/hosts/host-change.test.ts',
+          'services/cli/src/hosts/root-replacement.test.ts',
+          'services/features/src/alerting/notifications/debts.test.ts',
+          'services/features/src/alerting/notifications/http-client.test.ts',
+          'services/features/src/alerting/notifications/incidents.test.ts',
+          'services/features/src/alerting/notifications/mail-client.test.ts',
+          'services/features/src/alerting/notifications/notification-plan.test.ts',
+          'services/features/src/alerting/notifications/notifier.test.ts',
+          'services/features/src/alerting/notifications/overload.test.ts',
+          'services/features/src/alerting/notifications/routing.test.ts',
+          'services/features/src/alerting/notifications/spacing.test.ts',
+          'services/features/src/core/rules/condition-monitor.test.ts',
+          'services/features/src/core/rules/watched-rule.test.ts',
+          'services/features/src/host/expectations/ports.test.ts',
+          'services/features/src/host/forecasts/time-left.test.ts',
+          'services/features/src/host/metrics/telemetry.test.ts',
+          'services/features/src/host/metrics/user-metrics.test.ts',
+          'services/features/src/kubernetes/cluster-health/cluster-health.test.ts',
+          'services/features/src/kubernetes/machines/machines.test.ts',
+          'services/features/src/past/history/history.test.ts',
+          'services/features/src/traffic/dependencies/dependencies.test.ts',
+          'services/features/src/traffic/examination/examiner.test.ts',
+          'services/gateway/src/gateway-streams.test.ts',
+          'services/gateway/src/gateway.test.ts',
+          'services/node/src/api/api-connections.test.ts',
+          'services/node/src/api/api.test.ts',
+          'services/node/src/api/streams.test.ts',
+          'services/node/src/certificates/certificate-source.test.ts',
+          'services/node/src/view/network-state.long-history.test.ts',
+          'services/verification/src/record-check.test.ts',
+          'test/documents/wording.test.ts',
+          'test/protocol/fuzz/engine.test.ts',
+          'test/protocol/vectors/current.test.ts',
+          'test/protocol/fuzz/large-inputs.test.ts',
+          'test/protocol/property/way-back.test.ts',
+          'ui/src/stores/network.fuzz.test.ts',
+          'test/documents/chart/',
+        ],
+      },
+    ],
+  },
+  {
+    name: 'fleet',
+    isInGate: true,
+    hangMinutes: 30,
+    steps: [{ files: ['test/fleet/', 'test/protocol/simulation/', 'test/protocol/scenarios/'] }],
+  },
+  {
+    name: 'processes',
+    isInGate: true,
+    hangMinutes: 20,
+    tools: [
+      ...processTools,
+      'amtool',
+      'apache2',
+      'caddy',
+      'chromium',
+      'haproxy',
+      'nginx',
+      'promtool',
+      'stress-ng',
+      'traefik',
+    ],
+    steps: [
+      // These tests often wait for their nodes, so several files run at once on any number of CPUs.
+      {
+        workers: 4,
+        files: [
+          `${compatibility}/mixed-network.test.ts`,
+          `${compatibility}/senders.test.ts`,
+          `${compatibility}/stored-data.test.ts`,
+          `${integration}/partition.test.ts`,
+          `${integration}/hosts.test.ts`,
+          `${integration}/changes.test.ts`,
+          `${integration}/alertmanager.test.ts`,
+          `${integration}/mail.test.ts`,
+          `${integration}/`,
+          `${compatibility}/`,
+          'test/processes/conformance/',
+          'test/bench/',
+        ],
+      },
+      // These tests measure the processes and the memory of the whole machine, which other tests would change.
+      { workers: 1, files: ['test/processes/machine/'] },
+    ],
+  },
+  {
+    name: 'browser',
+    isInGate: true,
+    hangMinutes: 20,
+    tools: [...processTools, 'chromium', 'caddy', 'nginx'],
+    // Chromium aborts its requests whenever another program adds a network interface.
+    steps: [{ hasOwnNetwork: true, files: ['test/processes/ui/'] }],
+  },
+  {
+    name: 'hosts',
+    isInGate: true,
+    hangMinutes: 30,
+    tools: [...dockerTools, 'chromium', 'dnsmasq'],
+    steps: [
+      { files: [`${packages}/readme.test.ts`, `${packages}/install.test.ts`, `${packages}/components.test.ts`] },
+      // These tests mostly wait, but more files at once can stall each other's nodes.
+      {
+        workers: 3,
+        files: ['test/hosts/compose/readme.test.ts', `${incidents}/shop.test.ts`, `${incidents}/disk.test.ts`],
+      },
+    ],
+  },
+  {
+    name: 'cluster',
+    isInGate: true,
+    hangMinutes: 30,
+    tools: ['chromium'],
+    cluster: [...twoMachines, '--with-monitoring'],
+    steps: [
+      {
+        workers: 3,
+        files: [
+          variants,
+          `${kubernetes}/certificates.test.ts`,
+          `${kubernetes}/upgrade.test.ts`,
+          `${kubernetes}/absence.test.ts`,
+          `${kubernetes}/readme.test.ts`,
+          `${kubernetes}/renewal.test.ts`,
+          `${kubernetes}/admission.test.ts`,
+        ],
+      },
+    ],
+  },
+  {
+    name: 'long-stories',
+    isInGate: false,
+    hangMinutes: 60,
+    steps: [
+      { files: ['test/fleet/week/', 'test/fleet/search/seeds.long.test.ts', 'test/fleet/many-workloads.long.test.ts'] },
+    ],
+  },
+  {
+    name: 'packages',
+    isInGate: false,
+    hangMinutes: 60,
+    tools: [...hostTools, 'chromium'],
+    needsArm64: true,
+    steps: [{ files: [`${packages}/`, `${integration}/arm64.test.ts`] }],
+  },
+  {
+    name: 'incidents',
+    isInGate: false,
+    hangMinutes: 90,
+    tools: [...hostTools, 'chromium', 'curl', 'dnsmasq', 'faketime', 'mkfs.xfs', 'nginx', 'stress-ng'],
+    steps: [
+      // More test hosts can stall each other's nodes on two cores.
+      { workers: 4, files: [`${incidents}/`] },
+      { workers: 1, files: ['test/hosts/lives/'] },
+    ],
+  },
+  {
+    name: 'compose',
+    isInGate: false,
+    hangMinutes: 90,
+    tools: dockerTools,
+    steps: [{ workers: 1, files: ['test/hosts/compose/'] }],
+  },
+  {
+    name: 'cluster-faults',
+    isInGate: false,
+    hangMinutes: 120,
+    tools: ['chromium'],
+    cluster: ['--machines', '3', '--with-network-policy', '--with-monitoring'],
+    steps: [
+      // This file bounds the delay of records, which the pods of other files would lengthen.
+      { files: [`${kubernetes}/install.test.ts`] },
+      { files: [`${kubernetes}/`] },
+      // These files break the services or the machines of the whole cluster, and the last one removes a machine.
+      { env: { STARLING_TEST_ALONE: 'true' }, files: [`${kubernetes}/health.test.ts`] },
+      { files: [`${kubernetes}/machines.test.ts`] },
+    ],
+  },
+  {
+    name: 'variants',
+    isInGate: false,
+    hangMinutes: 120,
+    cluster: twoMachines,
+    steps: [
+      {
+        env: { STARLING_TEST_VARIANTS: 'shared,files,existing-secret,cluster-issuer,restricted,template' },
+        files: [variants],
+      },
+      { files: [`${kubernetes}/way-back.test.ts`] },
+      { files: [`${kubernetes}/disruptions.test.ts`] },
+    ],
+  },
+  {
+    name: 'ipv6',
+    isInGate: false,
+    hangMinutes: 30,
+    cluster: [...twoMachines, '--ipv6'],
+    steps: [{ env: { STARLING_TEST_VARIANTS: 'ipv6' }, files: [variants] }],
+  },
+  {
+    name: 'oldest-kubernetes',
+    isInGate: false,
+    hangMinutes: 30,
+    cluster: [...twoMachines, '--kubernetes', '1.30'],
+    steps: [{ env: { STARLING_TEST_VARIANTS: 'oldest' }, files: [variants] }],
+  },
+];
+
+/** With CI=true, only these tests may be skipped. Each entry has a file and a part of the test's title. */
+const expectedSkips = [
+  // Node.js has every decoder from version 22.15 on.
+  ['services/features/src/platform/probes/probe.test.ts', 'a prober that lacks the decoder'],
+];
+
+/**
+ * @param {string} place the path of a file, or the name of a stage
+ * @param {string} title
+ */
+export function isExpectedSkip(place, title) {
+  return expectedSkips.some(([file, words]) => place === file && title.includes(words));
+}

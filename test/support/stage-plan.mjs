@@ -1,0 +1,18 @@
+/**
+ * Prints the stages that the arguments of `.ci/run` select. A line has the name of a stage, the minutes after which the stage
+ * counts as hanging, and the words `cluster` and `arm64` if the stage needs them.
+ */
+import { parseArgs } from 'node:util';
+import { fail } from '../../services/cli/setup.mjs';
+import { stages } from '../stages.mjs';
+
+const { values, positionals } = parseArgs({ options: { all: { type: 'boolean' } }, allowPositionals: true });
+const known = stages.map(({ name }) => name);
+const unknown = positionals.find((name) => !known.includes(name));
+if (unknown !== undefined) fail(`There is no stage ${unknown}. Choose from: ${known.join(', ')}.`);
+
+for (const { name, isInGate, hangMinutes, cluster, needsArm64 } of stages) {
+  const isChosen = positionals.length > 0 ? positionals.includes(name) : isInGate || values.all === true;
+  const needs = [...(cluster === undefined ? [] : ['cluster']), ...(needsArm64 === true ? ['arm64'] : [])];
+  if (isChosen) process.stdout.write(`${[name, hangMinutes, ...needs].join(' ')}\n`);
+}
