@@ -345,8 +345,7 @@ class GossipEngine implements Engine {
 
   #checkMembers(): void {
     const { catchUpPhase, isIdle, isVigilant } = this.#context;
-    // As after a stall, the heartbeats of others may not have been merged yet (PROTOCOL 9.8).
-    if (catchUpPhase.isActive) this.#detector.onStalled(0);
+    if (catchUpPhase.isActive) this.#detector.onCatchingUp();
     this.#detector.checkDeadlines();
     // The application reviews its findings after each comparison, and the next measurement of an idle node may be far off.
     if (isIdle && isVigilant) this.#compareViews();

@@ -219,8 +219,12 @@ export const limits = {
   minSuspectPeriods: 3,
   /** Protocol periods before a member counts in the view digest. */
   settledPeriods: 5,
-  /** How long no member becomes suspect after a stall of this process. */
-  stallGracePeriods: 3,
+  /** How far a node that is catching up keeps the deadlines of all members ahead. */
+  catchUpGracePeriods: 3,
+  /** Stalls of this process postpone the deadline of a silent member until they add up to this time. */
+  stallBudgetMs: 30_000,
+  /** A deadline that a stall has postponed leaves at least this time to read what has arrived meanwhile. */
+  readAfterStallMs: 250,
   /** A node lags if its timer fires more than this late. */
   lagMs: 150,
   /** A second lag within this time halves the speed of a node. */

@@ -148,7 +148,7 @@ it('does not count the time in which its own process was suspended', () => {
       }
       watched.rig.nowMs += pauseMs;
       if (isTold) watched.rig.feed({ type: 'stalled', milliseconds: pauseMs });
-      watched.rig.advance(limits.stallGracePeriods * intervalMs - 50);
+      watched.rig.advance(limits.suspicionPeriods * intervalMs - 50);
       expect(watched.states()).toEqual(['alive']);
       expect(timeUntil(watched, 'suspect')).toBeLessThanOrEqual(10 * intervalMs);
     }),

@@ -13,6 +13,8 @@ export const otherPlans: Sizes = {
   'half-crashes': { nodes: 24, seconds: 40, seeds: [1] },
   lossy: { nodes: 20, seconds: 20, seeds: [1] },
   pauses: { nodes: 20, seconds: 40, seeds: [1] },
+  'short-stalls': { nodes: 10, seconds: 60, seeds: [1, 2, 3, 4] },
+  'long-stalls': { nodes: 10, seconds: 75, seeds: [1, 2, 3, 4] },
   slow: { nodes: 30, seconds: 40, seeds: [1] },
   'wrong-clocks': { nodes: 16, seconds: 40, seeds: [1, 2] },
   'partition-heals': { nodes: 16, seconds: 60, seeds: [1] },

@@ -257,6 +257,41 @@ it('counts a stall once, although both the driver and the next check notice it',
   expect(states(rig)).toEqual(['alive', 'suspect']);
 });
 
+/** Lets the process stall for 1.5 s of every 2.2 s, and calls `afterStall` each time. */
+function keepStalling(rig: CoreRig, durationMs: number, afterStall: () => void = () => undefined): void {
+  for (const endMs = rig.nowMs + durationMs; rig.nowMs < endMs; rig.advance(700)) {
+    rig.nowMs += 1_500;
+    rig.feed({ type: 'stalled', milliseconds: 1_500 });
+    afterStall();
+  }
+}
+
+it('fails a silent origin although this process keeps stalling', () => {
+  const rig = new CoreRig();
+  rig.push(rig.connect(toyKey(11, 1)), [firstBundleOf(origin)]);
+  keepStalling(rig, 20_000);
+  expect(states(rig)).not.toContain('failed');
+  keepStalling(rig, limits.stallBudgetMs);
+  expect(states(rig)).toEqual(['alive', 'suspect', 'failed']);
+});
+
+it('excuses stalls only within a budget, which each heartbeat renews', () => {
+  const rig = new CoreRig();
+  const connection = rig.connect(toyKey(11, 1));
+  rig.push(connection, [firstBundleOf(origin)]);
+  let sequence = 1;
+  const stallForBudget = (): void => {
+    rig.nowMs += limits.stallBudgetMs;
+    rig.feed({ type: 'stalled', milliseconds: limits.stallBudgetMs });
+    rig.advance(500);
+  };
+  keepStalling(rig, 3 * limits.stallBudgetMs, () => rig.push(connection, [sampleOf(origin, ++sequence, rig.nowMs)]));
+  stallForBudget();
+  expect(states(rig)).toEqual(['alive']);
+  stallForBudget();
+  expect(states(rig)).toEqual(['alive', 'suspect']);
+});
+
 it('suspects an origin when the credential that replaced its untrusted one expires (PROTOCOL 8.2)', () => {
   const rig = new CoreRig();
   const connection = rig.connect(toyKey(11, 3));

@@ -39,7 +39,7 @@ export class FailureDetector {
   readonly #context: Context;
   readonly #listener: FailureDetectorListener;
   readonly #retention: Retention;
-  /** Until then no member becomes suspect, since this process was stalled. */
+  /** Until then no member becomes suspect, since this node is catching up. */
   #graceUntilMs = 0;
   /** When this node was last without any peer. */
   #cutOffAtMs = Number.NEGATIVE_INFINITY;
@@ -82,6 +82,7 @@ export class FailureDetector {
     if (stored.bundle.sequence !== origin.sequence) return;
     origin.heartbeatCreatedAtMs = stored.createdAtMs;
     origin.awaitsRollCallAnswer = false;
+    origin.excusedStallMs = 0;
     if (stored.bundle.has(kinds.farewell)) {
       origin.deadlineMs = stored.createdAtMs + limits.retentionMs;
       return this.#setState(origin, 'left', previousState);
@@ -171,6 +172,7 @@ export class FailureDetector {
       if (origin.heartbeatCreatedAtMs > lossAtMs || !capabilities.originHas(origin, protocolCapabilities.idle))
         continue;
       origin.awaitsRollCallAnswer = hasCalled = true;
+      origin.excusedStallMs = 0;
       const atMs = suspectAtMs + (origin.state === 'alive' ? 0 : this.#rollCallTimeoutMs);
       origin.deadlineMs = Math.min(origin.deadlineMs, atMs);
     }
@@ -182,16 +184,26 @@ export class FailureDetector {
     if (origin.state === 'alive') origin.deadlineMs = Math.min(origin.deadlineMs, this.#credentialDeadline(origin));
   }
 
-  /** This process did not run: postpone the deadlines of present members, since heartbeats could not be received (PROTOCOL 8.4). */
+  /**
+   * Postpones the deadlines of present members, because this process could read no heartbeats during a stall. Each member
+   * has a budget for such delays, so that a node that keeps stalling still detects a death (PROTOCOL 8.4).
+   */
   onStalled(milliseconds: number): void {
-    const graceUntilMs = this.#context.nowMs + limits.stallGracePeriods * this.#context.protocolPeriodMs;
-    this.#graceUntilMs = Math.max(this.#graceUntilMs, graceUntilMs);
+    const earliestMs = this.#context.nowMs + limits.readAfterStallMs;
     // So that the next check, late because of this stall, does not report it again.
     this.#checkedAtMs += milliseconds;
     for (const origin of this.#context.origins.all()) {
-      if (!origin.isPresent) continue;
-      origin.deadlineMs = Math.max(origin.deadlineMs + milliseconds, graceUntilMs);
+      if (!origin.isPresent || origin.excusedStallMs >= limits.stallBudgetMs) continue;
+      origin.excusedStallMs += Math.ceil(milliseconds);
+      origin.deadlineMs = Math.max(origin.deadlineMs + milliseconds, earliestMs);
     }
+  }
+
+  /** Keeps the deadlines of present members ahead, because their heartbeats may not have been merged yet (PROTOCOL 9.8). */
+  onCatchingUp(): void {
+    this.#graceUntilMs = this.#context.nowMs + limits.catchUpGracePeriods * this.#context.protocolPeriodMs;
+    for (const origin of this.#context.origins.all())
+      if (origin.isPresent) origin.deadlineMs = Math.max(origin.deadlineMs, this.#graceUntilMs);
   }
 
   /**

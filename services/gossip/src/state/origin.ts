@@ -81,6 +81,8 @@ export class Origin {
   awaitsRollCallAnswer = false;
   /** When the failure detector changes its state unless a heartbeat arrives. */
   deadlineMs = Number.POSITIVE_INFINITY;
+  /** By how much the stalls of this process have postponed the deadline since the last heartbeat or roll call. */
+  excusedStallMs = 0;
 
   // Written by lost-peers.ts.
   /** Whether a report of the origin's loss has caused a roll call, and the origin has published nothing since. */

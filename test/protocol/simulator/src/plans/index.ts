@@ -17,6 +17,7 @@ import { partitionHeals } from './partition-heals.js';
 import { pauses } from './pauses.js';
 import { questions } from './questions.js';
 import { slow } from './slow.js';
+import { longStalls, shortStalls } from './stalled-death.js';
 import { steady } from './steady.js';
 import { swarm } from './swarm.js';
 import { watchedNodes } from './watched.js';
@@ -31,6 +32,8 @@ export const plans: readonly Plan[] = [
   halfCrashes,
   lossy,
   pauses,
+  shortStalls,
+  longStalls,
   slow,
   wrongClocks,
   partitionHeals,
