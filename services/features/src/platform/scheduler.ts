@@ -3,6 +3,7 @@
  * clock, and so runs the same work in virtual time.
  */
 import { type Now, untilTickMs } from '@starling/gossip';
+import { type LostTime, StallMeter } from './stall-meter.js';
 
 export interface Task {
   /** Prevents further runs. A run that has already begun continues. */
@@ -38,11 +39,17 @@ export class TimerScheduler implements Scheduler {
   readonly #clock: { now(): Now };
   readonly #startTimer: StartTimer;
   readonly #entries = new Set<Entry>();
+  readonly #stallMeter: StallMeter;
   #timer: (Task & { readonly dueAtMs: number }) | null = null;
 
   constructor(clock: { now(): Now }, startTimer: StartTimer) {
     this.#clock = clock;
     this.#startTimer = startTimer;
+    this.#stallMeter = new StallMeter(clock);
+  }
+
+  get lostTime(): LostTime {
+    return this.#stallMeter;
   }
 
   after(delayMs: number, work: () => unknown): Task {
@@ -86,6 +93,7 @@ export class TimerScheduler implements Scheduler {
 
   #setTimer(dueAtMs: number): void {
     this.#timer?.cancel();
+    this.#stallMeter.expectRun(dueAtMs);
     const delayMs = Math.max(0, dueAtMs - this.#clock.now().monotonicMs);
     const timer = this.#startTimer(delayMs, () => this.#runDueWork());
     this.#timer = { dueAtMs, cancel: () => timer.cancel() };
@@ -113,6 +121,7 @@ export class TimerScheduler implements Scheduler {
     let earliestMs = Number.POSITIVE_INFINITY;
     for (const { dueAtMs } of this.#entries) earliestMs = Math.min(earliestMs, dueAtMs);
     if (this.#entries.size > 0) this.#setTimer(earliestMs);
+    else this.#stallMeter.expectRun(Number.POSITIVE_INFINITY);
   }
 }
 

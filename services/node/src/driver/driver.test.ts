@@ -1,3 +1,4 @@
+import { TimerScheduler } from '@starling/features/node';
 import type { Engine, EngineEvent, Input, Output } from '@starling/gossip';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Transport, TransportListener } from '../transport/transport.js';
@@ -53,6 +54,7 @@ function transport(): Transport {
 }
 
 function options(overrides: Partial<DriverOptions> = {}): DriverOptions {
+  const clock = { now: () => ({ monotonicMs: nowMs, wallMs: 0 }) };
   return {
     engine: engine.current as unknown as Engine,
     openTransport: async (given) => ((listener = given), transport()),
@@ -62,13 +64,11 @@ function options(overrides: Partial<DriverOptions> = {}): DriverOptions {
     discover: async (onFound) => onFound(['127.0.0.1:2']),
     sample: () => [{ type: 'sampled', values: [1, undefined] }],
     persistIncarnation: async () => {},
-    clock: { now: () => ({ monotonicMs: nowMs, wallMs: 0 }) },
-    scheduler: {
-      after: (delayMs, work) => {
-        const timer = setTimeout(work, delayMs);
-        return { cancel: () => clearTimeout(timer) };
-      },
-    },
+    clock,
+    scheduler: new TimerScheduler(clock, (delayMs, work) => {
+      const timer = setTimeout(work, delayMs);
+      return { cancel: () => clearTimeout(timer) };
+    }),
     random: () => 0.5,
     onEvent: () => {},
     onFatalError: (error) => {

@@ -2,7 +2,7 @@
  * Runs the event loop around the engine: passes inputs to `Engine.step`, one at a time, carries out its requests and
  * forwards its events. It decides nothing about the protocol.
  */
-import type { Scheduler, Task } from '@starling/features/node';
+import type { Task, TimerScheduler } from '@starling/features/node';
 import {
   type Address,
   type ConnectionId,
@@ -41,7 +41,7 @@ export interface DriverOptions {
   readonly sample: (nextInMs: number) => readonly Input[];
   readonly persistIncarnation: (incarnation: number) => Promise<void>;
   readonly clock: Clock;
-  readonly scheduler: Pick<Scheduler, 'after'>;
+  readonly scheduler: Pick<TimerScheduler, 'after' | 'lostTime'>;
   readonly random: Random;
   /** Called for every event of the engine, in order. Must not throw and must not call the driver. */
   readonly onEvent: (event: EngineEvent, now: Now) => void;
@@ -49,8 +49,6 @@ export interface DriverOptions {
   readonly onFatalError: (error: Error) => void;
 }
 
-/** When the timer fires later than this, the process counts as stalled, milliseconds. */
-const stallMs = 750;
 /** Share of its interval by which a sample may be early or late. */
 const maxSampleShift = 0.1;
 /** Nodes sample on full seconds, spread over enough seconds to stay within `maxSamplesPerSecond`. */
@@ -78,8 +76,8 @@ export class Driver {
   #onLeft: (() => void) | null = null;
   #timer: Task | null = null;
   #timerAtMs = never;
-  /** The time for which the timer was set. A reported stall moves only `#timerAtMs`. */
-  #timerSetForMs = never;
+  /** The lost time of this process that the engine knows of, or that preceded the engine's start. */
+  #reportedLostMs = 0;
   #stepping = false;
   /** The inputs that wait for the start, such as restored records, are completed before the node answers anybody. */
   #isStarting = true;
@@ -98,6 +96,7 @@ export class Driver {
     this.#transport = await this.#options.openTransport(this.#listener());
     this.#sampleAtMs = this.#nowMs();
     this.#roundTripsAtMs = this.#nowMs() + roundTripIntervalMs;
+    this.#reportedLostMs = this.#options.scheduler.lostTime.totalMs();
     this.#inputs.unshift({ type: 'started' });
     this.#processInputs();
     this.#isStarting = false;
@@ -145,7 +144,7 @@ export class Driver {
   #processInputs(): void {
     this.#stepping = true;
     try {
-      this.#detectStall();
+      this.#reportStall();
       this.#stepEngine();
       this.#queueDueWork();
       this.#stepEngine();
@@ -163,12 +162,11 @@ export class Driver {
   }
 
   /** The engine must learn of a stall before it processes what arrived in the meantime. */
-  #detectStall(): void {
-    const nowMs = this.#nowMs();
-    const lateMs = nowMs - this.#timerAtMs;
-    if (lateMs <= stallMs) return;
-    this.#inputs.unshift({ type: 'stalled', milliseconds: Math.round(lateMs) });
-    this.#timerAtMs = nowMs;
+  #reportStall(): void {
+    const lostMs = this.#options.scheduler.lostTime.totalMs();
+    if (lostMs === this.#reportedLostMs) return;
+    this.#inputs.unshift({ type: 'stalled', milliseconds: lostMs - this.#reportedLostMs });
+    this.#reportedLostMs = lostMs;
   }
 
   #setTimer(): void {
@@ -190,7 +188,6 @@ export class Driver {
     if (this.#timer !== null && this.#timerAtMs <= atMs) return;
     this.#timer?.cancel();
     this.#timerAtMs = atMs;
-    this.#timerSetForMs = atMs;
     this.#timer = this.#options.scheduler.after(Math.ceil(atMs - nowMs), () => this.#onTimer());
   }
 
@@ -200,7 +197,7 @@ export class Driver {
 
   #onTimer(): void {
     this.#timer = null;
-    if (this.#nowMs() - this.#timerSetForMs > limits.lagMs) this.#inputs.push({ type: 'lagged' });
+    if (this.#nowMs() - this.#timerAtMs > limits.lagMs) this.#inputs.push({ type: 'lagged' });
     this.#processInputs();
   }
 

@@ -3,6 +3,8 @@ import type { LinkReading } from '@starling/features/node';
 import type { Address, Channel, ConnectionEndCause, ConnectionId } from '@starling/gossip';
 import type { HostPort } from '@starling/runtime';
 import { ipPrefixesOf } from '@starling/runtime/http';
+import { systemScheduler } from '../clock.js';
+import { AnswerDeadline } from './answer-deadline.js';
 import type { HalfOpenConnection } from './half-open.js';
 import type { IncrementCounter, Rejection } from './transport.js';
 import { transportLimits } from './transport-limits.js';
@@ -36,8 +38,7 @@ export abstract class BaseConnection<
   chain: readonly Uint8Array[] = [];
   /** All deadlines are on the clock of `performance.now()`. When this connection must end. */
   expiresAtMs = performance.now() + transportLimits.handshakeMs;
-  /** When the path counts as dead, unless something arrives before. */
-  unansweredAtMs = Number.POSITIVE_INFINITY;
+  readonly answerDeadline = new AnswerDeadline(systemScheduler.lostTime);
   /** Messages sent or dropped since the last call of `takeSentCount`. */
   protected sentCount = 0;
 
@@ -90,7 +91,7 @@ export abstract class BaseConnection<
 
   /** To be called when something is sent that the peer must acknowledge. */
   expectAnswer(withinMs: number = transportLimits.unansweredMs): void {
-    this.unansweredAtMs = Math.min(this.unansweredAtMs, performance.now() + withinMs);
+    this.answerDeadline.expectBy(performance.now() + withinMs);
   }
 
   /** Messages sent or dropped since the last call. */

@@ -19,8 +19,6 @@ import { transportLimits } from './transport-limits.js';
 
 /** Added to the library's deadlines, so that they have passed when it is called, milliseconds. */
 const nativeDelayMs = 1;
-/** When a timer fires later than this, the process was stalled, milliseconds. */
-const maxTimerDelayMs = 500;
 /** A timer that is due this soon is moved when the deadlines have moved, milliseconds. */
 const postponeWithinMs = 250;
 /** Keep-alives and acknowledgements that are due this soon are sent with the present ones, milliseconds. */
@@ -244,7 +242,7 @@ export class ConnectionLoop {
       connection.expiresAtMs,
       connection.acknowledgeAtMs,
       connection.phase === 'open' ? connection.useReserveAtMs : Number.POSITIVE_INFINITY,
-      connection.phase === 'open' ? connection.unansweredAtMs : Number.POSITIVE_INFINITY,
+      connection.phase === 'open' ? connection.answerDeadline.atMs : Number.POSITIVE_INFINITY,
     );
     this.#wakeNoLaterThan(connection.deadlineMs);
   }
@@ -278,7 +276,7 @@ export class ConnectionLoop {
   /** Most deadlines move before they come: without this, most timers would run in vain. */
   #postponeTimer(): void {
     const remainingMs = this.#timerAtMs - performance.now();
-    // A late timer must run, since it detects stalls.
+    // A late timer must run, since other deadlines may have passed.
     if (remainingMs > postponeWithinMs || remainingMs < 0) return;
     let nextMs = Number.POSITIVE_INFINITY;
     for (const { deadlineMs } of this.#options.connections.values()) nextMs = Math.min(nextMs, deadlineMs);
@@ -290,13 +288,9 @@ export class ConnectionLoop {
   /** Looks at every connection: there are few, and a heap would cost more than it saves. */
   #onTimer(): void {
     const nowMs = performance.now();
-    const wasStalled = nowMs - this.#timerAtMs > maxTimerDelayMs;
     this.#timerAtMs = Number.POSITIVE_INFINITY;
     this.#detectSuspension();
     for (const connection of this.#all()) {
-      // Answers that arrived during a stall of this process have not been read yet.
-      if (wasStalled && connection.unansweredAtMs !== Number.POSITIVE_INFINITY)
-        connection.unansweredAtMs = nowMs + transportLimits.unansweredMs;
       const sendAtMs = Math.min(connection.keepAliveAtMs, connection.acknowledgeAtMs);
       if (connection.deadlineMs > nowMs && (connection.phase !== 'open' || sendAtMs > nowMs + timerSlackMs)) {
         this.#wakeNoLaterThan(connection.deadlineMs);
@@ -308,7 +302,7 @@ export class ConnectionLoop {
       if (connection.expiresAtMs <= nowMs) {
         if (connection.phase === 'closing') this.remove(connection);
         else this.#options.expire(connection);
-      } else if (connection.phase === 'open' && connection.unansweredAtMs <= nowMs) {
+      } else if (connection.phase === 'open' && connection.answerDeadline.hasPassed(nowMs)) {
         this.#options.count('connections_closed_unanswered');
         connection.isLost = true;
         this.close(connection, transportCloseCodes.expired, unanswered);

@@ -113,7 +113,7 @@ export class QuicConnection extends BaseConnection<QuicConnectionOptions> {
       const { length } = bytes;
       this.native.recv(bytes, { from: this.options.remote, to: local });
       if (!this.#wasAccepted()) return true;
-      this.unansweredAtMs = Number.POSITIVE_INFINITY;
+      this.answerDeadline.onAnswered();
       if (this.phase === 'open') this.#receivedBytes += Math.max(0, length - transportLimits.packetOverheadBytes);
       this.#delayAcknowledgement(length);
       if (this.hasQueued)

@@ -71,9 +71,9 @@ it('writes neither pings nor pongs to a peer that does not read, but expects an 
   const { connection, written, setWaiting } = openConnection();
   setWaiting(1);
   connection.onPing();
-  expect(connection.unansweredAtMs).toBe(Number.POSITIVE_INFINITY);
+  expect(connection.answerDeadline.atMs).toBe(Number.POSITIVE_INFINITY);
   connection.pingIfDue(performance.now());
-  expect(connection.unansweredAtMs).toBeLessThan(Number.POSITIVE_INFINITY);
+  expect(connection.answerDeadline.atMs).toBeLessThan(Number.POSITIVE_INFINITY);
   expect(written()).toEqual([]);
   setWaiting(0);
   connection.onPing();

@@ -110,7 +110,7 @@ export class TcpConnection extends BaseConnection<TcpConnectionOptions> {
   onReceived(bytes: number): void {
     this.bytesReceived += bytes;
     this.options.count('bytes_received', bytes);
-    this.unansweredAtMs = Number.POSITIVE_INFINITY;
+    this.answerDeadline.onAnswered();
   }
 
   /** Pings regularly, to measure the round trip, to keep the mapping of a NAT, and to notice that the peer is gone. */

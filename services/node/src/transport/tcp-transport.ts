@@ -6,6 +6,7 @@ import { constants, type X509Certificate } from 'node:crypto';
 import { type AddressInfo, connect as connectTcp, createServer, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import * as tls from 'node:tls';
+import type { Task } from '@starling/features/node';
 import {
   type Address,
   type ConnectionId,
@@ -20,7 +21,7 @@ import { type Handshake, HandshakeGuard } from '@starling/runtime/http';
 import { BaseTransport } from './base-transport.js';
 import { authenticatePeer } from './peer-authentication.js';
 import { applicationProtocol, signatureAlgorithms } from './tls-parameters.js';
-import { systemClock } from '../clock.js';
+import { systemClock, systemScheduler } from '../clock.js';
 import { SourceRateLimiter } from './source-rate-limiter.js';
 import { TcpConnection } from './tcp-connection.js';
 import { decodeSetup, frameTypes, type QuicObstacle, setupFrame } from './tcp-frames.js';
@@ -54,9 +55,6 @@ export async function openTcpTransport(options: TcpTransportOptions): Promise<Tr
   return new TcpTransport(server, options);
 }
 
-/** When a check is later than this, the process was stalled, milliseconds. */
-const maxCheckDelayMs = 500;
-
 interface TlsState {
   readonly certificates: TlsCertificates;
   readonly context: tls.SecureContext;
@@ -79,7 +77,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
   );
   readonly #dirty = new Set<TcpConnection>();
   #tls: TlsState | null = null;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Task | undefined;
   #checkedAtMs = 0;
 
   constructor(server: Server, options: TcpTransportOptions) {
@@ -125,7 +123,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
   }
 
   protected override async release(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#timer?.cancel();
     for (const connection of this.connections.values()) connection.destroy();
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
   }
@@ -210,7 +208,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
     this.add(connection);
     if (this.connections.size === 1) {
       this.#checkedAtMs = systemClock.now().monotonicMs;
-      this.#timer = setInterval(() => this.#check(), transportLimits.tcpCheckMs);
+      this.#timer = systemScheduler.every(transportLimits.tcpCheckMs, () => this.#check());
     }
     return connection;
   }
@@ -357,9 +355,6 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
     for (const connection of this.connections.values()) {
       if (delayMs > transportLimits.idleMs)
         this.end(connection, transportCloseCodes.expired, closeReasons.wasSuspended);
-      // Answers that arrived during a stall of this process have not been read yet.
-      if (delayMs > maxCheckDelayMs && connection.unansweredAtMs !== Number.POSITIVE_INFINITY)
-        connection.unansweredAtMs = nowMs + transportLimits.unansweredMs;
       this.#checkOne(connection, nowMs);
     }
   }
@@ -368,7 +363,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
     const { phase } = connection;
     if (connection.expiresAtMs <= nowMs) return phase === 'closing' ? connection.destroy() : this.expire(connection);
     if (phase !== 'open') return;
-    if (connection.unansweredAtMs > nowMs) return connection.pingIfDue(nowMs);
+    if (!connection.answerDeadline.hasPassed(nowMs)) return connection.pingIfDue(nowMs);
     this.count('connections_closed_unanswered');
     connection.isLost = true;
     this.end(connection, transportCloseCodes.expired, unanswered);
@@ -394,7 +389,7 @@ class TcpTransport extends BaseTransport<TcpConnection, TcpTransportOptions> {
     connection.onSocketEnded();
     if (phase !== 'closing') this.reportEnd(connection, phase);
     super.remove(connection);
-    if (this.connections.size === 0) clearInterval(this.#timer);
+    if (this.connections.size === 0) this.#timer?.cancel();
   }
 }
 

@@ -13,6 +13,8 @@ export const transportLimits = {
    * mapping, or the network is gone. Peers that notice this are how a failure is detected (docs/PROTOCOL.md 8.12).
    */
   unansweredMs: 4_000,
+  /** Stalls of this process postpone the deadline of an unanswered connection until they add up to this time. */
+  stallBudgetMs: 15_000,
   /**
    * An end that sent nothing for this long sends a PING. The end that dialled does so sooner, on the ticks of the wall clock
    * (`limits.tickMs`), so its peer only answers.

@@ -107,6 +107,7 @@ function featureContext(
   });
   return {
     settings: settings.features,
+    lostTime: base.scheduler.lostTime,
     self: {
       id: identity.nodeId,
       name,

@@ -1,5 +1,5 @@
 /** The settings, identity, clock and files from which the parts of a node are built. */
-import type { FeatureContext, Machine, Scheduler } from '@starling/features/node';
+import type { FeatureContext, Machine, TimerScheduler } from '@starling/features/node';
 import type { Log } from '@starling/runtime';
 import type { Random } from '@starling/gossip';
 import type { Clock } from '../clock.js';
@@ -29,7 +29,7 @@ export interface NodeResources extends ProcessContext {
   readonly version: string;
   readonly identity: Identity;
   readonly clock: Clock;
-  readonly scheduler: Scheduler;
+  readonly scheduler: TimerScheduler;
   readonly machine: Machine;
   readonly probes: FeatureContext['probes'];
   readonly random: Random;

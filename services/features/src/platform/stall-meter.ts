@@ -1,0 +1,52 @@
+/**
+ * Measures the time that this process loses. The scheduler tells the meter when its timer is due, and a timer that is long
+ * overdue is a stall. The failure detector, the transports and the finding `overloaded` all read this meter.
+ */
+import type { Now } from '@starling/gossip';
+
+/** A shorter delay is the ordinary lag of a busy process. */
+const minStallMs = 500;
+const maxRememberedStalls = 16;
+
+export interface LostTime {
+  /** Returns the sum of all stalls so far, including a stall whose overdue timer has not run yet. */
+  totalMs(): number;
+  /** Returns the longest of the latest stalls since `totalMs` returned the given sum, or 0. */
+  longestStallSince(totalMs: number): number;
+}
+
+export class StallMeter implements LostTime {
+  readonly #clock: { now(): Now };
+  #dueAtMs = Number.POSITIVE_INFINITY;
+  #totalMs = 0;
+  #stalls: readonly { readonly totalBeforeMs: number; readonly durationMs: number }[] = [];
+
+  constructor(clock: { now(): Now }) {
+    this.#clock = clock;
+  }
+
+  /** Notes when the process must run next. Pass infinity if no work is planned. */
+  expectRun(dueAtMs: number): void {
+    const nowMs = this.#clock.now().monotonicMs;
+    this.#countStall(nowMs);
+    this.#dueAtMs = Math.max(dueAtMs, nowMs);
+  }
+
+  totalMs(): number {
+    this.#countStall(this.#clock.now().monotonicMs);
+    return this.#totalMs;
+  }
+
+  longestStallSince(totalMs: number): number {
+    const since = this.#stalls.filter(({ totalBeforeMs }) => totalBeforeMs >= totalMs);
+    return Math.max(0, ...since.map(({ durationMs }) => durationMs));
+  }
+
+  #countStall(nowMs: number): void {
+    if (nowMs - this.#dueAtMs < minStallMs) return;
+    const durationMs = Math.round(nowMs - this.#dueAtMs);
+    this.#stalls = [...this.#stalls, { totalBeforeMs: this.#totalMs, durationMs }].slice(-maxRememberedStalls);
+    this.#totalMs += durationMs;
+    this.#dueAtMs = nowMs;
+  }
+}

@@ -1,0 +1,43 @@
+/** The time at which a connection counts as dead, unless the peer answers before (PROTOCOL 2.5). */
+import type { LostTime } from '@starling/features/node';
+import { limits } from '@starling/gossip';
+import { transportLimits } from './transport-limits.js';
+
+export class AnswerDeadline {
+  /** On the clock of `performance.now()`. Infinite while no answer is awaited. */
+  atMs = Number.POSITIVE_INFINITY;
+  readonly #lostTime: Pick<LostTime, 'totalMs'>;
+  /** The lost time of the process when the wait began. */
+  #lostBeforeMs = 0;
+  #excusedMs = 0;
+
+  constructor(lostTime: Pick<LostTime, 'totalMs'>) {
+    this.#lostTime = lostTime;
+  }
+
+  /** Starts the wait, or shortens a running wait. */
+  expectBy(atMs: number): void {
+    if (this.atMs === Number.POSITIVE_INFINITY) {
+      this.#lostBeforeMs = this.#lostTime.totalMs();
+      this.#excusedMs = 0;
+    }
+    this.atMs = Math.min(this.atMs, atMs);
+  }
+
+  onAnswered(): void {
+    this.atMs = Number.POSITIVE_INFINITY;
+  }
+
+  /**
+   * Returns true if the peer has not answered in time. Stalls of this process first postpone the deadline, because the
+   * answer may wait in the socket. They do so within a budget, so that a process that keeps stalling still notices a dead peer.
+   */
+  hasPassed(nowMs: number): boolean {
+    if (this.atMs > nowMs) return false;
+    const stallMs = this.#lostTime.totalMs() - this.#lostBeforeMs - this.#excusedMs;
+    if (stallMs === 0 || this.#excusedMs >= transportLimits.stallBudgetMs) return true;
+    this.#excusedMs += stallMs;
+    this.atMs = Math.max(this.atMs + stallMs, nowMs + limits.readAfterStallMs);
+    return false;
+  }
+}
