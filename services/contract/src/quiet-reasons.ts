@@ -109,6 +109,12 @@ const table = {
     sentence: 'The machine is only late, and will soon be back or count as missing.',
     remedy: 'If the machine is often late, check its load and its connection.',
   },
+  'may-be-stalled': {
+    class: 'waiting',
+    maxMs: 2 * minuteMs,
+    sentence: 'A node has stalled lately, so the silent machine may still run.',
+    remedy: 'Wait for the message, and give the stalling nodes more CPU time or memory.',
+  },
   'delayed-by-policy': {
     class: 'waiting',
     maxMs: 60 * minuteMs,

@@ -7,8 +7,8 @@ it.each([3, 11])('the chat gets the truth about seed %i', async (seed) => {
   expect(await expectRightAnswers(scenarioOf(seed))).not.toEqual([]);
 });
 
-it('no machine is called missing while all nodes begin to starve', async () => {
-  const texts = await expectRightAnswers(scenarioOf(120_062));
+it.each([120_062, 220_105])('no machine is called missing while nodes begin to starve (seed %i)', async (seed) => {
+  const texts = await expectRightAnswers(scenarioOf(seed));
   expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
 });
 

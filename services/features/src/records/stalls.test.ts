@@ -9,12 +9,11 @@ function viewOf(
   peer: Partial<NodeStatus>,
   stallSeconds: Record<string, number>,
   cutOffSeconds?: number,
-  count = 1,
 ): FinderView {
   const cutOff = cutOffSeconds !== undefined && { cutOffSince: new Date(nowMs - 1_000 * cutOffSeconds).toISOString() };
   const stallsOf = (_kind: unknown, node: string) => [
     { atMs: nowMs - 600_000, durationMs: 60_000 },
-    ...Array(count).fill({ atMs: nowMs - 60_000, durationMs: 1_000 * (stallSeconds[node] ?? 0) }),
+    { atMs: nowMs - 60_000, durationMs: 1_000 * (stallSeconds[node] ?? 0) },
   ];
   return currentViewOf({
     asOf: () => ({ node: 'self', name: 'self', time: new Date(nowMs).toISOString(), ...cutOff }),
@@ -31,22 +30,14 @@ it.each([
   [20, {}, 'failed'],
   [20, { peer: 10 }, 'alive'],
   [20, { self: 10 }, 'alive'],
+  [35, { self: 10 }, 'failed'],
   [50, { peer: 4 }, 'alive'],
+  [10, { self: 1.5, peer: 1.5 }, 'failed'],
   [70, { peer: 10 }, 'failed'],
   [70, { peer: 30 }, 'alive'],
   [125, { self: 60, peer: 60 }, 'failed'],
 ])('a peer that has been away for %i s after the stalls %j counts as %s', (ageSeconds, stalls, state) => {
   expect(viewOf({ state: 'failed', ageSeconds }, stalls).nodes[1]?.state).toBe(state);
-});
-
-it.each([
-  [170, 3, undefined, 'suspect'],
-  [190, 3, undefined, 'failed'],
-  [190, 3, 20, 'failed'],
-  [190, 3, 190, 'suspect'],
-  [190, 2, undefined, 'suspect'],
-])('a suspect of %i s after %i own stalls and a cut of %s s counts as %s', (ageSeconds, count, cutSeconds, state) => {
-  expect(viewOf({ state: 'suspect', ageSeconds }, { self: 10 }, cutSeconds, count).nodes[1]?.state).toBe(state);
 });
 
 it('a peer that has said farewell is gone, whatever its stalls', () => {
@@ -56,5 +47,5 @@ it('a peer that has said farewell is gone, whatever its stalls', () => {
 it('a starved node is cut off only after more time than its stalls explain', () => {
   const isCutOff = (seconds: number) =>
     viewOf({ state: 'suspect', ageSeconds: seconds }, { self: 10 }, seconds).asOf.cutOffSince !== undefined;
-  expect([isCutOff(50), isCutOff(70)]).toEqual([false, true]);
+  expect([isCutOff(25), isCutOff(35)]).toEqual([false, true]);
 });

@@ -3,7 +3,8 @@
  *
  * On an overbooked hypervisor, a node may run for two seconds in twenty. Its peers then lose it again and again, and it
  * loses them, although every machine is up. So stalls lengthen the patience of the finders: while an absence is no longer
- * than recent stalls explain, the absent node counts as alive, and its last records still count as evidence.
+ * than recent stalls explain, the last records of the absent node still count as evidence, as if the node were alive. Its
+ * finding `missing` exists from the verdict of the failure detector on, and sends no message while the patience lasts.
  */
 import type { NodeStatus } from '@starling/contract';
 import type { NodeId } from '@starling/gossip/format';
@@ -19,6 +20,7 @@ export interface Stall {
 }
 
 export const stallLimits = {
+  /** A shorter stall is published only as the longest of a series. */
   minMs: 3_000,
   /** A longer stall is a suspended machine, which is no overload. */
   maxMs: 120_000,
@@ -32,12 +34,13 @@ const patience = {
   windowMs: 5 * 60_000,
   /** Two nodes must run at the same moment to connect, so an absence lasts several times as long as the stalls. */
   factor: 3,
-  /** The first stalls of a starvation are the shortest, and the absent node cannot publish its later stalls. */
+  /**
+   * The minimum for an absent node that has itself stalled for seconds. The first stalls of a starvation are the shortest,
+   * and the absent node cannot publish its later stalls.
+   */
   minMs: 60_000,
   /** A machine that is absent for this long is missing, whatever preceded its absence. */
   maxMs: 120_000,
-  /** The gossip of a starved node may never give up a suspect, because each stall postpones the deadline. */
-  maxSuspectMs: 180_000,
 } as const;
 
 const stallField = field.object<Stall>({ atMs: field.time, durationMs: field.integer(stallLimits.maxMs) });
@@ -51,15 +54,13 @@ export const stallsKind: RecordKind<readonly Stall[]> = {
   ...codecOf(field.list(stallField, stallLimits.maxPublished)),
 };
 
-/** Returns the network without the absences that the stalls of either node explain, and with the overdue absences. */
+/** Returns the network without the absences that the stalls of either node explain. */
 export function withPatience(view: FinderView): NetworkSnapshot {
   const { cutOffSince, ...connected } = view.asOf;
   if (cutOffSince === undefined && !view.nodes.some(isSilent)) return view;
-  const nodes = view.nodes.map((node) => {
-    if (!isSilent(node)) return node;
-    if (1_000 * node.ageSeconds < allowedAbsenceMs(node.id, view)) return asAlive(node);
-    return isOverdue(node, view) ? asFailed(node, connected.time) : node;
-  });
+  const nodes = view.nodes.map((node) =>
+    isSilent(node) && 1_000 * node.ageSeconds < allowedAbsenceMs(node.id, view) ? asAlive(node) : node,
+  );
   const cutOffMs = Date.parse(connected.time) - Date.parse(cutOffSince ?? '');
   const expectsPeer =
     cutOffSince !== undefined &&
@@ -69,7 +70,9 @@ export function withPatience(view: FinderView): NetworkSnapshot {
 
 /** Returns by how much the stalls of a node and of this node can delay the records of that node. */
 export function patienceMsWith(node: NodeId, view: FinderView): number {
-  return Math.min(patience.maxMs, patience.factor * (stalledMsOf(view.asOf.node, view) + stalledMsOf(node, view)));
+  const stalls = [...recentStallsOf(view.asOf.node, view), ...recentStallsOf(node, view)];
+  const stalledMs = stalls.reduce((sum, { durationMs }) => sum + durationMs, 0);
+  return Math.min(patience.maxMs, patience.factor * stalledMs);
 }
 
 /** Returns the published stalls of a node that count at a Unix time. */
@@ -79,30 +82,16 @@ export function recentStalls(published: readonly Stall[] | undefined, wallMs: nu
 
 /** Returns for how long a node may be absent before it counts as missing; 0 if neither node has stalled lately. */
 function allowedAbsenceMs(node: NodeId, view: FinderView): number {
-  const patienceMs = patienceMsWith(node, view);
-  return patienceMs === 0 ? 0 : Math.max(patience.minMs, patienceMs);
-}
-
-/** Returns true if this node is starved and has suspected a node for too long, although it had peers a moment ago. */
-function isOverdue({ state, ageSeconds }: NodeStatus, { asOf, record }: FinderView): boolean {
-  if (state !== 'suspect' || 1_000 * ageSeconds < patience.maxSuspectMs) return false;
-  const nowMs = Date.parse(asOf.time);
-  const hadPeers = nowMs - Date.parse(asOf.cutOffSince ?? asOf.time) < patience.minMs;
-  return hadPeers && recentStalls(record(stallsKind, asOf.node), nowMs).length >= stallLimits.starvedCount;
+  const hasStalled = recentStallsOf(node, view).some(({ durationMs }) => durationMs >= stallLimits.minMs);
+  return Math.max(hasStalled ? patience.minMs : 0, patienceMsWith(node, view));
 }
 
 function isSilent({ state, stopReason }: NodeStatus): boolean {
   return (state === 'suspect' || state === 'failed') && stopReason !== 'certificate-expired';
 }
 
-function stalledMsOf(node: NodeId, { record, ageMs }: FinderView): number {
-  const recent = (record(stallsKind, node) ?? []).filter(({ atMs }) => Math.abs(ageMs(node, atMs)) < patience.windowMs);
-  return recent.reduce((sum, { durationMs }) => sum + durationMs, 0);
-}
-
-function asFailed(node: NodeStatus, time: string): NodeStatus {
-  const missingSince = new Date(Date.parse(time) - 1_000 * node.ageSeconds).toISOString();
-  return { ...node, state: 'failed', stopReason: 'stopped-answering', missingSince };
+function recentStallsOf(node: NodeId, { record, ageMs }: FinderView): Stall[] {
+  return (record(stallsKind, node) ?? []).filter(({ atMs }) => Math.abs(ageMs(node, atMs)) < patience.windowMs);
 }
 
 function asAlive(node: NodeStatus): NodeStatus {

@@ -13,6 +13,7 @@ import {
   timeless,
 } from '@starling/contract';
 import type { FinderView, FindingDraft } from '../../core/finder.js';
+import { subjectId } from '../../core/causes/subject.js';
 import { togetherMs } from '../../core/began-together.js';
 import { cutOffFindings, unexplained } from './cut-off.js';
 import { mayVanish } from '../../core/ephemeral.js';
@@ -55,6 +56,25 @@ export function plannedAbsences(view: FinderView, shutdownGraceMs: number): Find
     const statement = { ...statementOfShutdown(view.nameOf(node.id)), remark: '' };
     return { ...finding, text: 'was shut down', statement, suspicion: 'planned' };
   });
+}
+
+/**
+ * Returns the finding `missing` for each failed node that the view counts as alive, because stalls may explain its silence.
+ * The finding sends no message yet, but no message can call the machine back while the finding exists.
+ * @param statuses the nodes with the states that the failure detector has given them
+ */
+export function excusedAbsences(view: FinderView, statuses: readonly NodeStatus[]): FindingDraft[] {
+  const failed = statuses.filter(({ state }) => state === 'failed');
+  if (failed.length === 0) return [];
+  const alive = new Set(view.nodes.filter(({ state }) => state === 'alive').map(({ id }) => id));
+  return failed
+    .filter(({ id }) => alive.has(id))
+    .flatMap((node) =>
+      findingsOfNode(node, null, view)
+        .filter(({ cause }) => cause === 'missing')
+        // The machine may still run, so the finding is about its silence alone, and explains no other finding.
+        .map((draft) => ({ ...draft, about: subjectId('path', node.id, 'gossip'), ...quietIf({ 'may-be-stalled': true }) })),
+    );
 }
 
 /** Applies the policy's delay: a machine that is missing or cut off is shown at once, but causes a message only later. */

@@ -10,7 +10,7 @@ export const membershipKinds: FindingKinds = {
     effect: 'stops',
     phrases: ['is missing', 'are missing'],
     meaning:
-      'A node stopped reporting without a clean shutdown. The node or its machine is down, or has lost its network. If a hypervisor pauses your machines, delay the message with `missing: { notifyAfter: 2m }` in the policy.',
+      'A node stopped reporting without a clean shutdown. The node or its machine is down, or has lost its network. After recent stalls of a node, the message waits until the silence has lasted for up to two minutes. If a hypervisor pauses your machines, delay the message with `missing: { notifyAfter: 2m }` in the policy.',
     advice:
       'Check whether the machine runs, then read the log of its node. If the machine is gone for good, run `starling forget <node>`.',
   },
@@ -106,7 +106,7 @@ export const membershipKinds: FindingKinds = {
     relearnMs: 5 * 60_000,
     phrases: ['is overloaded', 'are overloaded'],
     meaning:
-      'The process of a node stalled for seconds at least three times in five minutes, so its machine lacks CPU time or memory. The finding ends after 15 minutes without a stall. It explains only timeouts and slowness, and replaces a flapping connection and absences of up to two minutes. A node that is stalled for most of a probe does not judge its slowness.',
+      'The process of a node stalled at least three times in five minutes, so its machine lacks CPU time or memory. A stall counts from 3 s on. Stalls of 0.5 to 3 s count as one if they add up to 6 s within a minute. The finding ends after 15 minutes without a stall. It explains only timeouts and slowness, and replaces a flapping connection and absences of up to two minutes. A node that is stalled for most of a probe does not judge its slowness.',
     advice:
       'Look at `top` and `vmstat 1` on the machine: at its largest consumers, at swapping, and at time stolen by the hypervisor.',
   },

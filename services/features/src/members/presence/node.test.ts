@@ -11,7 +11,7 @@ it('rejections that a healthy network never has are a finding until ten minutes 
   const feature = await membershipFeature.start({
     settings: {},
     self: { id: 'a' },
-    network: { onRecord: () => {} },
+    network: { onRecord: () => {}, statuses: () => [] },
     clock: { now: () => now },
     scheduler: new VirtualTime().scheduler,
     state: new MemoryDirectory(new VirtualTime()).state,

@@ -18,7 +18,7 @@ import { catchingUpFindings, withoutAbsencesWhileCatchingUp } from './catching-u
 import { cutOffGraph } from './cut-off.js';
 import { ephemeralKind } from '../../core/ephemeral.js';
 import { type OwnRenewal, withFailedRenewals, withoutUnreadyNodes } from './failed-renewals.js';
-import { membershipFindings, plannedAbsences, withDelay } from './findings.js';
+import { excusedAbsences, membershipFindings, plannedAbsences, withDelay } from './findings.js';
 import { flappingFindings, flappingGraph, outagesKind } from './flapping.js';
 import { joiningFindings } from './joining.js';
 import { OutageCounter } from './outage-counter.js';
@@ -56,6 +56,7 @@ export const membershipFeature: Feature<typeof settings> = {
     self,
     clock,
     scheduler,
+    lostTime,
     network,
     publish,
     state,
@@ -84,7 +85,7 @@ export const membershipFeature: Feature<typeof settings> = {
     });
     let isSlowed = false;
     await watchStalls(
-      { clock, scheduler, publish, state },
+      { clock, scheduler, lostTime, publish, state },
       (nowMs) => outageCounter.onStall(nowMs),
       () => isSlowed,
     );
@@ -112,6 +113,7 @@ export const membershipFeature: Feature<typeof settings> = {
             .filter(({ cause }) => cause !== 'cut-off' || nowMs - expiredAtMs >= reconnectMs)
             .map((finding) => withQuietIf(finding, { 'awaits-peers': awaitsPeers && finding.cause === 'cut-off' }))
             .map((finding) => withDelay(finding, view, policy()?.missing.notifyAfterMs ?? 0)),
+          ...excusedAbsences(view, network.statuses()),
           ...plannedAbsences(view, shutdownGraceMs),
           ...flapping,
           ...overloads,

@@ -7,16 +7,14 @@ import { watchStalls } from './stall-watch.js';
 
 async function start(time: VirtualTime, disk: MemoryDirectory, isSlowed = false) {
   const urgencies: unknown[] = [];
-  let stalledMs = 0;
   let published: readonly Stall[] = [];
   const scheduler = new TaskGroup(time.scheduler, (error) => expect.unreachable(String(error)));
-  const now = () => ({ monotonicMs: time.now().monotonicMs + stalledMs, wallMs: time.now().wallMs + stalledMs });
   const publish: FeatureContext['publish'] = (_kind, stalls, options) => {
     published = stalls as readonly Stall[];
     urgencies.push(options?.isUrgent);
   };
   await watchStalls(
-    { clock: { now }, scheduler, publish, state: disk.state },
+    { clock: time, scheduler, lostTime: time.scheduler.lostTime, publish, state: disk.state },
     () => undefined,
     () => isSlowed,
   );
@@ -25,7 +23,8 @@ async function start(time: VirtualTime, disk: MemoryDirectory, isSlowed = false)
     urgencies,
     durationsMs: () => published.map(({ durationMs }) => durationMs),
     stall: async (durationMs: number) => {
-      stalledMs += durationMs;
+      scheduler.after(0, () => undefined);
+      time.monotonicMs += durationMs;
       await time.advance(2_500);
     },
     stop: async () => {
@@ -55,4 +54,25 @@ it.each([
   await node.stall(8_000);
   await node.stall(8_000);
   expect(node.urgencies).toEqual(urgencies);
+});
+
+it('short stalls are published as one stall once they add up, and rare short stalls never', async () => {
+  const time = new VirtualTime();
+  const node = await start(time, new MemoryDirectory(time));
+  for (let count = 0; count < 10; count++) {
+    await node.stall(2_000);
+    await time.advance(30_000);
+  }
+  await time.advance(60_000);
+  expect(node.durationsMs()).toEqual([]);
+  for (const durationMs of [1_500, 2_000, 1_500, 1_000, 900]) await node.stall(durationMs);
+  expect(node.durationsMs()).toEqual([2_000]);
+});
+
+it('the sleep of a machine is no stall', async () => {
+  const time = new VirtualTime();
+  const node = await start(time, new MemoryDirectory(time));
+  await node.stall(3_600_000);
+  await node.stall(1_000);
+  expect(node.durationsMs()).toEqual([]);
 });

@@ -1,0 +1,31 @@
+/** Deaths while nodes stall. overload.test.ts has the stories of the finding `overloaded`. */
+import { createHash } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { Fleet } from './rig/fleet.js';
+import { hosts } from './rig/layouts.js';
+
+it('a death is told while all nodes stall for 1.5 s of every 2.2 s, and so is their overload', async () => {
+  const fleet = await Fleet.start({ machines: hosts(3), warmUp: '30s' });
+  for (const [index, { node }] of fleet.machines.entries())
+    fleet.after(600 * index, () => fleet.every(2_200, () => node.pause(1_500)));
+  await fleet.run('15s');
+  fleet.machine('host-3').cutPower();
+  await fleet.run('60s');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Critical: host-3 is missing/)]);
+  await fleet.until(() => fleet.messages.length > 1, '4m');
+  expect(fleet.takeTexts()).toEqual([expect.stringMatching(/^Warning: .* overloaded/)]);
+});
+
+it('a sender that freezes, runs for a moment and dies is not called back', async () => {
+  const fleet = await Fleet.start({ machines: hosts(3), warmUp: '30s' });
+  const rankOf = (id: string): string => createHash('sha256').update(`incident\0${id}`).digest('hex');
+  const first = fleet.machines.reduce((a, b) => (rankOf(a.node.key.id) < rankOf(b.node.key.id) ? a : b));
+  first.node.pause('32s');
+  await fleet.run('47s');
+  first.cutPower();
+  await fleet.run('20s');
+  expect(fleet.findings()).toMatchObject([{ cause: 'missing', quietReasons: ['may-be-stalled'] }]);
+  await fleet.run('100s');
+  expect(fleet.findings().map(({ cause, isQuiet }) => [cause, isQuiet])).toEqual([['missing', undefined]]);
+  expect(fleet.takeTexts()).toEqual([expect.stringContaining(`Critical: ${first.name} is missing`)]);
+});
