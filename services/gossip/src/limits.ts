@@ -326,6 +326,8 @@ export const limits = {
   /** Rate limit of the questions of one asker: in the long run, and at once. */
   maxQuestionsPerSecond: 5,
   maxQuestionBurst: 40,
+  /** Questions of this node that wait for its rate limit. The last of them waits 1.5 s. */
+  maxWaitingQuestions: 6,
   /** Rate limit of the questions of all askers together: in the long run, and at once. */
   maxRelayedQuestionsPerSecond: 20,
   maxRelayedQuestionBurst: 160,

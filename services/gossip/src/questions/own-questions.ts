@@ -1,4 +1,7 @@
-/** Follows the questions of this node: collects their answers, asks silent members again, and ends them (PROTOCOL 7.10). */
+/**
+ * Follows the questions of this node: collects their answers, asks silent members again, and ends them (PROTOCOL 7.10).
+ * Beyond the quota, questions wait for their turn. So a script that asks in a loop slows down, and starves no other reader.
+ */
 import type { NodeId } from '../format/bytes.js';
 import type { Input } from '../input.js';
 import { limits } from '../limits.js';
@@ -20,13 +23,16 @@ interface OpenQuestion {
 
 /** The asker stays below the limits of the relays, because questions may bunch up on their way. */
 const ownShare = 0.8;
+const ownQuestionsPerSecond = ownShare * limits.maxQuestionsPerSecond;
 const maxSendings = 3;
 
 export class OwnQuestions {
   readonly #context: Context;
   readonly #send: Send;
   readonly #open = new Set<OpenQuestion>();
-  readonly #quota = new TokenBucket(ownShare * limits.maxQuestionsPerSecond, ownShare * limits.maxQuestionBurst, 0);
+  /** The questions that wait for the quota, oldest first. */
+  readonly #waiting: Submission[] = [];
+  readonly #quota = new TokenBucket(ownQuestionsPerSecond, ownShare * limits.maxQuestionBurst, 0);
   #lastNumber = 0;
 
   constructor(context: Context, send: Send) {
@@ -34,14 +40,12 @@ export class OwnQuestions {
     this.#send = send;
   }
 
-  submit({ ticket, nodes, payload, timeoutMs }: Submission): void {
-    const { nowMs } = this.#context;
-    const endsAtMs = nowMs + Math.min(timeoutMs, limits.questionLifetimeMs);
-    const question: OpenQuestion = { ticket, payload, awaited: new Set(nodes), numbers: [], endsAtMs, repeatAtMs: 0 };
+  submit(submission: Submission): void {
+    const { ticket, nodes, payload } = submission;
     const isTooLarge = nodes.length > limits.maxAskedNodes || payload.length > limits.maxQuestionBytes;
-    if (nodes.length === 0 || isTooLarge || !this.#trySend(question))
+    if (nodes.length === 0 || isTooLarge || this.#waiting.length >= limits.maxWaitingQuestions)
       return this.#context.emit({ type: 'question-ended', ticket, wasSent: false });
-    this.#open.add(question);
+    this.#waiting.push(submission);
     this.review();
   }
 
@@ -53,10 +57,10 @@ export class OwnQuestions {
     if (question.awaited.size === 0) this.review();
   }
 
-  /** Ends the questions that are complete or too old, and repeats the questions whose answers have stopped. */
+  /** Sends waiting questions, ends complete or old questions, and repeats the questions whose answers have stopped. */
   review(): void {
     const { nowMs, timers } = this.#context;
-    let nextMs = Number.POSITIVE_INFINITY;
+    let nextMs = this.#sendWaiting();
     for (const question of this.#open) {
       if (question.awaited.size === 0 || question.endsAtMs <= nowMs) {
         this.#open.delete(question);
@@ -67,6 +71,21 @@ export class OwnQuestions {
       nextMs = Math.min(nextMs, question.endsAtMs, question.repeatAtMs);
     }
     timers.set('questions', nextMs);
+  }
+
+  /** Sends as many waiting questions as the quota allows. Returns when the next waiting question can be sent. */
+  #sendWaiting(): number {
+    const { nowMs } = this.#context;
+    while (this.#waiting.length > 0) {
+      const missingTokens = 1 - this.#quota.available(nowMs);
+      if (missingTokens > 0) return nowMs + Math.ceil((1_000 * missingTokens) / ownQuestionsPerSecond);
+      const { ticket, nodes, payload, timeoutMs } = this.#waiting.shift() as Submission;
+      const endsAtMs = nowMs + Math.min(timeoutMs, limits.questionLifetimeMs);
+      const question: OpenQuestion = { ticket, payload, awaited: new Set(nodes), numbers: [], endsAtMs, repeatAtMs: 0 };
+      if (this.#trySend(question)) this.#open.add(question);
+      else this.#context.emit({ type: 'question-ended', ticket, wasSent: false });
+    }
+    return Number.POSITIVE_INFINITY;
   }
 
   /** Repetitions leave half of the quota to new questions, so that one silent member cannot use it up. */

@@ -132,6 +132,22 @@ it('the asker repeats its question for a silent member, takes a late answer, and
   expect(rig.all('question-ended')).toEqual([{ type: 'question-ended', ticket: 9, wasSent: true }]);
 });
 
+it('questions beyond the quota wait for their turn, up to a limit, and then have their whole timeout', () => {
+  const { rig } = relayRig();
+  const burst = 0.8 * limits.maxQuestionBurst;
+  const ask = (ticket: number): void =>
+    void rig.feed({ type: 'question-submitted', ticket, nodes: [left.id], payload, timeoutMs: 500 });
+  const ended = (wasSent: boolean): number[] =>
+    rig.all('question-ended').flatMap((event) => (event.wasSent === wasSent ? event.ticket : []));
+  for (let ticket = 1; ticket <= burst + limits.maxWaitingQuestions + 1; ticket++) ask(ticket);
+  expect(ended(false)).toEqual([burst + limits.maxWaitingQuestions + 1]);
+  rig.advance(1_100);
+  expect(ended(true).slice(burst)).toEqual([burst + 1, burst + 2]);
+  ask(100);
+  rig.advance(1_200);
+  expect(ended(true).slice(burst)).toEqual([1, 2, 3, 4, 5, 6].map((place) => burst + place).concat(100));
+});
+
 it('a slow peer gets at most one large answer ahead of an urgent record', () => {
   const { rig, toLeft, counts } = relayRig();
   for (let number = 1; number <= 10; number++) rig.receive(toLeft, questionOf(far, number));
