@@ -30,6 +30,16 @@ describe('EventLog', () => {
     ['warn', { type: 'limit-reached', limit: 'maxOrigins' }],
   ])('logs at level %s: %j', (level, event) => expect(levelOf(event)).toBe(level));
 
+  it('logs the address of a peer that this node has dialled, and not the address of a peer that joins through it', () => {
+    const log = new EventLog(open({ level: 'info', format: 'json' }));
+    for (const direction of ['dialled', 'accepted'])
+      log.onEvent(
+        { type: 'peer-up', connection: 1, peer: id, direction, address: '192.0.2.1:9740' } as EngineEvent,
+        now,
+      );
+    expect(entries().map(({ address }) => address)).toEqual(['192.0.2.1:9740', undefined]);
+  });
+
   it('logs text of the remote side at level debug only', () => {
     new EventLog(open({ level: 'info', format: 'json' })).onEvent(
       { type: 'peer-down', connection: 1, peer: id, reason: 'buy my pills' },

@@ -125,10 +125,11 @@ const lines: { readonly [Type in EngineEvent['type']]: (event: Extract<EngineEve
   ],
   'member-forgotten': ({ origin }) => ['info', 'Node forgotten', { origin }],
   'dial-failed': ({ address, reason }) => ['debug', 'Connection attempt failed', { address, reason }],
+  // Everybody who joins dials a seed, whose log must not become a list of all addresses.
   'peer-up': ({ peer, connection, direction, address }) => [
     'info',
     'Peer connected',
-    { peer, connection, direction, address },
+    { peer, connection, direction, ...(direction === 'dialled' && { address }) },
   ],
   'peer-down': ({ peer, connection }) => ['info', 'Peer disconnected', { peer, connection }],
   'peer-push-changed': ({ peer, push }) => ['debug', `Broadcast link is now ${push}`, { peer, push }],
