@@ -256,7 +256,7 @@ feature-failed:
   advice: The log of the node has the stack trace. Please report the error as a bug.
 state-unsaved:
   alert: StarlingStateUnsaved
-  advice: Free room on the disk of `STARLING_DATA_DIR`, or correct its rights. The log of the node has the error.
+  advice: Free room on the disk of `STARLING_DATA_DIR`, correct its rights, or check why the disk does not answer. The log of the node has the error.
 notifications-failing:
   alert: StarlingNotificationsFailing
   advice: The finding gives the reason. Correct the address or the network path, then run `starling notify test`.

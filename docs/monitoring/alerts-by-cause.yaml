@@ -1316,7 +1316,7 @@ groups:
           severity: "{{ $labels.severity }}"
         annotations:
           summary: "{{ $labels.summary }} ({{ $labels.problem }})"
-          description: Free room on the disk of `STARLING_DATA_DIR`, or correct its rights. The log of the node has the error.
+          description: Free room on the disk of `STARLING_DATA_DIR`, correct its rights, or check why the disk does not answer. The log of the node has the error.
       - alert: StarlingNotificationsFailing
         expr: |-
           max by (node, cause, problem, severity, summary, incident, role, workload_namespace, workload) (

@@ -18,6 +18,7 @@ import { openIdentity } from './identity/identity.js';
 import { IncidentKeeper } from './incident-keeper.js';
 import type { Settings } from './settings.js';
 import { StateFile } from './state-file.js';
+import { UnsavedFiles } from './unsaved-files.js';
 import type { NodeBase } from './wiring/base.js';
 import type { ProcessContext } from './wiring/resources.js';
 import { publishTrust, startCertificateRenewal } from './wiring/certificates.js';
@@ -41,11 +42,12 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
 
 /** Resolves when the node runs. Until then it is live, but not ready. @throws StartError */
 export async function composeNode(settings: Settings, context: ProcessContext): Promise<RunningNode> {
-  const identity = await openIdentity(settings.dataDir, (error) =>
-    error === null
-      ? context.log.info('The data directory can be written again')
-      : context.log.warn(`The node runs, but cannot save its incarnation: ${error.message}`),
-  );
+  let isIncarnationUnsaved = false;
+  const identity = await openIdentity(settings.dataDir, (error) => {
+    isIncarnationUnsaved = error !== null;
+    if (error === null) context.log.info('The data directory can be written again');
+    else context.log.warn(`The node runs, but cannot save its incarnation: ${error.message}`);
+  });
   try {
     const clock = systemClock;
     const kubernetesApi = await openKubernetesApi(settings);
@@ -64,6 +66,7 @@ export async function composeNode(settings: Settings, context: ProcessContext): 
       random: createRandom(),
       storage: (file) => new StateFile({ ...file, dataDir: settings.dataDir, log: context.log }),
       blockStorage: blockFilesIn(settings.dataDir),
+      otherUnsavedFiles: () => (isIncarnationUnsaved ? ['incarnation'] : []),
       openReceiverTransport: openReceiverClient,
       platform: systemPlatform,
       kubernetesApi,
@@ -83,7 +86,10 @@ export async function startNode(base: NodeBase): Promise<RunningNode> {
     for (const stopOne of running.splice(0).reverse()) await stopOne();
   };
   try {
-    await startParts(base, (stopOne) => running.push(stopOne));
+    const unsaved = new UnsavedFiles(base.scheduler, base.otherUnsavedFiles);
+    const storage = unsaved.watch(base.storage);
+    const blockStorage = unsaved.watchBlocks(base.blockStorage);
+    await startParts({ ...base, storage, blockStorage }, unsaved, (stopOne) => running.push(stopOne));
     return { stop };
   } catch (error) {
     await stop();
@@ -91,7 +97,7 @@ export async function startNode(base: NodeBase): Promise<RunningNode> {
   }
 }
 
-async function startParts(base: NodeBase, onStop: (stop: Stop) => void): Promise<void> {
+async function startParts(base: NodeBase, unsaved: UnsavedFiles, onStop: (stop: Stop) => void): Promise<void> {
   const { settings, identity, version, clock, platform, log } = base;
   const seeds = parseSeeds(settings.seeds);
   if (!seeds.ok) throw new StartError(`STARLING_SEEDS: ${seeds.reason}`);
@@ -104,7 +110,7 @@ async function startParts(base: NodeBase, onStop: (stop: Stop) => void): Promise
   await base.machine.engine.start(settings.telemetry.docker);
   onStop(() => base.machine.engine.stop());
   const features = new RunningFeatures();
-  const measuring = startMeasuring(base, labels, features, (): string[] =>
+  const measuring = startMeasuring(base, labels, features, unsaved, (): string[] =>
     view.ownConditions().flatMap(({ metric }) => metric ?? []),
   );
   onStop(() => measuring.stop());

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { StoredFile, StoredFileOptions } from '@starling/features/node';
 import { overwrite, readWhole, writeDurably } from './identity/durable-file.js';
 import { Reserve } from './reserve.js';
+import { WriteSlots } from './write-slots.js';
 
 export interface StateFileOptions extends StoredFileOptions {
   readonly dataDir: string;
@@ -11,6 +12,8 @@ export interface StateFileOptions extends StoredFileOptions {
 }
 
 const blockBytes = 4_096;
+/** All files of the process share the threads that write. */
+const writeSlots = new WriteSlots();
 
 export class StateFile implements StoredFile {
   readonly #path: string;
@@ -61,7 +64,7 @@ export class StateFile implements StoredFile {
   /** Replaces the content. An error is logged once until a write succeeds. Never rejects. */
   write(text: string): Promise<void> {
     // One at a time, since two writes would share the temporary file.
-    this.#lastWrite = this.#lastWrite.then(() => this.#write(text));
+    this.#lastWrite = this.#lastWrite.then(() => writeSlots.run(() => this.#write(text)));
     return this.#lastWrite;
   }
 

@@ -1,18 +1,19 @@
 import { TimerScheduler } from '@starling/features/node';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { MemoryBlocks } from '../../features/src/core/block-storage.fixture.js';
 import { UnsavedFiles } from './unsaved-files.js';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function openOnFullDisk() {
-  const disk = { isFull: true, isHanging: false, text: '', writes: 0 };
+function openOnFullDisk(otherUnsavedNames: string[] = []) {
+  const disk = { isFull: true, isHanging: false, resume: (): void => undefined, text: '', writes: 0 };
   const file = {
     hasWriteError: false,
     read: async () => null,
     write: async (text: string) => {
       disk.writes += 1;
-      if (disk.isHanging) await new Promise(() => undefined);
+      if (disk.isHanging) await new Promise<void>((resolve) => (disk.resume = resolve));
       file.hasWriteError = disk.isFull;
       if (!disk.isFull) disk.text = text;
     },
@@ -22,7 +23,7 @@ function openOnFullDisk() {
     const timer = setTimeout(work, delayMs);
     return { cancel: () => clearTimeout(timer) };
   });
-  const unsaved = new UnsavedFiles(scheduler);
+  const unsaved = new UnsavedFiles(scheduler, () => otherUnsavedNames);
   return { disk, unsaved, watched: unsaved.watch(() => file)({ name: 'a.json', maxBytes: 9, content: 'a' }) };
 }
 
@@ -60,4 +61,34 @@ it('a retry that hangs delays only two readings, and the second counts its file 
   }
   expect(await unsaved.readings()).toMatchObject([{ value: 1 }]);
   expect(disk.writes).toBe(3);
+});
+
+it('a write that hangs is a reading after about 90 s, and until the disk answers', async () => {
+  const { disk, unsaved, watched } = openOnFullDisk();
+  Object.assign(disk, { isFull: false, isHanging: true });
+  const write = watched.write('text');
+  await vi.advanceTimersByTimeAsync(59_000);
+  expect(await unsaved.readings()).toEqual([]);
+  await vi.advanceTimersByTimeAsync(35_000);
+  expect(await unsaved.readings()).toMatchObject([{ value: 1, reason: 'a.json (the disk does not answer)' }]);
+  disk.resume();
+  await write;
+  expect(await unsaved.readings()).toMatchObject([{ value: 0 }]);
+});
+
+it('a failed write of blocks rejects, and is a reading until a retry has saved the blocks', async () => {
+  const { unsaved } = openOnFullDisk();
+  const disk = new MemoryBlocks();
+  const file = await unsaved.watchBlocks(disk).create('series-0', 512);
+  disk.writeError = () => 'EIO';
+  await expect(file.write([{ position: 0, bytes: new Uint8Array(512).fill(7) }])).rejects.toThrow('EIO');
+  expect(await unsaved.readings()).toMatchObject([{ value: 1, reason: 'series-0' }]);
+  disk.writeError = () => null;
+  await vi.advanceTimersByTimeAsync(70_000);
+  expect(await unsaved.readings()).toMatchObject([{ value: 0 }]);
+  expect(disk.files.get('series-0')?.get(0)?.[0]).toBe(7);
+});
+
+it('a file that repeats its writes by itself is a reading too', async () => {
+  expect(await openOnFullDisk(['incarnation']).unsaved.readings()).toMatchObject([{ value: 1, reason: 'incarnation' }]);
 });

@@ -1,5 +1,10 @@
-/** Repeats the writes of state files that have failed, and reports these files as a metric for the rule `state-unsaved`. */
+/**
+ * Watches the writes to all files of the data directory. Repeats a write that has failed, and reports the files whose writes
+ * fail or hang as a metric for the rule `state-unsaved`.
+ */
 import {
+  type BlockFile,
+  type BlockStorage,
   type Reading,
   type Scheduler,
   type StoredFile,
@@ -9,6 +14,13 @@ import {
 import type { MetricDefinition } from '@starling/gossip';
 
 type Storage = (options: StoredFileOptions) => StoredFile;
+type WatchedFile = Pick<StoredFile, 'hasWriteError'>;
+
+interface Write {
+  readonly name: string;
+  /** Writes after all earlier writes of the file, and sets its `hasWriteError`. Never rejects. */
+  readonly run: () => Promise<void>;
+}
 
 const retryIntervalMs = 60_000;
 /**
@@ -16,6 +28,11 @@ const retryIntervalMs = 60_000;
  * after the wait for exporters, so the slow metrics may be published with a later sample.
  */
 const confirmationTimeoutMs = 2_000;
+/**
+ * A write hangs once this many checks have found it running, which takes 60 to 90 s. Checks are counted instead of time, so
+ * that the sleep of a machine is no hang.
+ */
+const hang = { checks: 3, checkIntervalMs: 30_000 } as const;
 
 const metric: MetricDefinition = {
   name: 'starling.state.unsaved',
@@ -26,33 +43,53 @@ const metric: MetricDefinition = {
 };
 
 export class UnsavedFiles {
-  /** The last text of each file whose last write has failed. */
-  readonly #unsaved = new Map<StoredFile, { readonly name: string; readonly text: string }>();
+  /** The last write of each file whose last write has failed. */
+  readonly #unsaved = new Map<WatchedFile, Write>();
   /** The newest write of each file that is being written. */
-  readonly #latest = new Map<StoredFile, object>();
+  readonly #latest = new Map<WatchedFile, object>();
+  readonly #running = new Set<{ readonly name: string; checks: number }>();
   readonly #scheduler: Scheduler;
+  readonly #otherUnsavedNames: () => readonly string[];
   #hasFailed = false;
-  /** True if the previous reading has named unsaved files. */
+  /** True if the previous reading has named files whose writes had failed. */
   #isReported = false;
   /** True if the previous reading has stopped waiting for its retry. */
   #wasRetrySlow = false;
 
-  constructor(scheduler: Scheduler) {
+  /** @param otherUnsavedNames returns the unsaved files that repeat their writes by themselves */
+  constructor(scheduler: Scheduler, otherUnsavedNames: () => readonly string[] = () => []) {
     this.#scheduler = scheduler;
+    this.#otherUnsavedNames = otherUnsavedNames;
     scheduler.every(retryIntervalMs, () => this.#retry());
+    scheduler.every(hang.checkIntervalMs, () => {
+      for (const write of this.#running) write.checks += 1;
+    });
   }
 
-  /** Returns a storage whose failed writes are remembered. */
+  /** Returns a storage whose writes are watched. */
   watch(storage: Storage): Storage {
     return (options) => {
       const file = storage(options);
       return {
         read: (parse) => file.read(parse),
-        write: (text) => this.#write(file, options.name, text),
+        write: (text) => this.#write(file, { name: options.name, run: () => file.write(text) }),
         get hasWriteError(): boolean {
           return file.hasWriteError === true;
         },
       };
+    };
+  }
+
+  /** Returns a storage of block files whose writes are watched. A file for which the disk has no room is only a gap. */
+  watchBlocks(storage: BlockStorage): BlockStorage {
+    return {
+      open: async (name, bytes) => {
+        const file = await storage.open(name, bytes);
+        return file && this.#watchBlockFile(name, file);
+      },
+      create: async (name, bytes) =>
+        this.#watchBlockFile(name, await this.#whileRunning(name, storage.create(name, bytes))),
+      freeBytes: () => storage.freeBytes(),
     };
   }
 
@@ -63,10 +100,36 @@ export class UnsavedFiles {
   async readings(): Promise<Reading[]> {
     const isRetrySlow = this.#unsaved.size > 0 && !this.#isReported && !(await this.#retryInTime());
     // A slow retry may still succeed, so its result is left to the next reading. A second slow retry counts as failed.
-    const names = isRetrySlow && !this.#wasRetrySlow ? [] : this.#failedNames();
+    const failed = isRetrySlow && !this.#wasRetrySlow ? [] : this.#failedNames();
     this.#wasRetrySlow = isRetrySlow;
-    this.#isReported = names.length > 0;
-    return this.#hasFailed ? [{ metric, value: names.length, reason: names.sort().join(', ') }] : [];
+    this.#isReported = failed.length > 0;
+    const hanging = [...this.#running].flatMap(({ name, checks }) => (checks >= hang.checks ? name : []));
+    const names = [...new Set([...failed, ...hanging, ...this.#otherUnsavedNames()])].sort();
+    this.#hasFailed ||= names.length > 0;
+    const reason = `${names.join(', ')}${hanging.length > 0 ? ' (the disk does not answer)' : ''}`;
+    return this.#hasFailed ? [{ metric, value: names.length, reason }] : [];
+  }
+
+  #watchBlockFile(name: string, file: BlockFile): BlockFile {
+    const watched = { hasWriteError: false };
+    let lastWrite = Promise.resolve();
+    return {
+      read: (position, target) => file.read(position, target),
+      write: async (blocks) => {
+        let result = Promise.resolve();
+        // One write at a time, so that a retry cannot overwrite newer blocks.
+        const run = (): Promise<void> => {
+          result = lastWrite.then(() => file.write(blocks));
+          lastWrite = result.then(
+            () => void (watched.hasWriteError = false),
+            () => void (watched.hasWriteError = true),
+          );
+          return lastWrite;
+        };
+        await this.#write(watched, { name, run });
+        return result;
+      },
+    };
   }
 
   /** Checks `hasWriteError` again, because a saved file stays in the map while a newer write of that file is running. */
@@ -81,19 +144,28 @@ export class UnsavedFiles {
   }
 
   async #retry(): Promise<void> {
-    await Promise.all([...this.#unsaved].map(([file, { name, text }]) => this.#write(file, name, text)));
+    await Promise.all([...this.#unsaved].map(([file, write]) => this.#write(file, { ...write })));
   }
 
-  async #write(file: StoredFile, name: string, text: string): Promise<void> {
-    const write = { name, text };
+  async #write(file: WatchedFile, write: Write): Promise<void> {
     this.#latest.set(file, write);
-    // A retry during this write must not bring an older text back.
+    // A retry during this write must not bring an older content back.
     if (this.#unsaved.has(file)) this.#unsaved.set(file, write);
-    await file.write(text);
+    await this.#whileRunning(write.name, write.run());
     if (this.#latest.get(file) !== write) return;
     this.#latest.delete(file);
     if (file.hasWriteError !== true) return void this.#unsaved.delete(file);
     this.#hasFailed = true;
     this.#unsaved.set(file, write);
+  }
+
+  async #whileRunning<Result>(name: string, work: Promise<Result>): Promise<Result> {
+    const running = { name, checks: 0 };
+    this.#running.add(running);
+    try {
+      return await work;
+    } finally {
+      this.#running.delete(running);
+    }
   }
 }

@@ -15,8 +15,9 @@ export const nodeKinds: FindingKinds = {
     isFaultMetric: true,
     phrases: ['cannot save its state', 'cannot save their state'],
     meaning:
-      'A node cannot write files of its data directory, and tries again each minute. A restart would lose what is not saved.',
-    advice: 'Free room on the disk of `STARLING_DATA_DIR`, or correct its rights. The log of the node has the error.',
+      'A node cannot write files of its data directory, or a write has hung for a minute. The node tries again each minute. A restart would lose what is not saved.',
+    advice:
+      'Free room on the disk of `STARLING_DATA_DIR`, correct its rights, or check why the disk does not answer. The log of the node has the error.',
     rule: { metric: 'starling.state.unsaved', above: 0, text: 'The node cannot save its state: {reason}' },
     says: ({ machine, reason = '' }) => ({
       subject: `Starling on ${machine}`,

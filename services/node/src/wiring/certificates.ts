@@ -13,7 +13,6 @@ import {
 } from '../certificates/certificates.js';
 import type { Driver } from '../driver/driver.js';
 import { StartError } from '../errors.js';
-import { StateFile } from '../state-file.js';
 import { loadQuicCertificateCheck } from '../transport/quic-transport.js';
 import type { NodeResources } from './resources.js';
 
@@ -41,7 +40,7 @@ export async function openCertificates(
     random,
     checkQuicCertificates,
     signal: stopping,
-    file: new StateFile({ ...certificateFile, dataDir: settings.dataDir, log }),
+    file: base.storage(certificateFile),
     submit: (job) => {
       if (kubernetesApi === null) throw new Error('certificates are requested without the Kubernetes API');
       return submitRequest(job, {

@@ -21,7 +21,6 @@ import type { NodeBase } from './base.js';
 import type { OpenCertificates } from './certificates.js';
 import type { Gossip } from './gossip.js';
 import { clusterOf } from './kubernetes.js';
-import { UnsavedFiles } from '../unsaved-files.js';
 import { linksOf } from './links.js';
 
 export interface FeatureDependencies extends Pick<
@@ -38,7 +37,6 @@ export class RunningFeatures {
   readonly #running: RunningFeature[] = [];
   /** The features that have `onEvent`. Events are frequent, and most features need none. */
   readonly #listening: RunningFeature[] = [];
-  #unsaved: UnsavedFiles | undefined;
   readonly #recorder = new SeriesRecorder();
 
   /** @throws StartError */
@@ -47,10 +45,8 @@ export class RunningFeatures {
     base: NodeBase,
     dependencies: FeatureDependencies,
   ): Promise<void> {
-    const { identity, clock, scheduler, log } = base;
-    this.#unsaved = new UnsavedFiles(scheduler);
-    const storage = this.#unsaved.watch(base.storage);
-    const context = featureContext({ ...base, storage }, dependencies, this.#running);
+    const { identity, clock, scheduler, storage, log } = base;
+    const context = featureContext(base, dependencies, this.#running);
     for (const [name, feature] of features) {
       try {
         const options = { name, self: identity.nodeId, clock, scheduler, storage, log };
@@ -72,9 +68,8 @@ export class RunningFeatures {
     return Object.assign({}, ...this.#running.map(({ handlers }) => handlers)) as Partial<RouteHandlers>;
   }
 
-  async readings(): Promise<readonly Reading[]> {
-    const unsaved = (await this.#unsaved?.readings()) ?? [];
-    return [...this.#running.flatMap((feature) => feature.readings?.() ?? []), ...unsaved];
+  readings(): readonly Reading[] {
+    return this.#running.flatMap((feature) => feature.readings?.() ?? []);
   }
 
   onReadings(readings: readonly Reading[], isComplete: boolean, monotonicMs: number): void {

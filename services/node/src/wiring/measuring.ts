@@ -25,9 +25,10 @@ export function startMeasuring(
   { settings, log, version, clock, scheduler, machine, kubernetesApi }: NodeBase,
   labels: () => Settings['labels'],
   features: {
-    readings(): Promise<readonly Reading[]>;
+    readings(): readonly Reading[];
     onReadings(readings: readonly Reading[], isComplete: boolean, monotonicMs: number): void;
   },
+  unsaved: { readings(): Promise<readonly Reading[]> },
   idsWithCondition: () => readonly string[],
 ): Measuring {
   const { userMetrics, collectorsOff, mountHelper, isHostRootPartial } = settings.telemetry;
@@ -41,7 +42,7 @@ export function startMeasuring(
   const telemetry = openTelemetry(machine, { readUserMetrics, collectorsOff, log, mounts });
   const sampler = new Sampler({
     read: telemetry.read,
-    readSlow: async () => [...(await telemetry.readSlow()), ...(await features.readings())],
+    readSlow: async () => [...(await telemetry.readSlow()), ...(await unsaved.readings()), ...features.readings()],
     judge: (readings, isComplete) => features.onReadings(readings, isComplete, clock.now().monotonicMs),
     idsWithCondition,
     intervalMs: settings.sampleIntervalMs,

@@ -36,6 +36,8 @@ export interface NodeResources extends ProcessContext {
   /** Opens a file of the data directory. */
   readonly storage: FeatureContext['storage'];
   readonly blockStorage: FeatureContext['blockStorage'];
+  /** Returns the files outside both storages that cannot be written now. */
+  readonly otherUnsavedFiles?: () => readonly string[];
   readonly openReceiverTransport: FeatureContext['openReceiverTransport'];
   /** Null if no setting needs it. */
   readonly kubernetesApi: KubernetesApi | null;

@@ -83,6 +83,7 @@ export const machineRuleKinds: FindingKinds = {
     class: 'machine',
     about: ['disk', 'system.filesystem.mountpoint'],
     effect: 'stops',
+    covers: ['state-unsaved'],
     phrases: ['has a read-only disk', 'have read-only disks'],
     meaning:
       'The kernel has made a file system read-only after an error. A remount of ext4 or XFS by an administrator does not count; on other file systems, the node cannot tell it from an error.',
@@ -122,6 +123,7 @@ export const machineRuleKinds: FindingKinds = {
     about: ['disk', 'system.device'],
     effect: 'stops',
     isFaultMetric: true,
+    covers: ['state-unsaved'],
     phrases: ['has a stalled disk', 'have stalled disks'],
     meaning:
       'A disk completes none of its waiting requests, or a logical volume is suspended. Programs that use it hang. Only the disk of a mount and the disks below it are watched, so ZFS, the further disks of a btrfs and swap disks are not.',
