@@ -17,7 +17,7 @@ it('a death is told while all nodes stall for 1.5 s of every 2.2 s, and so is th
 });
 
 it('a sender that freezes, runs for a moment and dies is not called back', async () => {
-  const fleet = await Fleet.start({ machines: hosts(3), warmUp: '30s' });
+  const fleet = await Fleet.start({ machines: hosts(3, () => ({ isSender: true })), warmUp: '30s' });
   const rankOf = (id: string): string => createHash('sha256').update(`incident\0${id}`).digest('hex');
   const first = fleet.machines.reduce((a, b) => (rankOf(a.node.key.id) < rankOf(b.node.key.id) ? a : b));
   first.node.pause('32s');

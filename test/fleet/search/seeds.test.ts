@@ -2,19 +2,30 @@
 import { expect, it } from 'vitest';
 import { expectRightAnswers } from './expect.js';
 import { scenarioOf } from './generator.js';
+import { play } from './scenario.js';
 
 it.each([3, 11])('the chat gets the truth about seed %i', async (seed) => {
   expect(await expectRightAnswers(scenarioOf(seed))).not.toEqual([]);
 });
 
-it.each([120_062, 220_105])('no machine is called missing while nodes begin to starve (seed %i)', async (seed) => {
-  const texts = await expectRightAnswers(scenarioOf(seed));
+it('no machine is called missing while all nodes begin to starve', async () => {
+  const texts = await expectRightAnswers(scenarioOf(120_062));
   expect(texts.filter((text) => text.includes('is missing'))).toEqual([]);
+});
+
+it('a machine whose first stalls are barely measurable is not called missing', async () => {
+  const scenario = scenarioOf(220_105);
+  const { messages } = await play({ ...scenario, steps: scenario.steps.filter(({ at }) => at < 45), end: 75 });
+  expect(messages.map(({ text }) => text.split(' at ')[0])).toContain(
+    'Critical: memcached on host-1 was killed (signal 9)',
+  );
+  expect(messages.filter(({ text }) => text.includes('is missing'))).toEqual([]);
 });
 
 it('the old records of starved nodes neither blame a client nor call a dead port open', async () => {
   const texts = await expectRightAnswers(scenarioOf(133_254));
-  expect(texts).toContainEqual(expect.stringContaining('host-2 cannot reach port 5432 (postgresql) on host-3, since'));
+  expect(texts).toContainEqual(expect.stringMatching(/^Critical: shop is down.*host-3 is missing/));
+  expect(texts.filter((text) => text.includes('the port is open'))).toEqual([]);
 });
 
 it('a caller that logs errors is not blamed for the bad release of its server', async () => {

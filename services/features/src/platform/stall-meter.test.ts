@@ -13,7 +13,9 @@ it('a late timer is lost time, which counts once and even before the timer has r
   time.scheduler.after(0, () => undefined);
   time.monotonicMs += 700;
   time.advanceSync(60_000);
-  expect([lostTime.totalMs(), lostTime.longestStallSince(0), lostTime.longestStallSince(2_000)]).toEqual([2_700, 2_000, 700]);
+  expect([lostTime.totalMs(), lostTime.longestStallSince(0), lostTime.longestStallSince(2_000)]).toEqual([
+    2_700, 2_000, 700,
+  ]);
 });
 
 it('a short lag and a time without work are no lost time', () => {

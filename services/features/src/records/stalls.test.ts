@@ -5,11 +5,7 @@ import { currentViewOf, type FinderView } from '../core/finder.js';
 const nowMs = Date.UTC(2027, 0, 1);
 
 /** Returns the view of the node `self`, whose only peer has the given status. Each stall has ended a minute ago. */
-function viewOf(
-  peer: Partial<NodeStatus>,
-  stallSeconds: Record<string, number>,
-  cutOffSeconds?: number,
-): FinderView {
+function viewOf(peer: Partial<NodeStatus>, stallSeconds: Record<string, number>, cutOffSeconds?: number): FinderView {
   const cutOff = cutOffSeconds !== undefined && { cutOffSince: new Date(nowMs - 1_000 * cutOffSeconds).toISOString() };
   const stallsOf = (_kind: unknown, node: string) => [
     { atMs: nowMs - 600_000, durationMs: 60_000 },

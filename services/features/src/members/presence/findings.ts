@@ -73,7 +73,11 @@ export function excusedAbsences(view: FinderView, statuses: readonly NodeStatus[
       findingsOfNode(node, null, view)
         .filter(({ cause }) => cause === 'missing')
         // The machine may still run, so the finding is about its silence alone, and explains no other finding.
-        .map((draft) => ({ ...draft, about: subjectId('path', node.id, 'gossip'), ...quietIf({ 'may-be-stalled': true }) })),
+        .map((draft) => ({
+          ...draft,
+          about: subjectId('path', node.id, 'gossip'),
+          ...quietIf({ 'may-be-stalled': true }),
+        })),
     );
 }
 

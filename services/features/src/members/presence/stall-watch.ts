@@ -31,7 +31,13 @@ export const stallsFile: StateDeclaration<readonly Stall[]> = {
 
 /** Publishes each stall of seconds, and each series of shorter stalls. The task shares the wake-ups of the keep-alives. */
 export async function watchStalls(
-  { clock, scheduler, lostTime, publish, state }: Pick<FeatureContext, 'clock' | 'scheduler' | 'lostTime' | 'publish' | 'state'>,
+  {
+    clock,
+    scheduler,
+    lostTime,
+    publish,
+    state,
+  }: Pick<FeatureContext, 'clock' | 'scheduler' | 'lostTime' | 'publish' | 'state'>,
   onStall: (nowMs: number) => void,
   isSlowed: () => boolean,
 ): Promise<void> {

@@ -42,7 +42,8 @@ function dieDuringStalls(run: Run, stalls: Stalls): void {
 
 export const shortStalls: Plan = {
   name: 'short-stalls',
-  about: 'idle nodes pause for 1.5 s of every 2.2 s, and one dies; all must know within 60 s, and no other node may fail',
+  about:
+    'idle nodes pause for 1.5 s of every 2.2 s, and one dies; all must know within 60 s, and no other node may fail',
   nodes: 10,
   seconds: 60,
   metrics: 4,
