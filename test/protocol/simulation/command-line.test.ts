@@ -39,3 +39,7 @@ it('includes the command line for a replay in the report', () => {
   expect(replay).toMatchObject({ type: 'run', nodes: 8, seconds: 12, seed: 5 });
   expect(compare(report, report)).toContain('the same run');
 });
+
+it('--idle runs a plan with idle nodes', () => {
+  expect(parseCommand(['--plan', 'pauses', '--idle'])).toMatchObject({ type: 'run', isIdle: true });
+});

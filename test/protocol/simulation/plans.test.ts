@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { plans } from '../simulator/src/plans/index.js';
+import { simulate } from '../simulator/src/simulate.js';
+import { planOf } from './plan-of.js';
 import { testPlans, constantCostPlans, otherPlans } from './small-runs.js';
 
 it('every plan is tested', () => {
@@ -8,3 +10,12 @@ it('every plan is tested', () => {
 });
 
 testPlans(otherPlans);
+
+it.each(['half-crashes', 'pauses', 'wrong-clocks', 'partition-heals', 'lives', 'swarm'])(
+  '%s holds among idle nodes, which are the default',
+  (name) => {
+    const { nodes = 0, seconds = 0 } = otherPlans[name] ?? {};
+    const report = simulate({ plan: planOf(name), nodes, seconds, seed: 1, isIdle: true });
+    expect(report.failures, report.command).toEqual([]);
+  },
+);

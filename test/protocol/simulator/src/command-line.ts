@@ -16,11 +16,12 @@ export type SimulatorCommand =
       readonly nodes: number;
       readonly seconds: number;
       readonly json: string | undefined;
+      readonly isIdle?: boolean;
       /** The module with the core of another commit, and the share of the nodes that run this core. */
       readonly beside?: { readonly file: string; readonly share: number };
     };
 
-export const simulatorUsage = `usage: npm run sim -- --plan NAME [--nodes N] [--seed N] [--seconds N] [--json FILE]
+export const simulatorUsage = `usage: npm run sim -- --plan NAME [--nodes N] [--seed N] [--seconds N] [--idle] [--json FILE]
                         [--beside GOSSIP/dist/index.js [--percent N]]
        npm run sim -- --plan list
        npm run sim -- --compare A.json B.json
@@ -42,6 +43,7 @@ export function parseCommand(args: readonly string[]): SimulatorCommand {
         beside: { type: 'string' },
         percent: { type: 'string' },
         compare: { type: 'string' },
+        idle: { type: 'boolean' },
         nightly: { type: 'boolean' },
         help: { type: 'boolean' },
       },
@@ -56,7 +58,8 @@ export function parseCommand(args: readonly string[]): SimulatorCommand {
     if (positionals.length > 0) return usageError(`unexpected argument "${positionals[0] ?? ''}"`);
     if (values.nightly === true) return { type: 'nightly' };
     if (values.plan === 'list') return { type: 'list' };
-    return parseRun(values);
+    const command = parseRun(values);
+    return command.type === 'run' && values.idle === true ? { ...command, isIdle: true } : command;
   } catch (error) {
     return usageError(error instanceof Error ? error.message : String(error));
   }

@@ -27,6 +27,8 @@ export interface RunOptions {
   readonly seed: number;
   readonly nodes: number;
   readonly seconds: number;
+  /** Runs the plan with steady values and idle mode, as a small network runs by default. */
+  readonly isIdle?: boolean;
   readonly otherCore?: OtherCore | undefined;
   /** Called after each round, with the virtual time. */
   readonly onRound?: (nowMs: number) => void;
@@ -50,13 +52,14 @@ export class Run {
   constructor(options: RunOptions) {
     this.options = options;
     this.random = seededRandom(options.seed ^ 0x5eed);
+    const isIdle = options.isIdle === true || options.plan.isIdle === true;
     this.world = new World({
       seed: options.seed,
       connections: { type: 'logarithmic' },
       sampleIntervalMs: options.plan.sampleIntervalMs ?? 1_000,
       metrics: options.plan.metrics ?? 30,
-      isIdleEnabled: options.plan.isIdle === true,
-      hasSteadyValues: options.plan.isIdle === true,
+      isIdleEnabled: isIdle,
+      hasSteadyValues: isIdle,
       otherCore: options.otherCore,
       tickMs: options.nodes < largeNetwork ? 1 : largeTickMs,
     });

@@ -13,7 +13,7 @@ export function simulate(options: RunOptions): Report {
   const nodeSeconds = quality.nodeHours * 3_600;
   const identity = { plan: options.plan.name, seed: options.seed, nodes: options.nodes, seconds: options.seconds };
   return {
-    command: commandOf(identity),
+    command: `${commandOf(identity)}${options.isIdle === true ? ' --idle' : ''}`,
     ...identity,
     trace: run.world.trace.hash,
     steps: run.world.steps,
